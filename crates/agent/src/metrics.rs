@@ -70,7 +70,7 @@ pub fn render(board: &Board) -> String {
         }
         sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
     }
-    for &Gauge { name: metric, help, kind } in components::all().iter().flat_map(|c| c.gauges()) {
+    for &Gauge { name: metric, help, kind } in components::all().iter().flat_map(|c| c.descriptor().gauges) {
         let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
         let Some(value) = fresh.clone().find_map(|(_, _, answer)| answer.gauges.get(metric)) else { continue };
         head(&mut text, metric, help, kind);

@@ -7,7 +7,7 @@ pub use crate::component::authorities::{Given, OwnAuthorities, Phase};
 
 /// Of all components.
 pub fn all() -> impl Iterator<Item = OwnAuthorities> {
-    crate::all().iter().filter_map(|component| component.authorities())
+    crate::all().iter().filter_map(|component| component.descriptor().authorities)
 }
 
 /// What is accepted under this name, whoever has it.

@@ -6,7 +6,7 @@
 mod agent;
 pub mod authorities;
 mod backup;
-mod component;
+pub mod component;
 mod database;
 mod etcd;
 mod firewall;
@@ -40,10 +40,12 @@ use model::{Cluster, Endpoint, Host};
 
 use backup::{files, snapshots};
 use database::{arbitrator, balancer, external, galera, mariadb, maxscale, replication};
+use etcd::instance;
 use kubernetes::{addons, grpc_proxy, kubelet, masters, runtime};
 use platform::listeners;
 use shared::{ids, room};
 use singleton::fence;
+use storage::{bricks, mounts};
 
 pub use agent::CONFIGURATION as AGENT_CONFIGURATION;
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
@@ -53,9 +55,10 @@ pub use backup::placement::{
     unsaved as kubernetes_unsaved, without_keepers as without_backups,
 };
 pub use component::{
-    Addresses, Agreement, At, COPY_LIMIT, Caller, Capability, ClusterFacts, Component, Deployable, Engine, Finding,
-    Gauge, Losses, Membership, Metric, Once, Port, Rollout, Rule, Severity, Snapshots, Start, Steps, VerdictName,
-    Watch, Words, quorum, succession, unit_failures,
+    Agreement, AlertRule, At, COPY_LIMIT, Caller, Capability, ClusterFacts, ClusterResources, Component, Deployable,
+    Descriptor, Disruption, Engine, FailureModel, Finding, Gauge, HealthCheck, Losses, Membership, MembershipPlan,
+    Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity, Snapshots, Start,
+    UpgradePath, VipRoles, quorum, succession, unit_failures,
 };
 pub use database::external::version as external_version;
 pub use database::galera::group::{GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
@@ -104,7 +107,7 @@ const OWN: &[&dyn Component] = &[
     &names::Names,
     &kernel::Kernel,
     &identity::Identity,
-    &etcd::instance::Etcd::Own,
+    &instance::Etcd::Own,
     &galera::Galera,
     &mariadb::Mariadb,
     &agent::Agent,
@@ -116,7 +119,7 @@ const OWN: &[&dyn Component] = &[
     &arbitrator::Arbitrator,
     &maxscale::Maxscale,
     &lvs::Lvs,
-    &storage::bricks::Bricks,
+    &bricks::Bricks,
     &storage::Nfs,
     &platform::Platform,
     &platform::Compute,
@@ -127,7 +130,7 @@ const OWN: &[&dyn Component] = &[
     &firewall::Firewall,
     &listeners::Listeners,
     &notify::Notify,
-    &storage::mounts::Mounts,
+    &mounts::Mounts,
     &time::Time,
     &fence::Fence,
     &registry::Pair,
@@ -137,7 +140,7 @@ const OWN: &[&dyn Component] = &[
     &masters::Masters,
     &kubelet::Kubelet,
     &addons::Addons,
-    &etcd::instance::Etcd::OfKubernetes,
+    &instance::Etcd::OfKubernetes,
     &snapshots::Snapshots,
     &files::Files,
     &grpc_proxy::GrpcProxy,
@@ -172,8 +175,8 @@ pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
 }
 
 /// The texts of every component, and those that several share.
-pub fn words() -> impl Iterator<Item = Words> {
-    std::iter::once(room::WORDS).chain(all().iter().map(|c| c.words()))
+pub fn words() -> impl Iterator<Item = Messages> {
+    std::iter::once(room::MESSAGES).chain(all().iter().map(|c| c.descriptor().messages))
 }
 
 /// The components that run on a host.
@@ -183,19 +186,20 @@ pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'st
 
 /// What `apply --from` deploys only after it has pushed the bundle, from which these get their packages and programs.
 pub fn after_the_push(cluster: &Cluster) -> Vec<&'static str> {
-    all().iter().filter(|c| cluster.kubernetes.is_some() && c.needs_bundle()).map(|c| c.id()).collect()
+    all().iter().filter(|c| cluster.kubernetes.is_some() && c.descriptor().order.needs_bundle).map(|c| c.id()).collect()
 }
 
 /// Whose work on the same host comes before a component starts, whichever of the two says so.
 pub fn after(id: &str) -> Vec<&'static str> {
-    let others = all().iter().filter(|c| c.before().contains(&id)).map(|c| c.id());
-    by_id(id).into_iter().flat_map(|c| c.after()).copied().chain(others).collect()
+    let precedes = |d: &&Descriptor| d.order.before.contains(&id) || (id == VIP && !d.endpoints.is_empty());
+    let others = all().iter().map(|c| c.descriptor()).filter(precedes).map(|d| d.id);
+    by_id(id).into_iter().flat_map(|c| c.descriptor().order.after).copied().chain(others).collect()
 }
 
 /// The same for work on every host.
 pub fn after_everywhere(id: &str) -> Vec<&'static str> {
-    let others = all().iter().filter(|c| c.before_everywhere().contains(&id)).map(|c| c.id());
-    by_id(id).into_iter().flat_map(|c| c.after_everywhere()).copied().chain(others).collect()
+    let others = all().iter().filter(|c| c.descriptor().order.before_everywhere.contains(&id)).map(|c| c.id());
+    by_id(id).into_iter().flat_map(|c| c.descriptor().order.after_everywhere).copied().chain(others).collect()
 }
 
 /// The component of that identifier.
@@ -255,7 +259,9 @@ pub fn behind(endpoint: &Endpoint) -> Capability {
 
 /// The component that calls an endpoint its own, and what for.
 fn owner(endpoint: &Endpoint) -> Option<(&'static str, Capability)> {
-    all().iter().find_map(|c| Some((c.id(), c.endpoints().iter().find(|(name, _)| *name == endpoint.name)?.1)))
+    all()
+        .iter()
+        .find_map(|c| Some((c.id(), c.descriptor().endpoints.iter().find(|(name, _)| *name == endpoint.name)?.1)))
 }
 
 /// The hosts that keep data of any component.
@@ -265,7 +271,7 @@ pub fn hosts_with_data(cluster: &Cluster) -> impl Iterator<Item = &Host> {
 
 /// The capability and all those that it rests on, directly or through others.
 pub fn foundation(cluster: &Cluster, capability: Capability) -> BTreeSet<Capability> {
-    let pairs: Vec<_> = all().iter().flat_map(|c| c.rests_on(cluster)).collect();
+    let pairs: Vec<_> = all().iter().flat_map(|c| c.failure_model().dependencies(cluster)).collect();
     let mut found = BTreeSet::from([capability]);
     let mut open = vec![capability];
     while let Some(upper) = open.pop() {
@@ -277,7 +283,7 @@ pub fn foundation(cluster: &Cluster, capability: Capability) -> BTreeSet<Capabil
 /// When each capability of this cluster works: all that its components contribute to it and to what it rests on.
 pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
     let mut contributed: BTreeMap<Capability, Vec<Rule>> = BTreeMap::new();
-    for (capability, rule) in all().iter().flat_map(|c| c.rules(cluster)) {
+    for (capability, rule) in all().iter().flat_map(|c| c.failure_model().rules(cluster)) {
         contributed.entry(capability).or_default().push(rule);
     }
     let whole = |capability: Capability| {

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use model::{Cluster, Service};
 use wire::Note;
 
-use crate::component::{Capability, Component, Rule};
+use crate::component::{Capability, FailureModel, Rule};
 use crate::shared::ids;
 use crate::{all, behind, service};
 
@@ -63,7 +63,7 @@ pub fn named_services(cluster: &Cluster) -> impl Iterator<Item = &Service> {
 pub fn requirements(cluster: &Cluster) -> Vec<Requirement> {
     let mut found: Vec<Requirement> = Vec::new();
     for component in all() {
-        for (capability, rule) in component.rules(cluster) {
+        for (capability, rule) in component.failure_model().rules(cluster) {
             let first_leaf = rule.leaves().first().map(|(leaf, _)| (*leaf).to_owned());
             let service = named_services(cluster).find(|service| Some(ids::service_leaf(&service.name)) == first_leaf);
             let subject = Subject { capability, service: service.map(|service| service.name.clone()) };
@@ -103,7 +103,7 @@ pub fn scopes(cluster: &Cluster) -> Vec<Scope> {
                     behind(endpoint) != Capability::Ingress
                         || service.routes.iter().any(|route| route.endpoint == endpoint.name)
                 });
-                let used = service::Services.rests_on(&narrowed).into_iter();
+                let used = service::Services.dependencies(&narrowed).into_iter();
                 (used.flat_map(|(_, lower)| crate::foundation(&shared, lower)).collect(), requirements(&narrowed))
             }
         };

@@ -158,8 +158,9 @@ fn status_probes_the_timers_and_agents_do_not() {
         wire::ProbeKind::Unit { unit } => Some(unit),
         _ => None,
     };
-    let probed: Vec<_> = backup.probes(&cluster, host).into_iter().filter_map(unit).collect();
+    let probed: Vec<_> = backup.monitoring().probes(&cluster, host).into_iter().filter_map(unit).collect();
     assert_eq!(probed, ["quorate-backup.timer", "quorate-binlogs.timer"]);
-    let watched: Vec<_> = backup.watched(&cluster, host).into_iter().map(|(_, probe)| probe.name).collect();
+    let watched: Vec<_> =
+        backup.monitoring().agent_probes(&cluster, host).into_iter().map(|(_, probe)| probe.name).collect();
     assert_eq!(watched, ["fresh"]);
 }

@@ -67,7 +67,8 @@ fn starts(cluster: &Cluster, words: &str, recover_with: Option<&str>) -> String 
     let hosts = ["a", "b", "c"].into_iter().zip(words.split(' ')).enumerate();
     let facts = hosts.filter_map(|(place, (host, word))| Some((host.into(), facts(place, word)?))).collect();
     let recover_with = recover_with.map(HostName::from);
-    let membership = bricks().membership(ClusterFacts { cluster, facts: &facts, recover_with: recover_with.as_ref() });
+    let membership =
+        bricks().membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: recover_with.as_ref() });
     let word = |start: &Start| match start {
         Start::Plain => "plain".to_owned(),
         Start::With { flags, after } => {
@@ -135,7 +136,7 @@ fn only_a_host_that_has_left_gives_up_its_place() {
     let swapped = model::parse(&FILE.replace(a, "").replace(last, &format!("{a}{last}"))).unwrap();
     let more = "    - { name: d, address: 10.88.0.15, roles: [storage] }\n    - { name: e, address: 10.88.0.16, roles: [storage] }\n";
     let grown = cluster(last, &format!("{more}{last}"));
-    assert_eq!(bricks().unchangeable(&grown, &before).unwrap().code, "glusterfs-places-fixed");
+    assert_eq!(bricks().preflight().change_refusal(&grown, &before).unwrap().code, "glusterfs-places-fixed");
     for (after, expected) in [
         (cluster("name: b, address: 10.88.0.12", "name: b2, address: 10.88.0.22"), ""),
         (cluster("name: c, address: 10.88.0.14", "name: c2, address: 10.88.0.24"), ""),
@@ -158,7 +159,7 @@ fn only_a_host_that_has_left_gives_up_its_place() {
         (cluster("glusterfs: {}", "glusterfs: { tls: false }"), "glusterfs-key-fixed"),
     ] {
         assert_eq!(
-            bricks().unchangeable(&before, &after).map(|note| note.code).unwrap_or_default(),
+            bricks().preflight().change_refusal(&before, &after).map(|note| note.code).unwrap_or_default(),
             expected,
             "{:?}",
             after.storage
@@ -169,7 +170,7 @@ fn only_a_host_that_has_left_gives_up_its_place() {
 #[test]
 fn a_host_that_is_renamed_in_the_file_keeps_its_brick() {
     let (before, after) = (cluster("name: b,", "name: old,"), cluster("", ""));
-    assert_eq!(bricks().unchangeable(&before, &after), None);
+    assert_eq!(bricks().preflight().change_refusal(&before, &after), None);
     assert_eq!(starts(&after, "whole whole whole", None), "plain plain plain");
 }
 

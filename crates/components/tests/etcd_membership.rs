@@ -100,7 +100,7 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
         }
     }
     let starts: BTreeMap<_, _> =
-        etcd.membership(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: with.as_ref() }).starts;
+        etcd.membership().plan(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: with.as_ref() }).starts;
     let word = |start: &Start| match start {
         Start::Plain => "plain".to_owned(),
         Start::With { flags, after }
@@ -116,7 +116,9 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
             let first: String = flags[1..flags.len() - 1].iter().map(|flag| format!("{} and ", flag.key())).collect();
             after.iter().fold(format!("{first}joins"), |text, host| format!("{text} after {host}"))
         }
-        Start::With { flags, .. } if flags.iter().any(|f| etcd.bootstraps_alone(f)) => "goes on alone".to_owned(),
+        Start::With { flags, .. } if flags.iter().any(|f| etcd.membership().is_bootstrap_flag(f)) => {
+            "goes on alone".to_owned()
+        }
         Start::With { flags, after } => {
             assert!(after.is_empty(), "founders wait for each other inside etcd");
             assert!(matches!(flags.as_slice(), [Resource::Flag { content, .. }] if content.ends_with("STATE=new\n")));
@@ -308,7 +310,7 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
             seen.get_mut(&member.name).unwrap().answers.insert(query.key(), fact);
         }
     }
-    let membership = etcd.membership(ClusterFacts { cluster: &after, facts: &seen, recover_with: None });
+    let membership = etcd.membership().plan(ClusterFacts { cluster: &after, facts: &seen, recover_with: None });
     let refused = |(host, start): (&model::HostName, &Start)| match start {
         Start::Refused(note) => Some(format!("{host} {}", note.code)),
         _ => None,
@@ -332,7 +334,7 @@ fn members_that_etcd_does_not_know_by_the_files_name_and_address() {
 }
 
 /// Two hosts are added to a cluster of three that runs; what they have of etcd already is said by `seen`.
-fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]) -> components::Membership {
+fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]) -> components::MembershipPlan {
     let before = cluster(Preset::ThreeNode);
     let more = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [control] }\n    \
                 - { name: node5, address: 10.88.0.15, roles: [control] }\n";
@@ -361,10 +363,10 @@ fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]
             facts.get_mut(&member.name).unwrap().answers.insert(query.key(), fact);
         }
     }
-    etcd.membership(ClusterFacts { cluster: &after, facts: &facts, recover_with: None })
+    etcd.membership().plan(ClusterFacts { cluster: &after, facts: &facts, recover_with: None })
 }
 
-fn acts(membership: &components::Membership, host: &str) -> (bool, Vec<String>) {
+fn acts(membership: &components::MembershipPlan, host: &str) -> (bool, Vec<String>) {
     let host = model::HostName::from(host);
     let joins = matches!(membership.starts.get(&host), Some(Start::With { .. }));
     (joins, membership.then.get(&host).into_iter().flatten().map(Resource::key).collect())

@@ -33,13 +33,13 @@ fn well() -> Found {
 fn said(cluster: &Cluster, examined: Option<Examined>) -> (String, bool) {
     let host = &cluster.hosts[0];
     let facts = Facts { answers: [("export".to_owned(), Fact::Export(examined))].into(), ..Facts::default() };
-    let findings = mounts().findings(At { cluster, host, facts: &facts }).into_iter();
+    let findings = mounts().preflight().host_findings(At { cluster, host, facts: &facts }).into_iter();
     let words: Vec<_> = findings
         .filter(|f| f.note.code != "export-mounts")
         .map(|f| format!("{:?} {}", f.severity, f.note.code))
         .collect();
     let facts = [(host.name.clone(), facts)].into();
-    let starts = mounts().membership(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
+    let starts = mounts().membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
     (words.join(", "), matches!(starts.get(&host.name), Some(Start::Refused(_))))
 }
 

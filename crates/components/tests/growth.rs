@@ -65,7 +65,7 @@ fn every_mount_ends_before_the_first_starts_again() {
     ] {
         let each = ["a", "b", "c", "d"].into_iter().zip(hosts.split(' '));
         let facts: BTreeMap<HostName, _> = each.filter_map(|(host, word)| Some((host.into(), facts(word)?))).collect();
-        let starts = mounts.membership(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
+        let starts = mounts.membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
         let word = |host: &model::Host| {
             let sets = |resource| match resource {
                 Resource::File { path, content, .. } if path.ends_with(CLIENT) => {

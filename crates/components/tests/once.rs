@@ -39,15 +39,15 @@ fn it_needs_one_of_its_hosts_the_bricks_and_etcd() {
 fn no_server_is_left_running_that_the_bricks_know_nothing_of() {
     let cluster = model::parse(FILE).unwrap();
     let several = model::parse(&FILE.replace("once: true", "storage: true")).unwrap();
-    assert_eq!(services().unchangeable(&several, &cluster).unwrap().code, "once-was-several");
-    assert_eq!(services().unchangeable(&cluster, &several), None);
+    assert_eq!(services().preflight().change_refusal(&several, &cluster).unwrap().code, "once-was-several");
+    assert_eq!(services().preflight().change_refusal(&cluster, &several), None);
 
     let refused = |came_up: &[String]| {
         let runs = Fact::Unit(UnitFacts { exists: true, active: "active".to_owned(), ..UnitFacts::default() });
         let answers = [(FactQuery::Unit("nginx.service".to_owned()).key(), runs)].into();
         let facts = [(HostName::from("b"), Facts { answers, came_up: came_up.to_vec(), ..Facts::default() })].into();
         let starts =
-            services().membership(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None }).starts;
+            services().membership().plan(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None }).starts;
         matches!(&starts[&HostName::from("b")], Start::Refused(note) if note.code == "once-runs-already")
     };
     assert_eq!((refused(&[]), refused(&[wire::singleton::keeper("web")])), (true, false));

@@ -4,7 +4,7 @@
 
 mod common;
 
-use components::{At, Capability, Deployable};
+use components::{At, Capability, Deployable, Order};
 use model::Cluster;
 use wire::Resource;
 
@@ -94,7 +94,8 @@ fn balancers_stand_in_front_of_a_replicated_database_where_they_are_asked_for() 
     assert!(!piloted, "no agent holds the address of the database");
     let ports = components::by_id("balancer").unwrap().ports(&cluster, cluster.host(&"node4".into()).unwrap());
     assert_eq!(ports, [components::Port::Tcp(3306, components::Caller::Clients); 2]);
-    let probes = components::by_id("balancer").unwrap().probes(&cluster, cluster.host(&"node4".into()).unwrap());
+    let probes =
+        components::by_id("balancer").unwrap().monitoring().probes(&cluster, cluster.host(&"node4".into()).unwrap());
     assert_eq!(probes.iter().map(|p| p.name.as_str()).collect::<Vec<_>>(), ["writer", "reader"]);
 }
 
@@ -135,16 +136,9 @@ fn leaves_lead_to_their_components() {
 #[test]
 fn components_come_after_components_that_exist() {
     for component in components::all() {
-        for id in [
-            component.before(),
-            component.before_everywhere(),
-            component.after(),
-            component.after_everywhere(),
-            component.after_configuring(),
-            component.after_replacing(),
-        ]
-        .concat()
-        {
+        let Order { before, before_everywhere, after, after_everywhere, after_configuring, after_replacing, .. } =
+            component.descriptor().order;
+        for id in [before, before_everywhere, after, after_everywhere, after_configuring, after_replacing].concat() {
             assert!(components::by_id(id).is_some(), "{} names {id}", component.id());
         }
     }

@@ -55,7 +55,8 @@ fn every_candidate_for_a_virtual_ip_exports_whether_it_holds_it() {
             let resources = desired(&cluster, host);
             let mut files = resources.iter().filter_map(|(_, resource)| content(resource));
             let (_, agent) = files.find(|(path, _)| *path == Path::new(components::AGENT_CONFIGURATION)).unwrap();
-            let probes = components::on(&cluster, host).flat_map(|component| component.probes(&cluster, host));
+            let probes =
+                components::on(&cluster, host).flat_map(|component| component.monitoring().probes(&cluster, host));
             for probe in probes.filter(|probe| probe.name.starts_with("holds-")) {
                 assert!(agent.contains(&format!("\"{}\"", probe.name)), "{}: {}", host.name, probe.name);
             }

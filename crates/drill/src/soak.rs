@@ -49,7 +49,7 @@ fn words(cluster: &Cluster) -> Vec<String> {
     }
     for component in components::all() {
         for host in component.hosts(cluster) {
-            for fault in component.failures(cluster, host) {
+            for fault in component.failure_model().failure_modes(cluster, host, component.id()) {
                 let verb = match fault {
                     Fault::Kill { .. } => "kill",
                     Fault::Freeze { .. } => "freeze",

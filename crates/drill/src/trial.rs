@@ -270,7 +270,10 @@ fn parts(cluster: &Cluster) -> impl Iterator<Item = (String, Vec<&Host>)> {
 
 fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
     let here = components::hosts_of(cluster, part).iter().any(|h| h.name == host.name);
-    components::of_leaf(part).filter(|_| here).map(|c| c.failures_of(part, cluster, host)).unwrap_or_default()
+    components::of_leaf(part)
+        .filter(|_| here)
+        .map(|c| c.failure_model().failure_modes(cluster, host, part))
+        .unwrap_or_default()
 }
 
 fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) -> Result<Trial, Misunderstood> {

@@ -283,7 +283,7 @@ fn last_words(mut pipe: impl Read) -> Vec<String> {
 
 /// The programs of an image that can be called on the host.
 pub(crate) static TOOLS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-    let packages = components::all().iter().flat_map(|component| component.packages());
+    let packages = components::all().iter().flat_map(|component| component.descriptor().packages);
     packages.flat_map(|package| package.programs).copied().collect::<BTreeSet<_>>().into_iter().collect()
 });
 

@@ -48,7 +48,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
         }
         store.disown(&entry.key)?;
     }
-    for path in components::all().iter().flat_map(|component| component.data_directories()) {
+    for path in components::all().iter().flat_map(|component| component.descriptor().data_directories) {
         if Path::new(path).exists() {
             if delete_data {
                 fs::remove_dir_all(path).map_err(Error::file("cannot remove", path))?;

@@ -289,7 +289,7 @@ fn names_and_kubernetes_add_ons_raise_alerts() {
         ("kube-addons", "dns", "QuorateKubeAddonsDns"),
         ("kube-etcd-proxy", "reads", "QuorateKubeEtcdProxyDown:node1"),
     ] {
-        let watched = components::by_id(id).unwrap().watched(&cluster, cluster.masters()[0]);
+        let watched = components::by_id(id).unwrap().monitoring().agent_probes(&cluster, cluster.masters()[0]);
         assert!(watched.iter().any(|(verdict, probe)| verdict.is_none() && probe.name == name), "{alert}");
         let failing = format!("quorate_probe_ok{{component=\"{id}\",name=\"{name}\"}} 0\n");
         let alarms = evaluate(&cluster, &[failing.as_str()]);
@@ -321,7 +321,7 @@ fn a_stopped_daemon_is_reported_unless_that_is_expected() {
     let (cluster, none) = (cluster(NOTIFY), Alarms::new());
     let daemons = [("notify", "QuorateNotifyDown:node3"), ("watchdog", "QuorateWatchdogDown:node3")];
     for (id, alert) in daemons {
-        let watched = components::by_id(id).unwrap().watched(&cluster, &cluster.hosts[2]);
+        let watched = components::by_id(id).unwrap().monitoring().agent_probes(&cluster, &cluster.hosts[2]);
         assert!(watched.iter().any(|(verdict, probe)| verdict.is_none() && probe.name == "runs"), "{id}");
         let alarms = |more: &str, changing| {
             let metrics = scrape(&cluster, &["", "", &(failed(id, "runs") + more)]);

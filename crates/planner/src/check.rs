@@ -77,7 +77,8 @@ fn reaches(plan: &Plan, from: &str, to: &str) -> bool {
 /// At most one member bootstraps a cluster by itself. (A bootstrap in which all members take part is one act.)
 fn initial_members(plan: &Plan) -> Vec<Flaw> {
     let alone = |step: &&Step| {
-        components::by_id(&step.component).is_some_and(|c| step.resources.iter().any(|r| c.bootstraps_alone(r)))
+        components::by_id(&step.component)
+            .is_some_and(|c| step.resources.iter().any(|r| c.membership().is_bootstrap_flag(r)))
     };
     let bootstrapping: Vec<_> = plan.steps.iter().filter(alone).collect();
     let before =

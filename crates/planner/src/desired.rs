@@ -67,9 +67,9 @@ pub fn parts(
         for host in component.hosts(cluster) {
             let Some(facts) = facts.get(&host.name) else { continue };
             let at = At { cluster, host, facts };
-            let packages = component.packages();
+            let packages = component.descriptor().packages;
             let resources = match supply {
-                Supply::Image(image) => component.in_image(at, image),
+                Supply::Image(image) => installed::desired(component, at, image),
                 Supply::Newest if packages.iter().any(|package| package.only_for.is_none()) => {
                     installed::newest(component.desired(at))
                 }
@@ -80,7 +80,7 @@ pub fn parts(
             };
             parts.push(Part { component, host: host.name.clone(), resources, once: false });
         }
-        if let Some(once) = component.once(view) {
+        if let Some(once) = component.cluster_resources(view) {
             parts.push(Part { component, host: once.through, resources: once.resources, once: true });
         }
     }

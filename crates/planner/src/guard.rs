@@ -66,7 +66,8 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
             let others = seen.cluster.hosts.iter().map(|h| &h.name).filter(|name| *name != host);
             let down: Vec<&HostName> = others.filter(lacks).collect();
             // Who is to stand in there may be waiting for this very step: a new replica, until the primary's agent knows of it.
-            let unnoticed = components::by_id(component).is_some_and(|c| c.restarts_unnoticed(seen.cluster));
+            let unnoticed =
+                components::by_id(component).is_some_and(|c| c.disruption().restarts_transparently(seen.cluster));
             if unnoticed && !down.is_empty() && down.iter().all(|name| seen.up(component, name)) {
                 continue;
             }

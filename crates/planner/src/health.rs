@@ -113,7 +113,7 @@ impl ClusterReports<'_> {
 
 /// Whether a component, or this part of it, has probes on a host.
 fn probed(component: &dyn Component, leaf: &str, cluster: &Cluster, host: &model::Host) -> bool {
-    component.probes(cluster, host).iter().any(|probe| leaf == component.id() || probe.component == leaf)
+    component.monitoring().probes(cluster, host).iter().any(|probe| leaf == component.id() || probe.component == leaf)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -228,8 +228,8 @@ impl Health {
     /// backup, which stays as it is until somebody makes another.
     pub fn settled(&self, cluster: &Cluster) -> bool {
         let stays = |c: &ComponentHealth| {
-            components::of_leaf(&c.component)
-                .is_some_and(|k| k.hosts(cluster).iter().all(|h| k.awaits(cluster, h).is_empty()))
+            let Some(k) = components::of_leaf(&c.component) else { return false };
+            k.hosts(cluster).iter().all(|h| k.monitoring().readiness_probes(cluster, h).is_empty())
         };
         let rests = |c: &ComponentHealth| {
             let resting = c.notes.iter().filter(|(_, note)| note.code == MAINTENANCE).count();
@@ -291,7 +291,7 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
         .iter()
         .flat_map(|component| component.parts(seen.cluster).into_iter().map(move |part| (*component, part)))
         .filter_map(|(component, (leaf, hosts))| {
-            let together = component.together(seen.cluster, seen.reports);
+            let together = component.monitoring().cross_host_faults(seen.cluster, seen.reports);
             let probed: Vec<_> = hosts.iter().filter(|h| probed(component, &leaf, seen.cluster, h)).collect();
             let of_part = |(_, note): &(HostName, Note)| leaf == component.id() || note.args.get("part") == Some(&leaf);
             let notes = probed.iter().flat_map(|h| notes_of(seen, &leaf, &h.name));
@@ -305,7 +305,7 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
             })
         })
         .collect::<Vec<_>>();
-    remarks.extend(components::all().iter().flat_map(|c| c.remarks(seen.cluster, seen.reports)));
+    remarks.extend(components::all().iter().flat_map(|c| c.monitoring().remarks(seen.cluster, seen.reports)));
     let hosts: Vec<_> = seen.cluster.hosts.iter().map(|host| host_health(seen, host, &components)).collect();
     let worst = capabilities.iter().map(|c| c.state).max().unwrap_or(State::Healthy);
     let any_wrong = hosts.iter().any(|h| h.state != State::Healthy);
@@ -457,5 +457,5 @@ pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
 
 /// Every probe of a host, as its components define them.
 pub fn probes(cluster: &Cluster, host: &model::Host) -> Vec<wire::Probe> {
-    components::on(cluster, host).flat_map(|c| c.probes(cluster, host)).collect()
+    components::on(cluster, host).flat_map(|c| c.monitoring().probes(cluster, host)).collect()
 }

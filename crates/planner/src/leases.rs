@@ -24,7 +24,7 @@ pub(crate) fn reports_for(
     let foundation = components::foundation(seen.cluster, capability);
     // A control plane that shares the store must write to it.
     let writes = |report: &ProbeReport| {
-        let rules = components::by_id(&report.component).map(|store| store.rules(seen.cluster)).unwrap_or_default();
+        let rules = components::by_id(&report.component).map_or(vec![], |c| c.failure_model().rules(seen.cluster));
         rules.iter().any(|(served, _)| *served != Capability::Coordination && foundation.contains(served))
     };
     if !foundation.contains(&Capability::Coordination)
@@ -49,7 +49,7 @@ pub(crate) fn reports_for_restart(
 ) -> Option<BTreeMap<HostName, Vec<ProbeReport>>> {
     seen.reports.values().flatten().find(|r| r.component == component && r.readings.contains_key(READ_ONLY))?;
     let stays = |_: &str, other: &HostName| other != host;
-    let rules = components::by_id(component)?.rules(seen.cluster);
+    let rules = components::by_id(component)?.failure_model().rules(seen.cluster);
     if !rules.iter().all(|(_, rule)| rule.holds(Losses::AtOnce, &stays)) {
         return None;
     }

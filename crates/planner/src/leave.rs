@@ -28,8 +28,8 @@ pub enum Move {
 
 /// In their order. Each can be done again.
 pub fn moves(cluster: &Cluster, host: &HostName) -> Vec<Move> {
-    let removals =
-        components::all().iter().map(|c| (c.id(), c.remove_member(cluster, host))).filter(|(_, r)| !r.is_empty());
+    let removals = components::all().iter().map(|c| (c.id(), c.membership().remove_member(cluster, host)));
+    let removals = removals.filter(|(_, r)| !r.is_empty());
     // A drain may be refused, so it comes while the host still has all its votes.
     let (drains, votes): (Vec<_>, Vec<_>) =
         removals.partition(|(_, resources)| resources.iter().any(Resource::takes_long));
@@ -112,8 +112,8 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
 fn grows(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
     let keeps = |host: &Host| groups(before, host).all(|c| c.hosts(both).iter().any(|h| h.name == host.name));
     before.hosts.iter().all(keeps)
-        && components::all().iter().all(|component| component.unchangeable(before, both).is_none())
-        && lacking(both, former).iter().all(|component| component.joins_afterwards())
+        && components::all().iter().all(|component| component.preflight().change_refusal(before, both).is_none())
+        && lacking(both, former).iter().all(|component| component.descriptor().replacement_joins_later)
 }
 
 /// Replacements that were begun.

@@ -3,7 +3,7 @@
 
 use std::net::IpAddr;
 
-use components::Addresses;
+use components::VipRoles;
 use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Through, Vip};
 use wire::{Probe, Progress};
 
@@ -86,11 +86,11 @@ pub fn first(between: &Cluster) -> Selection {
 
 /// What makes names point to the new addresses, and balancers take nobody in at the former ones.
 pub fn last(between: &Cluster) -> Selection {
-    of(between, |addresses| addresses.leads)
+    of(between, |addresses| addresses.redirects)
 }
 
-fn of(between: &Cluster, part: fn(&Addresses) -> bool) -> Selection {
-    let only = components::all().iter().filter(|c| part(&c.addresses(between))).map(|c| c.id().to_owned());
+fn of(between: &Cluster, part: fn(&VipRoles) -> bool) -> Selection {
+    let only = components::all().iter().filter(|c| part(&c.disruption().vip_roles(between))).map(|c| c.id().to_owned());
     Selection { only: only.collect(), ..Selection::default() }
 }
 

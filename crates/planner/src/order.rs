@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{LEFTOVERS, Membership, Rollout, Start, VIP};
+use components::{LEFTOVERS, MembershipPlan, Rollout, Start, VIP};
 use model::HostName;
 use wire::Resource;
 
 use crate::plan::{ChangeKind, Stage, Step};
 
 /// Fills in what each step needs.
-pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership>) {
+pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, MembershipPlan>) {
     connect(steps, memberships);
     start_new_servers_first(steps);
     follow_replacements(steps);
@@ -20,7 +20,7 @@ pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership
 
 /// Ties the steps together: configuration before running, other components' work before this one's, one host after
 /// another where a change disturbs, initial members before joiners.
-fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
+fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
     let all: Vec<(String, String, HostName, Stage, bool)> =
         steps.iter().map(|s| (s.id.clone(), s.component.clone(), s.host.clone(), s.stage, s.disturbs)).collect();
     let turns = turns(steps, memberships);
@@ -40,9 +40,9 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
         let bootstraps = |host: &HostName| matches!(start(host), Some(Start::With { after, .. }) if after.is_empty());
         let initial_member = bootstraps(&step.host);
         let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
-        let first = |id: &str| components::by_id(id).is_some_and(|c| c.prepares_host());
+        let first = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.prepares_host);
         let signs = step.signs();
-        let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.names_package_source());
+        let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.names_package_source);
         let installs = step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. }));
         let for_packages = |other: &str| match names_source(&step.component) {
             true => after.contains(&other),
@@ -69,7 +69,8 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, Membership>) {
                 Stage::Run => {
                     let earlier = after.contains(&other.as_str());
                     let everywhere = after_everywhere.contains(&other.as_str());
-                    let configured = component.is_some_and(|c| c.after_configuring().contains(&other.as_str()));
+                    let configured =
+                        component.is_some_and(|c| c.descriptor().order.after_configuring.contains(&other.as_str()));
                     (same_host && *other == step.component && *stage == Stage::Configure)
                         // What one host cannot get, such as an image, disturbs no other one.
                         || (*other == step.component && *stage == Stage::Configure && step.rolls_back() && step.disturbs)
@@ -124,7 +125,8 @@ fn start_new_servers_first(steps: &mut [Step]) {
 fn follow_replacements(steps: &mut [Step]) {
     for at in 0..steps.len() {
         let step = &steps[at];
-        let followed = components::by_id(&step.component).map(|c| c.after_replacing()).unwrap_or_default();
+        let followed =
+            components::by_id(&step.component).map(|c| c.descriptor().order.after_replacing).unwrap_or_default();
         let reloads = |run: &Step| {
             run.needs.contains(&step.id)
                 && run.component == step.component
@@ -217,10 +219,10 @@ fn follows_leftovers(id: &str) -> bool {
 
 /// Which disturbing step of the same component each one comes after: in the order of the hosts, but for the member whose
 /// disturbance costs most.
-fn turns(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> BTreeMap<String, String> {
+fn turns(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> BTreeMap<String, String> {
     let mut rows: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
     for step in steps {
-        let in_turn = components::by_id(&step.component).is_some_and(|c| c.rollout() == Rollout::OneByOne);
+        let in_turn = components::by_id(&step.component).is_some_and(|c| c.descriptor().rollout == Rollout::OneByOne);
         if step.disturbs && in_turn {
             rows.entry(&step.component).or_default().push(step);
         }
@@ -228,7 +230,7 @@ fn turns(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> BTreeMap<S
     let mut turns = BTreeMap::new();
     for (component, mut row) in rows {
         let last = memberships.get(component).and_then(|m| m.last.as_ref());
-        let comes_first = |step: &Step, membership: &Membership| {
+        let comes_first = |step: &Step, membership: &MembershipPlan| {
             let by_act = step.resources.iter().any(Resource::disturbs)
                 && membership.first.iter().any(|(host, _)| *host == step.host);
             by_act || restarted_first(step, membership).next().is_some()
@@ -242,7 +244,7 @@ fn turns(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> BTreeMap<S
 }
 
 /// The units of a step that [come first](Membership::first).
-pub(crate) fn restarted_first<'a>(step: &'a Step, membership: &'a Membership) -> impl Iterator<Item = &'a str> {
+pub(crate) fn restarted_first<'a>(step: &'a Step, membership: &'a MembershipPlan) -> impl Iterator<Item = &'a str> {
     let restarts =
         |unit: &&str| step.changes.iter().any(|c| c.kind == ChangeKind::Restart && c.key == format!("unit:{unit}"));
     membership.first.iter().filter(|(host, _)| *host == step.host).map(|(_, unit)| unit.as_str()).filter(restarts)

@@ -111,7 +111,7 @@ impl Step {
     /// The components that are down on its host while it disturbs: its own first.
     pub fn disturbed(&self, cluster: &Cluster) -> Vec<&str> {
         let own = components::by_id(&self.component);
-        let along = self.resources.iter().filter_map(|act| own?.takes_along(cluster, &self.host, act));
+        let along = self.resources.iter().filter_map(|act| own?.disruption().also_disrupts(cluster, &self.host, act));
         let mut all = vec![self.component.as_str()];
         along.for_each(|component| all.push(component));
         all
@@ -136,7 +136,7 @@ impl Step {
 
     /// Whether the host goes back to what it had if the step fails.
     pub fn rolls_back(&self) -> bool {
-        self.stage == Stage::Run && components::by_id(&self.component).is_some_and(|c| c.rolls_back())
+        self.stage == Stage::Run && components::by_id(&self.component).is_some_and(|c| c.descriptor().rolls_back)
     }
 
     /// Whether it only clears the way, so that what follows can be decided by another look.

@@ -124,12 +124,12 @@ fn of_components(check: &mut Check<'_>) {
     for note in disagreements(cluster, check.facts) {
         check.over_all(Severity::Warning, note);
     }
-    for (severity, note) in components::all().iter().flat_map(|component| component.findings_in_file(cluster)) {
+    for (severity, note) in components::all().iter().flat_map(|c| c.preflight().file_findings(cluster)) {
         check.over_all(severity, note);
     }
     for (host, facts) in check.hosts() {
         let at = components::At { cluster, host, facts };
-        for found in components::on(cluster, host).flat_map(|component| component.findings(at)) {
+        for found in components::on(cluster, host).flat_map(|component| component.preflight().host_findings(at)) {
             if found.of_cluster {
                 check.once(found.severity, found.note);
             } else {
@@ -219,7 +219,7 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries.push(ports::query(cluster, host).into());
     queries.extend(disks::queries(cluster, host).into_iter().map(Into::into));
     queries.extend(versions::queries(cluster, host));
-    queries.extend(components::on(cluster, host).flat_map(|c| c.checks(cluster, host)));
+    queries.extend(components::on(cluster, host).flat_map(|c| c.preflight().extra_queries(cluster, host)));
     queries.extend(upgrade::noted(cluster, host));
     queries
 }

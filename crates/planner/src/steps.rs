@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{ClusterFacts, Membership, Start};
+use components::{ClusterFacts, MembershipPlan, Start};
 use model::{Cluster, HostName};
 use wire::{Comparison, Difference, Facts, Note, Resource, UnitEffect, code};
 
@@ -35,11 +35,12 @@ pub struct Comparisons<'a> {
 pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     let parts = parts(cluster, seen.facts, seen.recover_with, seen.supply);
     let mut steps: Vec<Step> = Vec::new();
-    let mut memberships: BTreeMap<&str, Membership> = BTreeMap::new();
+    let mut memberships: BTreeMap<&str, MembershipPlan> = BTreeMap::new();
     for part in &parts {
         let id = part.component.id();
         let membership = memberships.entry(id).or_insert_with(|| {
-            part.component.membership(ClusterFacts { cluster, facts: seen.facts, recover_with: seen.recover_with })
+            let view = ClusterFacts { cluster, facts: seen.facts, recover_with: seen.recover_with };
+            part.component.membership().plan(view)
         });
         if part.once {
             steps.extend(once(part, seen));
@@ -104,9 +105,9 @@ fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
 }
 
 /// Whether a change is made together with the restart that it needs, on one host after another.
-fn rolls(part: &Part, seen: Comparisons<'_>, membership: &Membership, resource: &Resource) -> bool {
+fn rolls(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resource: &Resource) -> bool {
     let of = |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
-    if !(part.component.rolls_back() || matches!(resource, Resource::ServerSettings { .. })) {
+    if !(part.component.descriptor().rolls_back || matches!(resource, Resource::ServerSettings { .. })) {
         return of(resource).is_some_and(|difference| resource.rolls(difference));
     }
     let touches = resource.touches();
@@ -126,7 +127,7 @@ fn rolls(part: &Part, seen: Comparisons<'_>, membership: &Membership, resource: 
 }
 
 /// The changes of everything but units.
-fn configure(part: &Part, seen: Comparisons<'_>, membership: &Membership) -> Option<Step> {
+fn configure(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan) -> Option<Step> {
     let mut step = step(part, Stage::Configure, CONFIGURE_LIMIT);
     let rolls = |r: &&Resource| rolls(part, seen, membership, r);
     collect(&mut step, part.resources.iter().filter(|r| !r.is_unit() && !rolls(r)), &part.host, seen);
@@ -162,7 +163,7 @@ fn run(
     part: &Part,
     seen: Comparisons<'_>,
     configure: Option<&Step>,
-    membership: &Membership,
+    membership: &MembershipPlan,
 ) -> Option<Step> {
     let start = membership.starts.get(&part.host);
     let mut step = step(part, Stage::Run, RUN_LIMIT);
@@ -220,7 +221,7 @@ fn run(
             Some(Start::Plain) | None => {}
         }
         let view = ClusterFacts { cluster, facts: seen.facts, recover_with: seen.recover_with };
-        if let Some(limit) = start.and_then(|start| part.component.start_limit(view, &part.host, start)) {
+        if let Some(limit) = start.and_then(|it| part.component.membership().start_timeout_s(view, &part.host, it)) {
             step.limit_s = limit;
         }
     }
@@ -232,7 +233,7 @@ fn run(
     let kind = |act: &Resource| if act.disturbs() { ChangeKind::Restart } else { ChangeKind::Change };
     step.changes.extend(then.iter().map(|act| of_act(act, kind(act))));
     if let Some(host) = cluster.host(&part.host).filter(|_| !then.iter().any(Resource::ends_step)) {
-        step.awaits = part.component.awaits(cluster, host);
+        step.awaits = part.component.monitoring().readiness_probes(cluster, host);
     }
     Some(step)
 }
@@ -291,14 +292,14 @@ fn unit_change(changes: &[wire::Change]) -> ChangeKind {
 }
 
 /// Where a service that runs once is restarted.
-fn once_restarts(step: &Step, memberships: &BTreeMap<&str, Membership>) -> Vec<Note> {
+fn once_restarts(step: &Step, memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
     let units = memberships.get(step.component.as_str()).into_iter().flat_map(|m| order::restarted_first(step, m));
     let note = |service| Note::new("plan-once-restarts").with("service", service).with("host", &step.host);
     units.filter_map(wire::singleton::of_keeper).map(note).collect()
 }
 
 /// Where clients are connected to a member that restarts.
-fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, Membership>) -> Vec<Note> {
+fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
     let serves = |step: &&Step| {
         let last = memberships.get(step.component.as_str()).and_then(|m| m.last.as_ref());
         step.disturbs && step.blocked.is_none() && last == Some(&step.host)
@@ -312,7 +313,7 @@ fn connections_cut(part: &Part, steps: &[Step]) -> Option<Note> {
     let restarts =
         |step: &&Step| step.changes.iter().any(|c| matches!(c.kind, ChangeKind::Reload | ChangeKind::Restart));
     let of = |step: &&Step| step.component == part.component.id() && step.host == part.host && !part.once;
-    let step = steps.iter().filter(of).find(restarts).filter(|_| part.component.cuts_connections())?;
+    let step = steps.iter().filter(of).find(restarts).filter(|_| part.component.descriptor().drops_connections)?;
     Some(Note::new("plan-connections-cut").with("host", &step.host).with("step", &step.id))
 }
 

@@ -18,7 +18,9 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
     let starting: Vec<_> = plan.steps.iter().filter(|step| does(step, ChangeKind::Start)).collect();
     let reached = |_: &str, host: &HostName| !plan.absent.contains_key(host);
     let now = |c: &str, host: &HostName| reached(c, host) && !starting.iter().any(|step| is_of(before, step, c, host));
-    let noticed = |step: &Step| components::by_id(&step.component).is_some_and(|c| !c.restarts_unnoticed(before));
+    let noticed = |step: &Step| {
+        components::by_id(&step.component).is_some_and(|c| !c.disruption().restarts_transparently(before))
+    };
     let restarts = |step: &&Step| step.blocked.is_none() && (step.disturbs || does(step, ChangeKind::Restart));
     let restarting: Vec<_> = plan.steps.iter().filter(restarts).filter(|step| noticed(step)).collect();
     let mut notes = Vec::new();

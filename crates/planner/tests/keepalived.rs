@@ -72,7 +72,7 @@ fn assert_agents_can_answer(before: &Cluster, transition: &Cluster) {
     if first(transition).only.contains(&"agent".to_owned()) {
         return;
     }
-    let known = components::by_id("vip").unwrap().choices(before);
+    let known = components::by_id("vip").unwrap().monitoring().elections(before);
     for former in transition.endpoints.iter().filter(|e| e.former) {
         let (_, new) = transition.vips().find(|(e, _)| e.name == former.name && !e.former).unwrap();
         let name = format!("vip-{}", former.name);

@@ -88,7 +88,7 @@ fn waits_for(plan: &Plan, step: &str, other: &str) -> bool {
 
 fn refusal(version: &str, facts: &Hosts) -> Option<String> {
     let view = ClusterFacts { cluster: &cluster(version), facts, recover_with: None };
-    let starts = components::by_id("kubernetes").unwrap().membership(view).starts.into_values();
+    let starts = components::by_id("kubernetes").unwrap().membership().plan(view).starts.into_values();
     starts
         .filter_map(|start| if let Start::Refused(note) = start { Some(note) } else { None })
         .map(|note| note.args.get("why").cloned().unwrap_or(note.code))
@@ -196,11 +196,14 @@ fn the_grpc_proxy_follows_the_balancer_and_a_worker_with_its_key_costs_all_autho
     let mut hosts = bare(&grpc);
     let runs = Fact::Unit(wire::facts::UnitFacts { exists: true, enabled: true, active: "active".to_owned() });
     hosts.values_mut().for_each(|facts| drop(facts.answers.insert("unit:etcd.service".to_owned(), runs.clone())));
-    let refused = proxy.membership(ClusterFacts { cluster: &grpc, facts: &hosts, recover_with: None }).starts;
+    let refused = proxy.membership().plan(ClusterFacts { cluster: &grpc, facts: &hosts, recover_with: None }).starts;
     assert_eq!(refused.into_keys().collect::<Vec<_>>(), [HostName::from("extra")]);
     assert!(proxy.hosts(&plain).is_empty() && proxy.hosts(&none).is_empty());
-    assert_eq!(proxy.unchangeable(&grpc, &plain).unwrap().code, "kubernetes-proxy-goes-first");
-    assert_eq!([proxy.unchangeable(&plain, &grpc), proxy.unchangeable(&grpc, &none)], [None, None]);
+    assert_eq!(proxy.preflight().change_refusal(&grpc, &plain).unwrap().code, "kubernetes-proxy-goes-first");
+    assert_eq!(
+        [proxy.preflight().change_refusal(&plain, &grpc), proxy.preflight().change_refusal(&grpc, &none)],
+        [None, None]
+    );
     let known = |cluster| components::kubernetes::authorities::replace::known_to(cluster, &["extra".into()]);
     assert_eq!(known(&plain), [kubernetes::CLIENT_CA]);
     assert_eq!(known(&grpc), kubernetes::AUTHORITIES);
@@ -331,7 +334,8 @@ fn containerd_and_the_kubelet_must_have_a_protocol_in_common() {
         let at = At { cluster: &cluster, host: &cluster.hosts[4], facts: &facts };
         components::by_id("containerd")
             .unwrap()
-            .findings(at)
+            .preflight()
+            .host_findings(at)
             .iter()
             .map(|it| it.note.args["needs"].clone())
             .collect::<String>()
@@ -347,7 +351,7 @@ fn what_pods_and_certificates_have_cannot_change() {
     let before = cluster("1.29.4");
     let refusal = |from: &str, to: &str| {
         let after = model::parse(&EXAMPLE.replace("names:", "ports: [6443], names:").replace(from, to)).unwrap();
-        components::by_id("containerd").unwrap().unchangeable(&before, &after).map(|note| note.code)
+        components::by_id("containerd").unwrap().preflight().change_refusal(&before, &after).map(|note| note.code)
     };
     assert_eq!(refusal("api.example.com", "other.example.com"), None);
     for (from, to, code) in [
@@ -461,7 +465,8 @@ fn no_node_loses_the_mount_under_its_volumes() {
         model::parse(&format!("{file}  storage: {{ glusterfs: {{}}, {mounts} }}\n")).unwrap()
     };
     let before = with("storageClass: a", "");
-    let refused = |after| components::by_id("containerd").unwrap().unchangeable(&before, &after).is_some();
+    let refused =
+        |after| components::by_id("containerd").unwrap().preflight().change_refusal(&before, &after).is_some();
     assert!(refused(with("storageClass: a", "mounts: [{ path: /other }]")) && refused(with("", "")));
     assert!(!refused(with("storageClass: b", "")) && !refused(with("", "mounts: [{ path: /shared }]")));
 
@@ -469,8 +474,9 @@ fn no_node_loses_the_mount_under_its_volumes() {
         let file = EXAMPLE.replace("1.29.4", &format!("1.29.4, {class}"));
         model::parse(&format!("{file}  storage: {{ external: {{ address: {server}, export: /data }} }}\n")).unwrap()
     };
-    let refused =
-        |class, server| components::by_id("containerd").unwrap().unchangeable(&on(class, "a"), &on(class, server));
+    let refused = |class, server| {
+        components::by_id("containerd").unwrap().preflight().change_refusal(&on(class, "a"), &on(class, server))
+    };
     assert_eq!(refused("storageClass: a", "b").unwrap().to_string(), "kubernetes-export-stays was=a:/data");
     assert_eq!([refused("storageClass: a", "a"), refused("", "b")], [None, None]);
 }

@@ -149,7 +149,7 @@ pub fn reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostNam
 pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> Vec<Note> {
     let of_step = async |step: &planner::Step| {
         let (component, host) = (components::by_id(&step.component)?, cluster.host(&step.host)?);
-        let mut queries = component.checks(cluster, host);
+        let mut queries = component.preflight().extra_queries(cluster, host);
         // The package sources say nothing about packages that come from an image.
         let mut resources =
             plan.steps.iter().filter(|other| other.host == step.host).flat_map(|other| &other.resources);
@@ -158,12 +158,13 @@ pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> 
         }
         let link = fleet.links.get(&step.host).filter(|_| !queries.is_empty())?;
         let facts = link.call(call::facts(queries), FACTS_LIMIT).await.ok()?;
-        let findings = component.findings(components::At { cluster, host, facts: &facts }).into_iter();
+        let findings = component.preflight().host_findings(components::At { cluster, host, facts: &facts }).into_iter();
         let notes =
             findings.map(|found| Note::new("plan-on-host").with("host", &host.name).with_note("warning", &found.note));
         Some(notes.collect::<Vec<_>>())
     };
-    let steps = plan.steps.iter().filter(|step| components::by_id(&step.component).is_some_and(|c| c.rolls_back()));
+    let steps =
+        plan.steps.iter().filter(|step| components::by_id(&step.component).is_some_and(|c| c.descriptor().rolls_back));
     let one_per_host: BTreeMap<_, _> = steps.map(|step| ((&step.host, &step.component), step)).collect();
     join_all(one_per_host.into_values().map(of_step)).await.into_iter().flatten().flatten().collect()
 }

@@ -18,7 +18,7 @@ const TRIES: usize = 3;
 pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
     let mut all = Vec::new();
     for component in components::all() {
-        for (name, probe) in component.status_probes(cluster) {
+        for (name, probe) in component.monitoring().status_probes(cluster) {
             let hosts = component.hosts(cluster);
             let links: Vec<_> = hosts.into_iter().filter_map(|host| fleet.links.get(&host.name)).collect();
             all.extend(check(&links, name, probe).await);

@@ -66,7 +66,7 @@ fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
 /// Has components move others' work away from those of these hosts that were reached, one host after another.
 pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     for component in components::all() {
-        let drained = component.drains(cluster, hosts);
+        let drained = component.disruption().hosts_to_drain(cluster, hosts);
         if drained.is_empty() {
             continue;
         }

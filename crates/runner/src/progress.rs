@@ -67,7 +67,7 @@ pub fn addressed(
     partly: &BTreeSet<HostName>,
 ) -> BTreeSet<HostName> {
     // What decides who holds which address on a host.
-    let places = |id: &str| components::by_id(id).is_some_and(|c| c.addresses(cluster).places);
+    let places = |id: &str| components::by_id(id).is_some_and(|c| c.disruption().vip_roles(cluster).assigns);
     let undone = |host: &HostName, all: bool| {
         outcomes.iter().any(|(id, outcome)| {
             let mut parts = id.split('/');

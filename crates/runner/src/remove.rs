@@ -68,7 +68,9 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
         return Err(Note::new("remove-last").with("capability", capability.id()).into());
     }
     // The run that follows would refuse it too, when the hosts are gone.
-    if let Some(note) = components::all().iter().find_map(|component| component.unchangeable(before, after)) {
+    if let Some(note) =
+        components::all().iter().find_map(|component| component.preflight().change_refusal(before, after))
+    {
         return Err(note.into());
     }
     keeps_its_group(before, after.database_members().len())?;
@@ -99,7 +101,8 @@ pub fn keeps_its_group(before: &Cluster, stay: usize) -> Result<(), Note> {
 
 /// A host that this machine cannot log in to may serve the other hosts all the same.
 async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) -> Result<(), Note> {
-    let probes: Vec<_> = components::on(cluster, lost).filter_map(|it| it.liveness_probe(cluster, lost)).collect();
+    let probes: Vec<_> =
+        components::on(cluster, lost).filter_map(|it| it.membership().liveness_probe(cluster, lost)).collect();
     if probes.is_empty() {
         return Ok(());
     }

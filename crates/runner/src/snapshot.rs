@@ -42,7 +42,7 @@ pub type Which = Option<&'static str>;
 
 fn group(which: Which) -> Result<(&'static dyn Component, Snapshots), Note> {
     let mut meant = components::all().iter().filter(|component| which.is_none_or(|id| component.id() == id));
-    let found = meant.find_map(|component| Some((*component, component.snapshots()?)));
+    let found = meant.find_map(|component| Some((*component, component.membership().snapshots()?)));
     found.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", "-"))
 }
 
@@ -105,7 +105,8 @@ pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Resu
     let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
     let absent = members.filter(|host| !facts.contains_key(host)).collect();
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
-    let remembering = components::all().iter().filter(|c| which.is_none() && c.remembers(view).is_some());
+    let remembering =
+        components::all().iter().filter(|c| which.is_none() && c.membership().has_stale_state(view).is_some());
     let hosts = remembering.flat_map(|c| c.hosts(cluster)).map(|host| host.name.clone());
     let unheard = hosts.filter(|host| !facts.contains_key(host)).collect();
     Ok(Members { facts, works, with_data, absent, unheard })
@@ -132,7 +133,8 @@ pub async fn restore(
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
     let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
-    let restarts = which.is_none() && components::all().iter().any(|c| c.remembers(view).is_some() && all_there(*c));
+    let restarts = which.is_none()
+        && components::all().iter().any(|c| c.membership().has_stale_state(view).is_some() && all_there(*c));
     if outcome.is_ok() && restarts {
         forgotten(cluster, fleet).await;
     }
@@ -173,7 +175,7 @@ async fn forgotten(cluster: &Cluster, fleet: &mut Fleet) {
     while begun.elapsed() < FORGETS {
         let facts = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
         let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
-        if components::all().iter().all(|c| c.remembers(view) != Some(true)) {
+        if components::all().iter().all(|c| c.membership().has_stale_state(view) != Some(true)) {
             return;
         }
         tokio::time::sleep(PAUSE).await;

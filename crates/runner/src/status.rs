@@ -132,7 +132,7 @@ fn late(answers: &Probed) -> BTreeSet<HostName> {
 
 /// Which image the engines run in, and what they are.
 fn of_image(image: &Image) -> Note {
-    let engines = components::all().iter().filter_map(|c| c.engine()).map(|engine| engine.package);
+    let engines = components::all().iter().filter_map(|c| c.descriptor().engine).map(|engine| engine.package);
     let mut engines: Vec<_> =
         engines.filter_map(|name| Some(format!("{name} {}", image.packages.get(name)?.version))).collect();
     engines.sort_unstable();

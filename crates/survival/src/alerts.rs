@@ -5,7 +5,7 @@
 //! `quorate_probe_ok`, which every agent exports; an agent that vanished counts as members that do not work, so silence
 //! never looks like health.
 
-use components::{Component, Losses, Rule, Scope, Watch};
+use components::{AlertRule, Component, Losses, Rule, Scope};
 use model::{Capability, Cluster, HostName};
 use serde::Serialize;
 use wire::{Note, ProbeKind};
@@ -60,7 +60,7 @@ pub struct Alert {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadingAlert {
     pub component: &'static str,
-    pub watch: Watch,
+    pub watch: AlertRule,
 }
 
 impl ReadingAlert {
@@ -78,7 +78,8 @@ impl ReadingAlert {
 /// Every alert of a cluster that does not count members.
 pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
     let all = components::all().iter();
-    all.flat_map(|c| c.watches(cluster).into_iter().map(|watch| ReadingAlert { component: c.id(), watch })).collect()
+    let rules = all.map(|c| (c.id(), c.monitoring().alert_rules(cluster)));
+    rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| ReadingAlert { component, watch })).collect()
 }
 
 fn prometheus_name(id: &str) -> String {
@@ -176,7 +177,6 @@ pub fn of_cluster(expression: &str, cluster: &str) -> String {
 pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
     let mut alerts: Vec<Alert> = components::all()
         .iter()
-        .filter(|c| c.counted())
         .flat_map(|c| c.parts(cluster).into_iter().flat_map(|part| of_part(cluster, *c, part)))
         .collect();
     for scope in components::scopes(cluster).iter().filter(|scope| scope.subject.service.is_some()) {
@@ -201,10 +201,11 @@ fn add_dependencies(alerts: &mut [Alert], scope: &Scope) {
 }
 
 fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String, Vec<&model::Host>)) -> Vec<Alert> {
+    let monitoring = component.monitoring();
     let hosts: Vec<HostName> = hosts
         .into_iter()
-        .filter(|h| component.counted_on(cluster, h))
-        .filter(|h| component.probes(cluster, h).iter().any(|p| leaf == component.id() || p.component == leaf))
+        .filter(|h| monitoring.has_member_alerts(cluster, h))
+        .filter(|h| monitoring.probes(cluster, h).iter().any(|p| leaf == component.id() || p.component == leaf))
         .map(|h| h.name.clone())
         .collect();
     let total = hosts.len();
@@ -247,7 +248,7 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
 /// The engine's own proof of a quorum. Thresholds assume the membership of the cluster file, and the actual group may be
 /// smaller.
 fn serving(cluster: &Cluster, component: &dyn Component) -> Option<String> {
-    let probes = component.probes(cluster, component.hosts(cluster).first()?);
+    let probes = component.monitoring().probes(cluster, component.hosts(cluster).first()?);
     if let Some(probe) = probes.iter().find(|probe| matches!(probe.kind, ProbeKind::Etcd { .. })) {
         return Some(format!("quorate_probe_ok{{component=\"{}\",name=\"{}\"}} == 1", probe.component, probe.name));
     }

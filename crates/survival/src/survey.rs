@@ -116,7 +116,7 @@ fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Surv
         capabilities,
         single_points,
         cuts: domain_cuts_without(cluster, &question.without.iter().cloned().collect()),
-        split_brains: components::all().iter().flat_map(|component| component.split_brains(cluster)).collect(),
+        split_brains: components::all().iter().flat_map(|c| c.failure_model().split_brains(cluster)).collect(),
     })
 }
 

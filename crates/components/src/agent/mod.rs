@@ -11,8 +11,8 @@ use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    Addresses, At, Caller, ClusterFacts, Component, Membership, Metric, Port, Rollout, Start, VerdictName, Watch,
-    Words, unit_failures,
+    AlertRule, At, Caller, ClusterFacts, Component, Descriptor, Disruption, FailureModel, HealthCheck, Membership,
+    MembershipPlan, Messages, Metric, Monitoring, Order, Port, Rollout, Start, VipRoles, unit_failures,
 };
 use crate::database::galera::group;
 use crate::database::replication::{self, membership};
@@ -30,6 +30,7 @@ use crate::shared::{placement, services};
 use crate::{notify, watchdog};
 
 pub struct Agent;
+crate::declare_component!(Agent, DESCRIPTOR, [Membership, Disruption, FailureModel, Monitoring]);
 
 /// What it is told.
 pub const CONFIGURATION: &str = "/etc/quorate/agent.json";
@@ -37,44 +38,24 @@ pub const CONFIGURATION: &str = "/etc/quorate/agent.json";
 /// its lease is over, and longer than a host under load keeps its first process waiting.
 const RESET_S: u32 = 20;
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    order: Order {
+        after: &[ids::NAMES, ids::IDENTITY],
+        // It drives the server of a replicated database, which must be there, and not be started by its package.
+        after_configuring: &[ids::REPLICATION],
+        ..Order::ANY
+    },
+    // It passes on what the database's group says.
+    refusals_are_per_host: false,
+    // systemd keeps the socket for the next agent.
+    processes: &["quorate", "systemd"],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Agent {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().collect()
-    }
-
-    fn refuses_hosts_alone(&self) -> bool {
-        // It passes on what the database's group says.
-        false
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        // Where a server holds data of somebody else, no agent may begin to care for it.
-        if !mode::is_replicated(view.cluster) {
-            return Membership::default();
-        }
-        let foreign = |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign(f).is_some());
-        let mut starts = membership::decide(view).starts;
-        // An agent stops a server that serves alone, which must then become the primary at once.
-        let alone = membership::serves_alone(view);
-        starts.retain(|host, start| match start {
-            Start::Refused(_) => foreign(host),
-            Start::Waits(_) => alone.as_ref() == Some(host),
-            _ => false,
-        });
-        Membership { starts, when_ready: alone.map(|_| &[ids::ETCD][..]), ..Membership::default() }
-    }
-
-    /// A primary keeps its lease while its agent is restarted.
-    fn restarts_unnoticed(&self, cluster: &Cluster) -> bool {
-        cluster.database.as_ref().is_some_and(|d| matches!(d.mode, DatabaseMode::Replication(_)))
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -123,27 +104,54 @@ impl Component for Agent {
         resources
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity"]
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(AGENT_PORT, Caller::Peers)]
+    }
+}
+
+impl Membership for Agent {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        // Where a server holds data of somebody else, no agent may begin to care for it.
+        if !mode::is_replicated(view.cluster) {
+            return MembershipPlan::default();
+        }
+        let foreign = |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign(f).is_some());
+        let mut starts = membership::decide(view).starts;
+        // An agent stops a server that serves alone, which must then become the primary at once.
+        let alone = membership::serves_alone(view);
+        starts.retain(|host, start| match start {
+            Start::Refused(_) => foreign(host),
+            Start::Waits(_) => alone.as_ref() == Some(host),
+            _ => false,
+        });
+        MembershipPlan { starts, when_ready: alone.map(|_| &[ids::ETCD][..]), ..MembershipPlan::default() }
+    }
+}
+
+impl Disruption for Agent {
+    /// A primary keeps its lease while its agent is restarted.
+    fn restarts_transparently(&self, cluster: &Cluster) -> bool {
+        cluster.database.as_ref().is_some_and(|d| matches!(d.mode, DatabaseMode::Replication(_)))
     }
 
-    fn after_configuring(&self) -> &'static [&'static str] {
-        // It drives the server of a replicated database, which must be there, and not be started by its package.
-        &[ids::REPLICATION]
+    fn vip_roles(&self, cluster: &Cluster) -> VipRoles {
+        // The primary of a replicated database holds its address itself; of others the agents need not know yet.
+        let moves = mode::primary_vips(cluster).any(|(endpoint, _)| endpoint.former);
+        VipRoles { assigns: true, serves: moves, redirects: false }
     }
+}
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+impl FailureModel for Agent {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(UNIT, None)
     }
+}
 
+impl Monitoring for Agent {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         // Every host with an agent tries what clients use, under a name of its own: that nobody answers there is not the
         // fault of every agent.
-        let mut probes = self.awaits(cluster, host);
+        let mut probes = self.readiness_probes(cluster, host);
         probes.extend(
             published(cluster)
                 .into_iter()
@@ -162,18 +170,7 @@ impl Component for Agent {
         probes
     }
 
-    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        // Whoever reads what it says has seen it answer.
-        vec![]
-    }
-
-    fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
-        // `status` is degraded by any such note. A missing Galera member has alerts of its own.
-        let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP);
-        vec![Watch { name: "warning", expression, hold_s: 300, critical: false }]
-    }
-
-    fn awaits(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
         vec![Probe {
             component: ID.to_owned(),
             name: "answers".to_owned(),
@@ -181,19 +178,15 @@ impl Component for Agent {
         }]
     }
 
-    fn addresses(&self, cluster: &Cluster) -> Addresses {
-        // The primary of a replicated database holds its address itself; of others the agents need not know yet.
-        let moves = mode::primary_vips(cluster).any(|(endpoint, _)| endpoint.former);
-        Addresses { places: true, serves: moves, leads: false }
+    fn agent_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        // Whoever reads what it says has seen it answer.
+        vec![]
     }
 
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(AGENT_PORT, Caller::Peers)]
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        // systemd keeps the socket for the next agent.
-        &["quorate", "systemd"]
+    fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
+        // `status` is degraded by any such note. A missing Galera member has alerts of its own.
+        let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP);
+        vec![AlertRule { name: "warning", expression, hold_s: 300, critical: false }]
     }
 }
 
@@ -201,8 +194,8 @@ impl Component for Agent {
 fn configuration(at: At<'_>) -> String {
     let here = |c: &&&dyn Component| c.hosts(at.cluster).iter().any(|h| h.name == at.host.name);
     let components: Vec<_> = crate::all().iter().filter(here).collect();
-    let mut probes: BTreeMap<Option<VerdictName>, Vec<Probe>> = BTreeMap::new();
-    for (verdict, probe) in components.iter().flat_map(|c| c.watched(at.cluster, at.host)) {
+    let mut probes: BTreeMap<Option<HealthCheck>, Vec<Probe>> = BTreeMap::new();
+    for (verdict, probe) in components.iter().flat_map(|c| c.monitoring().agent_probes(at.cluster, at.host)) {
         // Whether others reach this host is found out by the agent itself, what is in the database takes root to see,
         // and a remark on its interface is no metric.
         let left_out = matches!(
@@ -222,9 +215,10 @@ fn configuration(at: At<'_>) -> String {
     let reach = reach::of_agent(at.cluster, at.host);
     probes.entry(None).or_default().extend(reach::balancer_probes(at.cluster).filter(|_| reach.is_some()));
     // What another host has is a verdict here too: the answer is that this host has none.
-    let watched = |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.watched(at.cluster, host));
+    let watched =
+        |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.monitoring().agent_probes(at.cluster, host));
     let elsewhere: Vec<_> = crate::all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect();
-    let asked: BTreeSet<VerdictName> = elsewhere.into_iter().chain(probes.keys().copied()).flatten().collect();
+    let asked: BTreeSet<HealthCheck> = elsewhere.into_iter().chain(probes.keys().copied()).flatten().collect();
     let mut of = |verdict| probes.remove(&verdict).unwrap_or_default();
     let metric = |id: &str, m: &Metric| agent_config::Metric {
         component: id.to_owned(),
@@ -253,6 +247,6 @@ fn configuration(at: At<'_>) -> String {
             .map(|verdict| (verdict.to_owned(), of(Some(verdict))))
             .collect(),
         others: of(None),
-        metrics: components.iter().flat_map(|c| c.metrics().iter().map(|m| metric(c.id(), m))).collect(),
+        metrics: components.iter().flat_map(|c| c.descriptor().metrics.iter().map(|m| metric(c.id(), m))).collect(),
     })
 }

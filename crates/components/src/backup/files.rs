@@ -1,23 +1,24 @@
 //! Backups of the shared files by control hosts, where no database is backed up beside which they could be made.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use model::{Cluster, Host, HostName};
-use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
+use model::{Cluster, Host};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::jobs::{self, FILES, folder, none_yet, timer_probe, told, without_timers};
 use super::placement::{self, kept_in};
-use crate::component::{At, Component, VerdictName};
-use crate::shared::ids::FILES_BACKUP as ID;
+use crate::component::{At, Component, Descriptor, HealthCheck, Monitoring, Order, Reports, Rollout};
+use crate::shared::ids::{self, FILES_BACKUP as ID};
 
 pub struct Files;
+crate::declare_component!(Files, DESCRIPTOR, [Monitoring]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    order: Order { after: &[ids::NAMES, ids::IDENTITY, ids::AGENT], ..Order::ANY },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
 
 impl Component for Files {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.files_backup.iter().flat_map(|files| &files.hosts).filter_map(|host| cluster.host(host)).collect()
     }
@@ -34,11 +35,9 @@ impl Component for Files {
         let when = format!("OnCalendar={}", settings.schedule.on_calendar());
         told.into_iter().flatten().chain(FILES.files(&when, &uses)).chain([FILES.timer()]).collect()
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity", "agent"]
-    }
-
+impl Monitoring for Files {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let probe = |settings: &model::FilesBackup| Probe {
             component: ID.to_owned(),
@@ -48,15 +47,15 @@ impl Component for Files {
         cluster.files_backup.iter().map(probe).chain([timer_probe(ID, FILES.unit)]).collect()
     }
 
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        none_yet(reports, ID, "files").then(|| Note::new("files-none-yet")).into_iter().collect()
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         without_timers(self.probes(cluster, host))
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![]
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        none_yet(reports, ID, "files").then(|| Note::new("files-none-yet")).into_iter().collect()
     }
 }

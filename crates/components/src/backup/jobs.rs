@@ -1,15 +1,14 @@
 //! The timers, configuration and probes that all kinds of backup share.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use minijinja::context;
-use model::{BackupTo, Cluster, Host, HostName};
+use model::{BackupTo, Cluster, Host};
 use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Keep};
-use wire::{FactQuery, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::placement::{self, kept_in, masters, settings};
-use crate::component::{At, VerdictName};
+use crate::component::{At, HealthCheck, Reports};
 use crate::shared::credentials;
 use crate::shared::files::{directory, plain_file};
 use crate::shared::render::render;
@@ -127,7 +126,7 @@ pub(super) fn timer_probe(component: &str, unit: &str) -> Probe {
 
 /// Agents start before the timers are deployed, and would raise false alerts. They detect a stopped timer by the age of
 /// its last result instead.
-pub(super) fn without_timers(probes: Vec<Probe>) -> Vec<(Option<VerdictName>, Probe)> {
+pub(super) fn without_timers(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Probe)> {
     probes
         .into_iter()
         .filter(|probe| !matches!(probe.kind, ProbeKind::Unit { .. }))
@@ -136,7 +135,7 @@ pub(super) fn without_timers(probes: Vec<Probe>) -> Vec<(Option<VerdictName>, Pr
 }
 
 /// Until the first backup is due, a probe has nothing to object to, and lacks this reading.
-pub(super) fn none_yet(reports: &BTreeMap<HostName, Vec<ProbeReport>>, component: &str, reading: &str) -> bool {
+pub(super) fn none_yet(reports: &Reports, component: &str, reading: &str) -> bool {
     let own: Vec<_> = reports.values().flatten().filter(|report| report.component == component).collect();
     !own.is_empty() && own.iter().all(|report| report.ok && !report.readings.contains_key(reading))
 }

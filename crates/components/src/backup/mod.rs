@@ -8,32 +8,36 @@ mod jobs;
 pub(crate) mod placement;
 pub(crate) mod snapshots;
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use model::{Backup as Settings, Cluster, Host, HostName};
+use model::{Backup as Settings, Cluster, Host};
 use wire::backup::STATUS;
-use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use crate::component::{At, Component, Package, VerdictName, Words};
-use crate::shared::ids::BACKUP as ID;
+use crate::component::{
+    At, Component, Descriptor, HealthCheck, Messages, Monitoring, Order, Package, Reports, Rollout,
+};
+use crate::shared::ids::{self, BACKUP as ID};
 use jobs::{FILES, SHIP, TAKE, Work, every, folder, none_yet, queries, timer_probe, told, without_timers};
 use placement::{database_hosts, kept_in, settings};
 
 pub struct Backup;
+crate::declare_component!(Backup, DESCRIPTOR, [Monitoring]);
 
 /// The reading that lists empty staging schemas left by interrupted restores.
 pub const RESTORE_ORPHANS: &str = "restoreOrphans";
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[Package::plain("mariadb-backup")],
+    order: Order {
+        after: &[ids::NAMES, ids::IDENTITY, ids::AGENT, ids::GALERA, ids::MARIADB, ids::REPLICATION],
+        ..Order::ANY
+    },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Backup {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         database_hosts(cluster)
     }
@@ -66,15 +70,9 @@ impl Component for Backup {
         resources.extend(works.iter().map(|(work, _)| work.timer()));
         resources
     }
+}
 
-    fn packages(&self) -> Vec<Package> {
-        vec![Package::plain("mariadb-backup")]
-    }
-
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity", "agent", "galera", "mariadb", "replication"]
-    }
-
+impl Monitoring for Backup {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let Some(settings) = settings(cluster) else { return vec![] };
         let mut probes = vec![probe(cluster, settings), timer_probe(ID, TAKE), timer_probe(ID, SHIP)];
@@ -84,17 +82,17 @@ impl Component for Backup {
         probes
     }
 
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        none_yet(reports, ID, "latest").then(|| Note::new("backup-none-yet")).into_iter().collect()
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // The first backup comes with the first schedule, or when the operator asks for it.
+        vec![]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         without_timers(self.probes(cluster, host))
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // The first backup comes with the first schedule, or when the operator asks for it.
-        vec![]
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        none_yet(reports, ID, "latest").then(|| Note::new("backup-none-yet")).into_iter().collect()
     }
 }
 

@@ -5,20 +5,28 @@ use wire::{FactQuery, Probe, ProbeKind, Resource};
 
 use super::jobs::{self, Work, every, folder, timer_probe, told, without_timers};
 use super::placement::{kept_in, snapshot_hosts};
-use crate::component::{At, Component, VerdictName};
+use crate::component::{At, Component, Descriptor, HealthCheck, Monitoring, Order, Rollout};
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
 
 pub struct Snapshots;
+crate::declare_component!(Snapshots, DESCRIPTOR, [Monitoring]);
 
 /// How often a master looks whether it is its turn.
 const MINUTES: u32 = 5;
 const WORK: Work = Work { unit: "quorate-snapshots", word: "snapshots", what: "a snapshot of etcd", limit: "1h" };
 
-impl Component for Snapshots {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor {
+    order: Order {
+        after: &[ids::NAMES, ids::IDENTITY, ids::AGENT],
+        // The first one is of a whole Kubernetes.
+        after_everywhere: &[ids::KUBE_ADDONS],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
 
+impl Component for Snapshots {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         snapshot_hosts(cluster)
     }
@@ -33,30 +41,19 @@ impl Component for Snapshots {
         let when = format!("OnActiveSec=0\n{}", every(MINUTES));
         told(at).into_iter().chain(WORK.files(&when, &uses)).chain([WORK.timer()]).collect()
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity", "agent"]
-    }
-
-    fn needs_bundle(&self) -> bool {
-        true
-    }
-
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        // The first one is of a whole Kubernetes.
-        &[ids::KUBE_ADDONS]
-    }
-
+impl Monitoring for Snapshots {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let kind = ProbeKind::Snapshots { directory: folder(cluster) };
         vec![Probe { component: ID.to_owned(), name: "fresh".to_owned(), kind }, timer_probe(ID, WORK.unit)]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        without_timers(self.probes(cluster, host))
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![]
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        without_timers(self.probes(cluster, host))
     }
 }

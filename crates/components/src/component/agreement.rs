@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use model::HostName;
-use wire::{Note, ProbeReport, Resource};
+use wire::{Note, Resource};
+
+use super::monitoring::Reports;
 
 /// What a component derives from the facts of all hosts together.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -32,11 +34,7 @@ pub(crate) fn differences<'h>(values: impl IntoIterator<Item = (&'h HostName, St
 }
 
 /// The same for a reading of a component's probes.
-pub(crate) fn differing_readings(
-    reports: &BTreeMap<HostName, Vec<ProbeReport>>,
-    component: &str,
-    reading: &str,
-) -> Option<String> {
+pub(crate) fn differing_readings(reports: &Reports, component: &str, reading: &str) -> Option<String> {
     differences(reports.iter().filter_map(|(host, reports)| {
         let mut own = reports.iter().filter(|report| report.component == component);
         Some((host, own.find_map(|report| report.readings.get(reading))?.clone()))

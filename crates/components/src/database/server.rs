@@ -11,7 +11,7 @@ use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEff
 
 use super::{accounts, mode};
 use crate::backup::placement;
-use crate::component::{At, Caller, Engine, Package, Port, Steps, VerdictName};
+use crate::component::{At, Caller, Engine, HealthCheck, Package, Port, UpgradePath};
 use crate::shared::files::plain_file;
 use crate::shared::render::render;
 use crate::shared::{addresses, credentials, packages};
@@ -76,7 +76,7 @@ pub const ENGINE: Engine = Engine {
     package: "mariadb-server",
     oldest: (10, 6),
     run: &[(10, 11), (11, 8)],
-    steps: Steps::Any,
+    steps: UpgradePath::Any,
     noted: &["/var/lib/mysql/mysql_upgrade_info", "/var/lib/mysql/mariadb_upgrade_info"],
 };
 /// The account with which Galera members compare their tables.
@@ -191,7 +191,7 @@ pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'s
 }
 
 /// A server's probes as the agent sees them: the first says what the database does, the others what it has left.
-pub(crate) fn of_server(probes: Vec<Probe>) -> Vec<(Option<VerdictName>, Probe)> {
+pub(crate) fn of_server(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Probe)> {
     let verdict = |place| (place == 0).then_some(model::DATABASE);
     probes.into_iter().enumerate().map(|(place, probe)| (verdict(place), probe)).collect()
 }

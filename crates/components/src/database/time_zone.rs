@@ -1,15 +1,13 @@
 //! Pins the time zone of the database servers. DATETIME values carry no zone, so a server that changes its zone silently
 //! mixes two meanings in one column. Only `database.timeZone` changes the zone of an existing member.
 
-use std::collections::BTreeMap;
-
 use model::HostName;
 use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, Zone, ZoneFacts, needs_file};
-use wire::{Note, ProbeReport, Touch, UnitEffect, query};
+use wire::{Note, Touch, UnitEffect, query};
 
 use super::server::{ADDITIONS, UNIT};
 use crate::component::agreement::{differences, differing_readings, most_common};
-use crate::component::{Agreement, ClusterFacts, Component};
+use crate::component::{Agreement, ClusterFacts, Component, Reports};
 use crate::shared::files::{directory, plain_file};
 use crate::shared::ids;
 
@@ -80,7 +78,7 @@ fn members_differ(zones: String) -> Note {
 }
 
 /// For every component that runs the server.
-pub(super) fn remarks(reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+pub(super) fn remarks(reports: &Reports) -> Vec<Note> {
     let servers = [ids::GALERA, ids::MARIADB, ids::REPLICATION];
     servers.into_iter().filter_map(|id| differing_readings(reports, id, OFFSETS)).map(members_differ).collect()
 }

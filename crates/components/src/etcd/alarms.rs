@@ -1,7 +1,7 @@
 //! etcd's NOSPACE and CORRUPT alarms as metrics and alerts. During either, every member runs but fails its probe, so the
 //! member count alone would suggest lost hosts.
 
-use crate::component::{Metric, Watch};
+use crate::component::{AlertRule, Metric};
 
 pub const FULL: Metric =
     Metric { name: "quorate_etcd_full", help: "etcd rejects writes because of its NOSPACE alarm.", reading: "full" };
@@ -11,8 +11,8 @@ pub const CORRUPT: Metric = Metric {
     reading: "corrupt",
 };
 
-pub(super) fn watches() -> [Watch; 2] {
-    [("full", FULL), ("corrupt", CORRUPT)].map(|(name, metric)| Watch {
+pub(super) fn watches() -> [AlertRule; 2] {
+    [("full", FULL), ("corrupt", CORRUPT)].map(|(name, metric)| AlertRule {
         name,
         // An alarm applies to the whole cluster, so it is one alert.
         expression: format!("max({}) == 1", metric.name),

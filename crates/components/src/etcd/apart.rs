@@ -1,10 +1,10 @@
 //! Members of one file that are of two clusters: one was restored or recovered, and the other one was away meanwhile.
 
-use std::collections::BTreeMap;
-
 use model::{Host, HostName};
+use wire::Note;
 use wire::facts::EtcdMember;
-use wire::{Note, ProbeReport};
+
+use crate::component::Reports;
 
 /// A host, and whom its member takes for the members.
 pub(super) type Word<'a> = (&'a Host, &'a [EtcdMember]);
@@ -29,7 +29,7 @@ pub(super) fn two_clusters(one: &HostName, other: &HostName) -> Note {
 }
 
 /// The same by what probes saw: two members take writes under two leaders, and one does not know the other.
-pub(super) fn seen(component: &str, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Option<(HostName, Note)> {
+pub(super) fn seen(component: &str, reports: &Reports) -> Option<(HostName, Note)> {
     let writes = reports.iter().filter_map(|(host, reports)| {
         let report = reports.iter().find(|r| r.component == component && r.ok && r.readings.contains_key("members"))?;
         Some((host, report.readings.get("leader")?, report.readings.get("members")?))

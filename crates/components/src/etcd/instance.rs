@@ -12,7 +12,7 @@ use wire::query::{self, Query};
 use wire::{EtcdChange, Note, Resource, UnitFacts};
 
 use crate::agent_config::Access;
-use crate::component::{Membership, Package, Start};
+use crate::component::{MembershipPlan, Package, Start};
 use crate::shared::{ids, units};
 
 pub(super) const PACKAGE: &str = "etcd-server";
@@ -27,7 +27,7 @@ pub(crate) const PACKAGES: &[Package] = &[
     Package { programs: &["etcdctl", "etcdutl"], ..Package::plain(CLIENT) },
 ];
 
-const UNIT: &str = "etcd.service";
+pub(super) const UNIT: &str = "etcd.service";
 pub(super) const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";
 /// Of the cluster's own, and of Kubernetes'.
 pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
@@ -149,7 +149,7 @@ impl Etcd {
     }
 
     /// The same, with notes that say which of the two they are about.
-    pub(super) fn named_in(self, mut membership: Membership) -> Membership {
+    pub(super) fn named_in(self, mut membership: MembershipPlan) -> MembershipPlan {
         let reasons = membership.starts.values_mut().filter_map(|start| match start {
             Start::Waits(note) | Start::Refused(note) => Some(note),
             _ => None,

@@ -18,7 +18,7 @@ use wire::{EtcdChange, Note, Resource};
 
 use super::group::{Case, Group};
 use super::instance::{Etcd, LOCAL_ONLY};
-use crate::component::{ClusterFacts, HostWork, Membership, Start};
+use crate::component::{ClusterFacts, HostWork, MembershipPlan, Start};
 use crate::shared::placement;
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 
@@ -29,12 +29,12 @@ const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
 pub(super) const ETCD_ALONE: &str = "ETCD_FORCE_NEW_CLUSTER=true";
 
 /// Decides for every reached member how it starts.
-pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
+pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     let group = Group::of(etcd, view);
     if let Some(split) = &group.split {
         let reached = group.members.iter().filter(|host| view.facts.contains_key(&host.name));
         let starts = reached.map(|host| (host.name.clone(), Start::Refused(split.clone()))).collect();
-        return Membership { starts, ..Membership::default() };
+        return MembershipPlan { starts, ..MembershipPlan::default() };
     }
     // The operator's word, where most members are gone and will not come back.
     let left = view.recover_with.filter(|_| group.lost_quorum());
@@ -46,7 +46,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> Membership {
         membership.starts.insert(host.name.clone(), Start::Refused(unfinished(host.name.as_str())));
         return membership;
     }
-    let mut membership = Membership { strangers: group.strangers(), ..Membership::default() };
+    let mut membership = MembershipPlan { strangers: group.strangers(), ..MembershipPlan::default() };
     let in_the_way = group.in_the_way();
     if let Some(host) = group.populated.first().filter(|_| !in_the_way.is_empty()) {
         membership.then.insert(host.name.clone(), in_the_way);
@@ -166,8 +166,8 @@ pub(super) fn unfinished(host: &str) -> Note {
 }
 
 /// All others wait for this one.
-fn following(group: &Group<'_>, survivor: &Host) -> Membership {
-    let mut membership = Membership::default();
+fn following(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
+    let mut membership = MembershipPlan::default();
     for host in group.members.iter().filter(|h| h.name != survivor.name && group.view.facts.contains_key(&h.name)) {
         let note = Note::new("etcd-recovery-follows").with("host", &survivor.name);
         membership.starts.insert(host.name.clone(), Start::Waits(note));
@@ -176,7 +176,7 @@ fn following(group: &Group<'_>, survivor: &Host) -> Membership {
 }
 
 /// One member goes on alone, with what it has; the others join it again when it works.
-fn recover(group: &Group<'_>, survivor: &Host) -> Membership {
+fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     let &Group { etcd, view, .. } = group;
     let mut membership = following(group, survivor);
     // etcd would take all others out, and end for want of a voter.

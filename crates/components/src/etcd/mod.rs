@@ -7,19 +7,19 @@ pub(crate) mod instance;
 pub(crate) mod integrity;
 mod membership;
 
-use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
 use model::places::{ETCD_DATA, KUBE_ETCD_DATA};
 use model::{Cluster, Host, HostName, Owner};
 use wire::resource::Certificate;
-use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::agent_config::Access;
 use crate::component::{
-    At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Membership, Metric, Package, Port, Rollout, Rule,
-    Severity, Snapshots, Start, Steps, VerdictName, Watch, Words, unit_failures,
+    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, Engine, FailureModel, Finding, HealthCheck,
+    Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity,
+    Snapshots, Start, UpgradePath, unit_failures,
 };
 use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, ETCD as ID};
@@ -31,16 +31,37 @@ use membership::ETCD_ALONE;
 /// Seconds: a new member gets everything from etcd's leader before it votes.
 const JOIN_LIMIT: u64 = 1000;
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    metrics: &[alarms::FULL, alarms::CORRUPT],
+    data_directories: &ETCD_DATA,
+    ..common(ID, instance::UNIT, false)
+};
+
+// The agent has no certificate for Kubernetes' etcd, so it cannot read those alarms.
+const KUBERNETES_DESCRIPTOR: Descriptor =
+    Descriptor { data_directories: &[KUBE_ETCD_DATA], ..common(ids::KUBE_ETCD, KUBERNETES_UNIT, true) };
+
+const fn common(id: &'static str, unit: &'static str, needs_bundle: bool) -> Descriptor {
+    // Before 3.5.26 its two lists of members could differ, and 3.6 goes by the other one.
+    let steps = UpgradePath::OneMinor { as_of: &[(3, 5, 26)] };
+    Descriptor {
+        // Older ones serve another version of the gateway (`/v3beta`) than the one that is spoken to.
+        engine: Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], steps, noted: &[] }),
+        packages: PACKAGES,
+        order: Order { after: &[ids::NAMES, ids::IDENTITY], needs_bundle, ..Order::ANY },
+        processes: &["etcd"],
+        ..Descriptor::stateful::<Etcd>(id, Rollout::OneByOne, unit)
+    }
+}
+
+crate::declare_component!(
+    Etcd,
+    |etcd| if etcd.is_own() { &DESCRIPTOR } else { &KUBERNETES_DESCRIPTOR },
+    [Preflight, Membership, FailureModel, Monitoring]
+);
+
 impl Component for Etcd {
-    fn id(&self) -> &'static str {
-        Etcd::id(*self)
-    }
-
-    fn words(&self) -> Words {
-        let words = Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") };
-        if self.is_own() { words } else { Words::default() }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         self.members(cluster)
     }
@@ -137,23 +158,14 @@ impl Component for Etcd {
         resources
     }
 
-    fn packages(&self) -> Vec<Package> {
-        PACKAGES.to_vec()
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        let health = self.health(cluster).map(|address| Port::Tcp(address.port(), Caller::Host));
+        self.listens(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity"]
-    }
-
-    fn needs_bundle(&self) -> bool {
-        matches!(self, Self::OfKubernetes)
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        self.named_in(membership::decide(*self, view))
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+impl Preflight for Etcd {
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
         let ours = if self.is_own() { self.listens(at.cluster) } else { return vec![] };
         let others = crate::on(at.cluster, at.host).filter(|other| other.id() != ID);
         let ports =
@@ -167,7 +179,7 @@ impl Component for Etcd {
         ports.filter_map(shared).map(|note| Finding { severity: Severity::Error, note, of_cluster: true }).collect()
     }
 
-    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+    fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
         let chosen = |port: &u16| !model::ETCD_PORTS.contains(port);
         let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(chosen).collect();
         let clash = |host: &Host| {
@@ -183,7 +195,7 @@ impl Component for Etcd {
         members.into_iter().find_map(clash).map(|note| (Severity::Warning, note)).into_iter().collect()
     }
 
-    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let (was, wanted) = (&before.etcd, &after.etcd);
         if self.is_own() && (was.by, wanted.by) == (Owner::Quorate, Owner::Platform) {
             return Some(Note::new("etcd-stays"));
@@ -192,14 +204,20 @@ impl Component for Etcd {
         let note = || Note::new("etcd-ports-fixed").with("client", was.client_port).with("peer", was.peer_port);
         (self.is_own() && moves && !before.etcd_members().is_empty()).then(note)
     }
+}
 
-    fn bootstraps_alone(&self, flag: &Resource) -> bool {
-        matches!(flag, Resource::Flag { content, .. } if content.starts_with(ETCD_ALONE))
+impl Membership for Etcd {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        self.named_in(membership::decide(*self, view))
     }
 
-    fn start_limit(&self, _view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
+    fn start_timeout_s(&self, _view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
         let joins = |flags: &[Resource]| flags.iter().any(|f| matches!(f, Resource::EtcdMember { .. }));
         matches!(start, Start::With { flags, .. } if joins(flags)).then_some(JOIN_LIMIT)
+    }
+
+    fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
+        matches!(flag, Resource::Flag { content, .. } if content.starts_with(ETCD_ALONE))
     }
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
@@ -223,19 +241,9 @@ impl Component for Etcd {
             },
         })
     }
+}
 
-    fn data_directories(&self) -> &'static [&'static str] {
-        if self.is_own() { &ETCD_DATA } else { &[KUBE_ETCD_DATA] }
-    }
-
-    fn data_unit(&self) -> Option<&'static str> {
-        Some(self.unit())
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Etcd {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let members = self.members(cluster);
         if members.is_empty() {
@@ -247,10 +255,12 @@ impl Component for Etcd {
         serves.into_iter().filter(|(does, _)| *does).map(|(_, capability)| (capability, quorum())).collect()
     }
 
-    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(self.unit(), Some(self.data_dir(cluster)))
     }
+}
 
+impl Monitoring for Etcd {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let member = Probe {
             component: self.id().to_owned(),
@@ -266,7 +276,7 @@ impl Component for Etcd {
         vec![member, room::disk(self.id(), self.data_dir(cluster))]
     }
 
-    fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut awaited = self.probes(cluster, host);
         // Of several that join one comes after another: the first does not wait for the last.
         for probe in &mut awaited {
@@ -277,7 +287,7 @@ impl Component for Etcd {
         awaited
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // The member's own certificate is for etcd alone to read.
         let by_agent = |mut probe: Probe| {
             match (&mut probe.kind, self.health(cluster).filter(|_| !self.is_own())) {
@@ -295,24 +305,7 @@ impl Component for Etcd {
         self.probes(cluster, host).into_iter().map(by_agent).collect()
     }
 
-    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
-        let named = |(host, note)| (host, if self.is_own() { note } else { Note::of_kube_etcd(&note) });
-        apart::seen(self.id(), reports).map(named).into_iter().collect()
-    }
-
-    fn engine(&self) -> Option<Engine> {
-        // Before 3.5.26 its two lists of members could differ, and 3.6 goes by the other one.
-        let steps = Steps::OneMinor { as_of: &[(3, 5, 26)] };
-        // Older ones serve another version of the gateway (`/v3beta`) than the one that is spoken to.
-        Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], steps, noted: &[] })
-    }
-
-    fn metrics(&self) -> &'static [Metric] {
-        // The agent has no certificate for Kubernetes' etcd, so it cannot read those alarms.
-        if self.is_own() { &[alarms::FULL, alarms::CORRUPT] } else { &[] }
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         if self.members(cluster).is_empty() {
             return vec![];
         }
@@ -320,13 +313,9 @@ impl Component for Etcd {
         room::disk_watches(self.id()).into_iter().chain(alarms).collect()
     }
 
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let health = self.health(cluster).map(|address| Port::Tcp(address.port(), Caller::Host));
-        self.listens(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["etcd"]
+    fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
+        let named = |(host, note)| (host, if self.is_own() { note } else { Note::of_kube_etcd(&note) });
+        apart::seen(self.id(), reports).map(named).into_iter().collect()
     }
 }
 

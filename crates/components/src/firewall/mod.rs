@@ -7,10 +7,11 @@ use std::net::IpAddr;
 use model::{Cluster, Host};
 use wire::{Opening, Probe, ProbeKind, Resource, Traffic};
 
-use crate::component::{At, Caller, Component, Deployable, Port, Words};
+use crate::component::{At, Caller, Component, Deployable, Descriptor, Messages, Monitoring, Order, Port, Rollout};
 use crate::shared::ids::FIREWALL as ID;
 
 pub struct Firewall;
+crate::declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// What must get through to a host.
 pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
@@ -57,28 +58,24 @@ pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
     openings
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    order: Order { prepares_host: true, ..Order::ANY },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Firewall {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().collect()
-    }
-
-    fn prepares_host(&self) -> bool {
-        true
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let managed = at.cluster.firewall == model::Firewall::Managed;
         managed.then(|| Resource::Openings { openings: openings(at.cluster, at.host) }).into_iter().collect()
     }
+}
 
+impl Monitoring for Firewall {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let vips =
             cluster.vips().map(|(_, vip)| vip.address).chain(cluster.service_vips().map(|(_, vip)| vip)).collect();
@@ -86,12 +83,12 @@ impl Component for Firewall {
         vec![Probe { component: ID.to_owned(), name: "lets-in".to_owned(), kind }]
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // Where the operator keeps it, no step changes anything of it.
         vec![]
     }
 
-    fn counted(&self) -> bool {
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
         false
     }
 }

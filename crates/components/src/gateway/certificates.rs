@@ -6,7 +6,7 @@ use wire::service::{Escape, Piece};
 use wire::{Note, ProbeKind, ProbeReport, Resource, Touch};
 
 use super::placement;
-use crate::component::{At, Metric, Watch};
+use crate::component::{AlertRule, At, Metric};
 use crate::shared::addresses;
 use crate::shared::files::directory;
 
@@ -42,9 +42,9 @@ pub(super) fn probe(endpoint: &Endpoint) -> Option<ProbeKind> {
     is_given(endpoint).then(|| ProbeKind::Expiry { certificate: public(endpoint).into() })
 }
 
-pub(super) fn watch(cluster: &Cluster) -> Option<Watch> {
+pub(super) fn watch(cluster: &Cluster) -> Option<AlertRule> {
     let expression = format!("{} < {SOON_S}", LEFT.name);
-    cluster.endpoints.iter().any(is_given).then_some(Watch {
+    cluster.endpoints.iter().any(is_given).then_some(AlertRule {
         name: "certificate",
         expression,
         hold_s: 60,

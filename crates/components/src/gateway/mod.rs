@@ -6,15 +6,13 @@ pub(crate) mod placement;
 pub(crate) mod proxy;
 mod real_server;
 
-use std::collections::BTreeMap;
-
-use model::{Cluster, EndpointKind, Host, HostName};
-use wire::{Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
+use model::{Cluster, EndpointKind, Host};
+use wire::{Fault, Note, Probe, ProbeKind, Resource};
 
 use crate::behind;
 use crate::component::{
-    Addresses, At, Caller, Capability, Component, Metric, Package, Port, Rollout, Rule, VerdictName, Watch, Words,
-    unit_failures,
+    AlertRule, At, Caller, Capability, Component, Descriptor, Disruption, FailureModel, HealthCheck, Messages,
+    Monitoring, Order, Port, Reports, Rollout, Rule, VipRoles, unit_failures,
 };
 use crate::shared::ids::{self, GATEWAY as ID};
 use crate::shared::{services, units};
@@ -22,21 +20,29 @@ use placement::{hosts, left_to_platform};
 use proxy::probe;
 
 pub struct Gateway;
+crate::declare_component!(Gateway, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
 
 /// The unit that serves, and the other one.
 fn units(cluster: &Cluster) -> [&'static str; 2] {
     if placement::uses_proxy(cluster) { [units::GATEWAY, page::UNIT] } else { [page::UNIT, units::GATEWAY] }
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[page::PACKAGE],
+    order: Order {
+        after: &[ids::KERNEL],
+        // A version that is rolled back keeps its routes.
+        after_replacing: &[ids::SERVICE],
+        before: &[ids::VIP],
+        ..Order::ANY
+    },
+    processes: &["nginx", "haproxy"],
+    metrics: &[certificates::LEFT],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Gateway {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         hosts(cluster)
     }
@@ -53,27 +59,23 @@ impl Component for Gateway {
         resources
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![page::PACKAGE]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let ports = if placement::uses_proxy(cluster) {
+            proxy::ports(cluster, host).into_keys().collect()
+        } else {
+            page::ports(cluster)
+        };
+        ports.into_iter().map(|port| Port::Tcp(port, Caller::Clients)).collect()
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        &["kernel"]
+impl Disruption for Gateway {
+    fn vip_roles(&self, _cluster: &Cluster) -> VipRoles {
+        VipRoles { serves: true, redirects: true, assigns: false }
     }
+}
 
-    fn before(&self) -> &'static [&'static str] {
-        &[ids::VIP]
-    }
-
-    fn after_replacing(&self) -> &'static [&'static str] {
-        // A version that is rolled back keeps its routes.
-        &[ids::SERVICE]
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Gateway {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let any = |hosts: Vec<&Host>| {
             (!hosts.is_empty()).then(|| Rule::Any(hosts.iter().map(|h| Rule::up(ID, &h.name)).collect()))
@@ -93,10 +95,12 @@ impl Component for Gateway {
         served.filter_map(|endpoint| Some((behind(endpoint), rule(endpoint)?))).collect()
     }
 
-    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(units(cluster)[0], None)
     }
+}
 
+impl Monitoring for Gateway {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         if placement::uses_proxy(cluster) {
             return proxy::probes(cluster, host);
@@ -107,7 +111,7 @@ impl Component for Gateway {
             .collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // A connection twice a second would be passed on to the servers, and fill their logs.
         let quiet = self
             .probes(cluster, host)
@@ -116,32 +120,11 @@ impl Component for Gateway {
         quiet.map(|p| ((!matches!(p.kind, ProbeKind::Expiry { .. })).then_some(ID), p)).collect()
     }
 
-    fn metrics(&self) -> &'static [Metric] {
-        &[certificates::LEFT]
-    }
-
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        reports.values().flatten().filter(|r| r.component == ID).filter_map(certificates::ending).collect()
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         certificates::watch(cluster).into_iter().collect()
     }
 
-    fn addresses(&self, _cluster: &Cluster) -> Addresses {
-        Addresses { serves: true, leads: true, places: false }
-    }
-
-    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let ports = if placement::uses_proxy(cluster) {
-            proxy::ports(cluster, host).into_keys().collect()
-        } else {
-            page::ports(cluster)
-        };
-        ports.into_iter().map(|port| Port::Tcp(port, Caller::Clients)).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["nginx", "haproxy"]
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        reports.values().flatten().filter(|r| r.component == ID).filter_map(certificates::ending).collect()
     }
 }

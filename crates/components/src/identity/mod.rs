@@ -1,17 +1,18 @@
 //! Each host's own certificate, by which the others know it, and Quorate's directories.
 
-use std::collections::BTreeMap;
-
 use model::{Cluster, Host, HostName};
 use wire::resource::Certificate;
 use wire::{Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use crate::component::{At, Component, Metric, VerdictName, Watch, Words};
+use crate::component::{
+    AlertRule, At, Component, Descriptor, HealthCheck, Messages, Metric, Monitoring, Order, Reports, Rollout,
+};
 use crate::shared::credentials;
 use crate::shared::files::directory;
 use crate::shared::ids::IDENTITY as ID;
 
 pub struct Identity;
+crate::declare_component!(Identity, DESCRIPTOR, [Monitoring]);
 
 /// Where the host's certificate lies; root only.
 pub const DIR: &str = "/etc/quorate/pki";
@@ -25,59 +26,16 @@ const SECONDS_LEFT: Metric = Metric {
 /// Only `apply` renews them, and a stable cluster may see none for a year.
 const EXPIRY_WARNING_S: u64 = 30 * 86_400;
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    order: Order { prepares_host: true, ..Order::ANY },
+    metrics: &[SECONDS_LEFT],
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Identity {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().collect()
-    }
-
-    fn prepares_host(&self) -> bool {
-        true
-    }
-
-    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let kubernetes = cluster.kubernetes.as_ref().map(|_| wire::kubernetes::PKI);
-        let directories = [wire::CONFIG_DIR].into_iter().chain(kubernetes).map(Into::into).collect();
-        let kind = ProbeKind::Certificates { directories };
-        vec![Probe { component: ID.to_owned(), name: "expiry".to_owned(), kind }]
-    }
-
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![]
-    }
-
-    fn counted(&self) -> bool {
-        false
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        self.probes(cluster, host).into_iter().map(|probe| (None, probe)).collect()
-    }
-
-    fn metrics(&self) -> &'static [Metric] {
-        &[SECONDS_LEFT]
-    }
-
-    fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
-        let expression = format!("{} < {EXPIRY_WARNING_S}", SECONDS_LEFT.name);
-        vec![Watch { name: "certificate", expression, hold_s: 60, critical: false }]
-    }
-
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        let expiring = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
-            let readings = &reports.iter().find(|report| report.component == ID)?.readings;
-            let left_s: u64 = readings.get(SECONDS_LEFT.reading)?.parse().ok()?;
-            let note = Note::new("certificate-expiring").with("host", host).with("path", readings.get("path")?);
-            (1..EXPIRY_WARNING_S).contains(&left_s).then_some((left_s, note.with("until", readings.get("until")?)))
-        };
-        reports.iter().filter_map(expiring).min().map(|(_, note)| note).into_iter().collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -93,5 +51,41 @@ impl Component for Identity {
             directory(DIR, "root", "root", 0o755),
             Resource::Certificate(Certificate { trusts_servers: true, ..own }),
         ]
+    }
+}
+
+impl Monitoring for Identity {
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let kubernetes = cluster.kubernetes.as_ref().map(|_| wire::kubernetes::PKI);
+        let directories = [wire::CONFIG_DIR].into_iter().chain(kubernetes).map(Into::into).collect();
+        let kind = ProbeKind::Certificates { directories };
+        vec![Probe { component: ID.to_owned(), name: "expiry".to_owned(), kind }]
+    }
+
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        self.probes(cluster, host).into_iter().map(|probe| (None, probe)).collect()
+    }
+
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        false
+    }
+
+    fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
+        let expression = format!("{} < {EXPIRY_WARNING_S}", SECONDS_LEFT.name);
+        vec![AlertRule { name: "certificate", expression, hold_s: 60, critical: false }]
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        let expiring = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
+            let readings = &reports.iter().find(|report| report.component == ID)?.readings;
+            let left_s: u64 = readings.get(SECONDS_LEFT.reading)?.parse().ok()?;
+            let note = Note::new("certificate-expiring").with("host", host).with("path", readings.get("path")?);
+            (1..EXPIRY_WARNING_S).contains(&left_s).then_some((left_s, note.with("until", readings.get("until")?)))
+        };
+        reports.iter().filter_map(expiring).min().map(|(_, note)| note).into_iter().collect()
     }
 }

@@ -3,21 +3,19 @@
 use model::{Cluster, Host};
 use wire::Resource;
 
-use crate::component::{Addresses, At, Component, Words};
+use crate::component::{At, Component, Descriptor, Disruption, Messages, Rollout, VipRoles};
 use crate::shared::files::kernel_settings;
 use crate::shared::ids::KERNEL as ID;
 
 pub struct Kernel;
+crate::declare_component!(Kernel, DESCRIPTOR, [Disruption]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
 
 impl Component for Kernel {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().collect()
     }
@@ -25,9 +23,11 @@ impl Component for Kernel {
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
         kernel_settings("/etc/sysctl.d/90-quorate.conf", include_str!("90-quorate.conf"))
     }
+}
 
-    fn addresses(&self, _cluster: &Cluster) -> Addresses {
+impl Disruption for Kernel {
+    fn vip_roles(&self, _cluster: &Cluster) -> VipRoles {
         // Servers listen at an address before their host holds it.
-        Addresses { serves: true, ..Addresses::default() }
+        VipRoles { serves: true, ..VipRoles::default() }
     }
 }

@@ -9,39 +9,40 @@ use wire::{FactQuery, Probe, ProbeKind};
 
 use super::nodes::{act, delegated, probe, roles, seen};
 use super::{configuration, joining, volumes};
-use crate::component::{At, ClusterFacts, Component, Finding, Membership, Start, VerdictName, Watch};
+use crate::component::{
+    AlertRule, At, ClusterFacts, Component, Descriptor, Finding, HealthCheck, Membership, MembershipPlan, Monitoring,
+    Order, Preflight, Rollout, Start,
+};
 use crate::platform::{installer, needs, registry};
 use crate::shared::ids::{self, KUBE_ADDONS as ID};
 
 pub struct Addons;
+crate::declare_component!(Addons, DESCRIPTOR, [Preflight, Membership, Monitoring]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    order: Order { after_everywhere: &[ids::KUBERNETES, ids::KUBELET, ids::VIP], needs_bundle: true, ..Order::ANY },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
 
 impl Component for Addons {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.nodes()
     }
+}
 
-    fn needs_bundle(&self) -> bool {
-        true
-    }
-
-    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+impl Preflight for Addons {
+    fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         registry::query(cluster).into_iter().collect()
     }
 
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
         if installer::on_our_kubernetes(at.cluster) { needs::findings(at) } else { vec![] }
     }
+}
 
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        &[ids::KUBERNETES, ids::KUBELET, ids::VIP]
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        let (cluster, mut membership) = (view.cluster, Membership::default());
+impl Membership for Addons {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(wanted) = &cluster.kubernetes else { return membership };
         let Some((through, has)) = seen(view, cluster.masters()).min_by_key(|(_, has)| has.cluster.is_none()) else {
             return membership;
@@ -78,29 +79,36 @@ impl Component for Addons {
         membership.then.extend(further.map(|host| (host.name.clone(), vec![act(Work::Joined)])));
         membership
     }
+}
 
+impl Monitoring for Addons {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let service = |it: &model::Kubernetes| Check::Service { address: (it.service(1), 443).into() };
         cluster.kubernetes.iter().map(|it| probe(ID, "service", ProbeKind::Kubernetes(service(it)))).collect()
     }
 
-    fn counted(&self) -> bool {
-        // Nodes do not stand in for each other, so each failure is an alert of its own.
-        false
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         let control_plane = cluster.masters().iter().any(|master| master.name == host.name);
         let dns = control_plane.then(|| probe(ID, "dns", ProbeKind::Kubernetes(Check::Resolves)));
         self.probes(cluster, host).into_iter().chain(dns).map(|probe| (None, delegated(probe))).collect()
     }
 
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        // Nodes do not stand in for each other, so each failure is an alert of its own.
+        false
+    }
+
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let passes = |name: &str| format!("quorate_probe_ok{{component=\"{ID}\",name=\"{name}\"}}");
         let watches = [
             // A new node needs time to start kube-proxy.
-            Watch { name: "service", expression: format!("{} == 0", passes("service")), hold_s: 300, critical: false },
-            Watch { name: "dns", expression: format!("min({}) == 0", passes("dns")), hold_s: 120, critical: false },
+            AlertRule {
+                name: "service",
+                expression: format!("{} == 0", passes("service")),
+                hold_s: 300,
+                critical: false,
+            },
+            AlertRule { name: "dns", expression: format!("min({}) == 0", passes("dns")), hold_s: 120, critical: false },
         ];
         watches.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }

@@ -10,7 +10,7 @@ use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
 use super::configuration;
 use super::nodes::{pki_file_in, probe, roles};
-use crate::component::{At, Caller, Component, Package, Port, Rollout};
+use crate::component::{At, Caller, Component, Descriptor, Monitoring, Order, Port, Rollout};
 use crate::shared::files::{directory, plain_file, running, touch};
 use crate::shared::ids::KUBE_BALANCER as ID;
 use crate::shared::packages;
@@ -18,6 +18,7 @@ use crate::shared::render::render;
 use crate::shared::units::KUBE_BALANCER as UNIT;
 
 pub struct Balancer;
+crate::declare_component!(Balancer, DESCRIPTOR, [Monitoring]);
 
 /// Where every node reaches the API servers that are ready.
 pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), KUBE_BALANCER_PORT);
@@ -33,17 +34,16 @@ fn etcd_proxy(cluster: &Cluster, host: &Host) -> Option<SocketAddr> {
     Some(if wanted.grpc_proxy { ETCD_BEHIND_PROXY } else { WORKERS_ETCD })
 }
 
-impl Component for Balancer {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor {
+    packages: &[packages::HAPROXY],
+    order: Order { needs_bundle: true, ..Order::ANY },
+    processes: &["haproxy"],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
 
+impl Component for Balancer {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.nodes()
-    }
-
-    fn needs_bundle(&self) -> bool {
-        true
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -67,28 +67,18 @@ impl Component for Balancer {
         ]
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![packages::HAPROXY]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        [BALANCER].into_iter().chain(etcd_proxy(cluster, host)).map(|it| Port::Tcp(it.port(), Caller::Host)).collect()
     }
+}
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn counted(&self) -> bool {
-        // It counts with its node's kubelet.
-        false
-    }
-
+impl Monitoring for Balancer {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![probe(ID, "listens", ProbeKind::Listens { address: BALANCER })]
     }
 
-    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        [BALANCER].into_iter().chain(etcd_proxy(cluster, host)).map(|it| Port::Tcp(it.port(), Caller::Host)).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["haproxy"]
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        // It counts with its node's kubelet.
+        false
     }
 }

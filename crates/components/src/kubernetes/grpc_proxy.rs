@@ -10,7 +10,8 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 use super::balancer::{ETCD_BEHIND_PROXY, WORKERS_ETCD};
 use super::nodes::{among, delegated, probe};
 use crate::component::{
-    At, Caller, ClusterFacts, Component, Membership, Package, Port, Rollout, Start, VerdictName, Watch,
+    AlertRule, At, Caller, ClusterFacts, Component, Descriptor, HealthCheck, Membership, MembershipPlan, Monitoring,
+    Order, Port, Preflight, Rollout, Start,
 };
 use crate::etcd::instance;
 use crate::shared::files::{directory, plain_file, running, touch};
@@ -20,6 +21,7 @@ use crate::shared::render::render;
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 
 pub struct GrpcProxy;
+crate::declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
 const PACKAGED: &str = instance::UNITS[0];
@@ -29,11 +31,20 @@ fn is_member(cluster: &Cluster, host: &Host) -> bool {
     among(&cluster.etcd_members(), &host.name)
 }
 
-impl Component for GrpcProxy {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor {
+    packages: instance::PACKAGES,
+    order: Order {
+        // A newer package comes to a member's host with that member's restart.
+        after: &[ids::KUBE_BALANCER, ids::ETCD, ids::KUBE_ETCD],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    // HAProxy has the port until this takes its place.
+    processes: &["etcd", "haproxy"],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
 
+impl Component for GrpcProxy {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         placement::grpc_proxy_hosts(cluster)
     }
@@ -46,7 +57,8 @@ impl Component for GrpcProxy {
         let restart = || touch(UNIT, UnitEffect::Restart);
         let [listen, members] = [WORKERS_ETCD, ETCD_BEHIND_PROXY].map(|address| address.to_string());
         let unit = render(include_str!("grpc-proxy.service.j2"), context! { listen, members, folder => FOLDER });
-        let mut resources = self.packages().iter().map(|package| Resource::package(package.name)).collect::<Vec<_>>();
+        let mut resources =
+            DESCRIPTOR.packages.iter().map(|package| Resource::package(package.name)).collect::<Vec<_>>();
         resources.extend([
             directory(FOLDER, "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
@@ -78,55 +90,32 @@ impl Component for GrpcProxy {
         resources
     }
 
-    fn packages(&self) -> Vec<Package> {
-        instance::PACKAGES.to_vec()
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(WORKERS_ETCD.port(), Caller::Host)]
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        // A newer package comes to a member's host with that member's restart.
-        &[ids::KUBE_BALANCER, ids::ETCD, ids::KUBE_ETCD]
+impl Preflight for GrpcProxy {
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        // Leftovers go last, so HAProxy would find the port taken.
+        let (was, wanted) = before.kubernetes.as_ref().zip(after.kubernetes.as_ref())?;
+        (was.grpc_proxy && wanted.etcd_proxy && !wanted.grpc_proxy).then(|| Note::new("kubernetes-proxy-goes-first"))
     }
+}
 
-    fn needs_bundle(&self) -> bool {
-        true
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+impl Membership for GrpcProxy {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let runs = |host: &&Host| {
             let unit = view.fact(&host.name, &query::unit(PACKAGED));
             !is_member(view.cluster, host) && unit.is_some_and(|unit| unit.active == "active")
         };
         let refused = |host: &Host| (host.name.clone(), Start::Refused(Note::new("kubernetes-proxy-beside-etcd")));
         let starts = self.hosts(view.cluster).into_iter().filter(runs).map(refused).collect();
-        Membership { starts, ..Membership::default() }
+        MembershipPlan { starts, ..MembershipPlan::default() }
     }
+}
 
-    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        // Leftovers go last, so HAProxy would find the port taken.
-        let (was, wanted) = before.kubernetes.as_ref().zip(after.kubernetes.as_ref())?;
-        (was.grpc_proxy && wanted.etcd_proxy && !wanted.grpc_proxy).then(|| Note::new("kubernetes-proxy-goes-first"))
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn counted(&self) -> bool {
-        // Each proxy serves only its own node.
-        false
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        // The agent may not read its key.
-        self.probes(cluster, host).into_iter().map(|probe| (None, delegated(probe))).collect()
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
-        let down = Watch { name: "down", expression, hold_s: 300, critical: false };
-        self.hosts(cluster).first().map(|_| down).into_iter().collect()
-    }
-
+impl Monitoring for GrpcProxy {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let files = [("cacert", "ca.crt"), ("cert", "proxy.crt"), ("key", "proxy.key")];
         let mut run = vec!["etcdctl".to_owned(), format!("--endpoints=https://{WORKERS_ETCD}")];
@@ -135,17 +124,24 @@ impl Component for GrpcProxy {
         vec![probe(ID, "reads", ProbeKind::Prints { run, text: "\"revision\"".to_owned(), input: None })]
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // etcd may come after it.
         vec![probe(ID, "listens", ProbeKind::Listens { address: WORKERS_ETCD })]
     }
 
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(WORKERS_ETCD.port(), Caller::Host)]
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        // The agent may not read its key.
+        self.probes(cluster, host).into_iter().map(|probe| (None, delegated(probe))).collect()
     }
 
-    fn processes(&self) -> &'static [&'static str] {
-        // HAProxy has the port until this takes its place.
-        &["etcd", "haproxy"]
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        // Each proxy serves only its own node.
+        false
+    }
+
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
+        let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
+        let down = AlertRule { name: "down", expression, hold_s: 300, critical: false };
+        self.hosts(cluster).first().map(|_| down).into_iter().collect()
     }
 }

@@ -10,21 +10,23 @@ use wire::kubernetes::{
     CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
 use wire::registry::some_of;
-use wire::{FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, query};
+use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{self, BALANCER};
 use super::nodes::{act, among, pki_file_in, probe, roles, seen};
 use super::{image, joining, runtime};
 use crate::component::{
-    At, Caller, Capability, ClusterFacts, Component, Finding, Membership, Port, Rollout, Rule, Severity, Start,
-    VerdictName, unit_failures,
+    At, Caller, Capability, ClusterFacts, Component, Descriptor, Disruption, FailureModel, Finding, HealthCheck,
+    Membership, MembershipPlan, Monitoring, Order, Package, Port, Preflight, Reports, Rollout, Rule, Severity, Start,
+    unit_failures,
 };
-use crate::installed;
 use crate::shared::files::{directory, plain_file, running, touch};
 use crate::shared::ids::{self, KUBELET as ID};
+use crate::shared::images;
 use crate::shared::render::render;
 
 pub struct Kubelet;
+crate::declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
 const HEALTH: u16 = model::places::KUBELET_HEALTH_PORT;
@@ -49,27 +51,24 @@ fn healthy() -> Probe {
     probe(ID, "healthy", ProbeKind::Kubernetes(Check::Kubelet { address: (Ipv4Addr::LOCALHOST, HEALTH).into() }))
 }
 
-impl Component for Kubelet {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor {
+    order: Order {
+        after: &[ids::CONTAINERD, ids::KUBE_BALANCER],
+        after_everywhere: &[ids::KUBERNETES],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    processes: &["kubelet"],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
 
+impl Component for Kubelet {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.nodes()
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         [RESOLVER, RESOLVED].map(|path| FactQuery::File(path.into())).to_vec()
-    }
-
-    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![FactQuery::File("/proc/swaps".into())]
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let swaps = text(at, "/proc/swaps").lines().count() > 1;
-        let finding = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-swap"), of_cluster: false };
-        swaps.then(finding).into_iter().collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -98,28 +97,34 @@ impl Component for Kubelet {
         resources
     }
 
-    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+    fn desired_in_image(&self, at: At<'_>, image: &Image, _packages: &[Package]) -> Option<Vec<Resource>> {
         let mut resources = self.desired(at);
         if image::has_runtime(image) {
-            installed::add_settings(&mut resources, KUBELET, &image::path());
+            images::add_settings(&mut resources, KUBELET, &image::path());
         }
-        resources
+        Some(resources)
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        &[ids::CONTAINERD, ids::KUBE_BALANCER]
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(PORT, Caller::Peers), Port::Tcp(HEALTH, Caller::Host)]
+    }
+}
+
+impl Preflight for Kubelet {
+    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![FactQuery::File("/proc/swaps".into())]
     }
 
-    fn needs_bundle(&self) -> bool {
-        true
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        let swaps = text(at, "/proc/swaps").lines().count() > 1;
+        let finding = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-swap"), of_cluster: false };
+        swaps.then(finding).into_iter().collect()
     }
+}
 
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        &[ids::KUBERNETES]
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        let mut membership = Membership::default();
+impl Membership for Kubelet {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let mut membership = MembershipPlan::default();
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
         let workers = view.cluster.workers();
         for (host, has) in seen(view, view.cluster.nodes()) {
@@ -145,36 +150,54 @@ impl Component for Kubelet {
         }
         membership
     }
+}
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn takes_along(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
+impl Disruption for Kubelet {
+    fn also_disrupts(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
         let switches = matches!(act, Resource::Kubernetes(Work::Kubelet { .. }));
         (switches && among(&cluster.masters(), host)).then_some(ids::KUBERNETES)
     }
+}
 
+impl FailureModel for Kubelet {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // What runs keeps running without the control plane.
         let up: Vec<_> = cluster.workers().iter().map(|host| Rule::up(ID, &host.name)).collect();
         if up.is_empty() { vec![] } else { vec![(Capability::Workloads, Rule::Any(up))] }
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(KUBELET, None)
     }
+}
 
+impl Monitoring for Kubelet {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![healthy(), probe(ID, "ready", ProbeKind::Kubernetes(Check::Ready))]
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // A node is ready only with its network plugin, which may come with the add-ons.
         vec![healthy()]
     }
 
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        // Without these a worker starts no pod, and a master none of its control plane.
+        let counts_for = if self.has_member_alerts(cluster, host) { ID } else { ids::KUBERNETES };
+        let below = runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));
+        let named = |probe: Probe| Probe {
+            component: counts_for.to_owned(),
+            name: format!("{}-{}", probe.component, probe.name),
+            ..probe
+        };
+        below.chain([healthy()]).map(|probe| (None, named(probe))).collect()
+    }
+
+    fn has_member_alerts(&self, cluster: &Cluster, host: &Host) -> bool {
+        roles(cluster, host).worker
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let mut versions: BTreeMap<&String, Vec<String>> = BTreeMap::new();
         for (host, reports) in reports {
             if let Some(version) = reports.iter().find_map(|report| report.readings.get(KUBELET_VERSION)) {
@@ -185,29 +208,5 @@ impl Component for Kubelet {
             Note::new("kubernetes-kubelets").with("version", version).with("hosts", some_of(&hosts))
         };
         versions.into_iter().map(told).collect()
-    }
-
-    fn counted_on(&self, cluster: &Cluster, host: &Host) -> bool {
-        roles(cluster, host).worker
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        // Without these a worker starts no pod, and a master none of its control plane.
-        let counts_for = if self.counted_on(cluster, host) { ID } else { ids::KUBERNETES };
-        let below = runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));
-        let named = |probe: Probe| Probe {
-            component: counts_for.to_owned(),
-            name: format!("{}-{}", probe.component, probe.name),
-            ..probe
-        };
-        below.chain([healthy()]).map(|probe| (None, named(probe))).collect()
-    }
-
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(PORT, Caller::Peers), Port::Tcp(HEALTH, Caller::Host)]
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["kubelet"]
     }
 }

@@ -1,6 +1,5 @@
 //! The control plane: API server, controller manager and scheduler on every master, as static pods.
 
-use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use model::{Cluster, EndpointKind, Host, HostName};
@@ -8,7 +7,7 @@ use wire::kubernetes::{
     AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE, PKI,
     SIGNING, Work, minor, secret,
 };
-use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, code};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
 
 use super::authorities::{self, replace};
 use super::nodes::{act, among, pki_file, probe, seen};
@@ -16,14 +15,16 @@ use super::{configuration, joining, skew};
 use crate::backup::placement;
 use crate::component::authorities::OwnAuthorities;
 use crate::component::{
-    At, Caller, Capability, ClusterFacts, Component, Finding, Membership, Metric, Port, Rollout, Rule, Severity, Start,
-    VerdictName, Watch, Words,
+    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, Disruption, FailureModel, Finding,
+    HealthCheck, Membership, MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout,
+    Rule, Severity, Start,
 };
 use crate::etcd::instance::Etcd;
 use crate::shared::files::{directory, running};
 use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};
 
 pub struct Masters;
+crate::declare_component!(Masters, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 const HELPERS: [(&str, u16); 2] = [
     ("kube-controller-manager", model::Kubernetes::CONTROLLERS_PORT),
@@ -53,36 +54,37 @@ fn helpers() -> [Probe; 2] {
         .map(|(name, port)| probe(ID, name, ProbeKind::Kubernetes(Check::Healthy { program: name.to_owned(), port })))
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    order: Order {
+        after: &[ids::CONTAINERD, ids::KUBE_BALANCER, OF_KUBERNETES, ids::ETCD],
+        // A release that one node cannot get disturbs no master.
+        after_everywhere: &[ids::CONTAINERD],
+        after_configuring: &[ids::KUBELET],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    processes: &["kube-apiserver", "kube-controller", "kube-scheduler"],
+    metrics: &[
+        Metric {
+            name: SECONDS_LEFT,
+            help: "Seconds until the API server certificate expires.",
+            reading: "secondsLeft",
+        },
+        Metric { name: SIZE, help: "Size of the Kubernetes etcd database in bytes.", reading: ETCD_SIZE },
+        Metric { name: QUOTA, help: "Kubernetes etcd storage quota in bytes.", reading: ETCD_QUOTA },
+    ],
+    authorities: Some(OWN_AUTHORITIES),
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Masters {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.masters()
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![skew::installed_etcd().into()]
-    }
-
-    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![skew::offered_etcd().into()]
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let old = skew::etcd_to_come(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
-        let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
-        old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
-    }
-
-    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
-        let severity = if cluster.backups_to().is_some() { Severity::Warning } else { Severity::Info };
-        placement::unsaved(cluster).map(|note| (severity, note)).into_iter().collect()
     }
 
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
@@ -94,25 +96,32 @@ impl Component for Masters {
         ["/etc/kubernetes", PKI].map(|path| directory(path, "root", "root", 0o755)).into_iter().chain(files).collect()
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        &[ids::CONTAINERD, ids::KUBE_BALANCER, OF_KUBERNETES, ids::ETCD]
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        let own = HELPERS.map(|(_, port)| Port::Tcp(port, Caller::Host));
+        std::iter::once(Port::Tcp(configuration::port(cluster), Caller::Clients)).chain(own).collect()
+    }
+}
+
+impl Preflight for Masters {
+    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![skew::offered_etcd().into()]
     }
 
-    fn needs_bundle(&self) -> bool {
-        true
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        let old = skew::etcd_to_come(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
+        let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
+        old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
     }
 
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        // A release that one node cannot get disturbs no master.
-        &[ids::CONTAINERD]
+    fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        let severity = if cluster.backups_to().is_some() { Severity::Warning } else { Severity::Info };
+        placement::unsaved(cluster).map(|note| (severity, note)).into_iter().collect()
     }
+}
 
-    fn after_configuring(&self) -> &'static [&'static str] {
-        &[ids::KUBELET]
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        let (cluster, mut membership) = (view.cluster, Membership::default());
+impl Membership for Masters {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(kubernetes) = &cluster.kubernetes else { return membership };
         let mut newest = None;
         for (host, has) in seen(view, cluster.masters()) {
@@ -159,28 +168,20 @@ impl Component for Masters {
         membership
     }
 
-    fn remarks(&self, cluster: &Cluster, _reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        placement::unsaved(cluster).into_iter().collect()
-    }
-
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         among(&cluster.nodes(), leaving).then(|| act(Work::Leave { node: leaving.to_string() })).into_iter().collect()
     }
+}
 
-    fn authorities(&self) -> Option<OwnAuthorities> {
-        Some(OWN_AUTHORITIES)
-    }
-
-    fn drains<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
+impl Disruption for Masters {
+    fn hosts_to_drain<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
         let goes = |host: &&Host| hosts.contains(&host.name);
         // Where all workers go, no pod has anywhere to go, and no disruption budget can be kept.
         if cluster.workers().iter().all(goes) { vec![] } else { cluster.nodes().into_iter().filter(goes).collect() }
     }
+}
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Masters {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let Some(endpoint) = cluster.endpoint(model::CONTROL).filter(|_| cluster.kubernetes.is_some()) else {
             return vec![];
@@ -199,10 +200,21 @@ impl Component for Masters {
         };
         vec![(Capability::Control, Rule::Any(any))]
     }
+}
 
+impl Monitoring for Masters {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let writes = Check::Writes { address: configuration::server(cluster, host) };
         std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes))).chain(helpers()).chain([quota()]).collect()
+    }
+
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::server(cluster, host) });
+        // A member that has ended is not waited for like one that elects.
+        let member = ProbeKind::Listens { address: MEMBER };
+        let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
+        let verdict = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
+        verdict.into_iter().chain(helpers().into_iter().chain([expiry, quota()]).map(|probe| (None, probe))).collect()
     }
 
     /// That pods are given nodes and volumes, and find services by name: all others than `status` would wait for the scheduler's
@@ -219,29 +231,8 @@ impl Component for Masters {
             .collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::server(cluster, host) });
-        // A member that has ended is not waited for like one that elects.
-        let member = ProbeKind::Listens { address: MEMBER };
-        let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
-        let verdict = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
-        verdict.into_iter().chain(helpers().into_iter().chain([expiry, quota()]).map(|probe| (None, probe))).collect()
-    }
-
-    fn metrics(&self) -> &'static [Metric] {
-        &[
-            Metric {
-                name: SECONDS_LEFT,
-                help: "Seconds until the API server certificate expires.",
-                reading: "secondsLeft",
-            },
-            Metric { name: SIZE, help: "Size of the Kubernetes etcd database in bytes.", reading: ETCD_SIZE },
-            Metric { name: QUOTA, help: "Kubernetes etcd storage quota in bytes.", reading: ETCD_QUOTA },
-        ]
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        let watch = |name, expression, hold_s| Watch { name, expression, hold_s, critical: false };
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
+        let watch = |name, expression, hold_s| AlertRule { name, expression, hold_s, critical: false };
         let watches = [
             watch("certificate", format!("{SECONDS_LEFT} < {}", 60 * 86_400), 3600),
             watch("quota", format!("{SIZE} * 100 >= {QUOTA} * {ETCD_TIGHT}"), 60),
@@ -249,12 +240,7 @@ impl Component for Masters {
         watches.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }
 
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let own = HELPERS.map(|(_, port)| Port::Tcp(port, Caller::Host));
-        std::iter::once(Port::Tcp(configuration::port(cluster), Caller::Clients)).chain(own).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["kube-apiserver", "kube-controller", "kube-scheduler"]
+    fn remarks(&self, cluster: &Cluster, _reports: &Reports) -> Vec<Note> {
+        placement::unsaved(cluster).into_iter().collect()
     }
 }

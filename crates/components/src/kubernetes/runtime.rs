@@ -10,16 +10,19 @@ use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query
 
 use super::nodes::{self, act, pki_file, probe, roles, seen};
 use super::{configuration, image, mirrors, skew, volumes};
-use crate::component::{At, ClusterFacts, Component, Finding, Membership, Package, Rollout, Severity, Start};
-use crate::installed;
+use crate::component::{
+    At, ClusterFacts, Component, Descriptor, Finding, Membership, MembershipPlan, Monitoring, Order, Package,
+    Preflight, Rollout, Severity, Start,
+};
 use crate::registry::{containerd, pair};
 use crate::shared::files::{directory, kernel_settings, plain_file, running, touch};
-use crate::shared::ids::CONTAINERD as ID;
+use crate::shared::ids::{self, CONTAINERD as ID};
 use crate::shared::render::render;
 use crate::shared::units::CONTAINERD as UNIT;
-use crate::shared::{cgroups, packages, room};
+use crate::shared::{cgroups, images, packages, room};
 
 pub struct Runtime;
+crate::declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;
@@ -132,11 +135,18 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     resources
 }
 
-impl Component for Runtime {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor {
+    packages: &image::PACKAGES,
+    order: Order {
+        // The keeper is the program that comes with the agent.
+        after: &[ids::NAMES, ids::AGENT, ids::SOURCES],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
 
+impl Component for Runtime {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.nodes()
     }
@@ -146,11 +156,30 @@ impl Component for Runtime {
         std::iter::once(FactQuery::Kubernetes).chain(replaced.into_iter().flatten()).collect()
     }
 
-    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        resources(at, &PACKAGES, "/usr/lib/cni")
+    }
+
+    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+        if !image::has_runtime(image) {
+            return Some(self.desired(at));
+        }
+        let names: Vec<_> = image::PACKAGES.iter().chain([&packages::NFTABLES]).map(|package| package.name).collect();
+        Some(images::inside(resources(at, &names, &image::plugins()), image, &at.facts.links, packages))
+    }
+
+    fn in_use(&self, facts: &Facts) -> Vec<String> {
+        let registry = pulled_from(facts).and_then(|repository| repository.split('/').next());
+        registry.map(containerd::mirror_keys).unwrap_or_default()
+    }
+}
+
+impl Preflight for Runtime {
+    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         [skew::containerds(), cgroups::queries()].concat()
     }
 
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
         skew::containerd(at)
             .into_iter()
             .chain(cgroups::lacking(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
@@ -158,63 +187,15 @@ impl Component for Runtime {
             .collect()
     }
 
-    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+    fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
         mirrors::unused(cluster)
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        resources(at, &PACKAGES, "/usr/lib/cni")
-    }
-
-    fn packages(&self) -> Vec<Package> {
-        image::PACKAGES.into()
-    }
-
-    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
-        if !image::has_runtime(image) {
-            return self.desired(at);
-        }
-        let packages: Vec<_> =
-            image::PACKAGES.iter().chain([&packages::NFTABLES]).map(|package| package.name).collect();
-        installed::inside(resources(at, &packages, &image::plugins()), image, &at.facts.links)
-    }
-
-    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
+    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
         skew::of_image(at, image)
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        // The keeper is the program that comes with the agent.
-        &["names", "agent", "sources"]
-    }
-
-    fn needs_bundle(&self) -> bool {
-        true
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        let mut membership = Membership::default();
-        let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
-        for (host, facts) in seen(view, view.cluster.nodes()) {
-            if let Some(path) = &facts.foreign {
-                let note = Note::new("kubernetes-foreign").with("path", path);
-                membership.starts.insert(host.name.clone(), Start::Refused(note));
-            }
-            if let Some(was) = facts.name.as_ref().filter(|was| **was != host.name.as_str()) {
-                let note = Note::new("kubernetes-renamed").with("was", was);
-                membership.starts.insert(host.name.clone(), Start::Refused(note));
-            }
-            let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());
-            let release = Release { version, repository, master: roles(view.cluster, host).master };
-            let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
-            let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
-            let enrol = (!facts.enrolled).then(|| Work::Enrol { node: host.name.to_string(), issued: None });
-            membership.then.insert(host.name.clone(), fetch.into_iter().chain(enrol).map(act).collect());
-        }
-        membership
-    }
-
-    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let was = before.kubernetes.as_ref()?;
         let Some(wanted) = &after.kubernetes else {
             let lacks = |why| Note::new("kubernetes-lacks").with("why", why);
@@ -248,23 +229,40 @@ impl Component for Runtime {
             .find(|was| !stays(was))
             .map(|was| Note::new("kubernetes-node-stays").with("host", &was.name))
     }
+}
 
-    fn in_use(&self, facts: &Facts) -> Vec<String> {
-        let registry = pulled_from(facts).and_then(|repository| repository.split('/').next());
-        registry.map(containerd::mirror_keys).unwrap_or_default()
+impl Membership for Runtime {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let mut membership = MembershipPlan::default();
+        let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
+        for (host, facts) in seen(view, view.cluster.nodes()) {
+            if let Some(path) = &facts.foreign {
+                let note = Note::new("kubernetes-foreign").with("path", path);
+                membership.starts.insert(host.name.clone(), Start::Refused(note));
+            }
+            if let Some(was) = facts.name.as_ref().filter(|was| **was != host.name.as_str()) {
+                let note = Note::new("kubernetes-renamed").with("was", was);
+                membership.starts.insert(host.name.clone(), Start::Refused(note));
+            }
+            let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());
+            let release = Release { version, repository, master: roles(view.cluster, host).master };
+            let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
+            let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
+            let enrol = (!facts.enrolled).then(|| Work::Enrol { node: host.name.to_string(), issued: None });
+            membership.then.insert(host.name.clone(), fetch.into_iter().chain(enrol).map(act).collect());
+        }
+        membership
     }
+}
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn counted(&self) -> bool {
-        // It counts with its node's kubelet.
-        false
-    }
-
+impl Monitoring for Runtime {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let unit = |name, unit: &str| probe(ID, name, ProbeKind::Unit { unit: unit.to_owned() });
         vec![unit("runs", UNIT), unit("keeper", KEEPER), room::disk(ID, DATA)]
+    }
+
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        // It counts with its node's kubelet.
+        false
     }
 }

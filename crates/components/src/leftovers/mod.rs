@@ -3,25 +3,19 @@
 
 use model::{Cluster, Host};
 
-use crate::component::{Component, Rollout, Words};
+use crate::component::{Component, Descriptor, Messages, Rollout};
 use crate::shared::ids::LEFTOVERS as ID;
 
 pub struct Leftovers;
+crate::declare_component!(Leftovers, DESCRIPTOR, []);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
 
 impl Component for Leftovers {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, _cluster: &'c Cluster) -> Vec<&'c Host> {
         vec![]
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
     }
 }

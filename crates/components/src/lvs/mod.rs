@@ -10,7 +10,8 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use crate::behind;
 use crate::component::{
-    At, Capability, ClusterFacts, Component, Membership, Package, Port, Rule, Start, VerdictName, Words,
+    At, Capability, ClusterFacts, Component, Descriptor, FailureModel, HealthCheck, Membership, MembershipPlan,
+    Messages, Monitoring, Order, Package, Port, Rollout, Rule, Start,
 };
 use crate::gateway::proxy::{self, Speaks};
 use crate::shared::files::own_unit;
@@ -18,6 +19,7 @@ use crate::shared::ids::{self, LVS as ID};
 use crate::shared::placement;
 
 pub struct Lvs;
+crate::declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);
 
 const DIRECTOR: &str = "quorate-director.service";
 /// At which the kernel of a director hears of the other's connections.
@@ -52,23 +54,18 @@ pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
     of_host(cluster, host).flat_map(of_endpoint).collect()
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[Package { programs: &["ipvsadm"], ..Package::plain("ipvsadm") }],
+    order: Order { before: &[ids::VIP], ..Order::ANY },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Lvs {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         let directors: BTreeSet<&HostName> =
             placement::lvs_endpoints(cluster).flat_map(|(_, vip, _)| &vip.candidates).collect();
         cluster.hosts.iter().filter(|h| directors.contains(&h.name)).collect()
-    }
-
-    fn before(&self) -> &'static [&'static str] {
-        &[ids::VIP]
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -79,21 +76,25 @@ impl Component for Lvs {
         }]
     }
 
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        let both = self.hosts(view.cluster).into_iter().filter(|host| host.roles.contains(&Role::Gateway));
-        let starts = both.map(|host| (host.name.clone(), Start::Refused(Note::new("lvs-on-gateway")))).collect();
-        Membership { starts, ..Membership::default() }
-    }
-
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
         let unit = own_unit(DIRECTOR, include_str!("director.service").to_owned(), UnitEffect::Reload);
         std::iter::once(Resource::package("ipvsadm")).chain(unit).collect()
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![Package { programs: &["ipvsadm"], ..Package::plain("ipvsadm") }]
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Udp(SYNC_PORT)]
     }
+}
 
+impl Membership for Lvs {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let both = self.hosts(view.cluster).into_iter().filter(|host| host.roles.contains(&Role::Gateway));
+        let starts = both.map(|host| (host.name.clone(), Start::Refused(Note::new("lvs-on-gateway")))).collect();
+        MembershipPlan { starts, ..MembershipPlan::default() }
+    }
+}
+
+impl FailureModel for Lvs {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // Which director is needed where is said by the virtual IP; behind it, a gateway that fails its check is left
         // out, so any one will do, unless a sorry server takes the place of too few.
@@ -106,7 +107,9 @@ impl Component for Lvs {
         };
         placement::lvs_endpoints(cluster).map(|(endpoint, _, lvs)| (behind(endpoint), rule(lvs))).collect()
     }
+}
 
+impl Monitoring for Lvs {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let of = |(e, vip, _): (&Endpoint, &Vip, _)| {
             e.ports.iter().map(|p| SocketAddr::new(vip.address, *p)).collect::<Vec<_>>()
@@ -115,16 +118,12 @@ impl Component for Lvs {
         vec![Probe { component: ID.to_owned(), name: "forwards".to_owned(), kind }]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
-    }
-
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Udp(SYNC_PORT)]
-    }
-
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // The table comes with keepalived.
         vec![]
+    }
+
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
     }
 }

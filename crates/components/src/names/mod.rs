@@ -4,26 +4,26 @@ use minijinja::context;
 use model::{Cluster, Host};
 use wire::{Probe, ProbeKind, Resource};
 
-use crate::component::{Addresses, At, Component, VerdictName, Watch, Words};
+use crate::component::{
+    AlertRule, At, Component, Descriptor, Disruption, HealthCheck, Messages, Monitoring, Rollout, VipRoles,
+};
 use crate::shared::addresses::{HOSTS_FILE, named};
 use crate::shared::ids::NAMES as ID;
 use crate::shared::render::render;
 
 pub struct Names;
+crate::declare_component!(Names, DESCRIPTOR, [Disruption, Monitoring]);
 
 fn full_name(cluster: &Cluster, host: &Host) -> String {
     format!("{}.{}", host.name, cluster.name)
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Names {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().collect()
     }
@@ -39,7 +39,15 @@ impl Component for Names {
             content: render(include_str!("hosts.j2"), context! { hosts, endpoints }),
         }]
     }
+}
 
+impl Disruption for Names {
+    fn vip_roles(&self, _cluster: &Cluster) -> VipRoles {
+        VipRoles { redirects: true, ..VipRoles::default() }
+    }
+}
+
+impl Monitoring for Names {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let each = named(cluster).flat_map(|(address, names)| names.into_iter().map(move |name| (name, address)));
         // Distributions point a host's own name to loopback, and sites their short names to other networks.
@@ -48,27 +56,23 @@ impl Component for Names {
         vec![Probe { component: ID.to_owned(), name: "resolve".to_owned(), kind }]
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // Lines of somebody else's stay, however long a step waits.
         vec![]
     }
 
-    fn counted(&self) -> bool {
-        false
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // One name that never changes stands for the block: with the full list, every new host would restart all agents.
         let kind = ProbeKind::NameListed { name: full_name(cluster, host) };
         vec![(None, Probe { component: ID.to_owned(), name: "listed".to_owned(), kind })]
     }
 
-    fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
-        let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
-        vec![Watch { name: "missing", expression, hold_s: 60, critical: false }]
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        false
     }
 
-    fn addresses(&self, _cluster: &Cluster) -> Addresses {
-        Addresses { leads: true, ..Addresses::default() }
+    fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
+        let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
+        vec![AlertRule { name: "missing", expression, hold_s: 60, critical: false }]
     }
 }

@@ -8,13 +8,16 @@ use model::{Cluster, Host, HostName, Part, Role, Ssh, SshAuth, Template, Variabl
 use serde::{Deserialize, Serialize};
 use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{At, Caller, Component, Port, VerdictName, Watch, Words};
+use crate::component::{
+    AlertRule, At, Caller, Component, Descriptor, HealthCheck, Messages, Monitoring, Port, Rollout,
+};
 use crate::shared::agent_config;
 use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::NOTIFY as ID;
 use crate::shared::render::render;
 
 pub struct Notify;
+crate::declare_component!(Notify, DESCRIPTOR, [Monitoring]);
 
 const UNIT: &str = "quorate-notify.service";
 /// Not the agent's: it alone reads the secrets.
@@ -113,19 +116,23 @@ pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
     resources
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    processes: &["quorate"],
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Notify {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         notifiers(cluster).into_iter().map(|(host, _)| host).collect()
     }
 
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(PORT, Caller::Peers)]
+    }
+}
+
+impl Monitoring for Notify {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let probe = |name: &str, kind| Probe { component: ID.to_owned(), name: name.to_owned(), kind };
         vec![
@@ -134,20 +141,20 @@ impl Component for Notify {
         ]
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // Whether a message is taken is up to somebody else's server.
         vec![]
     }
 
-    fn counted(&self) -> bool {
-        false
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         self.probes(cluster, host).into_iter().map(|probe| (None, probe)).collect()
     }
 
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        false
+    }
+
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         if cluster.notify.is_none() {
             return vec![];
         }
@@ -156,17 +163,9 @@ impl Component for Notify {
         // One alert for all notifiers, which take turns at the same channels. A stopped one leaves an outdated note.
         let undelivered = format!("min({delivers} unless on (instance) {runs} == 0) == 0");
         vec![
-            Watch { name: "down", expression: format!("{runs} == 0"), hold_s: 120, critical: false },
+            AlertRule { name: "down", expression: format!("{runs} == 0"), hold_s: 120, critical: false },
             // Long enough for several turns of every notifier: one without outbound access does not block the others.
-            Watch { name: "undelivered", expression: undelivered, hold_s: 300, critical: false },
+            AlertRule { name: "undelivered", expression: undelivered, hold_s: 300, critical: false },
         ]
-    }
-
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(PORT, Caller::Peers)]
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["quorate"]
     }
 }

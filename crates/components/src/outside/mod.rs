@@ -5,21 +5,19 @@
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
 use crate::behind;
-use crate::component::{Capability, Component, Deployable, Rule, Words};
+use crate::component::{Capability, Component, Deployable, Descriptor, FailureModel, Messages, Rollout, Rule};
 use crate::registry::dns;
 use crate::shared::ids::OUTSIDE as ID;
 
 pub struct Outside;
+crate::declare_component!(Outside, DESCRIPTOR, [FailureModel]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
 
 impl Component for Outside {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, _cluster: &'c Cluster) -> Vec<&'c Host> {
         vec![]
     }
@@ -27,7 +25,9 @@ impl Component for Outside {
     fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
         Deployable::Elsewhere
     }
+}
 
+impl FailureModel for Outside {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mut found: Vec<(Capability, String)> = Vec::new();
         found.extend(database(cluster).map(|what| (Capability::Database, what)));

@@ -1,6 +1,5 @@
 //! The platform's own servers at the ports that the file leaves to it: never deployed, but counted on and checked.
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::Path;
 
@@ -9,11 +8,15 @@ use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
 
 use super::installer::{served_endpoints, serves};
 use crate::behind;
-use crate::component::{Caller, Capability, Component, Deployable, Port, Rule, VerdictName};
+use crate::component::{
+    Caller, Capability, Component, Deployable, Descriptor, FailureModel, HealthCheck, Monitoring, Port, Reports,
+    Rollout, Rule,
+};
 use crate::gateway::page;
 use crate::shared::ids::{ENDPOINT, LISTENERS as ID};
 
 pub struct Listeners;
+crate::declare_component!(Listeners, DESCRIPTOR, [FailureModel, Monitoring]);
 
 /// The name of the probe for one port of an endpoint.
 pub fn listener(endpoint: &Endpoint, port: u16) -> String {
@@ -47,11 +50,9 @@ fn holder_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     served_endpoints(cluster, host).filter_map(holds).collect()
 }
 
-impl Component for Listeners {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor::stateless(ID, Rollout::NonDisruptive);
 
+impl Component for Listeners {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().filter(|host| served_endpoints(cluster, host).next().is_some()).collect()
     }
@@ -60,6 +61,15 @@ impl Component for Listeners {
         Deployable::Elsewhere
     }
 
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        served_endpoints(cluster, host)
+            .flat_map(|endpoint| &endpoint.ports)
+            .map(|port| Port::Theirs(*port, Caller::Clients))
+            .collect()
+    }
+}
+
+impl FailureModel for Listeners {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // Where Quorate moves the address, the virtual IP says where they are needed.
         let moved = |e: &&Endpoint| matches!(e.kind, EndpointKind::Vip(_)) && e.address_by == Owner::Quorate;
@@ -70,12 +80,18 @@ impl Component for Listeners {
         };
         cluster.left_to_platform().filter(|e| !moved(e)).filter_map(rule).collect()
     }
+}
 
+impl Monitoring for Listeners {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         expected(cluster, host, false).into_iter().chain(holder_probes(cluster, host)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // The platform needs its address in order to start, so any host may hold it, also where nothing listens. The agents
         // compare who is reached, and leave it to the best.
         let here = Probe {
@@ -87,18 +103,7 @@ impl Component for Listeners {
         probes.map(|probe| (None, probe)).chain([(Some(ID), here)]).collect()
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![]
-    }
-
-    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        served_endpoints(cluster, host)
-            .flat_map(|endpoint| &endpoint.ports)
-            .map(|port| Port::Theirs(*port, Caller::Clients))
-            .collect()
-    }
-
-    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+    fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let awaited = |report: &ProbeReport| report.readings.contains_key(AWAITED);
         let elsewhere =
             |r: &ProbeReport| reports.values().flatten().any(|other| other.name == r.name && !awaited(other));

@@ -22,12 +22,17 @@ pub(crate) mod site;
 use model::{Cluster, Host, Owner, PlatformKind, Role};
 use wire::{FactQuery, Note};
 
-use crate::component::{At, Capability, Component, Deployable, Finding, Rule, Severity, Words};
+use crate::component::{
+    At, Capability, Component, Deployable, Descriptor, FailureModel, Finding, Messages, Preflight, Rollout, Rule,
+    Severity,
+};
 use crate::database::accounts;
 use crate::shared::ids::{COMPUTE, PLATFORM as ID};
 
 pub struct Platform;
+crate::declare_component!(Platform, DESCRIPTOR, [Preflight, FailureModel]);
 pub struct Compute;
+crate::declare_component!(Compute, COMPUTE_DESCRIPTOR, [Preflight, FailureModel]);
 
 /// The database account that is made for the platform's installer.
 pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
@@ -48,15 +53,13 @@ fn with_role(cluster: &Cluster, role: Role) -> Vec<&Host> {
     if cluster.platform.is_some() && cluster.kubernetes.is_none() { cluster.with_role(role) } else { vec![] }
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    endpoints: &[(model::CONTROL, Capability::Control)],
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Platform {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         with_role(cluster, Role::Control)
     }
@@ -65,26 +68,26 @@ impl Component for Platform {
         deployable(cluster)
     }
 
-    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        needs::queries(cluster)
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        needs::findings(at)
-    }
-
-    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
-        &[(model::CONTROL, Capability::Control)]
-    }
-
-    fn findings_in_file(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
-        rainbond::overwrites_etcd(cluster).map(|note| (Severity::Warning, note)).into_iter().collect()
-    }
-
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
         installers_login(cluster).into_iter().collect()
     }
+}
 
+impl Preflight for Platform {
+    fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        needs::queries(cluster)
+    }
+
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        needs::findings(at)
+    }
+
+    fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        rainbond::overwrites_etcd(cluster).map(|note| (Severity::Warning, note)).into_iter().collect()
+    }
+}
+
+impl FailureModel for Platform {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let up: Vec<_> = self.hosts(cluster).iter().map(|h| Rule::up(ID, &h.name)).collect();
         if up.is_empty() {
@@ -97,7 +100,7 @@ impl Component for Platform {
         [(Capability::Control, rule)].into_iter().chain(coordination).collect()
     }
 
-    fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
+    fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         let Some(platform) = cluster.platform.filter(|_| cluster.kubernetes.is_none()) else { return vec![] };
         let mut lower = Vec::new();
         // Users come in through the gateways, unless the control plane has an endpoint of its own.
@@ -114,11 +117,9 @@ impl Component for Platform {
     }
 }
 
-impl Component for Compute {
-    fn id(&self) -> &'static str {
-        COMPUTE
-    }
+const COMPUTE_DESCRIPTOR: Descriptor = Descriptor::stateless(COMPUTE, Rollout::NonDisruptive);
 
+impl Component for Compute {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         with_role(cluster, Role::Compute)
     }
@@ -126,15 +127,19 @@ impl Component for Compute {
     fn deployable(&self, cluster: &Cluster, _host: &Host) -> Deployable {
         deployable(cluster)
     }
+}
 
-    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+impl Preflight for Compute {
+    fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         needs::queries(cluster)
     }
 
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
         if at.host.roles.contains(&Role::Control) { vec![] } else { needs::findings(at) }
     }
+}
 
+impl FailureModel for Compute {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // What runs keeps running without control plane, database or etcd (RA16-10): it rests on nothing else.
         let up: Vec<_> = self.hosts(cluster).iter().map(|h| Rule::up(COMPUTE, &h.name)).collect();

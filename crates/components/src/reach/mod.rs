@@ -85,7 +85,7 @@ pub fn gateways_of<'c>(cluster: &'c Cluster, endpoint: &'c Endpoint) -> impl Ite
 }
 
 fn choices(cluster: &Cluster) -> Vec<Choice> {
-    all().iter().flat_map(|c| c.choices(cluster)).collect()
+    all().iter().flat_map(|c| c.monitoring().elections(cluster)).collect()
 }
 
 /// Whose agents tell each other what they reach: every candidate, and others up to a number.

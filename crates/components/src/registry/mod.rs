@@ -7,17 +7,17 @@ pub(crate) mod pair;
 pub(crate) mod servers;
 mod sources;
 
-use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use model::{Cluster, EndpointKind, Host, HostName};
+use model::{Cluster, EndpointKind, Host};
 use wire::engines::Image;
 use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, some_of};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
 use crate::component::{
-    Addresses, At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Package, Port, Rollout, Rule,
-    Start, VerdictName, Watch, Words, unit_failures,
+    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, Disruption, FailureModel, HealthCheck,
+    Membership, MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Start,
+    VipRoles, unit_failures,
 };
 use crate::gateway::page;
 use crate::shared::ids;
@@ -29,6 +29,7 @@ pub use pair::{folder, service};
 pub use sources::{Sources, asked, by_name};
 
 pub struct Pair;
+crate::declare_component!(Pair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 const STANDBY: Metric = Metric {
     name: "quorate_bootstrap_standby_seconds",
@@ -54,7 +55,7 @@ pub fn whole() -> Probe {
 }
 
 /// What is worth a word in the reports of all hosts.
-pub fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let reading = |name| reports.values().flatten().filter_map(move |report| report.readings.get(name));
     let mut notes = Vec::new();
     if reading(SERVED).next().is_some() && reading(SERVED).all(|number| number == "0") {
@@ -146,34 +147,40 @@ fn taken(At { cluster, host, facts }: At<'_>) -> Option<Note> {
     )
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[page::PACKAGE, servers::REGISTRY, dns::PACKAGES[0], dns::PACKAGES[1]],
+    order: Order {
+        after: &[ids::KERNEL, ids::AGENT],
+        // A host that restarts for a new second one waits until that serves, and must not hold up that one's agent.
+        after_everywhere: &[ids::AGENT],
+        before: &[ids::VIP],
+        ..Order::ANY
+    },
+    processes: &["nginx", "docker-registry", "named"],
+    metrics: &[
+        Metric {
+            name: "quorate_bootstrap_generation",
+            help: "Bundle generation served by this host.",
+            reading: SERVED,
+        },
+        Metric {
+            name: "quorate_bootstrap_damaged",
+            help: "Number of images and files on this host with a corrupt or missing blob.",
+            reading: DAMAGED,
+        },
+        STANDBY,
+    ],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Pair {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.pair()
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         servers::queries().chain(dns::queries(cluster)).collect()
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        let refused = |host: &Host| {
-            let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
-            Some((host.name.clone(), Start::Refused(clash(view.cluster, host).or_else(|| taken(at))?)))
-        };
-        Membership { starts: view.cluster.pair().into_iter().filter_map(refused).collect(), ..Membership::default() }
-    }
-
-    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        let upload = takes_uploads(cluster).then_some(model::Bootstrap::UPLOAD);
-        dns::asked(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().chain(upload).collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -188,31 +195,6 @@ impl Component for Pair {
         resources
     }
 
-    fn packages(&self) -> Vec<Package> {
-        [[page::PACKAGE, servers::REGISTRY], dns::PACKAGES].concat()
-    }
-
-    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
-        dns::lacks(at, image)
-    }
-
-    fn after(&self) -> &'static [&'static str] {
-        &["kernel", ids::AGENT]
-    }
-
-    fn before(&self) -> &'static [&'static str] {
-        &[ids::VIP]
-    }
-
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        // A host that restarts for a new second one waits until that serves, and must not hold up that one's agent.
-        &[ids::AGENT]
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
     fn in_use(&self, facts: &Facts) -> Vec<String> {
         // Taken back, they would be stopped under whoever has started them since.
         let had_page = facts.owned.contains(&format!("file:{}", page::CONFIGURATION));
@@ -220,6 +202,47 @@ impl Component for Pair {
         units.map(|unit| format!("unit:{unit}")).collect()
     }
 
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        let web = service(cluster).map(|service| Port::Tcp(service.port, Caller::Clients));
+        let name = dns::unit(cluster).map(|_| [Port::Tcp(dns::PORT, Caller::Clients), Port::Udp(dns::PORT)]);
+        web.into_iter()
+            .chain([Port::Tcp(servers::REGISTRY_PORT, Caller::Host)])
+            .chain(name.into_iter().flatten())
+            .collect()
+    }
+
+    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
+        let upload = takes_uploads(cluster).then_some(model::Bootstrap::UPLOAD);
+        dns::asked(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().chain(upload).collect()
+    }
+}
+
+impl Preflight for Pair {
+    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        dns::lacks(at, image)
+    }
+}
+
+impl Membership for Pair {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let refused = |host: &Host| {
+            let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
+            Some((host.name.clone(), Start::Refused(clash(view.cluster, host).or_else(|| taken(at))?)))
+        };
+        MembershipPlan {
+            starts: view.cluster.pair().into_iter().filter_map(refused).collect(),
+            ..MembershipPlan::default()
+        }
+    }
+}
+
+impl Disruption for Pair {
+    fn vip_roles(&self, cluster: &Cluster) -> VipRoles {
+        VipRoles { serves: cluster.bootstrap.is_some(), redirects: cluster.bootstrap.is_some(), assigns: false }
+    }
+}
+
+impl FailureModel for Pair {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let rule = cluster.pair_endpoint().and_then(|endpoint| match &endpoint.kind {
             // The virtual IP says where a host is needed.
@@ -232,10 +255,12 @@ impl Component for Pair {
         rule.map(|rule| (Capability::Artifacts, rule)).into_iter().collect()
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(WEB_UNIT, None)
     }
+}
 
+impl Monitoring for Pair {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let keeper = probe("keeper", ProbeKind::Unit { unit: servers::KEEPER_UNIT.to_owned() });
         let room = probe("room", ProbeKind::Disk { directory: DIRECTORY.into() });
@@ -243,60 +268,27 @@ impl Component for Pair {
         fetches(cluster, host).into_iter().chain([whole(), keeper, room]).chain(name).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        // A host with a full disk or one damaged blob serves better than none.
-        let decides = |probe: &Probe| matches!(probe.kind, ProbeKind::Bootstrap(Check::Serves { .. } | Check::Stands));
-        let all = self.probes(cluster, host).into_iter().chain([probe("stands", ProbeKind::Bootstrap(Check::Stands))]);
-        all.map(|probe| (decides(&probe).then_some(ID), probe)).collect()
-    }
-
-    fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         // A new host copies for as long as it takes.
         let started =
             |service| probe("started", ProbeKind::Bootstrap(Check::Started { service, address: host.address }));
         service(cluster).map(started).into_iter().collect()
     }
 
-    fn metrics(&self) -> &'static [Metric] {
-        &[
-            Metric {
-                name: "quorate_bootstrap_generation",
-                help: "Bundle generation served by this host.",
-                reading: SERVED,
-            },
-            Metric {
-                name: "quorate_bootstrap_damaged",
-                help: "Number of images and files on this host with a corrupt or missing blob.",
-                reading: DAMAGED,
-            },
-            STANDBY,
-        ]
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        // A host with a full disk or one damaged blob serves better than none.
+        let decides = |probe: &Probe| matches!(probe.kind, ProbeKind::Bootstrap(Check::Serves { .. } | Check::Stands));
+        let all = self.probes(cluster, host).into_iter().chain([probe("stands", ProbeKind::Bootstrap(Check::Stands))]);
+        all.map(|probe| (decides(&probe).then_some(ID), probe)).collect()
     }
 
-    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        if cluster.bootstrap.is_some() { remarks(cluster, reports) } else { vec![] }
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY.name);
-        let standby = Watch { name: "standby", expression, hold_s: 60, critical: false };
+        let standby = AlertRule { name: "standby", expression, hold_s: 60, critical: false };
         cluster.pair().get(1).map(|_| standby).into_iter().collect()
     }
 
-    fn addresses(&self, cluster: &Cluster) -> Addresses {
-        Addresses { serves: cluster.bootstrap.is_some(), leads: cluster.bootstrap.is_some(), places: false }
-    }
-
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let web = service(cluster).map(|service| Port::Tcp(service.port, Caller::Clients));
-        let name = dns::unit(cluster).map(|_| [Port::Tcp(dns::PORT, Caller::Clients), Port::Udp(dns::PORT)]);
-        web.into_iter()
-            .chain([Port::Tcp(servers::REGISTRY_PORT, Caller::Host)])
-            .chain(name.into_iter().flatten())
-            .collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["nginx", "docker-registry", "named"]
+    fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        if cluster.bootstrap.is_some() { remarks(cluster, reports) } else { vec![] }
     }
 }

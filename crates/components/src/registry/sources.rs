@@ -11,12 +11,15 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 use super::containerd::{for_containerd, hosts_toml};
 use super::dns;
 use super::pair::{folder, service};
-use crate::component::{At, Component, Finding, Metric, Severity, VerdictName};
+use crate::component::{
+    At, Component, Descriptor, Finding, HealthCheck, Metric, Monitoring, Order, Preflight, Rollout, Severity,
+};
 use crate::shared::files::{directory, plain_file};
-use crate::shared::ids::SOURCES as ID;
+use crate::shared::ids::{self, SOURCES as ID};
 use crate::shared::render::render;
 
 pub struct Sources;
+crate::declare_component!(Sources, DESCRIPTOR, [Preflight, Monitoring]);
 
 const KEYRING: &str = "/etc/quorate/bootstrap.asc";
 
@@ -80,41 +83,23 @@ fn mirrors(cluster: &Cluster) -> impl Iterator<Item = &String> {
     cluster.bootstrap.iter().flat_map(|pair| &pair.mirrors)
 }
 
-impl Component for Sources {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor {
+    order: Order { after: &[ids::NAMES], names_package_source: true, ..Order::ANY },
+    metrics: &[Metric {
+        name: PUSHED_METRIC,
+        help: "Latest bundle generation of the bootstrap pair known to this host.",
+        reading: PUSHED,
+    }],
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
 
+impl Component for Sources {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().filter(|_| cluster.bootstrap.is_some()).collect()
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![apt().into()]
-    }
-
-    fn checks(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        let replaced = mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into()));
-        replaced.chain(dns::unit(cluster).map(|_| resolvers().into())).collect()
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let replaced = |registry: &String| {
-            let path = hosts_toml(registry);
-            let there = at.fact(&query::exists(&path)) == Some(&true);
-            let note = Note::new("bootstrap-replaces").with("path", &path).with("registry", registry);
-            let theirs = there && !at.facts.owned.contains(&format!("file:{path}"));
-            theirs.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
-        };
-        mirrors(at.cluster).filter_map(replaced).chain(unasked(at)).collect()
-    }
-
-    fn names_package_source(&self) -> bool {
-        true
-    }
-
-    fn after(&self) -> &'static [&'static str] {
-        &["names"]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -148,30 +133,42 @@ impl Component for Sources {
         }
         resources
     }
+}
 
+impl Preflight for Sources {
+    fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        let replaced = mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into()));
+        replaced.chain(dns::unit(cluster).map(|_| resolvers().into())).collect()
+    }
+
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        let replaced = |registry: &String| {
+            let path = hosts_toml(registry);
+            let there = at.fact(&query::exists(&path)) == Some(&true);
+            let note = Note::new("bootstrap-replaces").with("path", &path).with("registry", registry);
+            let theirs = there && !at.facts.owned.contains(&format!("file:{path}"));
+            theirs.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
+        };
+        mirrors(at.cluster).filter_map(replaced).chain(unasked(at)).collect()
+    }
+}
+
+impl Monitoring for Sources {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         by_name(cluster).into_iter().collect()
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![]
     }
 
-    fn counted(&self) -> bool {
-        false
-    }
-
-    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // Fetches by every host all the time would be most of the pair's work.
         vec![(None, probe("pushed", Check::Pushed))]
     }
 
-    fn metrics(&self) -> &'static [Metric] {
-        &[Metric {
-            name: PUSHED_METRIC,
-            help: "Latest bundle generation of the bootstrap pair known to this host.",
-            reading: PUSHED,
-        }]
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
+        false
     }
 }
 

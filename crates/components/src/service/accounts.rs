@@ -1,15 +1,15 @@
 //! One uid and gid for each service across the cluster: shared storage knows file owners only by number.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use model::{Cluster, HostName, Service};
 use wire::service::{ACCOUNT, AccountId};
-use wire::{Facts, Note, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{Facts, Note, Resource, Touch, UnitEffect};
 
 use super::server;
 use crate::component::agreement::{differences, differing_readings, most_common};
-use crate::component::{Agreement, ClusterFacts};
+use crate::component::{Agreement, ClusterFacts, Reports};
 use crate::shared::ids::{self, SERVICE as ID, service_leaf as leaf};
 use crate::shared::services;
 
@@ -86,7 +86,7 @@ fn foreign_account(service: &Service, hosts: &[(&HostName, &Facts)]) -> Option<N
     Some(Note::new("service-user-differs").with("service", &service.name).with("user", user).with("ids", ids))
 }
 
-pub(super) fn remarks(cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+pub(super) fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let of = |service: &Service| {
         let name = server::account(service, service.run.as_ref()?)?;
         let free = candidates(&name).next()?;

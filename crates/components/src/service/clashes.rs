@@ -34,10 +34,13 @@ pub(super) fn on(at: At<'_>) -> Option<Note> {
             Port::Tcp(port, _) => Some(format!("tcp/{port}")),
             Port::Theirs(..) | Port::Udp(_) | Port::Vrrp => None,
         });
-        let units = component.failures(cluster, host).into_iter().filter_map(|fault| match fault {
-            Fault::Stop { unit } | Fault::Kill { unit } => Some(unit),
-            _ => None,
-        });
+        let units =
+            component.failure_model().failure_modes(cluster, host, component.id()).into_iter().filter_map(|fault| {
+                match fault {
+                    Fault::Stop { unit } | Fault::Kill { unit } => Some(unit),
+                    _ => None,
+                }
+            });
         let files = component.desired(at).into_iter().filter_map(|resource| match resource {
             Resource::File { path, .. } | Resource::Block { path, .. } | Resource::ServerSettings { path, .. } => {
                 Some(path.display().to_string())

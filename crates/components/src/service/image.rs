@@ -10,10 +10,9 @@ use wire::{Note, Resource};
 
 use super::server;
 use super::values::Values;
-use crate::component::At;
-use crate::installed;
-use crate::shared::files;
+use crate::component::{At, Package};
 use crate::shared::services::checked;
+use crate::shared::{files, images};
 use crate::storage::ganesha;
 
 /// Where a host that has no CA bundle yet most likely gets one.
@@ -55,11 +54,11 @@ pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
 }
 
 /// What a server needs, out of the image where that has its packages.
-pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image) -> Vec<Resource> {
+pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let resources = server::desired(at, of);
     let Some(root) = root(at, of.service, image) else { return resources };
     let taken = |resource| match resource {
-        Resource::Package { name, .. } => installed::take(&name, image),
+        Resource::Package { name, .. } => images::take(&name, image, packages),
         other => vec![other],
     };
     let mut resources: Vec<_> = resources.into_iter().flat_map(taken).collect();
@@ -71,7 +70,7 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image) -> Vec<Resource
     let settings =
         format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
     for unit in std::iter::once(of).chain(of.beside()).filter_map(server::unit_of) {
-        installed::add_settings(&mut resources, &unit, &settings);
+        images::add_settings(&mut resources, &unit, &settings);
         resources.extend(host_files(at, of.service, &root, &unit));
     }
     resources
@@ -80,7 +79,7 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image) -> Vec<Resource
 /// A drop-in that keeps links from `/etc` into the host's `/usr` working, and the host's libraries out. It takes effect at
 /// the next start.
 fn host_files(at: At<'_>, service: &Service, root: &Path, unit: &str) -> [Resource; 2] {
-    let mut lines = vec![installed::WRITTEN.to_owned(), "[Service]".to_owned()];
+    let mut lines = vec![images::WRITTEN.to_owned(), "[Service]".to_owned()];
     let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
     lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
     // The operator's own program may depend on libraries that it bundles or finds in /usr/local.

@@ -10,7 +10,7 @@ mod prerequisites;
 mod server;
 pub(crate) mod values;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
 use wire::database::time_zone::{ZONEINFO, needs_file};
@@ -22,8 +22,9 @@ use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, Probe
 
 use crate::behind;
 use crate::component::{
-    Agreement, At, Caller, Capability, ClusterFacts, Component, Deployable, Finding, Membership, Package, Port,
-    Rollout, Rule, Severity, Start, VerdictName, Watch, Words, unit_failures,
+    Agreement, AlertRule, At, Caller, Capability, ClusterFacts, Component, Deployable, Descriptor, Disruption,
+    FailureModel, Finding, HealthCheck, Membership, MembershipPlan, Messages, Monitoring, Order, Package, Port,
+    Preflight, Reports, Rollout, Rule, Severity, Start, unit_failures,
 };
 use crate::gateway::proxy;
 use crate::shared::cgroups;
@@ -38,6 +39,7 @@ pub use clashes::in_file as clash;
 pub use image::own_packages;
 
 pub struct Services;
+crate::declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 /// The unit that a run starts and restarts for a leaf, if that is a service's.
 pub fn unit(cluster: &Cluster, part: &str) -> Option<String> {
@@ -51,7 +53,7 @@ fn probe(service: &Service, notes: bool) -> Probe {
 }
 
 /// The hosts on which a service that somebody else starts has never worked, and whether it has on any other.
-fn awaited<'r>(service: &Service, reports: &'r BTreeMap<HostName, Vec<ProbeReport>>) -> (Vec<&'r HostName>, bool) {
+fn awaited<'r>(service: &Service, reports: &'r Reports) -> (Vec<&'r HostName>, bool) {
     let leaf = leaf(&service.name);
     let told = reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
     let (not_yet, installed): (Vec<_>, Vec<_>) = told.partition(|(_, report)| report.readings.contains_key(AWAITED));
@@ -59,10 +61,7 @@ fn awaited<'r>(service: &Service, reports: &'r BTreeMap<HostName, Vec<ProbeRepor
 }
 
 /// Each route of a service with the hosts whose gateway reaches none of its servers, although some work.
-pub fn routes_cut_off<'s, 'r>(
-    service: &'s Service,
-    reports: &'r BTreeMap<HostName, Vec<ProbeReport>>,
-) -> Vec<(&'s Route, Vec<&'r HostName>)> {
+pub fn routes_cut_off<'s, 'r>(service: &'s Service, reports: &'r Reports) -> Vec<(&'s Route, Vec<&'r HostName>)> {
     let leaf = leaf(&service.name);
     let idle = |r: &ProbeReport| [AWAITED, STANDBY].iter().any(|reading| r.readings.contains_key(*reading));
     let works = reports.values().flatten().any(|r| r.component == leaf && r.ok && !idle(r));
@@ -111,15 +110,21 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
     resources
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[ganesha::PACKAGE],
+    order: Order {
+        after: &[ids::NAMES, ids::AGENT, MOUNT],
+        // What they connect to can be reached; a service that had the same port is gone.
+        after_everywhere: &[ids::VIP, ids::LEFTOVERS, ids::FENCE],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    rolls_back: true,
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Services {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         let named: BTreeSet<&HostName> = cluster.services.iter().flat_map(Service::hosts).collect();
         cluster.hosts.iter().filter(|h| named.contains(&h.name)).collect()
@@ -160,46 +165,16 @@ impl Component for Services {
         checked(cluster, host).flat_map(of).collect()
     }
 
-    fn checks(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let limits = limited(cluster, host).into_iter().flat_map(|_| cgroups::queries());
-        limits
-            .chain(zone_files(cluster, host).map(|(_, query)| query.into()))
-            .chain(prerequisites::queries(cluster, host))
-            .collect()
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let lacks =
-            limited(at.cluster, at.host).and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
-        let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&false));
-        let zones =
-            zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
-        lacks
-            .into_iter()
-            .chain(zones)
-            .chain(prerequisites::missing(at))
-            .map(|note| Finding { severity: Severity::Warning, note, of_cluster: false })
-            .collect()
-    }
-
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         resources(at, |of| server::desired(at, of))
     }
 
+    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+        Some(resources(at, |of| image::desired(at, of, image, packages)))
+    }
+
     fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
         accounts::agreement(view)
-    }
-
-    fn packages(&self) -> Vec<Package> {
-        vec![ganesha::PACKAGE]
-    }
-
-    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
-        resources(at, |of| image::desired(at, of, image))
-    }
-
-    fn refuses_image(&self, at: At<'_>, image: &Image) -> Option<Note> {
-        image::refusal(at, image)
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
@@ -216,20 +191,52 @@ impl Component for Services {
             .collect()
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "agent", MOUNT]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let of = |service: &Service| {
+            let caller =
+                if service.routes.is_empty() || service.vip.is_some() { Caller::Clients } else { Caller::Peers };
+            let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
+            let volfile = service.is_export().then_some(Port::Tcp(wire::singleton::export::VOLFILE_PORT, Caller::Host));
+            service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
+        };
+        checked(cluster, host).flat_map(of).collect()
+    }
+}
+
+impl Preflight for Services {
+    fn extra_queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        let limits = limited(cluster, host).into_iter().flat_map(|_| cgroups::queries());
+        limits
+            .chain(zone_files(cluster, host).map(|(_, query)| query.into()))
+            .chain(prerequisites::queries(cluster, host))
+            .collect()
     }
 
-    fn needs_bundle(&self) -> bool {
-        true
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        let lacks =
+            limited(at.cluster, at.host).and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
+        let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&false));
+        let zones =
+            zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
+        lacks
+            .into_iter()
+            .chain(zones)
+            .chain(prerequisites::missing(at))
+            .map(|note| Finding { severity: Severity::Warning, note, of_cluster: false })
+            .collect()
     }
 
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        // What they connect to can be reached; a service that had the same port is gone.
-        &[ids::VIP, ids::LEFTOVERS, ids::FENCE]
+    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        image::refusal(at, image)
     }
 
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        keeper::made_once(before, after)
+    }
+}
+
+impl Membership for Services {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let cluster = view.cluster;
         let start = |host: &Host| {
             let runs = || checked(cluster, host).filter(|service| service.run.is_some());
@@ -254,36 +261,28 @@ impl Component for Services {
         let first =
             hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::keeper(&s.name))));
         let first = first.collect();
-        Membership {
+        MembershipPlan {
             starts: hosts.map(|host| (host.name.clone(), start(host))).collect(),
             first,
-            ..Membership::default()
+            ..MembershipPlan::default()
         }
     }
 
-    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        keeper::made_once(before, after)
-    }
-
-    fn start_limit(&self, view: ClusterFacts<'_>, host: &HostName, _start: &Start) -> Option<u64> {
+    fn start_timeout_s(&self, view: ClusterFacts<'_>, host: &HostName, _start: &Start) -> Option<u64> {
         // Beside, there and back, the former version with a time of its own.
         let runs = checked(view.cluster, view.cluster.host(host)?).filter_map(|service| service.run.as_ref());
         let starts = |run: &Run| 2 + u64::from(run.spare_port.is_some());
         Some(runs.map(|run| starts(run) * u64::from(run.start_s + run.drain_s + 120)).sum::<u64>() + 300)
     }
+}
 
-    fn restarts_unnoticed(&self, cluster: &Cluster) -> bool {
+impl Disruption for Services {
+    fn restarts_transparently(&self, cluster: &Cluster) -> bool {
         cluster.services.iter().filter_map(|service| service.run.as_ref()).all(|run| run.spare_port.is_some())
     }
+}
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn rolls_back(&self) -> bool {
-        true
-    }
-
+impl FailureModel for Services {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let rule = |service: &model::Service| match &service.place {
             ServicePlace::Hosts { hosts, needs } => {
@@ -305,7 +304,7 @@ impl Component for Services {
         cluster.services.iter().map(|s| (s.capability, rule(s))).collect()
     }
 
-    fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
+    fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         let ways =
             cluster.routes().filter_map(|(s, route)| Some((s.capability, behind(cluster.endpoint(&route.endpoint)?))));
         let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
@@ -314,7 +313,7 @@ impl Component for Services {
         ways.chain(data).chain(files).chain(lease).collect()
     }
 
-    fn failures_of(&self, part: &str, cluster: &Cluster, host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {
         let Some(service) = checked(cluster, host).find(|service| leaf(&service.name) == part) else { return vec![] };
         let mut failures = services::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
         // Docker's container would go on without its client, and systemd ends a keeper that is frozen.
@@ -323,28 +322,30 @@ impl Component for Services {
         }
         failures
     }
+}
 
+impl Monitoring for Services {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         checked(cluster, host).map(|service| probe(service, false)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        checked(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        // Standbys pass their probes, so counting members does not show that none of them serves.
-        let expression = "max by (component) (quorate_service_active) == 0".to_owned();
-        let watch = Watch { name: "inactive", expression, hold_s: 60, critical: true };
-        cluster.services.iter().any(Service::runs_once).then_some(watch).into_iter().collect()
-    }
-
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // A unit has started only when its check has passed, and another service on the host is not this step's fault.
         vec![]
     }
 
-    fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        checked(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
+    }
+
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
+        // Standbys pass their probes, so counting members does not show that none of them serves.
+        let expression = "max by (component) (quorate_service_active) == 0".to_owned();
+        let watch = AlertRule { name: "inactive", expression, hold_s: 60, critical: true };
+        cluster.services.iter().any(Service::runs_once).then_some(watch).into_iter().collect()
+    }
+
+    fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let of = |service: &Service| {
             let (not_yet, installed) = awaited(service, reports);
             let note = Note::new("service-not-yet").with("service", &service.name).with("part", leaf(&service.name));
@@ -360,7 +361,7 @@ impl Component for Services {
         cluster.services.iter().flat_map(|service| of(service).chain(cut_off(service))).collect()
     }
 
-    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let nowhere = |service: &&Service| matches!(awaited(service, reports), (hosts, false) if !hosts.is_empty());
         let awaited =
             cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
@@ -371,16 +372,5 @@ impl Component for Services {
             .chain(cluster.services.iter().filter(|s| s.runs_once()).filter_map(place))
             .chain(accounts::remarks(cluster, reports))
             .collect()
-    }
-
-    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let of = |service: &Service| {
-            let caller =
-                if service.routes.is_empty() || service.vip.is_some() { Caller::Clients } else { Caller::Peers };
-            let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
-            let volfile = service.is_export().then_some(Port::Tcp(wire::singleton::export::VOLFILE_PORT, Caller::Host));
-            service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
-        };
-        checked(cluster, host).flat_map(of).collect()
     }
 }

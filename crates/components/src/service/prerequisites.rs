@@ -10,7 +10,7 @@ use wire::{FactQuery, Note};
 
 use super::values::Values;
 use crate::component::At;
-use crate::installed;
+use crate::shared::images;
 use crate::shared::services::checked;
 
 fn packages(service: &Service) -> Vec<String> {
@@ -48,7 +48,7 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 }
 
 pub(super) fn missing(at: At<'_>) -> Vec<Note> {
-    let from_image = matches!(at.cluster.engines, Some(Engines::Image { .. })) || installed::is_inside(&at.facts.owned);
+    let from_image = matches!(at.cluster.engines, Some(Engines::Image { .. })) || images::is_inside(&at.facts.owned);
     let mut notes = Vec::new();
     for service in checked(at.cluster, at.host) {
         let packages = packages(service);

@@ -6,6 +6,7 @@ pub(crate) mod cgroups;
 pub(crate) mod credentials;
 pub(crate) mod files;
 pub(crate) mod ids;
+pub(crate) mod images;
 pub(crate) mod packages;
 pub(crate) mod placement;
 pub(crate) mod render;

@@ -3,9 +3,10 @@
 use wire::disk::{ROOM, TIGHT, TIGHT_PERCENT};
 use wire::{Probe, ProbeKind};
 
-use crate::component::{Watch, Words};
+use crate::component::{AlertRule, Messages};
 
-pub const WORDS: Words = Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") };
+pub const MESSAGES: Messages =
+    Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") };
 
 /// Whether there is room where a component keeps its data.
 pub fn disk(component: &str, directory: &str) -> Probe {
@@ -19,26 +20,26 @@ pub fn connections(component: &str) -> Probe {
 }
 
 /// Wakes somebody before a component's disk is full, and when it is.
-pub fn disk_watches(component: &str) -> Vec<Watch> {
+pub fn disk_watches(component: &str) -> Vec<AlertRule> {
     let of = |metric: &str| format!("quorate_disk_{metric}_bytes{{component=\"{component}\"}}");
     let (free, size) = (of("free"), of("size"));
     let tight = format!("{free} < {TIGHT} and {free} * 100 < {size} * {TIGHT_PERCENT}");
     vec![
-        Watch { name: "disk-filling", expression: tight, hold_s: 300, critical: false },
-        Watch { name: "disk-full", expression: format!("{free} < {ROOM}"), hold_s: 5, critical: true },
+        AlertRule { name: "disk-filling", expression: tight, hold_s: 300, critical: false },
+        AlertRule { name: "disk-full", expression: format!("{free} < {ROOM}"), hold_s: 5, critical: true },
     ]
 }
 
 /// Wakes somebody before clients are refused for want of a connection, and when they are.
-pub fn connection_watches() -> Vec<Watch> {
+pub fn connection_watches() -> Vec<AlertRule> {
     let (taken, limit) = ("quorate_database_connections", "quorate_database_connections_limit");
     vec![
-        Watch {
+        AlertRule {
             name: "connections-nearly",
             expression: format!("{taken} * 100 >= {limit} * 90"),
             hold_s: 60,
             critical: false,
         },
-        Watch { name: "connections-used-up", expression: format!("{taken} >= {limit}"), hold_s: 5, critical: true },
+        AlertRule { name: "connections-used-up", expression: format!("{taken} >= {limit}"), hold_s: 5, critical: true },
     ]
 }

@@ -1,22 +1,21 @@
 //! The fence at each brick: it refuses a host that may still run a service whose lease it has lost.
 
-use std::collections::BTreeMap;
-
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::query::{self, Query};
 use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
-use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::site;
-use crate::component::{At, Component, Package, Watch, Words};
+use crate::component::{AlertRule, At, Component, Descriptor, Messages, Monitoring, Order, Reports, Rollout};
 use crate::shared::files::plain_file;
 use crate::shared::ids::{self, FENCE as ID};
 use crate::shared::render::render;
 use crate::shared::{packages, placement};
 
 pub struct Fence;
+crate::declare_component!(Fence, DESCRIPTOR, [Monitoring]);
 
 fn nft() -> Query<bool> {
     query::exists("/usr/sbin/nft")
@@ -26,15 +25,14 @@ fn probe(name: &str, kind: ProbeKind) -> Vec<Probe> {
     vec![Probe { component: ID.to_owned(), name: name.to_owned(), kind }]
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[packages::NFTABLES],
+    order: Order { after: &[ids::AGENT], after_everywhere: &[ids::ETCD], needs_bundle: true, ..Order::ANY },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Fence {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         if site::has_singletons(cluster) { placement::brick_hosts(cluster) } else { vec![] }
     }
@@ -55,33 +53,25 @@ impl Component for Fence {
         ];
         package.into_iter().chain(own).collect()
     }
+}
 
-    fn packages(&self) -> Vec<Package> {
-        vec![packages::NFTABLES]
-    }
-
-    fn after(&self) -> &'static [&'static str] {
-        &[ids::AGENT]
-    }
-
-    fn needs_bundle(&self) -> bool {
-        true
-    }
-
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        &[ids::ETCD]
-    }
-
+impl Monitoring for Fence {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         probe("follows", ProbeKind::Fence)
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // It has started only if the kernel takes its rules; etcd is not this step's fault.
         probe("runs", ProbeKind::Unit { unit: FENCE_UNIT.to_owned() })
     }
 
-    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
+        let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
+        let down = AlertRule { name: "down", expression, hold_s: 60, critical: false };
+        self.hosts(cluster).first().map(|_| down).into_iter().collect()
+    }
+
+    fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let told = reports.values().flatten().filter_map(|report| report.readings.get(FENCED));
         let mut fenced: Vec<_> = told.flat_map(|all| all.split(' ')).filter_map(|one| one.split_once('/')).collect();
         fenced.sort_unstable();
@@ -90,11 +80,5 @@ impl Component for Fence {
             |(service, host): (&str, &str)| (HostName::from(host), Note::new("fence-refuses").with("service", service));
         // Of a host that is away it is no news.
         fenced.into_iter().map(note).filter(|(host, _)| reports.contains_key(host)).collect()
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
-        let down = Watch { name: "down", expression, hold_s: 60, critical: false };
-        self.hosts(cluster).first().map(|_| down).into_iter().collect()
     }
 }

@@ -1,14 +1,12 @@
 //! A service that runs once: the keeper on each of its hosts, which alone starts and stops the server there.
 
-use std::collections::BTreeMap;
-
 use minijinja::context;
 use model::{Cluster, Host, HostName, Program, Run, Service};
 use wire::query::{self, Query};
 use wire::singleton::{STANDBY, keeper, lead, permit};
-use wire::{FactQuery, Note, ProbeReport, Resource, Touch};
+use wire::{FactQuery, Note, Resource, Touch};
 
-use crate::component::{At, ClusterFacts};
+use crate::component::{At, ClusterFacts, Reports};
 use crate::shared::files::plain_file;
 use crate::shared::ids::service_leaf as leaf;
 use crate::shared::render::render;
@@ -41,7 +39,7 @@ pub(crate) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> b
 }
 
 /// The host on which it works, by that host's own word or, where that was not asked, by the others'.
-pub fn served_by(service: &Service, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Option<HostName> {
+pub fn served_by(service: &Service, reports: &Reports) -> Option<HostName> {
     let leaf = leaf(&service.name);
     let mut told = reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
     let own = told.clone().find(|(_, report)| report.readings.get(wire::LEADS) == Some(&lead(&service.name)));

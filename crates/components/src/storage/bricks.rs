@@ -1,6 +1,5 @@
 //! GlusterFS's bricks: every host of a replica set has all its files, or as the arbiter their names alone.
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use minijinja::context;
@@ -15,15 +14,16 @@ use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resour
 use super::membership;
 use super::volume::{self, Client};
 use crate::component::{
-    At, Caller, Capability, ClusterFacts, Component, Membership, Metric, Package, Port, Rollout, Rule, Watch, Words,
-    unit_failures,
+    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, FailureModel, Membership, MembershipPlan,
+    Messages, Metric, Monitoring, Order, Package, Port, Preflight, Reports, Rollout, Rule, unit_failures,
 };
 use crate::shared::files::plain_file;
-use crate::shared::ids::{GLUSTERFS as ID, MOUNT};
+use crate::shared::ids::{self, GLUSTERFS as ID, MOUNT};
 use crate::shared::render::render;
 use crate::shared::{placement, room};
 
 pub struct Bricks;
+crate::declare_component!(Bricks, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 const METRICS: &[Metric] = &[
     Metric {
@@ -49,7 +49,7 @@ const METRICS: &[Metric] = &[
 ];
 
 /// Whether any brick lists the host in this reading.
-fn is_listed(reports: &BTreeMap<HostName, Vec<ProbeReport>>, reading: &str, host: &HostName) -> bool {
+fn is_listed(reports: &Reports, reading: &str, host: &HostName) -> bool {
     let lists = reports.values().flatten().filter(|r| r.component == ID).filter_map(|r| r.readings.get(reading));
     lists.flat_map(|list| list.split(' ')).any(|name| name == host.as_str())
 }
@@ -62,15 +62,22 @@ fn listens(host: &Host) -> Probe {
     probe("listens", ProbeKind::Listens { address: SocketAddr::new(host.address, PORT) })
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[volume::PACKAGE],
+    order: Order {
+        // The agent's work brings the program that the units run.
+        after: &[ids::IDENTITY, ids::AGENT],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    refusals_are_per_host: true,
+    processes: &["glusterfsd"],
+    metrics: METRICS,
+    ..Descriptor::stateful::<Bricks>(ID, Rollout::OneByOne, BRICK_UNIT)
+};
+
 impl Component for Bricks {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         placement::brick_hosts(cluster)
     }
@@ -132,44 +139,34 @@ impl Component for Bricks {
         resources
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![volume::PACKAGE]
-    }
-
-    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         // So that they restart for another one.
-        volume::in_image(self.desired(at), image, &format!("\n# Image {}\n", image.digest))
+        Some(volume::in_image(self.desired(at), image, packages, &format!("\n# Image {}\n", image.digest)))
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        // The agent's work brings the program that the units run.
-        &["identity", "agent"]
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(PORT, Caller::Peers)]
     }
+}
 
-    fn needs_bundle(&self) -> bool {
-        true
+impl Preflight for Bricks {
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        membership::unchangeable(before, after)
     }
+}
 
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+impl Membership for Bricks {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         membership::decide(view)
     }
 
-    fn refuses_hosts_alone(&self) -> bool {
-        true
+    fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
+        // It would be healed in its successor's stead, for the others know both by the same place.
+        Some(listens(lost))
     }
+}
 
-    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        membership::unchangeable(before, after)
-    }
-
-    fn data_unit(&self) -> Option<&'static str> {
-        Some(BRICK_UNIT)
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Bricks {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // A new file goes, by its name, to one of the sets: each of them must be writable. Two copies without an arbiter go on
         // with either one; the price is that a cut between them leaves both sides writing.
@@ -188,26 +185,37 @@ impl Component for Bricks {
         cluster.glusterfs().iter().flat_map(|volume| &volume.sets).filter_map(between).collect()
     }
 
-    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(BRICK_UNIT, cluster.glusterfs().map(|volume| volume.directory.as_str()))
     }
+}
 
+impl Monitoring for Bricks {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let disk = cluster.glusterfs().map(|volume| room::disk(ID, &volume.directory));
         std::iter::once(probe("brick", ProbeKind::Brick)).chain(disk).collect()
     }
 
-    fn awaits(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
         // Healing takes as long as there are files, and the guard waits for it.
         vec![listens(host)]
     }
 
-    fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
-        // It would be healed in its successor's stead, for the others know both by the same place.
-        Some(listens(lost))
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
+        if cluster.glusterfs().is_none() {
+            return vec![];
+        }
+        let any = |metric: &Metric| format!("{} > 0", metric.name);
+        let own = [
+            AlertRule { name: "healing", expression: any(&METRICS[0]), hold_s: 600, critical: false },
+            AlertRule { name: "split-brain", expression: any(&METRICS[1]), hold_s: 5, critical: true },
+            AlertRule { name: "divergent", expression: any(&METRICS[2]), hold_s: 5, critical: true },
+            AlertRule { name: "stale", expression: any(&METRICS[3]), hold_s: 60, critical: true },
+        ];
+        room::disk_watches(ID).into_iter().chain(own).collect()
     }
 
-    fn together(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
+    fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let of = |(host, own): (&HostName, &Vec<ProbeReport>)| {
             // Why it does not run is said by itself.
             own.iter().any(|r| r.component == ID).then_some(())?;
@@ -233,7 +241,7 @@ impl Component for Bricks {
         reports.iter().filter_map(of).collect()
     }
 
-    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let mut remarks = Vec::new();
         for (host, own) in reports {
             let lost = own.iter().filter(|r| r.component == MOUNT).find_map(|r| r.readings.get(LOST_LOCKS));
@@ -250,31 +258,5 @@ impl Component for Bricks {
             }
         }
         remarks
-    }
-
-    fn metrics(&self) -> &'static [Metric] {
-        METRICS
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
-        if cluster.glusterfs().is_none() {
-            return vec![];
-        }
-        let any = |metric: &Metric| format!("{} > 0", metric.name);
-        let own = [
-            Watch { name: "healing", expression: any(&METRICS[0]), hold_s: 600, critical: false },
-            Watch { name: "split-brain", expression: any(&METRICS[1]), hold_s: 5, critical: true },
-            Watch { name: "divergent", expression: any(&METRICS[2]), hold_s: 5, critical: true },
-            Watch { name: "stale", expression: any(&METRICS[3]), hold_s: 60, critical: true },
-        ];
-        room::disk_watches(ID).into_iter().chain(own).collect()
-    }
-
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(PORT, Caller::Peers)]
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["glusterfsd"]
     }
 }

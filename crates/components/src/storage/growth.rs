@@ -9,7 +9,7 @@ use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
 use wire::{Facts, Note, Resource};
 
 use super::volume::listed;
-use crate::component::{At, ClusterFacts, Membership, Start};
+use crate::component::{At, ClusterFacts, MembershipPlan, Start};
 use crate::shared::placement;
 
 /// Once in a volume file for each replica set.
@@ -87,7 +87,12 @@ pub(super) fn of_brick(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, 
 }
 
 /// `before`: the file that was applied last. `has_grown`: a brick has yet to be told of additional replica sets.
-pub(super) fn decide(view: ClusterFacts<'_>, before: Option<&Cluster>, has_grown: bool, membership: &mut Membership) {
+pub(super) fn decide(
+    view: ClusterFacts<'_>,
+    before: Option<&Cluster>,
+    has_grown: bool,
+    membership: &mut MembershipPlan,
+) {
     let cluster = view.cluster;
     let Some(volume) = cluster.glusterfs() else { return };
     let (hosts, mounts) = (placement::mount_hosts(cluster), mounts(view, volume));

@@ -10,7 +10,7 @@ use wire::{Note, Resource};
 
 use super::growth;
 use super::volume::{self, listed};
-use crate::component::{At, ClusterFacts, Membership, Start};
+use crate::component::{At, ClusterFacts, MembershipPlan, Start};
 
 pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
     query::brick(&volume.directory)
@@ -50,9 +50,9 @@ fn members<'a>(view: ClusterFacts<'a>, volume: &Glusterfs, number: usize) -> Vec
     (number * set.bricks().count()..).zip(set.bricks()).filter_map(member).collect()
 }
 
-pub(super) fn decide(view: ClusterFacts<'_>) -> Membership {
-    let Some(volume) = view.cluster.glusterfs() else { return Membership::default() };
-    let mut membership = Membership::default();
+pub(super) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
+    let Some(volume) = view.cluster.glusterfs() else { return MembershipPlan::default() };
+    let mut membership = MembershipPlan::default();
     for (number, set) in volume.sets.iter().enumerate() {
         let members = members(view, volume, number);
         for member in &members {

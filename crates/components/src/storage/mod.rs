@@ -15,28 +15,28 @@ mod watcher;
 
 use model::{Cluster, Host, Role, Storage};
 
-use crate::component::{Capability, Component, Deployable, Rule};
+use crate::component::{Capability, Component, Deployable, Descriptor, FailureModel, Order, Rollout, Rule};
 use crate::shared::ids::NFS;
 
 pub struct Nfs;
+crate::declare_component!(Nfs, DESCRIPTOR, [FailureModel]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    order: Order { needs_bundle: true, ..Order::ANY },
+    ..Descriptor::stateless(NFS, Rollout::NonDisruptive)
+};
 
 impl Component for Nfs {
-    fn id(&self) -> &'static str {
-        NFS
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         if cluster.storage == Some(Storage::Nfs) { cluster.with_role(Role::Storage) } else { vec![] }
-    }
-
-    fn needs_bundle(&self) -> bool {
-        true
     }
 
     fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
         Deployable::Later
     }
+}
 
+impl FailureModel for Nfs {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         self.hosts(cluster).iter().map(|h| (Capability::Storage, Rule::up(NFS, &h.name))).collect()
     }

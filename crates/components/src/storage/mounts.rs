@@ -9,8 +9,8 @@ use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
 use super::volume::{self, Client};
 use super::{export, growth, watcher};
 use crate::component::{
-    At, Capability, ClusterFacts, Component, Finding, Membership, Metric, Rollout, Rule, Severity, Start, VerdictName,
-    Watch, unit_failures,
+    AlertRule, At, Capability, ClusterFacts, Component, Descriptor, FailureModel, Finding, HealthCheck, Membership,
+    MembershipPlan, Metric, Monitoring, Order, Package, Preflight, Rollout, Rule, Severity, Start, unit_failures,
 };
 use crate::shared::addresses::HOSTS_FILE;
 use crate::shared::files::{plain_file, touch};
@@ -20,9 +20,10 @@ use crate::shared::{placement, room};
 use crate::singleton::site;
 
 pub struct Mounts;
+crate::declare_component!(Mounts, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 /// Whether a shared file can be written on a host.
-pub const VERDICT: VerdictName = "storage";
+pub const VERDICT: HealthCheck = "storage";
 
 /// That more mounts than these all fail by themselves changes no figure, and would make the fault tree of a large cluster too
 /// large to calculate. `status` sees it all the same.
@@ -70,11 +71,18 @@ fn obstacle(at: At<'_>) -> Option<Note> {
     refused.map(|finding| finding.note).or_else(|| volume::lacks(at))
 }
 
-impl Component for Mounts {
-    fn id(&self) -> &'static str {
-        ID
-    }
+const DESCRIPTOR: Descriptor = Descriptor {
+    order: Order {
+        after: &[ids::IDENTITY, ids::AGENT],
+        after_everywhere: &[ids::GLUSTERFS],
+        needs_bundle: true,
+        ..Order::ANY
+    },
+    metrics: &[UNREACHED],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
 
+impl Component for Mounts {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         placement::mount_hosts(cluster)
     }
@@ -89,10 +97,6 @@ impl Component for Mounts {
             .collect()
     }
 
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        export::findings(at)
-    }
-
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let mut resources = match (path(at.cluster, at.host), at.cluster.glusterfs(), export::of(at.cluster)) {
             (Some(path), Some(volume), _) => of_volume(at, volume, path),
@@ -104,30 +108,26 @@ impl Component for Mounts {
         resources
     }
 
-    fn in_image(&self, at: At<'_>, image: &Image) -> Vec<Resource> {
+    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         // Another image counts from the next mount.
-        volume::in_image(self.desired(at), image, "")
+        Some(volume::in_image(self.desired(at), image, packages, ""))
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        &["identity", "agent"]
+impl Preflight for Mounts {
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        export::findings(at)
     }
+}
 
-    fn needs_bundle(&self) -> bool {
-        true
-    }
-
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        &[ids::GLUSTERFS]
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+impl Membership for Mounts {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let cluster = view.cluster;
         let reached = self
             .hosts(cluster)
             .into_iter()
             .filter_map(|host| Some(At { cluster, host, facts: view.facts.get(&host.name)? }));
-        let mut membership = Membership::default();
+        let mut membership = MembershipPlan::default();
         let before = view.facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.generation);
         let before = before
             .filter(|_| placement::mount_host_names(cluster).next().is_some())
@@ -155,11 +155,9 @@ impl Component for Mounts {
         growth::decide(view, before.as_ref(), has_grown, &mut membership);
         membership
     }
+}
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Mounts {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mounted: Vec<_> = self.hosts(cluster).iter().map(|host| Rule::up(ID, &host.name)).collect();
         (1..=COUNTED)
@@ -169,33 +167,31 @@ impl Component for Mounts {
             .collect()
     }
 
-    fn failures(&self, cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         let mut failures = unit_failures(MOUNT_UNIT, None);
         // The client of NFS is the kernel, which goes on beside a process that is frozen.
         failures.retain(|fault| cluster.export().is_none() || !matches!(fault, Fault::Freeze { .. }));
         failures
     }
+}
 
+impl Monitoring for Mounts {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![Probe { component: ID.to_owned(), name: "writes".to_owned(), kind: ProbeKind::Mount }]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         self.probes(cluster, host).into_iter().map(|probe| (Some(VERDICT), probe)).collect()
     }
 
-    fn metrics(&self) -> &'static [Metric] {
-        &[UNREACHED]
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         if cluster.export().is_some() {
             return room::disk_watches(ID);
         }
         let expression = format!("{} > 0", UNREACHED.name);
         cluster
             .glusterfs()
-            .map(|_| Watch { name: "brick-unreached", expression, hold_s: 60, critical: false })
+            .map(|_| AlertRule { name: "brick-unreached", expression, hold_s: 60, critical: false })
             .into_iter()
             .collect()
     }

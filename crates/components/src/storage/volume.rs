@@ -9,10 +9,9 @@ use wire::{FactQuery, Note, Resource, Touch};
 
 use super::watcher;
 use crate::component::{At, Package};
-use crate::installed;
 use crate::shared::files::directory;
 use crate::shared::render::render;
-use crate::shared::{credentials, placement};
+use crate::shared::{credentials, images, placement};
 
 pub(super) const PACKAGE: Package =
     Package { directories: "d /var/log/glusterfs 0755 root root\n", ..Package::plain(wire::storage::PACKAGE) };
@@ -37,14 +36,14 @@ pub(super) fn lacks(at: At<'_>) -> Option<Note> {
 }
 
 /// Has the units run the image's programs, on a host that has none of its own. `remark` ends their files.
-pub(super) fn in_image(resources: Vec<Resource>, image: &Image, remark: &str) -> Vec<Resource> {
+pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Package], remark: &str) -> Vec<Resource> {
     if !resources.contains(&Resource::package(PACKAGE.name)) {
         return resources;
     }
     let (own, inside) =
         (format!("ExecStart={CLIENT_PROGRAM}"), format!("ExecStart={} {CLIENT_PROGRAM}", INSIDE.join(" ")));
     // These programs enter the image themselves, and bind the host's files then.
-    let mut resources = installed::inside(resources, image, &wire::engines::HostLinks::default());
+    let mut resources = images::inside(resources, image, &wire::engines::HostLinks::default(), packages);
     for resource in &mut resources {
         if let Resource::File { content, .. } = resource
             && content.contains(&own)

@@ -1,26 +1,27 @@
 //! chrony on every host. A few hosts are the site's sources: they follow servers outside while one answers, and each other
 //! otherwise (chrony's orphan mode). All others follow them, so the hosts agree whatever happens outside.
 
-use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use minijinja::context;
-use model::{Cluster, Engines, Host, HostName};
+use model::{Cluster, Engines, Host};
 use wire::probe::{CLOCK_AHEAD, STRATUM};
 use wire::query::{self, Query, Versions};
 use wire::service::{Escape, Piece};
-use wire::{FactQuery, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    At, ClusterFacts, Component, Finding, Membership, Metric, Package, Port, Severity, Start, Watch, Words,
+    AlertRule, At, ClusterFacts, Component, Descriptor, Finding, Membership, MembershipPlan, Messages, Metric,
+    Monitoring, Order, Package, Port, Preflight, Reports, Rollout, Severity, Start,
 };
-use crate::installed;
 use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, TIME as ID};
+use crate::shared::images;
 use crate::shared::render::render;
 use crate::shared::units::TIME as UNIT;
 
 pub struct Time;
+crate::declare_component!(Time, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const PORT: u16 = 123;
 /// AppArmor lets chronyd read nothing elsewhere.
@@ -81,68 +82,28 @@ fn servers(cluster: &Cluster) -> &[String] {
     cluster.time.as_ref().map_or(&[], |time| &time.servers)
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[PACKAGE],
+    order: Order { after: &[ids::FIREWALL], prepares_host: true, ..Order::ANY },
+    metrics: &[
+        Metric {
+            name: "quorate_clock_ahead_seconds",
+            help: "Clock offset from the site's time sources in seconds; positive if this host is ahead.",
+            reading: CLOCK_AHEAD,
+        },
+        Metric { name: STRATUM_METRIC, help: "NTP stratum of this host.", reading: STRATUM },
+    ],
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for Time {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().filter(|_| cluster.time.is_some()).collect()
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![container().into(), rivals().into()]
-    }
-
-    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        replaced().map(|unit| FactQuery::Unit(unit.to_owned())).collect()
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        let runs = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
-        let replaced = replaced().find(runs).filter(|_| servers(at.cluster).is_empty());
-        let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
-        let shared = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
-        replaced
-            .into_iter()
-            .chain(shared)
-            .map(|(severity, note)| Finding { severity, note, of_cluster: false })
-            .collect()
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        let refused = |host: &Host| {
-            let from_image = match &view.cluster.engines {
-                Some(engines) => matches!(engines, Engines::Image { .. }),
-                None => installed::is_inside(&view.facts.get(&host.name)?.owned),
-            };
-            let installed = view.fact(&host.name, &rivals())?;
-            let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);
-            Some(Start::Refused(note.with("lines", "apt-get install chrony")))
-        };
-        // Not one by one: clocks run on meanwhile, and with a new key a host gets the time only when its sources have that too.
-        let start = |host: &Host| {
-            let sources = view.cluster.time_sources().into_iter().map(|source| source.name.clone());
-            let after = sources.filter(|_| !is_source(view.cluster, host)).collect();
-            (host.name.clone(), refused(host).unwrap_or(Start::With { flags: vec![], after }))
-        };
-        Membership { starts: self.hosts(view.cluster).into_iter().map(start).collect(), ..Membership::default() }
-    }
-
-    fn prepares_host(&self) -> bool {
-        true
-    }
-
-    fn after(&self) -> &'static [&'static str] {
-        &[ids::FIREWALL]
-    }
-
-    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        cluster.time.iter().map(|_| KEY).collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -193,10 +154,58 @@ impl Component for Time {
         resources
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![PACKAGE]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        is_source(cluster, host).then_some(Port::Udp(PORT)).into_iter().collect()
     }
 
+    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
+        cluster.time.iter().map(|_| KEY).collect()
+    }
+}
+
+impl Preflight for Time {
+    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        replaced().map(|unit| FactQuery::Unit(unit.to_owned())).collect()
+    }
+
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        let runs = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
+        let replaced = replaced().find(runs).filter(|_| servers(at.cluster).is_empty());
+        let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
+        let shared = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
+        replaced
+            .into_iter()
+            .chain(shared)
+            .map(|(severity, note)| Finding { severity, note, of_cluster: false })
+            .collect()
+    }
+}
+
+impl Membership for Time {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let refused = |host: &Host| {
+            let from_image = match &view.cluster.engines {
+                Some(engines) => matches!(engines, Engines::Image { .. }),
+                None => images::is_inside(&view.facts.get(&host.name)?.owned),
+            };
+            let installed = view.fact(&host.name, &rivals())?;
+            let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);
+            Some(Start::Refused(note.with("lines", "apt-get install chrony")))
+        };
+        // Not one by one: clocks run on meanwhile, and with a new key a host gets the time only when its sources have that too.
+        let start = |host: &Host| {
+            let sources = view.cluster.time_sources().into_iter().map(|source| source.name.clone());
+            let after = sources.filter(|_| !is_source(view.cluster, host)).collect();
+            (host.name.clone(), refused(host).unwrap_or(Start::With { flags: vec![], after }))
+        };
+        MembershipPlan {
+            starts: self.hosts(view.cluster).into_iter().map(start).collect(),
+            ..MembershipPlan::default()
+        }
+    }
+}
+
+impl Monitoring for Time {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let at = |address| SocketAddr::new(address, PORT);
         let kind = ProbeKind::Clock {
@@ -206,30 +215,15 @@ impl Component for Time {
         vec![Probe { component: ID.to_owned(), name: "agrees".to_owned(), kind }]
     }
 
-    fn metrics(&self) -> &'static [Metric] {
-        &[
-            Metric {
-                name: "quorate_clock_ahead_seconds",
-                help: "Clock offset from the site's time sources in seconds; positive if this host is ahead.",
-                reading: CLOCK_AHEAD,
-            },
-            Metric { name: STRATUM_METRIC, help: "NTP stratum of this host.", reading: STRATUM },
-        ]
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("min({STRATUM_METRIC}) >= {ORPHAN}");
-        let alone = Watch { name: "alone", expression, hold_s: 3600, critical: false };
+        let alone = AlertRule { name: "alone", expression, hold_s: 3600, critical: false };
         (!servers(cluster).is_empty()).then_some(alone).into_iter().collect()
     }
 
-    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let best = reports.values().flatten().filter_map(|r| r.readings.get(STRATUM)?.parse::<u8>().ok()).min();
         let alone = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN);
         alone.then(|| Note::new("time-alone").with("servers", servers(cluster).join(", "))).into_iter().collect()
-    }
-
-    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        is_source(cluster, host).then_some(Port::Udp(PORT)).into_iter().collect()
     }
 }

@@ -11,8 +11,8 @@ use wire::reach::Choice;
 use wire::{AGENT_PORT, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{
-    Addresses, At, Capability, Component, Deployable, Engine, Package, Port, Rollout, Rule, Steps, Watch, Words,
-    unit_failures,
+    AlertRule, At, Capability, Component, Deployable, Descriptor, Disruption, Engine, FailureModel, Messages,
+    Monitoring, Order, Package, Port, Preflight, Rollout, Rule, UpgradePath, VipRoles, unit_failures,
 };
 use crate::database::mode;
 use crate::reach::{Published, published};
@@ -22,6 +22,7 @@ use crate::shared::render::render;
 use crate::{behind, lvs};
 
 pub struct Vip;
+crate::declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monitoring]);
 
 pub const UNIT: &str = "keepalived.service";
 pub const DROP_IN: &str = "/etc/systemd/system/keepalived.service.d/quorate.conf";
@@ -120,15 +121,31 @@ pub(crate) fn hosts(cluster: &Cluster) -> Vec<&Host> {
     cluster.hosts.iter().filter(|h| candidates.contains(&h.name)).collect()
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    engine: Some(Engine {
+        package: "keepalived",
+        oldest: (2, 0),
+        run: &[(2, 2), (2, 3)],
+        steps: UpgradePath::Any,
+        noted: &[],
+    }),
+    packages: &[Package {
+        units: &[UNIT],
+        directories: "d /etc/keepalived 0755 root root -\n",
+        configuration: &["keepalived"],
+        ..Package::plain("keepalived")
+    }],
+    order: Order {
+        after: &[ids::AGENT],
+        // A host that is no candidate any more must have let go of the address.
+        after_everywhere: &[ids::LEFTOVERS],
+        ..Order::ANY
+    },
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Vip {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         hosts(cluster)
     }
@@ -198,32 +215,30 @@ impl Component for Vip {
         ]
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![Package {
-            units: &[UNIT],
-            directories: "d /etc/keepalived 0755 root root -\n",
-            configuration: &["keepalived"],
-            ..Package::plain("keepalived")
-        }]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let shared = of_host(cluster, host).iter().any(|(_, vip)| vip.candidates.len() > 1);
+        shared.then_some(Port::Vrrp).into_iter().collect()
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        &["agent"]
+impl Preflight for Vip {
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        // Hosts change one after another: for a while two would hold it, with different servers behind it.
+        before.vips().find_map(|(was, vip)| {
+            let (now, _) = after.vips().find(|(now, new)| new.address == vip.address && now.name != was.name)?;
+            after.vips().find(|(stays, new)| stays.name == was.name && new.address != vip.address)?;
+            Some(Note::new("vip-changes-hands").with("vip", vip.address).with("from", &was.name).with("to", &now.name))
+        })
     }
+}
 
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        // A host that is no candidate any more must have let go of the address.
-        &[ids::LEFTOVERS]
+impl Disruption for Vip {
+    fn vip_roles(&self, _cluster: &Cluster) -> VipRoles {
+        VipRoles { assigns: true, serves: true, redirects: false }
     }
+}
 
-    fn engine(&self) -> Option<Engine> {
-        Some(Engine { package: "keepalived", oldest: (2, 0), run: &[(2, 2), (2, 3)], steps: Steps::Any, noted: &[] })
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Vip {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         moved(cluster)
             .map(|(endpoint, vip)| {
@@ -236,10 +251,12 @@ impl Component for Vip {
             .collect()
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(UNIT, None)
     }
+}
 
+impl Monitoring for Vip {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = running();
         for (endpoint, vip) in of_host(cluster, host) {
@@ -260,22 +277,11 @@ impl Component for Vip {
         probes
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         running()
     }
 
-    fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
-        let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| Choice {
-            name: choice(endpoint),
-            verdict: verdict(cluster, endpoint).to_owned(),
-            address: Some(vip.address),
-            by_ports: endpoint.ports_by == Owner::Platform,
-            candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),
-        };
-        moved(cluster).filter(|(e, _)| !e.former).map(choice).collect()
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // Told by the agents of the hosts that do not hold the address; where there are none, nobody outside looks.
         let unreached = |p: &Published<'_>| {
             format!("max(quorate_probe_ok{{component=\"{ENDPOINT}\",name=\"{}\"}}) == 0", p.probe.name)
@@ -285,32 +291,25 @@ impl Component for Vip {
         let expression = ours.map(|p| unreached(&p)).collect::<Vec<_>>().join(" or ");
         let mut watches = Vec::new();
         if !expression.is_empty() {
-            watches.push(Watch { name: "unreached", expression, hold_s: 15, critical: true });
+            watches.push(AlertRule { name: "unreached", expression, hold_s: 15, critical: true });
         }
         if cluster.vips().next().is_some() {
             let expression =
                 "quorate_vip_held == 1 and on (address) sum by (address) (quorate_vip_held) > 1".to_owned();
             // A handover overlaps for under a second, and the watchdog needs 30 s at most to resolve a hang.
-            watches.push(Watch { name: "several-holders", expression, hold_s: 60, critical: false });
+            watches.push(AlertRule { name: "several-holders", expression, hold_s: 60, critical: false });
         }
         watches
     }
 
-    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        // Hosts change one after another: for a while two would hold it, with different servers behind it.
-        before.vips().find_map(|(was, vip)| {
-            let (now, _) = after.vips().find(|(now, new)| new.address == vip.address && now.name != was.name)?;
-            after.vips().find(|(stays, new)| stays.name == was.name && new.address != vip.address)?;
-            Some(Note::new("vip-changes-hands").with("vip", vip.address).with("from", &was.name).with("to", &now.name))
-        })
-    }
-
-    fn addresses(&self, _cluster: &Cluster) -> Addresses {
-        Addresses { places: true, serves: true, leads: false }
-    }
-
-    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let shared = of_host(cluster, host).iter().any(|(_, vip)| vip.candidates.len() > 1);
-        shared.then_some(Port::Vrrp).into_iter().collect()
+    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
+        let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| Choice {
+            name: choice(endpoint),
+            verdict: verdict(cluster, endpoint).to_owned(),
+            address: Some(vip.address),
+            by_ports: endpoint.ports_by == Owner::Platform,
+            candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),
+        };
+        moved(cluster).filter(|(e, _)| !e.former).map(choice).collect()
     }
 }

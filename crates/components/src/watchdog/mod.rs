@@ -9,7 +9,7 @@ use model::{Cluster, Host, HostName, Owner, Vip};
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 use wire::{NOT_INSTALLED, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use crate::component::{Component, VerdictName, Watch, Words};
+use crate::component::{AlertRule, Component, Descriptor, HealthCheck, Messages, Monitoring, Reports, Rollout};
 use crate::database::balancer;
 use crate::gateway::{page, placement, proxy};
 use crate::registry::pair;
@@ -20,6 +20,7 @@ use crate::shared::{agent_config, units};
 use crate::{kubernetes, vip};
 
 pub struct Watchdog;
+crate::declare_component!(Watchdog, DESCRIPTOR, [Monitoring]);
 
 const UNIT: &str = "quorate-watchdog.service";
 
@@ -69,16 +70,13 @@ fn probe(kind: ProbeKind) -> Probe {
     Probe { component: ID.to_owned(), name: "runs".to_owned(), kind }
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 /// It has no rules and no verdict: clients do not depend on it, so neither the guard nor a health check does.
 impl Component for Watchdog {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         let proxies = [balancer::Balancer.hosts(cluster), placement::hosts(cluster), cluster.pair(), cluster.nodes()];
         let mut names: BTreeSet<HostName> = proxies.iter().flatten().map(|host| host.name.clone()).collect();
@@ -88,30 +86,32 @@ impl Component for Watchdog {
         }
         cluster.hosts.iter().filter(|host| names.contains(&host.name)).collect()
     }
+}
 
+impl Monitoring for Watchdog {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // A host that an older release deployed has no watchdog until the next `apply`.
         vec![probe(ProbeKind::UnitIfInstalled { unit: UNIT.to_owned(), configuration: CONFIGURATION.into() })]
     }
 
-    fn watched(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        vec![(None, probe(ProbeKind::Unit { unit: UNIT.to_owned() }))]
-    }
-
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![]
     }
 
-    fn counted(&self) -> bool {
+    fn agent_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        vec![(None, probe(ProbeKind::Unit { unit: UNIT.to_owned() }))]
+    }
+
+    fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
         false
     }
 
-    fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("quorate_probe_ok{{component=\"{ID}\"}} == 0");
-        vec![Watch { name: "down", expression, hold_s: 120, critical: false }]
+        vec![AlertRule { name: "down", expression, hold_s: 120, critical: false }]
     }
 
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let missing = |report: &ProbeReport| report.component == ID && report.readings.contains_key(NOT_INSTALLED);
         let hosts: Vec<_> =
             reports.iter().filter(|(_, all)| all.iter().any(missing)).map(|(host, _)| host.as_str()).collect();

@@ -45,7 +45,7 @@ fn documents(keys: &str) -> Vec<Value> {
         Facts { answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into(), ..Facts::default() };
     let kubelet = components::by_id("kubelet").unwrap().desired(At { cluster: &cluster, host, facts: &bare });
     let view = ClusterFacts { cluster: &cluster, facts: &[(host.name.clone(), bare)].into(), recover_with: None };
-    let acts = components::by_id("kubernetes").unwrap().membership(view).then.into_values().flatten();
+    let acts = components::by_id("kubernetes").unwrap().membership().plan(view).then.into_values().flatten();
     let text = |resource| match resource {
         Resource::Kubernetes(Work::Master { master, .. }) => Some(master.kubeadm),
         Resource::File { path, content, .. } if path.ends_with("kubelet.yaml") => Some(content),

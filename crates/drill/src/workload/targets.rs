@@ -162,7 +162,7 @@ fn coordination(
     now: OffsetDateTime,
 ) -> Result<Option<Coordination>, Error> {
     let address = |host| {
-        components::by_id("etcd")?.probes(cluster, host).into_iter().find_map(|p| match p.kind {
+        components::by_id("etcd")?.monitoring().probes(cluster, host).into_iter().find_map(|p| match p.kind {
             ProbeKind::Etcd { address, .. } => Some((host.name.to_string(), address)),
             _ => None,
         })
@@ -184,7 +184,7 @@ fn ingress(cluster: &Cluster, endpoint: Option<IpAddr>) -> Option<Ingress> {
     let gateway = components::by_id("gateway")?;
     let host = gateway.hosts(cluster).into_iter().find(|host| host.roles.contains(&model::Role::Gateway))?;
     let published = |port| cluster.endpoint(model::PLATFORM).is_none_or(|e| e.ports.contains(&port));
-    let (address, path) = gateway.probes(cluster, host).into_iter().find_map(|p| match p.kind {
+    let (address, path) = gateway.monitoring().probes(cluster, host).into_iter().find_map(|p| match p.kind {
         ProbeKind::Http { address, path, .. } if published(address.port()) => Some((address, path)),
         _ => None,
     })?;

@@ -46,7 +46,8 @@ pub(super) fn check(check: &mut Check<'_>) {
 
 /// The servers reserve their pool at the start, and are killed once it is filled.
 fn buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
-    let Some(pool) = components::on(check.cluster, host).find_map(|c| c.pool_mib(check.cluster)) else { return };
+    let pool = components::on(check.cluster, host).find_map(|c| c.preflight().buffer_pool_mib(check.cluster));
+    let Some(pool) = pool else { return };
     let severity = match u64::from(pool) {
         // The host is too small for any pool, which was said.
         _ if facts.memory_mib < MEMORY_MIB.0 => return,

@@ -41,9 +41,9 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
     for (host, former) in renamed(cluster, leaving) {
         // Its processes, ports and mounts go with the removal. Only its data can be in the way.
         check.findings.retain(|finding| finding.host.as_ref() != Some(&host.name));
-        for component in crate::leave::groups(cluster, host).filter(|component| component.refuses_hosts_alone()) {
+        for component in crate::leave::groups(cluster, host).filter(|c| c.descriptor().refusals_are_per_host) {
             // The component's own advice is for stale data, and these are still in use.
-            if matches!(component.membership(view).starts.get(&host.name), Some(Start::Refused(_))) {
+            if matches!(component.membership().plan(view).starts.get(&host.name), Some(Start::Refused(_))) {
                 let note = Note::new("replace-same-machine").with("former", former).with("component", component.id());
                 check.on(Severity::Error, host, note);
             }
@@ -65,7 +65,9 @@ pub fn after_restore(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Ve
 fn builds_on_snapshot(id: &str) -> bool {
     let mut earlier = components::after(id).into_iter().chain(components::after_everywhere(id));
     earlier.any(|other| {
-        other != id && (components::by_id(other).is_some_and(|c| c.snapshots().is_some()) || builds_on_snapshot(other))
+        other != id
+            && (components::by_id(other).is_some_and(|c| c.membership().snapshots().is_some())
+                || builds_on_snapshot(other))
     })
 }
 

@@ -49,7 +49,7 @@ fn needed(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str
         if component.hosts(cluster).iter().any(|h| h.name == host.name) {
             for port in component.ports(cluster, host) {
                 if let Port::Tcp(port, _) = port {
-                    ports.entry(port).or_default().extend(component.processes());
+                    ports.entry(port).or_default().extend(component.descriptor().processes);
                 }
             }
         }

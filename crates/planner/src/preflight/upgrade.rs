@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use components::Steps;
+use components::UpgradePath;
 use model::{Cluster, Host, HostName};
 use wire::engines::Image;
 use wire::{FactQuery, Facts, Note, query};
@@ -17,21 +17,21 @@ pub type Versions<'a> = &'a dyn Fn(&str) -> Option<String>;
 pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result<Vec<Note>, Note> {
     let with_data = components::all().iter().filter(|c| c.data_unit().is_some() && !c.hosts(cluster).is_empty());
     let (mut newer, mut notes) = (BTreeSet::new(), Vec::new());
-    for engine in with_data.filter_map(|c| c.engine()) {
+    for engine in with_data.filter_map(|c| c.descriptor().engine) {
         let Some((was, now)) = was(engine.package).zip(now(engine.package)) else { continue };
         let Some((from, to)) = numbers(&was).zip(numbers(&now)).filter(|(from, to)| from != to) else { continue };
         let note = |code| Note::new(code).with("package", engine.package).with("was", &was).with("now", &now);
         match engine.steps {
             _ if to < from => return Err(note("engines-older")),
-            Steps::OneMinor { .. } if to != (from.0, from.1 + 1) => return Err(note("engines-skip")),
-            Steps::WithoutCopies => notes.push(note("engines-no-copies")),
-            Steps::OneMinor { as_of } => {
+            UpgradePath::OneMinor { .. } if to != (from.0, from.1 + 1) => return Err(note("engines-skip")),
+            UpgradePath::WithoutCopies => notes.push(note("engines-no-copies")),
+            UpgradePath::OneMinor { as_of } => {
                 let early = |(major, minor, least): &&(u32, u32, u32)| (*major, *minor) == from && patch(&was) < *least;
                 if let Some((major, minor, least)) = as_of.iter().find(early) {
                     return Err(note("engines-patch-first").with("first", format!("{major}.{minor}.{least}")));
                 }
             }
-            Steps::Any => {}
+            UpgradePath::Any => {}
         }
         newer.insert(format!("{} {}.{} → {}.{}", engine.package, from.0, from.1, to.0, to.1));
     }
@@ -43,13 +43,13 @@ pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result
 /// What must be known of data that are on a host already.
 pub fn noted(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let here = components::all().iter().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name));
-    let files: BTreeSet<_> = here.filter_map(|c| c.engine()).flat_map(|engine| engine.noted).collect();
+    let files: BTreeSet<_> = here.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
     files.into_iter().map(|file| FactQuery::File(file.into())).collect()
 }
 
 /// Why engines of these versions cannot open the data that a host has, whosever they were.
 pub fn outdated(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
-    components::all().iter().filter_map(|c| c.engine()).find_map(|engine| {
+    components::all().iter().filter_map(|c| c.descriptor().engine).find_map(|engine| {
         let noted = engine.noted.iter().filter_map(|file| {
             let text = facts.get(&query::file(file))?.as_ref()?;
             Some((numbers(text)?, text.trim().to_owned()))

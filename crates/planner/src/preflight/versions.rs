@@ -16,7 +16,7 @@ use crate::plan::Plan;
 /// The engines that Quorate deploys to a host.
 fn engines(cluster: &Cluster, host: &Host) -> Vec<Engine> {
     let here = components::all().iter().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name));
-    here.filter(|c| c.deployable(cluster, host) == Deployable::Now).filter_map(|c| c.engine()).collect()
+    here.filter(|c| c.deployable(cluster, host) == Deployable::Now).filter_map(|c| c.descriptor().engine).collect()
 }
 
 /// The question what a host's package source would install.
@@ -56,8 +56,8 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Ima
         let may_lack =
             !whole || at.facts.owned.iter().filter_map(|key| installed::declared_by(key)).any(|name| !image.has(name));
         let note = components::on(cluster, host).find_map(|component| {
-            let wanted = if may_lack { component.in_image(at, image) } else { vec![] };
-            wanted.into_iter().find_map(lacks).or_else(|| component.refuses_image(at, image))
+            let wanted = if may_lack { installed::desired(component, at, image) } else { vec![] };
+            wanted.into_iter().find_map(lacks).or_else(|| component.preflight().image_refusal(at, image))
         });
         Some((host.name.clone(), note?))
     })
@@ -67,7 +67,8 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Ima
 pub fn unsupplied(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Image) -> Vec<Finding> {
     let of_host = |host: &Host| {
         let at = At { cluster, host, facts: facts.get(&host.name).filter(|facts| installs_nothing(facts))? };
-        components::on(cluster, host).flat_map(|c| c.in_image(at, image)).find_map(|resource| match resource {
+        let mut wanted = components::on(cluster, host).flat_map(|c| installed::desired(c, at, image));
+        wanted.find_map(|resource| match resource {
             Resource::Package { name, image: None, .. } => Some((host.name.clone(), not_in_image(&name))),
             _ => None,
         })
@@ -126,7 +127,7 @@ pub(super) fn check(check: &mut Check<'_>) {
 /// Hosts that are to join members of a newer engine: etcd refuses them, and a database does not read a newer one's data.
 fn behind(check: &mut Check<'_>) {
     for component in components::all().iter().filter(|c| c.data_unit().is_some()) {
-        let (Some(engine), hosts) = (component.engine(), component.hosts(check.cluster)) else { continue };
+        let (Some(engine), hosts) = (component.descriptor().engine, component.hosts(check.cluster)) else { continue };
         let here = |host: &Host| hosts.iter().any(|h| h.name == host.name);
         let version = |host: &Host, facts| offered(check.cluster, host, facts)?.get(engine.package).cloned();
         let known = check.hosts().filter(|(host, _)| here(host)).filter_map(|(host, facts)| {

@@ -38,7 +38,7 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
     disagreements(check, view, selection);
     for component in components::all() {
-        let membership = component.membership(view);
+        let membership = component.membership().plan(view);
         // A host that only lost a role is told of by the data that it serves.
         let left = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();
         strangers.extend(membership.strangers.into_iter().filter(left));
@@ -138,8 +138,8 @@ pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Select
     if unchangeable(&check, applied(view.facts.values()).as_ref()).is_some() {
         return vec![];
     }
-    for component in components::all().iter().filter(|component| component.refuses_hosts_alone()) {
-        for (host, start) in component.membership(view).starts {
+    for component in components::all().iter().filter(|component| component.descriptor().refusals_are_per_host) {
+        for (host, start) in component.membership().plan(view).starts {
             if let Start::Refused(note) = start
                 && selection.covers(component.id(), &host)
             {
@@ -153,7 +153,7 @@ pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Select
 }
 
 fn unchangeable(check: &Check<'_>, applied: Option<&Cluster>) -> Option<Note> {
-    components::all().iter().find_map(|c| c.unchangeable(applied?, check.cluster))
+    components::all().iter().find_map(|c| c.preflight().change_refusal(applied?, check.cluster))
 }
 
 /// A member that cannot come. What several components or hosts say alike is said once, of the host that it is about.
@@ -198,7 +198,7 @@ fn newcomers(check: &mut Check<'_>, applied: Option<&Cluster>) {
 /// side of it. Whose data they are the new engine can tell: a file that was never carried out may stand between.
 fn engines(check: &mut Check<'_>, view: ClusterFacts<'_>, applied: Option<&Cluster>) -> BTreeSet<&'static str> {
     let with_data = || components::all().iter().copied().filter(|c| c.data_unit().is_some());
-    let refuses = |c: &dyn Component| c.membership(view).starts.values().any(|s| matches!(s, Start::Refused(_)));
+    let refuses = |c: &dyn Component| c.membership().plan(view).starts.values().any(|s| matches!(s, Start::Refused(_)));
     let mut exchanged = BTreeSet::new();
     for was in with_data().filter(|c| applied.is_some_and(|a| !c.hosts(a).is_empty())) {
         let takes_its_place = |c: &&dyn Component| c.data_unit() == was.data_unit() && c.id() != was.id();

@@ -120,7 +120,7 @@ fn foreseen(context: &Context, texts: &Texts) -> (bool, Vec<String>) {
     });
     let refused = clash.is_some() || certificate.is_some();
     let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
-    let found = components::all().iter().flat_map(|component| component.findings_in_file(&context.cluster));
+    let found = components::all().iter().flat_map(|component| component.preflight().file_findings(&context.cluster));
     let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
     (refused, refusals.chain(warnings).chain(of_clients.iter().map(|note| texts.note(note))).collect())
 }

@@ -191,13 +191,13 @@ fn meant(cluster: &model::Cluster, words: &[String]) -> Result<Vec<String>, Fail
     let mut meant = Vec::new();
     for word in words {
         let called = |package: &'static str| [package, name(package)].contains(&word.to_lowercase().as_str());
-        let runs_it = here.iter().filter(|c| c.engine().is_some_and(|engine| called(engine.package)));
+        let runs_it = here.iter().filter(|c| c.descriptor().engine.is_some_and(|engine| called(engine.package)));
         let runs_it: Vec<_> = runs_it.map(|c| c.id().to_owned()).collect();
         if !runs_it.is_empty() {
             meant.extend(runs_it);
         } else if components::by_id(word).is_some_and(|c| c.hosts(cluster).is_empty()) {
             let known: BTreeSet<_> =
-                here.iter().filter_map(|c| c.engine()).map(|engine| name(engine.package)).collect();
+                here.iter().filter_map(|c| c.descriptor().engine).map(|engine| name(engine.package)).collect();
             let note = Note::new("upgrade-no-such-engine")
                 .with("engine", word)
                 .with("known", Vec::from_iter(known).join(", "));

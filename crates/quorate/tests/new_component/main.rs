@@ -55,7 +55,7 @@ fn one_folder_and_one_line() {
 
     // Its virtual IP comes after it, to a host on which it answers.
     assert!(plan.step("vip/node1/run").unwrap().needs.contains(&run.id));
-    let choices = components::by_id("vip").unwrap().choices(&cluster);
+    let choices = components::by_id("vip").unwrap().monitoring().elections(&cluster);
     assert_eq!((choices[0].name.as_str(), choices[0].verdict.as_str()), ("vip-cache", "cache"));
 
     // Services wait for it, and its package is on lab hosts and in images.

@@ -14,13 +14,16 @@ use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::galera::group;
 use super::mode;
-use crate::component::{At, Caller, Component, Package, Port, Rollout, Words, unit_failures};
+use crate::component::{
+    At, Caller, Component, Descriptor, FailureModel, Messages, Monitoring, Order, Package, Port, Rollout, unit_failures,
+};
 use crate::shared::credentials;
 use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, ARBITRATOR as ID};
 use crate::shared::render::render;
 
 pub struct Arbitrator;
+crate::declare_component!(Arbitrator, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "quorate-arbitrator.service";
 /// Ends a group that only the arbitrator is left in.
@@ -35,15 +38,21 @@ const CERTIFICATE: &str = "arbitrator";
 /// Under `/var/lib`: where it keeps its view of the group.
 const STATE: &str = "quorate-arbitrator";
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[Package { units: &[UNIT], ..Package::plain("galera-arbitrator-4") }],
+    order: Order {
+        after: &[ids::NAMES, ids::IDENTITY],
+        // A saved view comes back only when nobody is connected that it does not list: a bootstrap would have to wait until
+        // the arbitrator gives up.
+        after_everywhere: &[ids::GALERA],
+        ..Order::ANY
+    },
+    processes: &["garbd"],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Arbitrator {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.arbitrator().into_iter().collect()
     }
@@ -88,28 +97,18 @@ impl Component for Arbitrator {
         ]
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![Package { units: &[UNIT], ..Package::plain("galera-arbitrator-4") }]
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(group::GROUP_PORT, Caller::Peers)]
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity"]
-    }
-
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        // A saved view comes back only when nobody is connected that it does not list: a bootstrap would have to wait until
-        // the arbitrator gives up.
-        &[ids::GALERA]
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+impl FailureModel for Arbitrator {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(UNIT, None)
     }
+}
 
+impl Monitoring for Arbitrator {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let members = mode::galera_members(cluster);
         let agents = members.iter().map(|h| SocketAddr::new(h.address, AGENT_PORT)).collect();
@@ -120,17 +119,9 @@ impl Component for Arbitrator {
         }]
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // Whether it is let in depends on the members, which may be bootstrapping their group only now.
         let kind = ProbeKind::Unit { unit: UNIT.to_owned() };
         vec![Probe { component: ID.to_owned(), name: "unit".to_owned(), kind }]
-    }
-
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(group::GROUP_PORT, Caller::Peers)]
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["garbd"]
     }
 }

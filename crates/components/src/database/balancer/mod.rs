@@ -11,8 +11,8 @@ use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::{mode, server};
 use crate::component::{
-    Addresses, At, Caller, Capability, Component, Engine, Package, Port, Rollout, Rule, Steps, VerdictName, Words,
-    unit_failures,
+    At, Caller, Capability, Component, Descriptor, Disruption, Engine, FailureModel, HealthCheck, Messages, Monitoring,
+    Order, Port, Rollout, Rule, UpgradePath, VipRoles, unit_failures,
 };
 use crate::shared::ids::{self, BALANCER as ID};
 use crate::shared::render::render;
@@ -20,18 +20,33 @@ use crate::shared::units::BALANCER as UNIT;
 use crate::shared::{credentials, packages};
 
 pub struct Balancer;
+crate::declare_component!(Balancer, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
 
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate.sock";
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    engine: Some(Engine {
+        package: "haproxy",
+        oldest: (2, 0),
+        run: &[(2, 6), (3, 0)],
+        steps: UpgradePath::Any,
+        noted: &[],
+    }),
+    packages: &[packages::HAPROXY],
+    order: Order {
+        // Binding an address that is not here yet needs the kernel's leave; the checks ask the agents.
+        after: &[ids::KERNEL, ids::AGENT],
+        before_everywhere: &[ids::SERVICE],
+        ..Order::ANY
+    },
+    drops_connections: true,
+    endpoints: &[(model::DATABASE, Capability::Database), (model::DATABASE_READ, Capability::Reads)],
+    processes: &["haproxy"],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Balancer {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         if cluster.database_members().is_empty() { vec![] } else { cluster.balancers() }
     }
@@ -76,44 +91,30 @@ impl Component for Balancer {
         ]
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![packages::HAPROXY]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let ports = of_host(cluster, host).flat_map(|(e, _)| e.ports.iter());
+        ports.map(|port| Port::Tcp(*port, Caller::Clients)).collect()
     }
+}
 
-    fn after(&self) -> &'static [&'static str] {
-        // Binding an address that is not here yet needs the kernel's leave; the checks ask the agents.
-        &["kernel", "agent"]
+impl Disruption for Balancer {
+    fn vip_roles(&self, _cluster: &Cluster) -> VipRoles {
+        VipRoles { serves: true, redirects: true, assigns: false }
     }
+}
 
-    fn before_everywhere(&self) -> &'static [&'static str] {
-        &[ids::SERVICE]
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn cuts_connections(&self) -> bool {
-        true
-    }
-
+impl FailureModel for Balancer {
     fn rules(&self, _cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // Contributed by the virtual IP in front of it: what counts is a balancer where the address is.
         vec![]
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(UNIT, None)
     }
+}
 
-    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
-        &[(model::DATABASE, Capability::Database), (model::DATABASE_READ, Capability::Reads)]
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        alive(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
-    }
-
+impl Monitoring for Balancer {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         if !self.hosts(cluster).iter().any(|h| h.name == host.name) {
             return vec![];
@@ -128,25 +129,12 @@ impl Component for Balancer {
         probes
     }
 
-    fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         alive(cluster, host)
     }
 
-    fn engine(&self) -> Option<Engine> {
-        Some(Engine { package: "haproxy", oldest: (2, 0), run: &[(2, 6), (3, 0)], steps: Steps::Any, noted: &[] })
-    }
-
-    fn addresses(&self, _cluster: &Cluster) -> Addresses {
-        Addresses { serves: true, leads: true, places: false }
-    }
-
-    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let ports = of_host(cluster, host).flat_map(|(e, _)| e.ports.iter());
-        ports.map(|port| Port::Tcp(*port, Caller::Clients)).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["haproxy"]
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        alive(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
     }
 }
 

@@ -6,18 +6,19 @@
 
 pub mod version;
 
-use std::collections::BTreeMap;
-
-use model::{Cluster, Host, HostName, Role};
+use model::{Cluster, Host, Role};
 use wire::query::{self, Query};
-use wire::{ExternalFacts, ExternalTrouble, Note, Probe, ProbeKind, ProbeReport, Resource};
+use wire::{ExternalFacts, ExternalTrouble, Note, Probe, ProbeKind, Resource};
 
 use super::mode;
-use crate::component::{ClusterFacts, Component, Once, Words};
+use crate::component::{
+    ClusterFacts, ClusterResources, Component, Descriptor, Messages, Monitoring, Order, Reports, Rollout,
+};
 use crate::shared::credentials::AGENT_ACCOUNT;
 use crate::shared::ids::{self, EXTERNAL as ID};
 
 pub struct External;
+crate::declare_component!(External, DESCRIPTOR, [Monitoring]);
 
 /// Read by the probe, as root and as the agent.
 const PASSWORD_FILE: &str = "/etc/quorate/external-database.password";
@@ -49,15 +50,13 @@ pub(crate) fn password_file(cluster: &Cluster, host: &Host) -> Option<Resource> 
     })
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    order: Order { before_everywhere: &[ids::SERVICE], ..Order::ANY },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
 impl Component for External {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     /// The hosts that need it: the control plane's, or all where there is none.
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         if mode::external(cluster).is_none() {
@@ -67,11 +66,7 @@ impl Component for External {
         if control.is_empty() { cluster.hosts.iter().collect() } else { control }
     }
 
-    fn before_everywhere(&self) -> &'static [&'static str] {
-        &[ids::SERVICE]
-    }
-
-    fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
+    fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
         let server = mode::external(view.cluster)?;
         let database = view.cluster.database.as_ref()?;
         let through = self.hosts(view.cluster).into_iter().find(|h| view.facts.contains_key(&h.name))?;
@@ -81,10 +76,18 @@ impl Component for External {
             charset: schema.charset.word().to_owned(),
             collation: schema.collation.clone(),
         });
-        Some(Once { through: through.name.clone(), resources: resources.collect() })
+        Some(ClusterResources { through: through.name.clone(), resources: resources.collect() })
+    }
+}
+
+impl Monitoring for External {
+    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        let kind = |server| ProbeKind::External { server, password_file: PASSWORD_FILE.into() };
+        let probe = |server| Probe { component: ID.to_owned(), name: "writable".to_owned(), kind: kind(server) };
+        mode::external(cluster).map(probe).into_iter().collect()
     }
 
-    fn remarks(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
+    fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let mut own = reports.values().flatten().filter(|report| report.component == ID);
         let plain = own.any(|report| report.readings.get("encrypted").is_some_and(|value| value == "no"));
         let server = mode::external(cluster).filter(|server| plain && server.tls.is_none());
@@ -92,11 +95,5 @@ impl Component for External {
             .map(|server| Note::new("preflight-external-plain").with("database", server.place()))
             .into_iter()
             .collect()
-    }
-
-    fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let kind = |server| ProbeKind::External { server, password_file: PASSWORD_FILE.into() };
-        let probe = |server| Probe { component: ID.to_owned(), name: "writable".to_owned(), kind: kind(server) };
-        mode::external(cluster).map(probe).into_iter().collect()
     }
 }

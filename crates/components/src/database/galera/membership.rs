@@ -10,7 +10,7 @@ use wire::facts::GaleraPosition;
 use wire::{Note, Resource, query};
 
 use super::group::{FLAG, LEAD, settings_path};
-use crate::component::{COPY_LIMIT, ClusterFacts, Membership, Start};
+use crate::component::{COPY_LIMIT, ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
 
@@ -31,7 +31,7 @@ fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
 }
 
 /// Decides for every reached member how it starts.
-pub fn decide(view: ClusterFacts<'_>) -> Membership {
+pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let members = members(view);
     let absent = view.absent(&members);
     let reached: Vec<_> = members.iter().filter_map(|h| position(view, &h.name).map(|p| (*h, p))).collect();
@@ -65,7 +65,7 @@ pub fn decide(view: ClusterFacts<'_>) -> Membership {
     };
     // Clients are connected to the writer: restarted last, it is left once.
     let writer = reached.iter().find_map(|(_, p)| p.writer.as_deref()).map(HostName::from);
-    Membership { starts, last: writer, remarks, ..Membership::default() }
+    MembershipPlan { starts, last: writer, remarks, ..MembershipPlan::default() }
 }
 
 /// Whoever joins others that serve, now or by then, may have to copy all their data. Members that only wait for each other

@@ -6,14 +6,13 @@ pub(crate) mod group;
 mod membership;
 mod watching;
 
-use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use minijinja::context;
 use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
 use wire::query::{self, Query};
 use wire::reach::Choice;
-use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::server::{
     self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, of_server, server_ports,
@@ -23,8 +22,9 @@ use super::tables::Tables;
 use super::{accounts, mode, settings, time_zone};
 use crate::backup::placement;
 use crate::component::{
-    Agreement, At, Caller, Capability, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once, Package,
-    Port, Rollout, Rule, Start, Steps, VerdictName, Watch, Words, unit_failures,
+    Agreement, AlertRule, At, Caller, Capability, ClusterFacts, ClusterResources, Component, Descriptor, Engine,
+    FailureModel, Finding, HealthCheck, Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight,
+    Reports, Rollout, Rule, Start, UpgradePath, unit_failures,
 };
 use crate::shared::addresses::candidates;
 use crate::shared::files::{directory, plain_file};
@@ -35,6 +35,7 @@ use group::{FLAG, LEAD, settings_path};
 use watching::MEMBER;
 
 pub struct Galera;
+crate::declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 /// In which the members agree on one writer.
 const WRITER_TABLE: &str = "writer";
@@ -49,15 +50,19 @@ pub fn answers_late(cluster: &Cluster, host: &HostName, unit: Option<&str>) -> b
     unit.is_none_or(|u| u == UNIT) && mode::galera_members(cluster).iter().any(|h| h.name == *host)
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    engine: Some(Engine { steps: UpgradePath::WithoutCopies, ..server::ENGINE }),
+    packages: server::PACKAGES,
+    order: Order { after: &[ids::NAMES, ids::IDENTITY], before_everywhere: &[ids::SERVICE], ..Order::ANY },
+    replacement_joins_later: true,
+    // systemd holds the port where the distribution activates the server by socket, and socat takes a copy of the data in.
+    processes: &["mariadbd", "mysqld", "systemd", "socat"],
+    gauges: gauges::ALL,
+    ..Descriptor::stateful::<Galera>(ID, Rollout::OneByOne, UNIT)
+};
+
 impl Component for Galera {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         mode::galera_members(cluster)
     }
@@ -70,18 +75,6 @@ impl Component for Galera {
             .chain(settings::query(cluster, host))
             .chain([FactQuery::TimeZone])
             .collect()
-    }
-
-    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![NOT_COPIED.query().into()]
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        NOT_COPIED.finding(at).into_iter().collect()
-    }
-
-    fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
-        Some(mode::galera(cluster)?.buffer_pool_mib)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -140,31 +133,7 @@ impl Component for Galera {
         time_zone::agreement(self, view)
     }
 
-    fn packages(&self) -> Vec<Package> {
-        server::PACKAGES.to_vec()
-    }
-
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity"]
-    }
-
-    fn before_everywhere(&self) -> &'static [&'static str] {
-        &[ids::SERVICE]
-    }
-
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
-        membership::decide(view)
-    }
-
-    fn start_limit(&self, view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
-        membership::start_limit(view, host, start)
-    }
-
-    fn bootstraps_alone(&self, flag: &Resource) -> bool {
-        matches!(flag, Resource::Flag { content, .. } if content == LEAD)
-    }
-
-    fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
+    fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
         let through = membership::spokesman(view)?;
         let mut resources = vec![
             Resource::SqlSchema {
@@ -181,21 +150,45 @@ impl Component for Galera {
         resources.extend(self.hosts(view.cluster).into_iter().map(|host| server::checksum_account(view.cluster, host)));
         resources.extend(accounts::maxscale(view.cluster));
         resources.extend(application_accounts(view.cluster));
-        Some(Once { through, resources })
+        Some(ClusterResources { through, resources })
     }
 
-    fn data_unit(&self) -> Option<&'static str> {
-        Some(UNIT)
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        // Group traffic, incremental and full state transfer.
+        let group = [group::GROUP_PORT, 4568, 4444].map(|port| Port::Tcp(port, Caller::Peers));
+        server_ports(cluster).into_iter().chain(group).collect()
+    }
+}
+
+impl Preflight for Galera {
+    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![NOT_COPIED.query().into()]
     }
 
-    fn joins_afterwards(&self) -> bool {
-        true
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        NOT_COPIED.finding(at).into_iter().collect()
     }
 
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
+    fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        Some(mode::galera(cluster)?.buffer_pool_mib)
+    }
+}
+
+impl Membership for Galera {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        membership::decide(view)
     }
 
+    fn start_timeout_s(&self, view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
+        membership::start_limit(view, host, start)
+    }
+
+    fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
+        matches!(flag, Resource::Flag { content, .. } if content == LEAD)
+    }
+}
+
+impl FailureModel for Galera {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let members = self.hosts(cluster);
         if members.is_empty() {
@@ -215,10 +208,12 @@ impl Component for Galera {
         vec![(Capability::Database, Rule::All(vec![quorum, writer]))]
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(UNIT, Some(DATA))
     }
+}
 
+impl Monitoring for Galera {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = host;
         let member = Probe {
@@ -230,42 +225,23 @@ impl Component for Galera {
         std::iter::once(member).chain(left).chain(server::contents(ID, cluster)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         of_server(self.probes(cluster, host))
     }
 
-    fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
-        watching::compare(&self.hosts(cluster), reports)
-    }
-
-    fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
-        // MaxScale looks at the members itself. HAProxy on other hosts asks the agent and passes clients on to the server.
-        let members = if mode::uses_maxscale(cluster) { vec![] } else { self.hosts(cluster) };
-        writer(candidates(members, &[PORT, AGENT_PORT])).into_iter().collect()
-    }
-
-    fn gauges(&self) -> &'static [Gauge] {
-        gauges::ALL
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
         if members == 0 { vec![] } else { watching::watches(group::votes(cluster).len(), members) }
     }
 
-    fn engine(&self) -> Option<Engine> {
-        Some(Engine { steps: Steps::WithoutCopies, ..server::ENGINE })
+    fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
+        watching::compare(&self.hosts(cluster), reports)
     }
 
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        // Group traffic, incremental and full state transfer.
-        let group = [group::GROUP_PORT, 4568, 4444].map(|port| Port::Tcp(port, Caller::Peers));
-        server_ports(cluster).into_iter().chain(group).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        // systemd holds the port where the distribution activates the server by socket, and socat takes a copy of the data in.
-        &["mariadbd", "mysqld", "systemd", "socat"]
+    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
+        // MaxScale looks at the members itself. HAProxy on other hosts asks the agent and passes clients on to the server.
+        let members = if mode::uses_maxscale(cluster) { vec![] } else { self.hosts(cluster) };
+        writer(candidates(members, &[PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 

@@ -10,7 +10,7 @@ use std::net::SocketAddr;
 use model::{Host, HostName};
 use wire::{Note, ProbeReport};
 
-use crate::component::Watch;
+use crate::component::AlertRule;
 use crate::shared::{ids, room};
 
 /// How many beats a member may be behind the most advanced one: the writer beats once a second, and the hosts are not
@@ -77,8 +77,8 @@ fn canary(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
 /// Sources of the bounds: a beat comes each second and a failover takes about four; flow control pauses all writers
 /// for the sake of one member; a queue of 100 write sets is beyond the provider's own limit of 16 (`gcs.fc_limit`) for
 /// each member but a joining one. A rate needs two readings in its time, and Prometheus takes one a minute.
-pub fn watches(votes: usize, members: usize) -> Vec<Watch> {
-    let watch = |name, hold_s, expression: String| Watch { name, expression, hold_s, critical: false };
+pub fn watches(votes: usize, members: usize) -> Vec<AlertRule> {
+    let watch = |name, hold_s, expression: String| AlertRule { name, expression, hold_s, critical: false };
     let own = vec![
         watch("size", 60, format!("quorate_galera_cluster_size != {votes}")),
         watch("not-primary", 15, "quorate_galera_primary == 0".to_owned()),

@@ -1,17 +1,16 @@
 //! MariaDB on a single host: for trials and for plans that say openly that the database survives nothing.
 
-use std::collections::BTreeMap;
-
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
-use wire::{FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect, query};
+use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect, query};
 
 use super::server::{self, MAX_CONNECTIONS};
 use super::{settings, time_zone};
 use crate::backup::placement;
 use crate::component::{
-    Agreement, At, Capability, ClusterFacts, Component, Engine, Membership, Once, Package, Port, Rollout, Rule, Start,
-    VerdictName, Watch, Words, unit_failures,
+    Agreement, AlertRule, At, Capability, ClusterFacts, ClusterResources, Component, Descriptor, FailureModel,
+    HealthCheck, Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule,
+    Start, unit_failures,
 };
 use crate::shared::files::directory;
 use crate::shared::ids::{self, MARIADB as ID};
@@ -19,16 +18,20 @@ use crate::shared::render::render;
 use crate::shared::room;
 
 pub struct Mariadb;
+crate::declare_component!(Mariadb, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    engine: Some(server::ENGINE),
+    packages: server::PACKAGES,
+    order: Order { after: &[ids::NAMES, ids::IDENTITY], before_everywhere: &[ids::SERVICE], ..Order::ANY },
+    replacement_joins_later: true,
+    // systemd holds the port where the distribution activates the server by socket.
+    processes: &["mariadbd", "mysqld", "systemd"],
+    ..Descriptor::stateful::<Mariadb>(ID, Rollout::OneByOne, server::UNIT)
+};
 
 impl Component for Mariadb {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         match cluster.database.as_ref().map(|d| &d.mode) {
             Some(DatabaseMode::Single) => cluster.database_members(),
@@ -77,19 +80,31 @@ impl Component for Mariadb {
         time_zone::agreement(self, view)
     }
 
-    fn packages(&self) -> Vec<Package> {
-        server::PACKAGES.to_vec()
+    fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
+        let through = self.hosts(view.cluster).first()?.name.clone();
+        view.facts.contains_key(&through).then(|| {
+            let mut resources = server::agent_accounts(&self.hosts(view.cluster), &[]);
+            resources.extend(server::application_accounts(view.cluster));
+            ClusterResources { through, resources }
+        })
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        &["names", "identity"]
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        server::server_ports(cluster)
     }
+}
 
-    fn before_everywhere(&self) -> &'static [&'static str] {
-        &[ids::SERVICE]
+impl Preflight for Mariadb {
+    /// For Galera and replication too: their data are this server's.
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
+        let changed = server::OF_DATA.into_iter().find(|name| was.get(*name) != now.get(*name))?;
+        Some(Note::new("preflight-setting-fixed").with("setting", changed))
     }
+}
 
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+impl Membership for Mariadb {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         // What a group holds is not one server's: its other members would go on without it.
         let of_group = |host: &HostName| {
             view.fact(host, &query::galera()).is_some_and(|position| position.formed)
@@ -101,37 +116,11 @@ impl Component for Mariadb {
         };
         let hosts = self.hosts(view.cluster);
         let starts = hosts.iter().filter_map(refused).collect();
-        Membership { starts, last: hosts.first().map(|h| h.name.clone()), ..Membership::default() }
+        MembershipPlan { starts, last: hosts.first().map(|h| h.name.clone()), ..MembershipPlan::default() }
     }
+}
 
-    /// For Galera and replication too: their data are this server's.
-    fn unchangeable(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
-        let changed = server::OF_DATA.into_iter().find(|name| was.get(*name) != now.get(*name))?;
-        Some(Note::new("preflight-setting-fixed").with("setting", changed))
-    }
-
-    fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
-        let through = self.hosts(view.cluster).first()?.name.clone();
-        view.facts.contains_key(&through).then(|| {
-            let mut resources = server::agent_accounts(&self.hosts(view.cluster), &[]);
-            resources.extend(server::application_accounts(view.cluster));
-            Once { through, resources }
-        })
-    }
-
-    fn data_unit(&self) -> Option<&'static str> {
-        Some(server::UNIT)
-    }
-
-    fn joins_afterwards(&self) -> bool {
-        true
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Mariadb {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let hosts = self.hosts(cluster);
         // HAProxy sends writes where the agent says so; without one, clients come straight to the server.
@@ -143,41 +132,30 @@ impl Component for Mariadb {
         hosts.first().map(|h| vec![(Capability::Database, rule(h))]).unwrap_or_default()
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(server::UNIT, Some(server::DATA))
     }
+}
 
+impl Monitoring for Mariadb {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let server = Probe { component: ID.to_owned(), name: "server".to_owned(), kind: ProbeKind::Mariadb };
         let left = [room::disk(ID, server::DATA), room::connections(ID)];
         std::iter::once(server).chain(left).chain(server::contents(ID, cluster)).collect()
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         server::of_server(self.probes(cluster, host))
     }
 
-    fn remarks(&self, _cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<Note> {
-        time_zone::remarks(reports)
-    }
-
-    fn engine(&self) -> Option<Engine> {
-        Some(server::ENGINE)
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         if self.hosts(cluster).is_empty() {
             return vec![];
         }
         [room::disk_watches(ID), room::connection_watches()].concat()
     }
 
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        server::server_ports(cluster)
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        // systemd holds the port where the distribution activates the server by socket.
-        &["mariadbd", "mysqld", "systemd"]
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        time_zone::remarks(reports)
     }
 }

@@ -12,11 +12,15 @@ use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::accounts::MAXSCALE as ACCOUNT;
 use super::{mode, server};
-use crate::component::{At, Caller, Capability, Component, Port, Rollout, Rule, VerdictName, Words, unit_failures};
+use crate::component::{
+    At, Caller, Capability, Component, Descriptor, FailureModel, HealthCheck, Messages, Monitoring, Order, Port,
+    Rollout, Rule, unit_failures,
+};
 use crate::shared::ids::{self, MAXSCALE as ID};
 use crate::shared::render::render;
 
 pub struct Maxscale;
+crate::declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "maxscale.service";
 /// The operating system's account, made by the package.
@@ -38,15 +42,21 @@ pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     here.then(|| Probe { component: ID.to_owned(), name: "alive".to_owned(), kind }).into_iter().collect()
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    order: Order {
+        // Binding an address that is not here yet needs the kernel's leave.
+        after: &[ids::KERNEL],
+        before: &[ids::VIP],
+        before_everywhere: &[ids::SERVICE],
+        ..Order::ANY
+    },
+    drops_connections: true,
+    processes: &["maxscale"],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Maxscale {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         match mode::maxscale_endpoint(cluster).map(|e| &e.kind) {
             Some(EndpointKind::Vip(vip)) => vip.candidates.iter().filter_map(|c| cluster.host(c)).collect(),
@@ -86,27 +96,17 @@ impl Component for Maxscale {
         ]
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        // Binding an address that is not here yet needs the kernel's leave.
-        &["kernel"]
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        let ports = mode::maxscale_endpoint(cluster).map(|e| e.ports.clone()).unwrap_or_default();
+        ports.into_iter().map(|port| Port::Tcp(port, Caller::Clients)).collect()
     }
 
-    fn before_everywhere(&self) -> &'static [&'static str] {
-        &[ids::SERVICE]
+    fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
+        mode::uses_maxscale(cluster).then_some(ACCOUNT).into_iter().collect()
     }
+}
 
-    fn before(&self) -> &'static [&'static str] {
-        &[ids::VIP]
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
-    fn cuts_connections(&self) -> bool {
-        true
-    }
-
+impl FailureModel for Maxscale {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         match mode::maxscale_endpoint(cluster).map(|e| &e.kind) {
             Some(EndpointKind::Host { host }) => vec![(Capability::Database, Rule::up(ID, host))],
@@ -115,18 +115,12 @@ impl Component for Maxscale {
         }
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(UNIT, None)
     }
+}
 
-    fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
-        mode::uses_maxscale(cluster).then_some(ACCOUNT).into_iter().collect()
-    }
-
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
-        alive(cluster, host).into_iter().map(|probe| (Some(ids::BALANCER), probe)).collect()
-    }
-
+impl Monitoring for Maxscale {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = alive(cluster, host);
         // At a virtual IP the instance that holds it answers, whoever asks: that is the endpoint's own probe.
@@ -141,16 +135,11 @@ impl Component for Maxscale {
         probes
     }
 
-    fn awaits(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         alive(cluster, host)
     }
 
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let ports = mode::maxscale_endpoint(cluster).map(|e| e.ports.clone()).unwrap_or_default();
-        ports.into_iter().map(|port| Port::Tcp(port, Caller::Clients)).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["maxscale"]
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        alive(cluster, host).into_iter().map(|probe| (Some(ids::BALANCER), probe)).collect()
     }
 }

@@ -8,7 +8,7 @@ use wire::database::replication::{FOUND_FLAG, MemberState};
 use wire::facts::ReplicaFacts;
 use wire::{Note, Resource, query};
 
-use crate::component::{ClusterFacts, Membership, Start};
+use crate::component::{ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
 
@@ -55,7 +55,7 @@ pub(crate) fn serves_alone(view: ClusterFacts<'_>) -> Option<HostName> {
 }
 
 /// Decides for every reached member how it starts.
-pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
+pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let (members, reached) = (mode::replication_members(view.cluster), reached(view));
     let agents = || reached.iter().filter_map(|(_, f)| f.agent.as_ref());
     let recorded = agents().any(|a| a.record.is_some());
@@ -68,7 +68,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> Membership {
     let foreign = |host: &HostName, facts| foreign(facts).filter(|_| single.as_ref() != Some(host));
     let in_the_way = reached.iter().find_map(|(host, f)| Some(refusal(host, &foreign(host, f)?)));
 
-    let mut membership = Membership { last: primary(view), ..Membership::default() };
+    let mut membership = MembershipPlan { last: primary(view), ..MembershipPlan::default() };
     if let Some(host) = &single {
         membership.remarks.push(Note::new("plan-single-replicated").with("host", host));
     }

@@ -8,7 +8,6 @@ pub(crate) mod membership;
 pub(crate) mod replicas;
 mod watching;
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
 use failover::Settings;
@@ -16,14 +15,15 @@ use minijinja::context;
 use model::{Cluster, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
 use wire::database::replication::{ROLE_FILE, Status};
 use wire::reach::Choice;
-use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
 use super::tables::Tables;
 use super::{mode, settings, time_zone};
 use crate::component::{
-    Agreement, At, COPY_LIMIT, Caller, Capability, ClusterFacts, Component, Engine, Finding, Gauge, Membership, Once,
-    Package, Port, Rollout, Rule, Start, Watch, Words,
+    Agreement, AlertRule, At, COPY_LIMIT, Caller, Capability, ClusterFacts, ClusterResources, Component, Descriptor,
+    FailureModel, Finding, Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight, Reports, Rollout,
+    Rule, Start,
 };
 use crate::shared::addresses::candidates;
 use crate::shared::credentials::etcd_access;
@@ -34,6 +34,7 @@ use crate::shared::{agent_config, room};
 use watching::MEMBER;
 
 pub struct Replication;
+crate::declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 const EMPTIED: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
 /// Where the agents give copies of the data to each other.
@@ -51,15 +52,26 @@ fn given(cluster: &Cluster) -> Vec<Capability> {
     std::iter::once(Capability::Database).chain(reads).collect()
 }
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    engine: Some(server::ENGINE),
+    packages: server::PACKAGES,
+    order: Order {
+        // The agent needs etcd's quorum, which it waits for: its members may be on other hosts.
+        after: &[ids::NAMES, ids::IDENTITY, ids::ETCD, ids::AGENT],
+        // Where a balancer was in front of the server, it listens where the server is to listen.
+        after_everywhere: &[ids::LEFTOVERS],
+        before_everywhere: &[ids::SERVICE],
+        ..Order::ANY
+    },
+    replacement_joins_later: true,
+    // Copies of the data are given by the agent; systemd holds the port until the socket unit is off.
+    processes: &["mariadbd", "mysqld", "systemd", "quorate"],
+    gauges: gauges::ALL,
+    ..Descriptor::stateful::<Replication>(ID, Rollout::OneByOne, UNIT)
+};
+
 impl Component for Replication {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         mode::replication_members(cluster)
     }
@@ -75,18 +87,6 @@ impl Component for Replication {
             .chain(settings::query(cluster, host))
             .chain([FactQuery::TimeZone])
             .collect()
-    }
-
-    fn checks(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![EMPTIED.query().into()]
-    }
-
-    fn findings(&self, at: At<'_>) -> Vec<Finding> {
-        EMPTIED.finding(at).into_iter().collect()
-    }
-
-    fn pool_mib(&self, cluster: &Cluster) -> Option<u32> {
-        Some(mode::replication(cluster)?.buffer_pool_mib)
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -133,37 +133,47 @@ impl Component for Replication {
         time_zone::agreement(self, view)
     }
 
-    fn packages(&self) -> Vec<Package> {
-        server::PACKAGES.to_vec()
+    fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
+        self.hosts(view.cluster).first()?;
+        let through = membership::spokesman(view)?;
+        Some(ClusterResources { through, resources: server::application_accounts(view.cluster) })
     }
 
-    fn after_everywhere(&self) -> &'static [&'static str] {
-        // Where a balancer was in front of the server, it listens where the server is to listen.
-        &[ids::LEFTOVERS]
+    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        let clients = if mode::primary_vip(cluster).is_some() { Caller::Clients } else { Caller::Peers };
+        let others = [REPLICATION_PORT, COPY_PORT].map(|port| Port::Tcp(port, Caller::Peers));
+        std::iter::once(Port::Tcp(PORT, clients)).chain(others).collect()
+    }
+}
+
+impl Preflight for Replication {
+    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![EMPTIED.query().into()]
     }
 
-    fn after(&self) -> &'static [&'static str] {
-        // The agent needs etcd's quorum, which it waits for: its members may be on other hosts.
-        &["names", "identity", "etcd", "agent"]
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        EMPTIED.finding(at).into_iter().collect()
     }
 
-    fn before_everywhere(&self) -> &'static [&'static str] {
-        &[ids::SERVICE]
+    fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        Some(mode::replication(cluster)?.buffer_pool_mib)
     }
+}
 
-    fn membership(&self, view: ClusterFacts<'_>) -> Membership {
+impl Membership for Replication {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         membership::decide(view)
     }
 
-    fn start_limit(&self, view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
+    fn start_timeout_s(&self, view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
         (matches!(start, Start::Plain) && membership::led(view)).then_some(COPY_LIMIT)
     }
 
-    fn bootstraps_alone(&self, flag: &Resource) -> bool {
+    fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
         matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::FOUND_FLAG))
     }
 
-    fn remembers(&self, view: ClusterFacts<'_>) -> Option<bool> {
+    fn has_stale_state(&self, view: ClusterFacts<'_>) -> Option<bool> {
         // Who has every write stands in etcd.
         let forgot = |agent: &Status| agent.coordinated && agent.record.is_none();
         let remembers = |host: &&Host| {
@@ -171,25 +181,9 @@ impl Component for Replication {
         };
         mode::is_replicated(view.cluster).then(|| self.hosts(view.cluster).iter().any(remembers))
     }
+}
 
-    fn once(&self, view: ClusterFacts<'_>) -> Option<Once> {
-        self.hosts(view.cluster).first()?;
-        let through = membership::spokesman(view)?;
-        Some(Once { through, resources: server::application_accounts(view.cluster) })
-    }
-
-    fn data_unit(&self) -> Option<&'static str> {
-        Some(UNIT)
-    }
-
-    fn joins_afterwards(&self) -> bool {
-        true
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Replication {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let Some(settings) = mode::replication(cluster) else { return vec![] };
         // The agent renews the lease and keeps the server open: a member without it can neither be promoted nor write.
@@ -204,20 +198,22 @@ impl Component for Replication {
         given(cluster).into_iter().map(|capability| (capability, rule.clone())).collect()
     }
 
-    fn rests_on(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
+    fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         // Without etcd's quorum the primary cannot renew its lease and closes itself before the lease ends, and nobody
         // else can take it: losing nothing comes before going on.
         given(cluster).into_iter().map(|capability| (capability, Capability::Coordination)).collect()
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         // Not stopped: the agent starts a stopped server again, and what undoes the stop would start it in no role.
         let unit = || UNIT.to_owned();
         vec![Fault::Kill { unit: unit() }, Fault::Freeze { unit: unit() }, Fault::Fill { directory: DATA.into() }]
     }
+}
 
+impl Monitoring for Replication {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let mut probes = self.awaits(cluster, host);
+        let mut probes = self.readiness_probes(cluster, host);
         probes.extend([room::disk(ID, DATA), room::connections(ID)]);
         probes.extend(server::contents(ID, cluster));
         // At the former address, too, while it moves: clients are there until names point to the new one.
@@ -229,41 +225,22 @@ impl Component for Replication {
         probes
     }
 
-    fn awaits(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![Probe { component: ID.to_owned(), name: MEMBER.to_owned(), kind: ProbeKind::Replication }]
     }
 
-    fn together(&self, cluster: &Cluster, reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
-        watching::compare(&self.hosts(cluster), reports)
-    }
-
-    fn choices(&self, cluster: &Cluster) -> Vec<Choice> {
-        // A replica lets readers in at the clients' port, so others can tell whether they would get through to it.
-        server::writer(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
-    }
-
-    fn gauges(&self) -> &'static [Gauge] {
-        gauges::ALL
-    }
-
-    fn watches(&self, cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
         if members == 0 { vec![] } else { watching::watches(members) }
     }
 
-    fn engine(&self) -> Option<Engine> {
-        Some(server::ENGINE)
+    fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
+        watching::compare(&self.hosts(cluster), reports)
     }
 
-    fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let clients = if mode::primary_vip(cluster).is_some() { Caller::Clients } else { Caller::Peers };
-        let others = [REPLICATION_PORT, COPY_PORT].map(|port| Port::Tcp(port, Caller::Peers));
-        std::iter::once(Port::Tcp(PORT, clients)).chain(others).collect()
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        // Copies of the data are given by the agent; systemd holds the port until the socket unit is off.
-        &["mariadbd", "mysqld", "systemd", "quorate"]
+    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
+        // A replica lets readers in at the clients' port, so others can tell whether they would get through to it.
+        server::writer(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 

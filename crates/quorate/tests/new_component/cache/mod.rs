@@ -2,28 +2,38 @@
 
 use components::installed::Package;
 use components::{
-    At, Caller, Capability, Component, Metric, Port, Rollout, Rule, VerdictName, Watch, Words, plain_file, render,
-    unit_failures,
+    AlertRule, At, Caller, Capability, Component, Descriptor, FailureModel, HealthCheck, Messages, Metric, Monitoring,
+    Order, Port, Rollout, Rule, plain_file, render, unit_failures,
 };
 use minijinja::context;
 use model::{Cluster, Host, Role};
 use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 pub struct Cache;
+components::declare_component!(Cache, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const ID: &str = "cache";
 const UNIT: &str = "redis-server.service";
 const PORT: u16 = 6379;
 
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    packages: &[Package {
+        units: &[UNIT],
+        programs: &["redis-cli"],
+        // What the package's scripts make, for hosts that get it from an image.
+        accounts: "u redis - \"Redis\" /var/lib/redis\n",
+        directories: "d /etc/redis 0755 root root -\nd /var/lib/redis 0750 redis redis -\n",
+        ..Package::plain("redis-server")
+    }],
+    order: Order { before_everywhere: &[components::SERVICE], ..Order::ANY },
+    endpoints: &[(ID, Capability::Ingress)],
+    processes: &["redis-server"],
+    metrics: &[Metric { name: "quorate_cache_items", help: "Number of cached entries.", reading: "items" }],
+    ..Descriptor::stateless(ID, Rollout::OneByOne)
+};
+
 impl Component for Cache {
-    fn id(&self) -> &'static str {
-        ID
-    }
-
-    fn words(&self) -> Words {
-        Words { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") }
-    }
-
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.hosts.iter().filter(|h| h.roles.contains(&Role::Gateway)).collect()
     }
@@ -39,35 +49,24 @@ impl Component for Cache {
         ]
     }
 
-    fn packages(&self) -> Vec<Package> {
-        vec![Package {
-            units: &[UNIT],
-            programs: &["redis-cli"],
-            // What the package's scripts make, for hosts that get it from an image.
-            accounts: "u redis - \"Redis\" /var/lib/redis\n",
-            directories: "d /etc/redis 0755 root root -\nd /var/lib/redis 0750 redis redis -\n",
-            ..Package::plain("redis-server")
-        }]
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(PORT, Caller::Peers)]
     }
+}
 
-    fn before_everywhere(&self) -> &'static [&'static str] {
-        &[components::SERVICE]
-    }
-
-    fn rollout(&self) -> Rollout {
-        Rollout::OneByOne
-    }
-
+impl FailureModel for Cache {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // Users notice it because it has an endpoint. Without one it would have no rule.
         let up = |host: &&Host| Rule::Up { component: ID.to_owned(), host: host.name.clone() };
         vec![(Capability::Ingress, Rule::Any(self.hosts(cluster).iter().map(up).collect()))]
     }
 
-    fn failures(&self, _cluster: &Cluster, _host: &Host) -> Vec<Fault> {
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         unit_failures(UNIT, None)
     }
+}
 
+impl Monitoring for Cache {
     fn probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let count = "return 'items=' .. redis.call('dbsize')";
         let run = ["redis-cli", "-h", &host.address.to_string(), "eval", count, "0"].map(str::to_owned).to_vec();
@@ -75,28 +74,12 @@ impl Component for Cache {
         vec![Probe { component: ID.to_owned(), name: "answers".to_owned(), kind }]
     }
 
-    fn watched(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<VerdictName>, Probe)> {
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         self.probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
     }
 
-    fn endpoints(&self) -> &'static [(&'static str, Capability)] {
-        &[(ID, Capability::Ingress)]
-    }
-
-    fn metrics(&self) -> &'static [Metric] {
-        &[Metric { name: "quorate_cache_items", help: "Number of cached entries.", reading: "items" }]
-    }
-
-    fn watches(&self, _cluster: &Cluster) -> Vec<Watch> {
+    fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
         let expression = "quorate_cache_items > 1000000".to_owned();
-        vec![Watch { name: "full", expression, hold_s: 60, critical: false }]
-    }
-
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(PORT, Caller::Peers)]
-    }
-
-    fn processes(&self) -> &'static [&'static str] {
-        &["redis-server"]
+        vec![AlertRule { name: "full", expression, hold_s: 60, critical: false }]
     }
 }

@@ -1,0 +1,157 @@
+//! The constant properties of a component.
+
+use model::Capability;
+
+use super::authorities::OwnAuthorities;
+use super::membership::Membership;
+use super::monitoring::{Gauge, Metric};
+use super::package::Package;
+
+/// Set the fields that apply, and take the rest from [`Self::stateless`] or [`Self::stateful`].
+#[derive(Clone, Copy)]
+pub struct Descriptor {
+    /// The identifier in steps, probes and rules.
+    pub id: &'static str,
+    pub messages: Messages,
+    /// Set if the engine's version matters.
+    pub engine: Option<Engine>,
+    /// The packages that it needs, for the engine image and for lab hosts.
+    pub packages: &'static [Package],
+    pub order: Order,
+    pub rollout: Rollout,
+    /// Its files are installed together with the restart, and reverted if the restart fails.
+    pub rolls_back: bool,
+    /// Clients connect through it, and lose their connections soon after it loads a new configuration.
+    pub drops_connections: bool,
+    /// The unit that serves data on its host. It is never cleaned up: a cluster file that removes it from a host where it
+    /// has served is refused.
+    pub data_unit: Option<&'static str>,
+    /// Data directories that only this component uses. `destroy` lists them, and removes them with `--delete-data`.
+    pub data_directories: &'static [&'static str],
+    /// Each refusal in its [`Membership::plan`] concerns one host, and never the group or its size.
+    pub refusals_are_per_host: bool,
+    /// A replacement host may copy its data after the old host has left, if the group has no room for both.
+    pub replacement_joins_later: bool,
+    /// The names of the endpoints that it serves, each with its capability. Unless the cluster file routes an endpoint through
+    /// another component, its virtual IP is configured after this one, and only on a host that passes the health check
+    /// named [`Self::id`].
+    pub endpoints: &'static [(&'static str, Capability)],
+    /// The kernel's names for the processes that listen on its ports.
+    pub processes: &'static [&'static str],
+    pub metrics: &'static [Metric],
+    pub gauges: &'static [Gauge],
+    /// Its own CAs, in addition to the cluster's.
+    pub authorities: Option<OwnAuthorities>,
+}
+
+impl Descriptor {
+    /// For a component that stores no data on its hosts.
+    pub const fn stateless(id: &'static str, rollout: Rollout) -> Self {
+        Self {
+            id,
+            messages: Messages { english: "", chinese: "" },
+            engine: None,
+            packages: &[],
+            order: Order::ANY,
+            rollout,
+            rolls_back: false,
+            drops_connections: false,
+            data_unit: None,
+            data_directories: &[],
+            refusals_are_per_host: true,
+            replacement_joins_later: false,
+            endpoints: &[],
+            processes: &[],
+            metrics: &[],
+            gauges: &[],
+            authorities: None,
+        }
+    }
+
+    /// For a component `C` whose `unit` serves data. It must implement [`Membership`], or an empty member could start
+    /// alongside existing data.
+    pub const fn stateful<C: Membership>(id: &'static str, rollout: Rollout, unit: &'static str) -> Self {
+        Self { data_unit: Some(unit), refusals_are_per_host: false, ..Self::stateless(id, rollout) }
+    }
+}
+
+/// Messages for the operator, in Fluent syntax. They are merged into the CLI's catalogue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Messages {
+    pub english: &'static str,
+    pub chinese: &'static str,
+}
+
+/// How many hosts a change may disrupt at once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Rollout {
+    /// Changes disrupt nothing, so hosts change in parallel.
+    NonDisruptive,
+    /// One host at a time; each must be ready before the next one changes.
+    OneByOne,
+}
+
+/// The position of a component's steps in a plan. The lists contain component identifiers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Order {
+    /// It starts after their steps on the same host.
+    pub after: &'static [&'static str],
+    /// It starts after their steps on every host.
+    pub after_everywhere: &'static [&'static str],
+    /// It starts after they are configured on the same host, although they start later.
+    pub after_configuring: &'static [&'static str],
+    /// Where it already runs, it is reconfigured after their new version works on every host.
+    pub after_replacing: &'static [&'static str],
+    /// The reverse of [`Self::after`], so that existing components need not refer to a new one. A component with
+    /// [endpoints](Descriptor::endpoints) always precedes the virtual IPs.
+    pub before: &'static [&'static str],
+    /// The reverse of [`Self::after_everywhere`].
+    pub before_everywhere: &'static [&'static str],
+    /// It is configured before the other components of its host, and runs before the host gets a certificate.
+    pub prepares_host: bool,
+    /// It configures a package source: after [`Self::after`] is configured, and before its host installs any package.
+    pub names_package_source: bool,
+    /// Its packages or binaries may come from the bundle, which `apply --from` pushes first in a cluster with Kubernetes.
+    pub needs_bundle: bool,
+}
+
+impl Order {
+    /// No constraints.
+    pub const ANY: Self = Self {
+        after: &[],
+        after_everywhere: &[],
+        after_configuring: &[],
+        after_replacing: &[],
+        before: &[],
+        before_everywhere: &[],
+        prepares_host: false,
+        names_package_source: false,
+        needs_bundle: false,
+    };
+}
+
+/// The engine behind a component. Versions are major and minor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Engine {
+    /// The package that determines its version.
+    pub package: &'static str,
+    /// The oldest supported version.
+    pub oldest: (u32, u32),
+    /// The versions that tests deploy.
+    pub run: &'static [(u32, u32)],
+    pub steps: UpgradePath,
+    /// Files in which it records the version that last opened its data. Empty if it refuses newer data itself.
+    pub noted: &'static [&'static str],
+}
+
+/// How a running group reaches a newer minor or major version of its engine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UpgradePath {
+    Any,
+    /// To the next minor version only. `as_of` lists the oldest patch release from which some minor versions may upgrade.
+    OneMinor {
+        as_of: &'static [(u32, u32, u32)],
+    },
+    /// Each member keeps its own data, because it cannot copy from a member of another version.
+    WithoutCopies,
+}

@@ -1,0 +1,43 @@
+//! The impact of restarts, maintenance and address changes.
+
+use model::{Cluster, Host, HostName};
+use wire::Resource;
+
+use super::markers;
+
+/// Refines [`Descriptor::rollout`](super::Descriptor::rollout) where the impact depends on the cluster file.
+#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
+pub trait Disruption: markers::Disruption {
+    /// Whether clients do not notice a restart, because service continues meanwhile.
+    fn restarts_transparently(&self, cluster: &Cluster) -> bool {
+        false
+    }
+
+    /// Another component on the host that is briefly down while this one applies `resource`.
+    fn also_disrupts(&self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Option<&'static str> {
+        None
+    }
+
+    /// Which of these hosts it drains before they stop, provided that it works on at least one host.
+    fn hosts_to_drain<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
+        vec![]
+    }
+
+    /// Its roles when the address of a virtual IP changes.
+    fn vip_roles(&self, cluster: &Cluster) -> VipRoles {
+        VipRoles::default()
+    }
+}
+
+impl Disruption for markers::Defaults {}
+
+/// Determines the phases of an address change in which a component is reconfigured.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct VipRoles {
+    /// It decides which host holds which address.
+    pub assigns: bool,
+    /// It is needed to serve at the new address, before any name points there.
+    pub serves: bool,
+    /// It directs clients to the new address, or stops accepting them at the old one.
+    pub redirects: bool,
+}

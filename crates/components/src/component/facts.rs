@@ -1,0 +1,57 @@
+//! The observed facts that a component decides on.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, Host, HostName};
+use wire::Facts;
+use wire::query::Query;
+
+/// One host of a cluster, with its facts.
+#[derive(Clone, Copy)]
+pub struct At<'a> {
+    pub cluster: &'a Cluster,
+    pub host: &'a Host,
+    pub facts: &'a Facts,
+}
+
+impl<'a> At<'a> {
+    /// The host's answer to a query, or `None` if it was not asked.
+    pub fn fact<A>(&self, query: &Query<A>) -> Option<&'a A> {
+        self.facts.get(query)
+    }
+
+    /// The interface that carries the host's address; what a VIP is put on.
+    pub fn interface(&self) -> Option<&str> {
+        self.facts
+            .interfaces
+            .iter()
+            .find(|i| i.addresses.iter().any(|(a, _)| *a == self.host.address))
+            .map(|i| i.name.as_str())
+    }
+}
+
+/// All hosts as observed. A host that is missing from `facts` was not reached.
+#[derive(Clone, Copy)]
+pub struct ClusterFacts<'a> {
+    pub cluster: &'a Cluster,
+    pub facts: &'a BTreeMap<HostName, Facts>,
+    /// The member whose data the operator has chosen for recovery from a full outage.
+    pub recover_with: Option<&'a HostName>,
+}
+
+impl<'a> ClusterFacts<'a> {
+    /// A host's answer to a query, or `None` if it was not reached or not asked.
+    pub fn fact<A>(&self, host: &HostName, query: &Query<A>) -> Option<&'a A> {
+        self.facts.get(host)?.get(query)
+    }
+
+    /// Whether an engine of ours has come up on a host before, whatever it does now.
+    pub fn came_up(&self, host: &HostName, unit: &str) -> bool {
+        self.facts.get(host).is_some_and(|f| f.came_up.iter().any(|u| u == unit))
+    }
+
+    /// Hosts of the list that were not reached.
+    pub fn absent<'h>(&self, hosts: &[&'h Host]) -> Vec<&'h Host> {
+        hosts.iter().copied().filter(|h| !self.facts.contains_key(&h.name)).collect()
+    }
+}

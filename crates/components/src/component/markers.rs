@@ -1,0 +1,15 @@
+//! Markers that only [`declare_component!`](crate::declare_component) implements. Each optional trait requires its marker, so an
+//! implementation that no accessor returns does not compile.
+
+/// Stands in for a trait that a component does not implement.
+pub(super) struct Defaults;
+
+macro_rules! markers {
+    ($($name:ident),*) => {$(
+        #[diagnostic::on_unimplemented(message = "list this trait in the `declare_component!` of `{Self}`")]
+        pub trait $name {}
+        impl $name for Defaults {}
+    )*};
+}
+
+markers!(Preflight, Membership, Disruption, FailureModel, Monitoring);

@@ -1,0 +1,103 @@
+//! How the members of a component bootstrap, join, leave and are restored.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use model::{Cluster, Host, HostName};
+use wire::{Note, Probe, Resource};
+
+use super::facts::ClusterFacts;
+use super::markers;
+
+/// Decisions about members that depend on the facts of all hosts.
+#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
+pub trait Membership: markers::Membership {
+    /// How each member starts, or why it cannot.
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan;
+
+    /// How long a member may take to become ready after the planned `start`. `None` selects the timeout of any unit.
+    fn start_timeout_s(&self, view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
+        None
+    }
+
+    /// Whether a start with this flag bootstraps a cluster by itself. A plan with two such starts is rejected.
+    fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
+        false
+    }
+
+    /// The resources that a remaining member applies to remove another one, before that one stops.
+    fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
+        vec![]
+    }
+
+    /// A probe that must fail before a member counts as lost, if a live one could corrupt its replacement's data.
+    fn liveness_probe(&self, cluster: &Cluster, lost: &Host) -> Option<Probe> {
+        None
+    }
+
+    /// How to restore a snapshot, if the component has snapshots.
+    fn snapshots(&self) -> Option<Snapshots> {
+        None
+    }
+
+    /// After another component was restored from a snapshot: whether a member still relies on state that it had stored
+    /// there. `None` if it stores no such state.
+    fn has_stale_state(&self, view: ClusterFacts<'_>) -> Option<bool> {
+        None
+    }
+}
+
+impl Membership for markers::Defaults {
+    fn plan(&self, _view: ClusterFacts<'_>) -> MembershipPlan {
+        MembershipPlan::default()
+    }
+}
+
+/// The start timeout, in seconds, of a member that copies all data from another one.
+pub const COPY_LIMIT: u64 = 3600;
+
+/// The result of [`Membership::plan`].
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MembershipPlan {
+    pub starts: BTreeMap<HostName, Start>,
+    /// The member that clients are connected to. It is disrupted last, which ends their connections.
+    pub last: Option<HostName>,
+    /// The only members that can try a new version, each with the unit whose restart clients notice. They change first.
+    pub first: Vec<(HostName, String)>,
+    /// Members that the engine knows and the cluster file does not list.
+    pub strangers: Vec<String>,
+    /// Resources that a member applies once its unit runs.
+    pub then: BTreeMap<HostName, Vec<Resource>>,
+    /// Set if its start causes an outage that lasts until the whole change is done: the components that must run on every
+    /// host first. All hosts are configured by then too, so that little is left that could fail.
+    pub when_ready: Option<&'static [&'static str]>,
+    /// Shown to the operator before the run begins.
+    pub remarks: Vec<Note>,
+}
+
+/// How a member starts.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Start {
+    /// With the unit's own configuration.
+    Plain,
+    /// With one-shot flags, after the listed members have started.
+    With { flags: Vec<Resource>, after: Vec<HostName> },
+    /// Only these resources are applied now; the start is decided again afterwards.
+    Clear(Vec<Resource>),
+    /// Not yet: it needs another pass of this run, an unreachable host or the operator's decision. Other steps continue.
+    Waits(Note),
+    /// Never with this cluster file. The run changes nothing on any host.
+    Refused(Note),
+}
+
+/// How a group restores a snapshot of its data.
+#[derive(Clone, Copy)]
+pub struct Snapshots {
+    /// The members that have data, and whether they have a quorum.
+    pub members: fn(ClusterFacts<'_>) -> (Vec<HostName>, bool),
+    /// The steps, in order, after which the host with this snapshot file is the only member with data.
+    pub restore: fn(&Cluster, &HostName, &Path) -> Vec<HostWork>,
+}
+
+/// Resources that one host applies in one step.
+pub type HostWork = (HostName, Vec<Resource>);

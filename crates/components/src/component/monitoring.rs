@@ -1,0 +1,117 @@
+//! Probes, health checks, metrics and alert rules.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, Host, HostName};
+use wire::reach::Choice;
+use wire::{Note, Probe, ProbeReport};
+
+use super::markers;
+
+/// How a running component is observed.
+#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
+pub trait Monitoring: markers::Monitoring {
+    /// Functional checks of the component on a host, for `status`, verification and the guard.
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe>;
+
+    /// Probes that must pass before a step that starts or changes the component is complete. Override this if
+    /// [`Self::probes`] also depend on other components.
+    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        self.probes(cluster, host)
+    }
+
+    /// Probes that the host's agent repeats for metrics and alerts, each with the health check that it feeds. They run
+    /// unprivileged; on Kubernetes nodes, [`wire::ProbeKind::Delegated`] runs one as root every 30 s.
+    fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
+        let probes = if self.has_member_alerts(cluster, host) { self.probes(cluster, host) } else { vec![] };
+        probes.into_iter().map(|probe| (None, probe)).collect()
+    }
+
+    /// Slow probes that only `status` runs, on any one host, each with the name of its line. A failed report means that this
+    /// host cannot tell; a note on a successful report is the fault.
+    fn status_probes(&self, cluster: &Cluster) -> Vec<(&'static str, Probe)> {
+        vec![]
+    }
+
+    /// Whether the alerts on the number of healthy members count this one. Not if its probes need root, for example.
+    fn has_member_alerts(&self, cluster: &Cluster, host: &Host) -> bool {
+        true
+    }
+
+    /// Alerts on metrics, in addition to those on the number of healthy members.
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
+        vec![]
+    }
+
+    /// Faults that only a comparison of hosts shows, such as split-brain. Each is attributed to one host, and has the
+    /// argument `part` if the component has several.
+    fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
+        vec![]
+    }
+
+    /// Information for `status` that is not a fault.
+    fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        vec![]
+    }
+
+    /// Groups in which one host is active, such as the holder of a virtual IP, with the addresses for probing each
+    /// candidate. An unreachable candidate yields to a reachable one.
+    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
+        vec![]
+    }
+}
+
+impl Monitoring for markers::Defaults {
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+}
+
+/// The probe results of all reachable hosts.
+pub type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
+
+/// The name of a health check that the agent answers for HAProxy and keepalived: a verdict, in the agent's configuration.
+pub type HealthCheck = &'static str;
+
+/// A probe reading that the agent exports as a metric.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Metric {
+    /// Such as `quorate_backup_age_seconds`; the component's identifier is a label.
+    pub name: &'static str,
+    pub help: &'static str,
+    /// Its name in [`ProbeReport::readings`].
+    pub reading: &'static str,
+}
+
+/// A metric of the agent's own work for a component, such as an election.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Gauge {
+    pub name: &'static str,
+    pub help: &'static str,
+    /// Prometheus' type.
+    pub kind: &'static str,
+}
+
+impl Gauge {
+    pub const fn new(name: &'static str, help: &'static str) -> Self {
+        Self { name, help, kind: "gauge" }
+    }
+
+    /// One that only grows.
+    pub const fn counter(name: &'static str, help: &'static str) -> Self {
+        Self { name, help, kind: "counter" }
+    }
+}
+
+/// An alert on a condition that the number of healthy members does not show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AlertRule {
+    /// Unique in its component, such as `receive-queue`. Its message is `watch-<component>-<name>`.
+    pub name: &'static str,
+    /// The condition, in PromQL over the agents' metrics.
+    pub expression: String,
+    /// How long the condition must hold.
+    pub hold_s: u64,
+    /// Whether service or data is already lost.
+    pub critical: bool,
+}

@@ -1,0 +1,66 @@
+//! Checks that run before anything is changed.
+
+use model::{Cluster, Host};
+use serde::{Deserialize, Serialize};
+use wire::engines::Image;
+use wire::{FactQuery, Note};
+
+use super::facts::At;
+use super::markers;
+
+/// A component's additional checks of the hosts and the cluster file.
+#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
+pub trait Preflight: markers::Preflight {
+    /// Facts that only preflight collects, in addition to [`Component::queries`](super::Component::queries).
+    fn extra_queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+        vec![]
+    }
+
+    /// Findings in a host's facts.
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        vec![]
+    }
+
+    /// Findings that need only the cluster file.
+    fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        vec![]
+    }
+
+    /// The memory that the cluster file reserves for its buffer pool.
+    fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {
+        None
+    }
+
+    /// Why a host cannot use this engine image.
+    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        None
+    }
+
+    /// Why a running cluster cannot change from one cluster file to the other, such as an immutable setting.
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        None
+    }
+}
+
+impl Preflight for markers::Defaults {}
+
+/// The importance of a finding, in descending order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Severity {
+    /// Applying would fail, or break something.
+    Error,
+    /// It works, at a risk that the operator should have chosen.
+    Warning,
+    /// Something to know.
+    Info,
+}
+
+/// The result of a check on one host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    pub severity: Severity,
+    pub note: Note,
+    /// Every member would find the same, so it is reported once, without a host.
+    pub of_cluster: bool,
+}
