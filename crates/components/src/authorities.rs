@@ -3,11 +3,13 @@
 
 use wire::state::ClusterSecrets;
 
+use crate::builtin;
+
 pub use crate::component::authorities::{Given, OwnAuthorities, Phase};
 
 /// Of all components.
 pub fn all() -> impl Iterator<Item = OwnAuthorities> {
-    crate::all().iter().filter_map(|component| component.descriptor().authorities)
+    builtin::all().iter().filter_map(|component| component.descriptor().authorities)
 }
 
 /// What is accepted under this name, whoever has it.

@@ -5,6 +5,7 @@ use model::Cluster;
 use wire::engines::{Image, SETTINGS};
 use wire::{Resource, Touch, UnitEffect};
 
+use crate::builtin;
 use crate::component::{At, Component};
 use crate::service::image;
 use crate::shared::images::{inside, is_standard};
@@ -57,7 +58,7 @@ pub fn left_out(cluster: &Cluster, image: &Image) -> Vec<String> {
 /// Every package that a component names, once.
 pub fn packages() -> Vec<Package> {
     let mut packages: Vec<Package> = Vec::new();
-    for package in crate::all().iter().flat_map(|c| c.descriptor().packages) {
+    for package in builtin::all().iter().flat_map(|c| c.descriptor().packages) {
         if !packages.iter().any(|p| p.name == package.name) {
             packages.push(*package);
         }

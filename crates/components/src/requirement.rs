@@ -8,9 +8,11 @@ use std::collections::BTreeSet;
 use model::{Cluster, Service};
 use wire::Note;
 
+use crate::builtin::{CATALOG, all};
 use crate::component::{Capability, FailureModel, Rule};
+use crate::overview::{self, behind};
+use crate::service;
 use crate::shared::ids;
-use crate::{all, behind, service};
 
 /// The note argument that replaces `capability` or `capabilities` in human output: a list of [`Subject::id`].
 pub const AFFECTED: &str = "affected";
@@ -96,15 +98,15 @@ pub fn scopes(cluster: &Cluster) -> Vec<Scope> {
         let mut narrowed = shared.clone();
         let service = cluster.services.iter().find(|service| Some(&service.name) == subject.service.as_ref());
         let (foundation, candidates) = match service {
-            None => (crate::foundation(&shared, subject.capability), required.clone()),
+            None => (overview::foundation(&shared, subject.capability), required.clone()),
             Some(service) => {
                 narrowed.services = vec![service.clone()];
                 narrowed.endpoints.retain(|endpoint| {
                     behind(endpoint) != Capability::Ingress
                         || service.routes.iter().any(|route| route.endpoint == endpoint.name)
                 });
-                let used = service::Services.dependencies(&narrowed).into_iter();
-                (used.flat_map(|(_, lower)| crate::foundation(&shared, lower)).collect(), requirements(&narrowed))
+                let used = service::Services(CATALOG).dependencies(&narrowed).into_iter();
+                (used.flat_map(|(_, lower)| overview::foundation(&shared, lower)).collect(), requirements(&narrowed))
             }
         };
         let needed = |r: &Requirement| {

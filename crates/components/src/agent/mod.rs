@@ -21,6 +21,7 @@ use crate::platform::installer;
 use crate::reach::{self, external_balancer, published};
 use crate::registry::servers;
 use crate::shared::agent_config::{self, Config};
+use crate::shared::catalog::Catalog;
 use crate::shared::credentials::{self, AGENT_CERTIFICATES, agent_certificate};
 use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, AGENT as ID, ENDPOINT};
@@ -29,7 +30,7 @@ use crate::shared::units::AGENT as UNIT;
 use crate::shared::{placement, services};
 use crate::{notify, watchdog};
 
-pub struct Agent;
+pub struct Agent(pub Catalog);
 crate::declare_component!(Agent, DESCRIPTOR, [Membership, Disruption, FailureModel, Monitoring]);
 
 /// What it is told.
@@ -62,8 +63,8 @@ impl Component for Agent {
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let file = |path: &str, content: String| plain_file(path, content, restart());
         let recovers = recovery::runs(at.cluster, at.host);
-        let notes =
-            installer::served_endpoints(at.cluster, at.host).next().is_some() || services::theirs(at.cluster, at.host);
+        let notes = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
+            || services::theirs(at.cluster, at.host);
         let mut program = restart();
         program.extend(recovers.then(recovery::touch));
         program.extend(notify::touch(at.cluster, at.host));
@@ -80,7 +81,7 @@ impl Component for Agent {
                 restart(),
             )),
             Resource::Program { touches: program },
-            file(CONFIGURATION, configuration(at)),
+            file(CONFIGURATION, configuration(self.0, at)),
             file(
                 "/etc/systemd/system/quorate-agent.service",
                 render(
@@ -153,12 +154,12 @@ impl Monitoring for Agent {
         // fault of every agent.
         let mut probes = self.readiness_probes(cluster, host);
         probes.extend(
-            published(cluster)
+            published(self.0, cluster)
                 .into_iter()
                 .filter(|p| !placement::cannot_probe(cluster, p.endpoint, host))
                 .map(|p| p.probe),
         );
-        probes.extend(external_balancer::doors_from(cluster, Some(host)));
+        probes.extend(external_balancer::doors_from(self.0, cluster, Some(host)));
         // A member that refuses writes counts like one without its agent: as a vote, not as a writer.
         if mode::galera_members(cluster).iter().any(|h| h.name == host.name) {
             probes.push(Probe {
@@ -191,9 +192,9 @@ impl Monitoring for Agent {
 }
 
 /// The agent's configuration: the very probes that `status` uses, each under the verdict that rests on it.
-fn configuration(at: At<'_>) -> String {
+fn configuration(catalog: Catalog, at: At<'_>) -> String {
     let here = |c: &&&dyn Component| c.hosts(at.cluster).iter().any(|h| h.name == at.host.name);
-    let components: Vec<_> = crate::all().iter().filter(here).collect();
+    let components: Vec<_> = catalog.all().iter().filter(here).collect();
     let mut probes: BTreeMap<Option<HealthCheck>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.monitoring().agent_probes(at.cluster, at.host)) {
         // Whether others reach this host is found out by the agent itself, what is in the database takes root to see,
@@ -212,12 +213,12 @@ fn configuration(at: At<'_>) -> String {
             probes.entry(verdict).or_default().push(probe);
         }
     }
-    let reach = reach::of_agent(at.cluster, at.host);
-    probes.entry(None).or_default().extend(reach::balancer_probes(at.cluster).filter(|_| reach.is_some()));
+    let reach = reach::of_agent(catalog, at.cluster, at.host);
+    probes.entry(None).or_default().extend(reach::balancer_probes(catalog, at.cluster).filter(|_| reach.is_some()));
     // What another host has is a verdict here too: the answer is that this host has none.
     let watched =
         |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.monitoring().agent_probes(at.cluster, host));
-    let elsewhere: Vec<_> = crate::all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect();
+    let elsewhere: Vec<_> = catalog.all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect();
     let asked: BTreeSet<HealthCheck> = elsewhere.into_iter().chain(probes.keys().copied()).flatten().collect();
     let mut of = |verdict| probes.remove(&verdict).unwrap_or_default();
     let metric = |id: &str, m: &Metric| agent_config::Metric {

@@ -11,8 +11,8 @@ use wire::kubernetes::ETCD_CERTIFICATES;
 use wire::query::{self, Query};
 use wire::{EtcdChange, Note, Resource, UnitFacts};
 
-use crate::agent_config::Access;
 use crate::component::{MembershipPlan, Package, Start};
+use crate::shared::agent_config::Access;
 use crate::shared::{ids, units};
 
 pub(super) const PACKAGE: &str = "etcd-server";

@@ -9,8 +9,8 @@ use wire::query::{self, Query};
 use wire::{Note, Resource};
 
 use super::instance::{ETCD_MEMBERS, Etcd};
-use crate::agent_config::Access;
 use crate::component::ClusterFacts;
+use crate::shared::agent_config::Access;
 use crate::shared::files::plain_file;
 use crate::shared::render::render;
 

@@ -15,18 +15,29 @@ use model::{Cluster, Host, HostName, Owner};
 use wire::resource::Certificate;
 use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::agent_config::Access;
 use crate::component::{
     AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, Engine, FailureModel, Finding, HealthCheck,
     Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity,
     Snapshots, Start, UpgradePath, unit_failures,
 };
+use crate::shared::agent_config::Access;
+use crate::shared::catalog::Catalog;
 use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, ETCD as ID};
 use crate::shared::render::render;
 use crate::shared::{credentials, room};
 use instance::{CLIENT, ETCD_MEMBERS, Etcd, KUBERNETES_UNIT, LOCAL_ONLY, PACKAGE, PACKAGES};
 use membership::ETCD_ALONE;
+
+pub struct EtcdCluster {
+    pub etcd: Etcd,
+    pub catalog: Catalog,
+}
+crate::declare_component!(
+    EtcdCluster,
+    |it| if it.etcd.is_own() { &DESCRIPTOR } else { &KUBERNETES_DESCRIPTOR },
+    [Preflight, Membership, FailureModel, Monitoring]
+);
 
 /// Seconds: a new member gets everything from etcd's leader before it votes.
 const JOIN_LIMIT: u64 = 1000;
@@ -51,52 +62,47 @@ const fn common(id: &'static str, unit: &'static str, needs_bundle: bool) -> Des
         packages: PACKAGES,
         order: Order { after: &[ids::NAMES, ids::IDENTITY], needs_bundle, ..Order::ANY },
         processes: &["etcd"],
-        ..Descriptor::stateful::<Etcd>(id, Rollout::OneByOne, unit)
+        ..Descriptor::stateful::<EtcdCluster>(id, Rollout::OneByOne, unit)
     }
 }
 
-crate::declare_component!(
-    Etcd,
-    |etcd| if etcd.is_own() { &DESCRIPTOR } else { &KUBERNETES_DESCRIPTOR },
-    [Preflight, Membership, FailureModel, Monitoring]
-);
-
-impl Component for Etcd {
+impl Component for EtcdCluster {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        self.members(cluster)
+        self.etcd.members(cluster)
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let queries = [
-            self.unit_query().into(),
-            self.data_query(cluster).into(),
-            self.members_query(cluster, host).into(),
-            self.damage_query(cluster).into(),
+            self.etcd.unit_query().into(),
+            self.etcd.data_query(cluster).into(),
+            self.etcd.members_query(cluster, host).into(),
+            self.etcd.damage_query(cluster).into(),
         ];
-        queries.into_iter().chain(self.local_only_query().map(Into::into)).collect()
+        queries.into_iter().chain(self.etcd.local_only_query().map(Into::into)).collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let restart = || vec![Touch { unit: self.unit().to_owned(), effect: UnitEffect::Restart }];
+        let restart = || vec![Touch { unit: self.etcd.unit().to_owned(), effect: UnitEffect::Restart }];
         // By address: a file whose hosts stand in another order changes nothing.
-        let mut members = self.members(at.cluster);
+        let mut members = self.etcd.members(at.cluster);
         members.sort_by_key(|h| h.address);
-        let members: Vec<_> = members.iter().map(|h| format!("{}={}", h.name, self.peer_url(at.cluster, h))).collect();
+        let members: Vec<_> =
+            members.iter().map(|h| format!("{}={}", h.name, self.etcd.peer_url(at.cluster, h))).collect();
         let ([client_port, peer_port], additions) =
-            (self.listens(at.cluster), format!("/etc/systemd/system/{}.d", self.unit()));
+            (self.etcd.listens(at.cluster), format!("/etc/systemd/system/{}.d", self.etcd.unit()));
         let guard = render(
             include_str!("quorate-data.conf.j2"),
-            context! { data_dir => self.data_dir(at.cluster), flag => self.flag() },
+            context! { data_dir => self.etcd.data_dir(at.cluster), flag => self.etcd.flag() },
         );
         let mut resources = vec![
             Resource::package(PACKAGE),
             // Restores snapshots, on a day when no package source may be there.
             Resource::package(CLIENT),
             // The package makes it once: a lost disk takes it along.
-            directory(self.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
-            directory(self.certificates(), "root", "etcd", 0o755),
+            directory(self.etcd.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
+            directory(self.etcd.certificates(), "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
-                dir: self.certificates().into(),
+                dir: self.etcd.certificates().into(),
                 name: "member".to_owned(),
                 owner: "etcd".to_owned(),
                 common_name: format!("{}.{}", at.host.name, at.cluster.name),
@@ -109,17 +115,17 @@ impl Component for Etcd {
                 serves_only: false,
                 trusts_servers: false,
                 distrust: vec![],
-                authority: (!self.is_own()).then(|| wire::kubernetes::ETCD_CA.to_owned()),
+                authority: (!self.etcd.is_own()).then(|| wire::kubernetes::ETCD_CA.to_owned()),
             }),
             Resource::File {
-                path: self.settings().into(),
+                path: self.etcd.settings().into(),
                 content: render(
                     include_str!("etcd.env.j2"),
                     context! {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
                         token => at.cluster.name.as_str(), members => members.join(","),
-                        data_dir => self.data_dir(at.cluster), certificates => self.certificates(),
-                        client_port, peer_port, health => self.health(at.cluster).map(|address| address.to_string()),
+                        data_dir => self.etcd.data_dir(at.cluster), certificates => self.etcd.certificates(),
+                        client_port, peer_port, health => self.etcd.health(at.cluster).map(|address| address.to_string()),
                     },
                 ),
                 owner: "root".to_owned(),
@@ -133,7 +139,7 @@ impl Component for Etcd {
                 path: format!("{additions}/quorate.conf").into(),
                 content: render(
                     include_str!("etcd.service.j2"),
-                    context! { flag => self.flag(), settings => self.settings(), local_only => self.is_own().then_some(LOCAL_ONLY) },
+                    context! { flag => self.etcd.flag(), settings => self.etcd.settings(), local_only => self.etcd.is_own().then_some(LOCAL_ONLY) },
                 ),
                 owner: "root".to_owned(),
                 group: "root".to_owned(),
@@ -152,22 +158,22 @@ impl Component for Etcd {
                 restart(),
             )
         };
-        resources.extend((!self.is_own()).then(unit));
-        resources.extend(self.integrity_units(at.cluster));
-        resources.push(self.runs(true));
+        resources.extend((!self.etcd.is_own()).then(unit));
+        resources.extend(self.etcd.integrity_units(at.cluster));
+        resources.push(self.etcd.runs(true));
         resources
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let health = self.health(cluster).map(|address| Port::Tcp(address.port(), Caller::Host));
-        self.listens(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
+        let health = self.etcd.health(cluster).map(|address| Port::Tcp(address.port(), Caller::Host));
+        self.etcd.listens(cluster).map(|port| Port::Tcp(port, Caller::Peers)).into_iter().chain(health).collect()
     }
 }
 
-impl Preflight for Etcd {
+impl Preflight for EtcdCluster {
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        let ours = if self.is_own() { self.listens(at.cluster) } else { return vec![] };
-        let others = crate::on(at.cluster, at.host).filter(|other| other.id() != ID);
+        let ours = if self.etcd.is_own() { self.etcd.listens(at.cluster) } else { return vec![] };
+        let others = self.catalog.on(at.cluster, at.host).filter(|other| other.id() != ID);
         let ports =
             others.flat_map(|other| other.ports(at.cluster, at.host).into_iter().map(|port| (other.id(), port)));
         let shared = |(other, port)| match port {
@@ -184,31 +190,31 @@ impl Preflight for Etcd {
         let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(chosen).collect();
         let clash = |host: &Host| {
             // A service is told itself.
-            let others = crate::on(cluster, host).filter(|c| ![ID, ids::SERVICE].contains(&c.id()));
+            let others = self.catalog.on(cluster, host).filter(|c| ![ID, ids::SERVICE].contains(&c.id()));
             let taken = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
             let taken =
                 taken.filter_map(|(by, port)| if let Port::Tcp(port, _) = port { Some((by, port)) } else { None });
             let (other, port) = taken.chain([("SSH", host.ssh.port)]).find(|(_, port)| ports.contains(port))?;
             Some(Note::new("etcd-port-clash").with("host", &host.name).with("other", other).with("port", port))
         };
-        let members = if self.is_own() && !ports.is_empty() { self.hosts(cluster) } else { vec![] };
+        let members = if self.etcd.is_own() && !ports.is_empty() { self.hosts(cluster) } else { vec![] };
         members.into_iter().find_map(clash).map(|note| (Severity::Warning, note)).into_iter().collect()
     }
 
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let (was, wanted) = (&before.etcd, &after.etcd);
-        if self.is_own() && (was.by, wanted.by) == (Owner::Quorate, Owner::Platform) {
+        if self.etcd.is_own() && (was.by, wanted.by) == (Owner::Quorate, Owner::Platform) {
             return Some(Note::new("etcd-stays"));
         }
         let moves = (was.client_port, was.peer_port) != (wanted.client_port, wanted.peer_port);
         let note = || Note::new("etcd-ports-fixed").with("client", was.client_port).with("peer", was.peer_port);
-        (self.is_own() && moves && !before.etcd_members().is_empty()).then(note)
+        (self.etcd.is_own() && moves && !before.etcd_members().is_empty()).then(note)
     }
 }
 
-impl Membership for Etcd {
+impl Membership for EtcdCluster {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        self.named_in(membership::decide(*self, view))
+        self.etcd.named_in(membership::decide(self.etcd, view))
     }
 
     fn start_timeout_s(&self, _view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
@@ -221,59 +227,61 @@ impl Membership for Etcd {
     }
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
-        let members = self.members(cluster);
+        let members = self.etcd.members(cluster);
         let others = members.iter().filter(|h| h.name != *leaving).copied();
-        let (member, through) = (leaving.to_string(), others.map(|h| self.client(cluster, h)).collect());
+        let (member, through) = (leaving.to_string(), others.map(|h| self.etcd.client(cluster, h)).collect());
         let leaves = members.iter().find(|h| h.name == *leaving);
-        let change = leaves.map(|host| EtcdChange::Leave { peer_url: self.peer_url(cluster, host) });
-        change.map(|change| self.member(member, through, change)).into_iter().collect()
+        let change = leaves.map(|host| EtcdChange::Leave { peer_url: self.etcd.peer_url(cluster, host) });
+        change.map(|change| self.etcd.member(member, through, change)).into_iter().collect()
     }
 
     fn snapshots(&self) -> Option<Snapshots> {
-        Some(match self {
-            Self::Own => Snapshots {
-                members: |view| membership::with_data(Self::Own, view),
-                restore: |cluster, host, snapshot| membership::go_back(Self::Own, cluster, host, snapshot),
+        Some(match self.etcd {
+            Etcd::Own => Snapshots {
+                members: |view| membership::with_data(Etcd::Own, view),
+                restore: |cluster, host, snapshot| membership::go_back(Etcd::Own, cluster, host, snapshot),
             },
-            Self::OfKubernetes => Snapshots {
-                members: |view| membership::with_data(Self::OfKubernetes, view),
-                restore: |cluster, host, snapshot| membership::go_back(Self::OfKubernetes, cluster, host, snapshot),
+            Etcd::OfKubernetes => Snapshots {
+                members: |view| membership::with_data(Etcd::OfKubernetes, view),
+                restore: |cluster, host, snapshot| membership::go_back(Etcd::OfKubernetes, cluster, host, snapshot),
             },
         })
     }
 }
 
-impl FailureModel for Etcd {
+impl FailureModel for EtcdCluster {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        let members = self.members(cluster);
+        let members = self.etcd.members(cluster);
         if members.is_empty() {
             return vec![];
         }
-        let quorum = || Rule::majority(members.iter().map(|h| Rule::up(self.id(), &h.name)).collect());
-        let serves =
-            [(self.is_own(), Capability::Coordination), (self.carries_kubernetes(cluster), Capability::Control)];
+        let quorum = || Rule::majority(members.iter().map(|h| Rule::up(self.etcd.id(), &h.name)).collect());
+        let serves = [
+            (self.etcd.is_own(), Capability::Coordination),
+            (self.etcd.carries_kubernetes(cluster), Capability::Control),
+        ];
         serves.into_iter().filter(|(does, _)| *does).map(|(_, capability)| (capability, quorum())).collect()
     }
 
     fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
-        unit_failures(self.unit(), Some(self.data_dir(cluster)))
+        unit_failures(self.etcd.unit(), Some(self.etcd.data_dir(cluster)))
     }
 }
 
-impl Monitoring for Etcd {
+impl Monitoring for EtcdCluster {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let member = Probe {
-            component: self.id().to_owned(),
+            component: self.etcd.id().to_owned(),
             name: "member".to_owned(),
             kind: ProbeKind::Etcd {
-                address: self.client(cluster, host),
-                ca: self.certificate("ca.crt"),
-                certificate: self.certificate("member.crt"),
-                key: self.certificate("member.key"),
-                members: self.members(cluster).iter().map(|h| h.name.to_string()).collect(),
+                address: self.etcd.client(cluster, host),
+                ca: self.etcd.certificate("ca.crt"),
+                certificate: self.etcd.certificate("member.crt"),
+                key: self.etcd.certificate("member.key"),
+                members: self.etcd.members(cluster).iter().map(|h| h.name.to_string()).collect(),
             },
         };
-        vec![member, room::disk(self.id(), self.data_dir(cluster))]
+        vec![member, room::disk(self.etcd.id(), self.etcd.data_dir(cluster))]
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -290,7 +298,7 @@ impl Monitoring for Etcd {
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // The member's own certificate is for etcd alone to read.
         let by_agent = |mut probe: Probe| {
-            match (&mut probe.kind, self.health(cluster).filter(|_| !self.is_own())) {
+            match (&mut probe.kind, self.etcd.health(cluster).filter(|_| !self.etcd.is_own())) {
                 (ProbeKind::Etcd { ca, certificate, key, .. }, None) => {
                     (*ca, *certificate, *key) = credentials::agent_certificate()
                 }
@@ -306,16 +314,16 @@ impl Monitoring for Etcd {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        if self.members(cluster).is_empty() {
+        if self.etcd.members(cluster).is_empty() {
             return vec![];
         }
-        let alarms = alarms::watches().into_iter().filter(|_| self.is_own());
-        room::disk_watches(self.id()).into_iter().chain(alarms).collect()
+        let alarms = alarms::watches().into_iter().filter(|_| self.etcd.is_own());
+        room::disk_watches(self.etcd.id()).into_iter().chain(alarms).collect()
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        let named = |(host, note)| (host, if self.is_own() { note } else { Note::of_kube_etcd(&note) });
-        apart::seen(self.id(), reports).map(named).into_iter().collect()
+        let named = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::of_kube_etcd(&note) });
+        apart::seen(self.etcd.id(), reports).map(named).into_iter().collect()
     }
 }
 

@@ -8,16 +8,17 @@ use model::{Cluster, Host};
 use wire::{Opening, Probe, ProbeKind, Resource, Traffic};
 
 use crate::component::{At, Caller, Component, Deployable, Descriptor, Messages, Monitoring, Order, Port, Rollout};
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::FIREWALL as ID;
 
-pub struct Firewall;
+pub struct Firewall(pub Catalog);
 crate::declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// What must get through to a host.
-pub fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
+pub fn openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let mut ports: BTreeMap<Caller, BTreeSet<u16>> = BTreeMap::new();
     let (mut udp, mut vrrp) = (BTreeSet::new(), false);
-    for component in crate::all() {
+    for component in catalog.all() {
         let here = |hosts: Vec<&Host>| hosts.iter().any(|h| h.name == host.name);
         if !here(component.hosts(cluster)) || component.deployable(cluster, host) == Deployable::Later {
             continue;
@@ -71,7 +72,7 @@ impl Component for Firewall {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let managed = at.cluster.firewall == model::Firewall::Managed;
-        managed.then(|| Resource::Openings { openings: openings(at.cluster, at.host) }).into_iter().collect()
+        managed.then(|| Resource::Openings { openings: openings(self.0, at.cluster, at.host) }).into_iter().collect()
     }
 }
 
@@ -79,7 +80,7 @@ impl Monitoring for Firewall {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let vips =
             cluster.vips().map(|(_, vip)| vip.address).chain(cluster.service_vips().map(|(_, vip)| vip)).collect();
-        let kind = ProbeKind::Firewall { openings: openings(cluster, host), vips };
+        let kind = ProbeKind::Firewall { openings: openings(self.0, cluster, host), vips };
         vec![Probe { component: ID.to_owned(), name: "lets-in".to_owned(), kind }]
     }
 
@@ -96,11 +97,12 @@ impl Monitoring for Firewall {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::builtin::CATALOG;
 
     #[test]
     fn what_a_host_must_let_in_follows_from_what_runs_there() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let shown: Vec<String> = openings(&cluster, &cluster.hosts[0])
+        let shown: Vec<String> = openings(CATALOG, &cluster, &cluster.hosts[0])
             .into_iter()
             .map(|o| {
                 let from: Vec<_> = o.from.iter().map(|a| a.to_string().replace("10.88.0.", "")).collect();

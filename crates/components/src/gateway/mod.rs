@@ -9,17 +9,17 @@ mod real_server;
 use model::{Cluster, EndpointKind, Host};
 use wire::{Fault, Note, Probe, ProbeKind, Resource};
 
-use crate::behind;
 use crate::component::{
     AlertRule, At, Caller, Capability, Component, Descriptor, Disruption, FailureModel, HealthCheck, Messages,
     Monitoring, Order, Port, Reports, Rollout, Rule, VipRoles, unit_failures,
 };
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::{self, GATEWAY as ID};
 use crate::shared::{services, units};
 use placement::{hosts, left_to_platform};
 use proxy::probe;
 
-pub struct Gateway;
+pub struct Gateway(pub Catalog);
 crate::declare_component!(Gateway, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
 
 /// The unit that serves, and the other one.
@@ -92,7 +92,7 @@ impl FailureModel for Gateway {
         }
         let served =
             cluster.endpoints.iter().filter(|e| e.proxied || (e.name == model::PLATFORM && !left_to_platform(cluster)));
-        served.filter_map(|endpoint| Some((behind(endpoint), rule(endpoint)?))).collect()
+        served.filter_map(|endpoint| Some((self.0.behind(endpoint), rule(endpoint)?))).collect()
     }
 
     fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {

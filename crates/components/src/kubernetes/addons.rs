@@ -14,9 +14,10 @@ use crate::component::{
     Order, Preflight, Rollout, Start,
 };
 use crate::platform::{installer, needs, registry};
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::{self, KUBE_ADDONS as ID};
 
-pub struct Addons;
+pub struct Addons(pub Catalog);
 crate::declare_component!(Addons, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -36,7 +37,7 @@ impl Preflight for Addons {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        if installer::on_our_kubernetes(at.cluster) { needs::findings(at) } else { vec![] }
+        if installer::on_our_kubernetes(at.cluster) { needs::findings(self.0, at) } else { vec![] }
     }
 }
 

@@ -8,17 +8,17 @@ use minijinja::{Value, context};
 use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use crate::behind;
 use crate::component::{
     At, Capability, ClusterFacts, Component, Descriptor, FailureModel, HealthCheck, Membership, MembershipPlan,
     Messages, Monitoring, Order, Package, Port, Rollout, Rule, Start,
 };
 use crate::gateway::proxy::{self, Speaks};
+use crate::shared::catalog::Catalog;
 use crate::shared::files::own_unit;
 use crate::shared::ids::{self, LVS as ID};
 use crate::shared::placement;
 
-pub struct Lvs;
+pub struct Lvs(pub Catalog);
 crate::declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);
 
 const DIRECTOR: &str = "quorate-director.service";
@@ -105,7 +105,7 @@ impl FailureModel for Lvs {
                 _ => Rule::Any(of),
             }
         };
-        placement::lvs_endpoints(cluster).map(|(endpoint, _, lvs)| (behind(endpoint), rule(lvs))).collect()
+        placement::lvs_endpoints(cluster).map(|(endpoint, _, lvs)| (self.0.behind(endpoint), rule(lvs))).collect()
     }
 }
 

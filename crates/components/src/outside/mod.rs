@@ -4,12 +4,12 @@
 
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
-use crate::behind;
 use crate::component::{Capability, Component, Deployable, Descriptor, FailureModel, Messages, Rollout, Rule};
 use crate::registry::dns;
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::OUTSIDE as ID;
 
-pub struct Outside;
+pub struct Outside(pub Catalog);
 crate::declare_component!(Outside, DESCRIPTOR, [FailureModel]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -33,7 +33,7 @@ impl FailureModel for Outside {
         found.extend(database(cluster).map(|what| (Capability::Database, what)));
         found.extend(storage(cluster).map(|what| (Capability::Storage, what)));
         for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::answers_for_its_name(cluster))) {
-            let further = of_endpoint(endpoint).map(|what| (behind(endpoint), what));
+            let further = of_endpoint(endpoint).map(|what| (self.0.behind(endpoint), what));
             // The endpoint of an external database may say again what the database says.
             found.extend(further.filter(|f| !found.contains(f)));
         }

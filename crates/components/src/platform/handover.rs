@@ -10,12 +10,13 @@ use wire::{FactQuery, Note};
 use super::installer::{self, first};
 use super::site::{Handover, KEY, Site, word};
 use super::{cloudpods, dce, ports, rainbond, rancher};
+use crate::shared::catalog::Catalog;
 use crate::shared::placement;
 
 /// The input of the installer that the file names, or all that keeps it from working. `file` is the path of the cluster
 /// file, for commands that need it.
-pub fn prepare(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> {
-    let mut obstacles = ports::overlaps(site.cluster);
+pub fn prepare(catalog: Catalog, site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> {
+    let mut obstacles = ports::overlaps(catalog, site.cluster);
     match for_installer(site) {
         Ok(mut handover) if obstacles.is_empty() => {
             let closed = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
@@ -39,12 +40,12 @@ fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
 }
 
 /// What a file that makes room for an installer lacks for it: better said before anything is deployed.
-pub(super) fn lacks(cluster: &Cluster) -> Option<Note> {
+pub(super) fn lacks(catalog: Catalog, cluster: &Cluster) -> Option<Note> {
     // Rancher needs no endpoint of its own.
     if !placement::prepares_for_installer(cluster) && cluster.platform?.kind != PlatformKind::Rancher {
         return None;
     }
-    let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(crate::logins(cluster));
+    let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(catalog.logins(cluster));
     let passwords = users.map(|user| (user.to_owned(), Secret::new(String::new()))).collect();
     let why = for_installer(Site { cluster, passwords: &passwords, facts: &BTreeMap::new() }).err()?;
     Some(Note::new("platform-lacks").with_note("why", &why))

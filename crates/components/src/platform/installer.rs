@@ -3,8 +3,8 @@
 use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Platform, PlatformKind, Role};
 use wire::Note;
 
-use crate::behind;
 use crate::component::Capability;
+use crate::shared::catalog::Catalog;
 
 /// Rainbond's.
 pub(super) const CONSOLE: u16 = 7070;
@@ -45,22 +45,28 @@ pub(super) fn first(cluster: &Cluster) -> Result<&Host, Note> {
     cluster.hosts.iter().find(|host| host.roles.contains(&role)).ok_or_else(|| Note::new(lacks))
 }
 
-pub(super) fn serves(endpoint: &Endpoint, host: &Host) -> bool {
+pub(super) fn serves(catalog: Catalog, endpoint: &Endpoint, host: &Host) -> bool {
     match &endpoint.kind {
         EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
         EndpointKind::Host { host: only } => *only == host.name,
-        EndpointKind::External { .. } | EndpointKind::Dns { .. } => host.roles.contains(match behind(endpoint) {
-            Capability::Control => &Role::Control,
-            Capability::Artifacts => &Role::Bootstrap,
-            _ => &Role::Gateway,
-        }),
+        EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
+            host.roles.contains(match catalog.behind(endpoint) {
+                Capability::Control => &Role::Control,
+                Capability::Artifacts => &Role::Bootstrap,
+                _ => &Role::Gateway,
+            })
+        }
     }
 }
 
 /// The endpoints that the platform serves on a host.
-pub(crate) fn served_endpoints<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
+pub(crate) fn served_endpoints<'c>(
+    catalog: Catalog,
+    cluster: &'c Cluster,
+    host: &'c Host,
+) -> impl Iterator<Item = &'c Endpoint> {
     // ocboot starts its keepalived on every master, so each is checked; counted on are those that the file names.
     let cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
     let master = cloudpods && host.roles.contains(&Role::Control);
-    cluster.left_to_platform().filter(move |e| serves(e, host) || (master && e.address_by == Owner::Platform))
+    cluster.left_to_platform().filter(move |e| serves(catalog, e, host) || (master && e.address_by == Owner::Platform))
 }

@@ -7,15 +7,15 @@ use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner};
 use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
 
 use super::installer::{served_endpoints, serves};
-use crate::behind;
 use crate::component::{
     Caller, Capability, Component, Deployable, Descriptor, FailureModel, HealthCheck, Monitoring, Port, Reports,
     Rollout, Rule,
 };
 use crate::gateway::page;
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::{ENDPOINT, LISTENERS as ID};
 
-pub struct Listeners;
+pub struct Listeners(pub Catalog);
 crate::declare_component!(Listeners, DESCRIPTOR, [FailureModel, Monitoring]);
 
 /// The name of the probe for one port of an endpoint.
@@ -23,7 +23,7 @@ pub fn listener(endpoint: &Endpoint, port: u16) -> String {
     format!("listens-{}-{port}", endpoint.name)
 }
 
-fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
+fn expected(catalog: Catalog, cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
     let probe = |endpoint: &Endpoint, port: u16| {
         let (address, seen) = (SocketAddr::new(host.address, port), Path::new(wire::SEEN_DIR).join(port.to_string()));
         Probe {
@@ -32,13 +32,13 @@ fn expected(cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
             kind: ProbeKind::Expected { address, seen, notes, ours: Box::new(page::answers(cluster, host, port)) },
         }
     };
-    served_endpoints(cluster, host)
+    served_endpoints(catalog, cluster, host)
         .flat_map(|endpoint| endpoint.ports.iter().map(move |port| probe(endpoint, *port)))
         .collect()
 }
 
 /// Whether the host holds the virtual IPs that the platform moves itself.
-fn holder_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
+fn holder_probes(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Probe> {
     let holds = |endpoint: &Endpoint| match &endpoint.kind {
         EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform => Some(Probe {
             component: ENDPOINT.to_owned(),
@@ -47,14 +47,14 @@ fn holder_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
         }),
         _ => None,
     };
-    served_endpoints(cluster, host).filter_map(holds).collect()
+    served_endpoints(catalog, cluster, host).filter_map(holds).collect()
 }
 
 const DESCRIPTOR: Descriptor = Descriptor::stateless(ID, Rollout::NonDisruptive);
 
 impl Component for Listeners {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        cluster.hosts.iter().filter(|host| served_endpoints(cluster, host).next().is_some()).collect()
+        cluster.hosts.iter().filter(|host| served_endpoints(self.0, cluster, host).next().is_some()).collect()
     }
 
     fn deployable(&self, _cluster: &Cluster, _host: &Host) -> Deployable {
@@ -62,7 +62,7 @@ impl Component for Listeners {
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        served_endpoints(cluster, host)
+        served_endpoints(self.0, cluster, host)
             .flat_map(|endpoint| &endpoint.ports)
             .map(|port| Port::Theirs(*port, Caller::Clients))
             .collect()
@@ -75,8 +75,8 @@ impl FailureModel for Listeners {
         let moved = |e: &&Endpoint| matches!(e.kind, EndpointKind::Vip(_)) && e.address_by == Owner::Quorate;
         let rule = |endpoint: &Endpoint| {
             let up: Vec<_> =
-                cluster.hosts.iter().filter(|h| serves(endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
-            (!up.is_empty()).then(|| (behind(endpoint), Rule::Any(up)))
+                cluster.hosts.iter().filter(|h| serves(self.0, endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
+            (!up.is_empty()).then(|| (self.0.behind(endpoint), Rule::Any(up)))
         };
         cluster.left_to_platform().filter(|e| !moved(e)).filter_map(rule).collect()
     }
@@ -84,7 +84,7 @@ impl FailureModel for Listeners {
 
 impl Monitoring for Listeners {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        expected(cluster, host, false).into_iter().chain(holder_probes(cluster, host)).collect()
+        expected(self.0, cluster, host, false).into_iter().chain(holder_probes(self.0, cluster, host)).collect()
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -99,7 +99,7 @@ impl Monitoring for Listeners {
             name: "here".to_owned(),
             kind: ProbeKind::Holds { address: host.address },
         };
-        let probes = expected(cluster, host, true).into_iter().chain(holder_probes(cluster, host));
+        let probes = expected(self.0, cluster, host, true).into_iter().chain(holder_probes(self.0, cluster, host));
         probes.map(|probe| (None, probe)).chain([(Some(ID), here)]).collect()
     }
 

@@ -2,6 +2,14 @@
 //!
 //! Cloudpods, Rainbond, Rancher and DCE have installers of their own, which run on the foundation that Quorate builds.
 //! Kubernetes alone is Quorate's own business ([`crate::kubernetes`]), and stands here only where the file says too little.
+//!
+//! # Adding a platform
+//!
+//! 1. Add a variant to [`PlatformKind`] and to its `ALL`.
+//! 2. Add a module and a template for the installer's configuration here, and call it from `handover.rs`.
+//! 3. Extend `installer.rs` (installer host and nodes), `ports.rs` (ports), `demands.rs` (other prerequisites), `ranges.rs`
+//!    (default networks), `inspection/pages.rs` (health checks) and `database/external/version.rs` (accepted databases).
+//! 4. Add cases to `tests/handover.rs`.
 
 mod cloudpods;
 mod cloudpods_chart;
@@ -27,11 +35,12 @@ use crate::component::{
     Severity,
 };
 use crate::database::accounts;
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::{COMPUTE, PLATFORM as ID};
 
-pub struct Platform;
+pub struct Platform(pub Catalog);
 crate::declare_component!(Platform, DESCRIPTOR, [Preflight, FailureModel]);
-pub struct Compute;
+pub struct Compute(pub Catalog);
 crate::declare_component!(Compute, COMPUTE_DESCRIPTOR, [Preflight, FailureModel]);
 
 /// The database account that is made for the platform's installer.
@@ -79,7 +88,7 @@ impl Preflight for Platform {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        needs::findings(at)
+        needs::findings(self.0, at)
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
@@ -135,7 +144,7 @@ impl Preflight for Compute {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        if at.host.roles.contains(&Role::Control) { vec![] } else { needs::findings(at) }
+        if at.host.roles.contains(&Role::Control) { vec![] } else { needs::findings(self.0, at) }
     }
 }
 

@@ -10,6 +10,7 @@ use super::installer::platform;
 use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
 use super::{demands, registry};
 use crate::component::{At, Finding, Severity};
+use crate::shared::catalog::Catalog;
 
 /// Without them containers have no files and no network.
 const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
@@ -32,7 +33,7 @@ pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
     kubernetes.into_iter().flatten().chain(demands::queries(platform)).chain(registry::query(cluster)).collect()
 }
 
-pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
+pub(crate) fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     let mut notes = Vec::new();
     // The first line is the heading.
     if matches!(at.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
@@ -49,15 +50,15 @@ pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
     }
     notes.extend(demands::objections(at));
     notes.extend(registry::objection(at));
-    notes.extend(taken(at));
+    notes.extend(taken(catalog, at));
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
     if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
-        let of_file = super::handover::lacks(at.cluster)
+        let of_file = super::handover::lacks(catalog, at.cluster)
             .into_iter()
             .chain(demands::of_file(at.cluster))
             .chain(demands::of_kubernetes(at.cluster));
-        found.extend(overlaps(at.cluster).into_iter().chain(of_file).map(|note| Finding {
+        found.extend(overlaps(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
             severity: Severity::Warning,
             note,
             of_cluster: true,
@@ -68,7 +69,7 @@ pub(crate) fn findings(at: At<'_>) -> Vec<Finding> {
 
 /// Who else listens where the platform is to. Where its own kubelet or gateway is there, that is the platform itself, and
 /// so are Docker's ports with Rancher.
-fn taken(at: At<'_>) -> Vec<Note> {
+fn taken(catalog: Catalog, at: At<'_>) -> Vec<Note> {
     let listening = &at.facts.listening;
     let kubelet =
         listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s")));
@@ -76,7 +77,7 @@ fn taken(at: At<'_>) -> Vec<Note> {
     if gateway || (kubelet && at.cluster.kubernetes.is_none()) {
         return vec![];
     }
-    let (theirs, ours) = (ports(at.cluster, at.host), shared(at.cluster, at.host));
+    let (theirs, ours) = (ports(catalog, at.cluster, at.host), shared(catalog, at.cluster, at.host));
     let others = listening.iter().filter(|l| theirs.contains(&l.port) && ours.iter().all(|(_, port)| *port != l.port));
     let rancher = platform(at.cluster).is_some_and(|platform| platform.kind == PlatformKind::Rancher);
     let others = others.filter(|l| l.process != "docker-proxy" || !rancher);
@@ -93,6 +94,7 @@ mod tests {
     use wire::{Fact, Facts};
 
     use super::*;
+    use crate::builtin::CATALOG;
 
     #[test]
     fn what_kubernetes_wants_of_a_host_is_named() {
@@ -106,7 +108,7 @@ mod tests {
             };
             let answers = answer.into_iter().map(|(query, fact)| (query.key(), fact)).collect();
             let facts = Facts { answers, listening: listening.iter().map(listens).collect(), ..Facts::default() };
-            let found = findings(At { cluster: &cluster, host: &cluster.hosts[1], facts: &facts });
+            let found = findings(CATALOG, At { cluster: &cluster, host: &cluster.hosts[1], facts: &facts });
             found.into_iter().map(|finding| finding.note.code).collect::<Vec<_>>().join(" ")
         };
         let file = |query: Query<_>, text: &str| Some((query.into(), Fact::File(Some(text.to_owned()))));

@@ -8,6 +8,7 @@ use wire::Note;
 use super::cloudpods;
 use super::installer::{self, CONSOLE, RANCHER, is_node, platform};
 use crate::component::{Deployable, Port};
+use crate::shared::catalog::Catalog;
 use crate::shared::ids;
 
 const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT, Kubernetes::SCHEDULER_PORT];
@@ -23,7 +24,7 @@ const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
 const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
 
 /// The ports that the platform listens at on a host.
-pub(super) fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
+pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
     let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
     let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
     let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
@@ -47,13 +48,15 @@ pub(super) fn ports(cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
         Some(PlatformKind::Kubernetes) | None => vec![],
     };
     let own = table.into_iter().filter(|(here, _)| *here).flat_map(|(_, ports)| ports);
-    own.chain(installer::served_endpoints(cluster, host).flat_map(|endpoint| &endpoint.ports)).copied().collect()
+    own.chain(installer::served_endpoints(catalog, cluster, host).flat_map(|endpoint| &endpoint.ports))
+        .copied()
+        .collect()
 }
 
 /// Quorate's own components on a host, each with a port that the platform wants there.
-pub(super) fn shared(cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
-    let theirs = ports(cluster, host);
-    let ours = crate::on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
+pub(super) fn shared(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
+    let theirs = ports(catalog, cluster, host);
+    let ours = catalog.on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
     // A service may be the platform's own server.
     let ours = ours.filter(|c| c.id() != ids::SERVICE);
     let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
@@ -65,9 +68,9 @@ pub(super) fn shared(cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)>
 }
 
 /// Where Quorate's own components are in the installer's way, by the file alone.
-pub(super) fn overlaps(cluster: &Cluster) -> Vec<Note> {
+pub(super) fn overlaps(catalog: Catalog, cluster: &Cluster) -> Vec<Note> {
     let mut found: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
-    for (id, port) in cluster.hosts.iter().flat_map(|host| shared(cluster, host)) {
+    for (id, port) in cluster.hosts.iter().flat_map(|host| shared(catalog, cluster, host)) {
         found.entry(id).or_default().insert(port);
     }
     let note = |(id, ports): (&str, BTreeSet<u16>)| {

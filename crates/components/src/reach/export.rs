@@ -9,6 +9,7 @@ use wire::{AGENT_PORT, Note, ProbeKind};
 use super::external_balancer::hosts;
 use crate::gateway::proxy;
 use crate::reach;
+use crate::shared::catalog::Catalog;
 use crate::shared::render::render;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,16 +24,16 @@ pub enum Balancer {
 ///
 /// # Errors
 /// When the file has no such endpoint, or this balancer would send writes to the wrong server.
-pub fn export(cluster: &Cluster, balancer: Balancer) -> Result<String, Note> {
+pub fn export(catalog: Catalog, cluster: &Cluster, balancer: Balancer) -> Result<String, Note> {
     let mut pools = Vec::new();
     for endpoint in &cluster.endpoints {
         let EndpointKind::External { address } = &endpoint.kind else { continue };
-        let hosts = hosts(cluster, endpoint);
+        let hosts = hosts(catalog, cluster, endpoint);
         if balancer == Balancer::Nginx && asks_agent(endpoint).is_some() && !hosts.is_empty() {
             return Err(Note::new("export-needs-checks").with("endpoint", &endpoint.name));
         }
         let ports = endpoint.ports.iter().filter(|_| !hosts.is_empty());
-        pools.extend(ports.map(|port| pool(cluster, endpoint, (address.parse().ok(), *port), &hosts)));
+        pools.extend(ports.map(|port| pool(catalog, cluster, endpoint, (address.parse().ok(), *port), &hosts)));
     }
     if pools.is_empty() {
         return Err(Note::new("export-nothing"));
@@ -54,10 +55,16 @@ fn asks_agent(endpoint: &Endpoint) -> Option<&'static str> {
     }
 }
 
-fn pool(cluster: &Cluster, endpoint: &Endpoint, (address, port): (Option<IpAddr>, u16), hosts: &[&Host]) -> Value {
+fn pool(
+    catalog: Catalog,
+    cluster: &Cluster,
+    endpoint: &Endpoint,
+    (address, port): (Option<IpAddr>, u16),
+    hosts: &[&Host],
+) -> Value {
     let agent = asks_agent(endpoint);
     let behind = if agent.is_some() { model::DATABASE_PORT } else { port };
-    let page = match reach::function(endpoint, cluster, SocketAddr::from(([0, 0, 0, 0], port))) {
+    let page = match reach::function(catalog, endpoint, cluster, SocketAddr::from(([0, 0, 0, 0], port))) {
         ProbeKind::Http { path, .. } => Some(path),
         _ => agent.map(str::to_owned),
     };

@@ -6,14 +6,14 @@ use model::{Capability, Cluster, Endpoint, EndpointKind, Host, Owner, PlatformKi
 use wire::balancer::{Address, Sign};
 use wire::{Probe, ProbeKind};
 
-use crate::behind;
 use crate::gateway::{page, placement, proxy};
 use crate::shared::addresses;
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::ENDPOINT;
 
 /// The hosts that it passes connections on to.
-pub fn hosts<'c>(cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
-    match behind(endpoint) {
+pub fn hosts<'c>(catalog: Catalog, cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
+    match catalog.behind(endpoint) {
         Capability::Database | Capability::Reads => cluster.database_members(),
         Capability::Control if !endpoint.proxied => cluster.with_role(Role::Control),
         Capability::Artifacts => cluster.with_role(Role::Bootstrap),
@@ -29,8 +29,8 @@ fn site(cluster: &Cluster, endpoint: &Endpoint) -> String {
 }
 
 /// What must answer at a port; `None` where that is not known.
-fn sign(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
-    let gateways = hosts(cluster, endpoint).len();
+fn sign(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
+    let gateways = hosts(catalog, cluster, endpoint).len();
     let page = |path: &str, tls| Sign::Page {
         site: site(cluster, endpoint),
         path: path.to_owned(),
@@ -39,7 +39,7 @@ fn sign(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
         gateways,
     };
     let dce = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Dce);
-    Some(match behind(endpoint) {
+    Some(match catalog.behind(endpoint) {
         _ if endpoint.ports_by == Owner::Platform => Sign::KeptConnection,
         // DCE's MetalLB takes such an address for itself.
         _ if gateways == 0 || (dce && endpoint.name == model::PLATFORM && !endpoint.proxied) => return None,
@@ -54,15 +54,24 @@ fn sign(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
     })
 }
 
-pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: &Address) -> Option<ProbeKind> {
-    Some(ProbeKind::Balancer { address: address.clone(), sign: sign(cluster, endpoint, address.port)?, seldom: false })
+pub(crate) fn function(
+    catalog: Catalog,
+    cluster: &Cluster,
+    endpoint: &Endpoint,
+    address: &Address,
+) -> Option<ProbeKind> {
+    Some(ProbeKind::Balancer {
+        address: address.clone(),
+        sign: sign(catalog, cluster, endpoint, address.port)?,
+        seldom: false,
+    })
 }
 
 /// Tries every port of an endpoint on each host behind its balancer. Database servers are tried by the agents.
-pub fn doors(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
+pub fn doors(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
     let EndpointKind::External { .. } = endpoint.kind else { return None };
-    sign(cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != Sign::SqlGreeting)?;
-    let addresses = hosts(cluster, endpoint).into_iter().map(|host| host.address);
+    sign(catalog, cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != Sign::SqlGreeting)?;
+    let addresses = hosts(catalog, cluster, endpoint).into_iter().map(|host| host.address);
     let doors = addresses.flat_map(|at| endpoint.ports.iter().map(move |port| SocketAddr::new(at, *port))).collect();
     Some(Probe {
         component: ENDPOINT.to_owned(),
@@ -72,8 +81,9 @@ pub fn doors(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
 }
 
 /// The same for the endpoints that a host is behind itself, or for all from the operator's machine.
-pub fn doors_from(cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> {
+pub fn doors_from(catalog: Catalog, cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> {
     let external = cluster.endpoints.iter().filter(|e| matches!(e.kind, EndpointKind::External { .. }));
-    let tries = |e: &&Endpoint| host.is_none_or(|host| hosts(cluster, e).iter().any(|it| it.name == host.name));
-    external.filter(tries).filter_map(|endpoint| doors(cluster, endpoint)).collect()
+    let tries =
+        |e: &&Endpoint| host.is_none_or(|host| hosts(catalog, cluster, e).iter().any(|it| it.name == host.name));
+    external.filter(tries).filter_map(|endpoint| doors(catalog, cluster, endpoint)).collect()
 }

@@ -13,8 +13,8 @@ use wire::{AGENT_PORT, Probe, ProbeKind};
 use crate::component::Capability;
 use crate::gateway::{page, placement, proxy};
 use crate::shared::agent_config::{Place, Reach, Witness};
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::ENDPOINT;
-use crate::{all, behind};
 
 /// So many agents tell each other what they reach, where there are no more candidates: a word each second to every host
 /// of a large cluster would cost more than it tells.
@@ -31,21 +31,21 @@ pub struct Published<'c> {
 
 /// Every port that the file publishes at an address of the cluster's own. What others keep is theirs to watch, unless
 /// it leads to the hosts.
-pub fn published(cluster: &Cluster) -> Vec<Published<'_>> {
+pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<Published<'_>> {
     let ports = cluster.endpoints.iter().flat_map(|endpoint| endpoint.ports.iter().map(move |port| (endpoint, *port)));
-    ports.filter_map(|(endpoint, port)| place(cluster, endpoint, port)).collect()
+    ports.filter_map(|(endpoint, port)| place(catalog, cluster, endpoint, port)).collect()
 }
 
-fn place<'c>(cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
-    let own = |address: SocketAddr| (function(endpoint, cluster, address), address.into());
+fn place<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
+    let own = |address: SocketAddr| (function(catalog, endpoint, cluster, address), address.into());
     // Of a control plane that another installer brings it is not known what it answers.
-    let known = endpoint.proxied || cluster.kubernetes.is_some() || behind(endpoint) != Capability::Control;
+    let known = endpoint.proxied || cluster.kubernetes.is_some() || catalog.behind(endpoint) != Capability::Control;
     let (kind, address) = match &endpoint.kind {
         EndpointKind::Vip(vip) => own((vip.address, port).into()),
         EndpointKind::Host { host } if known => own((cluster.host(host)?.address, port).into()),
         EndpointKind::External { address } => {
             let address = Address { host: address.clone(), port };
-            (external_balancer::function(cluster, endpoint, &address)?, address)
+            (external_balancer::function(catalog, cluster, endpoint, &address)?, address)
         }
         EndpointKind::Host { .. } | EndpointKind::Dns { .. } => return None,
     };
@@ -55,8 +55,8 @@ fn place<'c>(cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Pub
 
 /// What is performed there: the database greets, the gateway answers. Of what operators run themselves nobody knows more
 /// than that it listens.
-pub(crate) fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
-    match behind(endpoint) {
+pub(crate) fn function(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
+    match catalog.behind(endpoint) {
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
         _ if placement::serves(cluster, endpoint) => proxy::function(cluster, endpoint, address, None),
         _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
@@ -65,12 +65,12 @@ pub(crate) fn function(endpoint: &Endpoint, cluster: &Cluster, address: SocketAd
 }
 
 /// Whether an endpoint serves its purpose when the cluster's hosts alone reach it: what the file puts on them are its clients.
-pub fn used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool {
+pub fn used_by_hosts(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> bool {
     let workloads = cluster.platform.is_some() || !cluster.with_role(Role::Compute).is_empty();
     // What others start is told of the database by them.
     let may_ask =
         |service: &model::Service| service.uses_database() || (service.run.is_none() && !service.hosts().is_empty());
-    match behind(endpoint) {
+    match catalog.behind(endpoint) {
         Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(may_ask),
         Capability::Control => workloads,
         Capability::Artifacts => endpoint.pair,
@@ -84,8 +84,8 @@ pub fn gateways_of<'c>(cluster: &'c Cluster, endpoint: &'c Endpoint) -> impl Ite
     cluster.hosts.iter().filter(answers).map(|host| &host.name)
 }
 
-fn choices(cluster: &Cluster) -> Vec<Choice> {
-    all().iter().flat_map(|c| c.monitoring().elections(cluster)).collect()
+fn choices(catalog: Catalog, cluster: &Cluster) -> Vec<Choice> {
+    catalog.all().iter().flat_map(|c| c.monitoring().elections(cluster)).collect()
 }
 
 /// Whose agents tell each other what they reach: every candidate, and others up to a number.
@@ -98,8 +98,8 @@ fn witnesses(cluster: &Cluster, choices: &[Choice]) -> Vec<HostName> {
 }
 
 /// What the agent of a host is told of it; `None` where it takes no part.
-pub(crate) fn of_agent(cluster: &Cluster, host: &Host) -> Option<Reach> {
-    let (choices, published) = (choices(cluster), published(cluster));
+pub(crate) fn of_agent(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Reach> {
+    let (choices, published) = (choices(catalog, cluster), published(catalog, cluster));
     let witnesses = witnesses(cluster, &choices);
     if !witnesses.contains(&host.name) || (choices.is_empty() && published.is_empty()) {
         return None;
@@ -120,8 +120,8 @@ pub(crate) fn of_agent(cluster: &Cluster, host: &Host) -> Option<Reach> {
 }
 
 /// What agents repeat. Their knock would not do: a balancer accepts connections also without a server.
-pub(crate) fn balancer_probes(cluster: &Cluster) -> impl Iterator<Item = Probe> {
-    published(cluster).into_iter().filter_map(|Published { probe, .. }| {
+pub(crate) fn balancer_probes(catalog: Catalog, cluster: &Cluster) -> impl Iterator<Item = Probe> {
+    published(catalog, cluster).into_iter().filter_map(|Published { probe, .. }| {
         let ProbeKind::Balancer { address, sign, .. } = probe.kind else { return None };
         Some(Probe { kind: ProbeKind::Balancer { address, sign, seldom: true }, ..probe })
     })

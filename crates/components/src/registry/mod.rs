@@ -20,6 +20,7 @@ use crate::component::{
     VipRoles, unit_failures,
 };
 use crate::gateway::page;
+use crate::shared::catalog::Catalog;
 use crate::shared::ids;
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;
 use pair::takes_uploads;
@@ -28,7 +29,7 @@ pub use crate::shared::ids::{BOOTSTRAP as ID, SOURCES};
 pub use pair::{folder, service};
 pub use sources::{Sources, asked, by_name};
 
-pub struct Pair;
+pub(crate) struct Pair(pub Catalog);
 crate::declare_component!(Pair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 const STANDBY: Metric = Metric {
@@ -117,13 +118,13 @@ pub fn name_servers_change(before: &Cluster, after: &Cluster) -> Option<Note> {
 }
 
 /// Another component that wants one of its ports on a host (DCE-15).
-fn clash(cluster: &Cluster, host: &Host) -> Option<Note> {
+fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
     let number = |port| match port {
         Port::Tcp(port, _) | Port::Theirs(port, _) => Some(port),
         Port::Udp(_) | Port::Vrrp => None,
     };
-    let own: Vec<u16> = Pair.ports(cluster, host).into_iter().filter_map(number).collect();
-    crate::on(cluster, host).filter(|other| other.id() != ID).find_map(|other| {
+    let own: Vec<u16> = pair.ports(cluster, host).into_iter().filter_map(number).collect();
+    pair.0.on(cluster, host).filter(|other| other.id() != ID).find_map(|other| {
         let port = other.ports(cluster, host).into_iter().filter_map(number).find(|port| own.contains(port))?;
         Some(Note::new("bootstrap-port-clash").with("port", port).with("component", other.id()))
     })
@@ -131,8 +132,8 @@ fn clash(cluster: &Cluster, host: &Host) -> Option<Note> {
 
 /// Somebody else's nginx or BIND at one of its ports, which preflight would take for the pair's by its name. Two BINDs would even
 /// share the port.
-fn taken(At { cluster, host, facts }: At<'_>) -> Option<Note> {
-    let own = Pair.ports(cluster, host);
+fn taken(pair: &Pair, At { cluster, host, facts }: At<'_>) -> Option<Note> {
+    let own = pair.ports(cluster, host);
     let in_the_way = |found: &&wire::facts::Listening| {
         let bound = found.address.is_unspecified() || found.address == host.address || cluster.is_vip(found.address);
         let theirs = !found.unit.is_empty() && !facts.owned.contains(&format!("unit:{}", found.unit));
@@ -227,7 +228,7 @@ impl Membership for Pair {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let refused = |host: &Host| {
             let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
-            Some((host.name.clone(), Start::Refused(clash(view.cluster, host).or_else(|| taken(at))?)))
+            Some((host.name.clone(), Start::Refused(clash(self, view.cluster, host).or_else(|| taken(self, at))?)))
         };
         MembershipPlan {
             starts: view.cluster.pair().into_iter().filter_map(refused).collect(),

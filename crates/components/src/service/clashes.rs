@@ -8,28 +8,29 @@ use wire::{Facts, Fault, Note, Resource};
 use super::paths;
 use crate::component::{At, Port};
 use crate::platform::rancher;
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::SERVICE as ID;
 use crate::shared::services::{self, checked};
 
 /// What the file alone tells of that: the first one, with its host.
-pub fn in_file(cluster: &Cluster) -> Option<(&Host, Note)> {
+pub fn in_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
     let (facts, mut kinds) = (Facts::default(), BTreeSet::new());
     // Of thousands of hosts with the same roles and services, one stands for all.
     let mut differ = cluster.hosts.iter().filter(|host| {
         let services: Vec<_> = checked(cluster, host).map(|service| service.name.clone()).collect();
         !services.is_empty() && kinds.insert((services, host.roles.clone()))
     });
-    differ.find_map(|host| Some((host, on(At { cluster, host, facts: &facts })?)))
+    differ.find_map(|host| Some((host, on(catalog, At { cluster, host, facts: &facts })?)))
 }
 
 /// The first port, unit or file that is wanted twice, or a version that cannot work with the database.
-pub(super) fn on(at: At<'_>) -> Option<Note> {
+pub(super) fn on(catalog: Catalog, at: At<'_>) -> Option<Note> {
     let At { cluster, host, .. } = at;
     if let Some(note) = checked(cluster, host).find_map(|service| rancher::too_old(cluster, service)) {
         return Some(note);
     }
     let mut taken: BTreeMap<String, String> = BTreeMap::new();
-    for component in crate::on(cluster, host).filter(|c| c.id() != ID) {
+    for component in catalog.on(cluster, host).filter(|c| c.id() != ID) {
         let ports = component.ports(cluster, host).into_iter().filter_map(|port| match port {
             Port::Tcp(port, _) => Some(format!("tcp/{port}")),
             Port::Theirs(..) | Port::Udp(_) | Port::Vrrp => None,

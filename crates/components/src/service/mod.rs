@@ -2,7 +2,7 @@
 //! those of others are checked where it says how, and counted on in any case.
 
 mod accounts;
-mod clashes;
+pub(crate) mod clashes;
 mod container;
 pub(crate) mod image;
 mod paths;
@@ -20,13 +20,13 @@ use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::singleton::STANDBY;
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use crate::behind;
 use crate::component::{
     Agreement, AlertRule, At, Caller, Capability, ClusterFacts, Component, Deployable, Descriptor, Disruption,
     FailureModel, Finding, HealthCheck, Membership, MembershipPlan, Messages, Monitoring, Order, Package, Port,
     Preflight, Reports, Rollout, Rule, Severity, Start, unit_failures,
 };
 use crate::gateway::proxy;
+use crate::shared::catalog::Catalog;
 use crate::shared::cgroups;
 use crate::shared::files::directory;
 use crate::shared::ids::{self, MOUNT, SERVICE as ID, service_leaf as leaf};
@@ -35,10 +35,9 @@ use crate::singleton::keeper;
 use crate::storage::ganesha;
 use values::Values;
 
-pub use clashes::in_file as clash;
 pub use image::own_packages;
 
-pub struct Services;
+pub struct Services(pub Catalog);
 crate::declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 /// The unit that a run starts and restarts for a leaf, if that is a service's.
@@ -247,7 +246,7 @@ impl Membership for Services {
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
             let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
             let obstacle = |at| {
-                clashes::on(at)
+                clashes::on(self.0, at)
                     .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::found_running(at, s))))
             };
             match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
@@ -305,8 +304,9 @@ impl FailureModel for Services {
     }
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
-        let ways =
-            cluster.routes().filter_map(|(s, route)| Some((s.capability, behind(cluster.endpoint(&route.endpoint)?))));
+        let ways = cluster
+            .routes()
+            .filter_map(|(s, route)| Some((s.capability, self.0.behind(cluster.endpoint(&route.endpoint)?))));
         let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
         let files = cluster.services.iter().filter(|s| s.uses_storage()).map(|s| (s.capability, Capability::Storage));
         let lease = cluster.services.iter().filter(|s| s.runs_once()).map(|s| (s.capability, Capability::Coordination));

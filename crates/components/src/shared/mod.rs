@@ -2,6 +2,7 @@
 
 pub(crate) mod addresses;
 pub mod agent_config;
+pub(crate) mod catalog;
 pub(crate) mod cgroups;
 pub(crate) mod credentials;
 pub(crate) mod files;

@@ -15,13 +15,14 @@ use crate::component::{
     Monitoring, Order, Package, Port, Preflight, Rollout, Rule, UpgradePath, VipRoles, unit_failures,
 };
 use crate::database::mode;
+use crate::lvs;
 use crate::reach::{Published, published};
 use crate::shared::addresses::candidates;
+use crate::shared::catalog::Catalog;
 use crate::shared::ids::{self, ENDPOINT, VIP as ID};
 use crate::shared::render::render;
-use crate::{behind, lvs};
 
-pub struct Vip;
+pub struct Vip(pub Catalog);
 crate::declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monitoring]);
 
 pub const UNIT: &str = "keepalived.service";
@@ -29,8 +30,8 @@ pub const DROP_IN: &str = "/etc/systemd/system/keepalived.service.d/quorate.conf
 pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 
 /// The component that answers at an endpoint's address.
-fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
-    match (endpoint.through, behind(endpoint)) {
+fn service(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
+    match (endpoint.through, catalog.behind(endpoint)) {
         _ if endpoint.ports_by == Owner::Platform => ids::LISTENERS,
         _ if endpoint.pair => ids::BOOTSTRAP,
         (Some(Through::Lvs), _) => ids::LVS,
@@ -38,14 +39,14 @@ fn service(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
         (Some(Through::Maxscale), _) => ids::MAXSCALE,
         (Some(Through::Haproxy), _) => ids::BALANCER,
         (None, Capability::Control) if cluster.kubernetes.is_some() => ids::KUBERNETES,
-        (None, _) => crate::owner(endpoint).map_or(ids::GATEWAY, |(component, _)| component),
+        (None, _) => catalog.owner(endpoint).map_or(ids::GATEWAY, |(component, _)| component),
     }
 }
 
 /// The agent's verdict on whether this host can serve an endpoint: of what balances the database, whichever it is, there
 /// is one.
-fn verdict(cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
-    match service(cluster, endpoint) {
+fn verdict(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
+    match service(catalog, cluster, endpoint) {
         ids::MAXSCALE => ids::BALANCER,
         other => other,
     }
@@ -77,11 +78,11 @@ pub struct Held {
 /// master of what others hold, too, as it does not hear them; they yield to it where it has the higher priority, and
 /// announce the address again where it has the lower one (RFC 5798, 6.4; `vrrp_garp_lower_prio_repeat`). VRRP cannot tell
 /// a host that receives nothing from the last one that is left, which must serve.
-pub fn held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> {
+pub fn held_with_inbound_blocked(catalog: Catalog, cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> {
     let captured = |(endpoint, vip): (&Endpoint, &model::Vip)| {
         let place = vip.candidates.iter().position(|c| c == host)?;
         // Candidates stand in the order of their priorities.
-        Some((behind(endpoint), Held { address: vip.address, by: vip.candidates.get(place..)?.to_vec() }))
+        Some((catalog.behind(endpoint), Held { address: vip.address, by: vip.candidates.get(place..)?.to_vec() }))
     };
     moved(cluster).filter_map(captured).collect()
 }
@@ -152,7 +153,7 @@ impl Component for Vip {
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
         // Of the platform's own servers the agent has no verdict yet, and an address must not stay with a dead one.
-        let judged = |e: &Endpoint| service(cluster, e) != ids::PLATFORM;
+        let judged = |e: &Endpoint| service(self.0, cluster, e) != ids::PLATFORM;
         if of_host(cluster, host).iter().all(|(e, _)| judged(e)) { Deployable::Now } else { Deployable::Later }
     }
 
@@ -242,11 +243,11 @@ impl FailureModel for Vip {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         moved(cluster)
             .map(|(endpoint, vip)| {
-                let service = service(cluster, endpoint);
+                let service = service(self.0, cluster, endpoint);
                 // Not the agent: the check that keepalived runs looks for itself where no agent answers.
                 let holder = |c| Rule::All(vec![Rule::up(ID, c), Rule::up(service, c)]);
                 let holders = vip.candidates.iter().map(holder).collect();
-                (behind(endpoint), Rule::Any(holders))
+                (self.0.behind(endpoint), Rule::Any(holders))
             })
             .collect()
     }
@@ -287,7 +288,7 @@ impl Monitoring for Vip {
             format!("max(quorate_probe_ok{{component=\"{ENDPOINT}\",name=\"{}\"}}) == 0", p.probe.name)
         };
         // The platform's own ports are silent until it is installed, which their members know and this does not.
-        let ours = published(cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate);
+        let ours = published(self.0, cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate);
         let expression = ours.map(|p| unreached(&p)).collect::<Vec<_>>().join(" or ");
         let mut watches = Vec::new();
         if !expression.is_empty() {
@@ -305,7 +306,7 @@ impl Monitoring for Vip {
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
         let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| Choice {
             name: choice(endpoint),
-            verdict: verdict(cluster, endpoint).to_owned(),
+            verdict: verdict(self.0, cluster, endpoint).to_owned(),
             address: Some(vip.address),
             by_ports: endpoint.ports_by == Owner::Platform,
             candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),

@@ -8,8 +8,6 @@ use wire::database::replication::{MemberState, ROLLED_BACK, RecordSummary, Statu
 use wire::maintenance::Maintained;
 use wire::{Note, code};
 
-use crate::component::{Capability, Losses};
-
 /// A replica that is behind by less, in milliseconds, applies the rest while its lead is won.
 const AT_ONCE_MS: u64 = 2_000;
 
@@ -84,19 +82,13 @@ impl<'a> Replicas<'a> {
         heir.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
     }
 
-    /// What would happen if this host died now, given which components work on which hosts. No primary goes on without etcd.
-    pub fn if_lost(&self, host: &HostName, cluster: &Cluster, works: &dyn Fn(&str, &HostName) -> bool) -> Note {
-        if self.record().is_some() && !self.told.values().any(|status| status.coordinated) {
-            return Note::new("db-fate-no-etcd");
-        }
-        let left = |component: &str, other: &HostName| other != host && works(component, other);
-        let rules = crate::capabilities(cluster);
-        let loses = rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &left));
-        if loses { Note::new("db-fate-loses-etcd") } else { self.fate(host) }
+    /// Whether there is a record, and no agent reaches etcd.
+    pub(crate) fn lacks_etcd(&self) -> bool {
+        self.record().is_some() && !self.told.values().any(|status| status.coordinated)
     }
 
-    /// The same as far as the database's own hosts decide it.
-    fn fate(&self, host: &HostName) -> Note {
+    /// What would happen if this host died now, as far as the database's own hosts decide it.
+    pub(crate) fn fate(&self, host: &HostName) -> Note {
         let Some(record) = self.record() else { return Note::new("db-fate-unknown") };
         if record.primary == host.0 {
             return self.succession(host, record);

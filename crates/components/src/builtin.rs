@@ -1,0 +1,77 @@
+//! The list of all components.
+
+use std::sync::OnceLock;
+
+use crate::backup::{self, files, snapshots};
+use crate::component::Component;
+use crate::database::{arbitrator, balancer, external, galera, mariadb, maxscale, replication};
+use crate::etcd::EtcdCluster;
+use crate::etcd::instance::Etcd;
+use crate::kubernetes::{self, addons, grpc_proxy, kubelet, masters, runtime};
+use crate::platform::{self, listeners};
+use crate::shared::catalog::Catalog;
+use crate::singleton::fence;
+use crate::storage::{self, bricks, mounts};
+use crate::{
+    agent, firewall, gateway, identity, kernel, leftovers, lvs, names, notify, outside, registry, service, time, vip,
+    watchdog,
+};
+
+pub(crate) const CATALOG: Catalog = Catalog(all);
+
+/// `-j` selects by position, so new components come at the end.
+const OWN: &[&dyn Component] = &[
+    &names::Names,
+    &kernel::Kernel,
+    &identity::Identity,
+    &EtcdCluster { etcd: Etcd::Own, catalog: CATALOG },
+    &galera::Galera,
+    &mariadb::Mariadb,
+    &agent::Agent(CATALOG),
+    &balancer::Balancer,
+    &gateway::Gateway(CATALOG),
+    &vip::Vip(CATALOG),
+    &replication::Replication,
+    &backup::Backup,
+    &arbitrator::Arbitrator,
+    &maxscale::Maxscale,
+    &lvs::Lvs(CATALOG),
+    &bricks::Bricks,
+    &storage::Nfs,
+    &platform::Platform(CATALOG),
+    &platform::Compute(CATALOG),
+    &service::Services(CATALOG),
+    &outside::Outside(CATALOG),
+    &external::External,
+    &leftovers::Leftovers,
+    &firewall::Firewall(CATALOG),
+    &listeners::Listeners(CATALOG),
+    &notify::Notify,
+    &mounts::Mounts,
+    &time::Time,
+    &fence::Fence,
+    &registry::Pair(CATALOG),
+    &registry::Sources,
+    &runtime::Runtime,
+    &kubernetes::balancer::Balancer,
+    &masters::Masters,
+    &kubelet::Kubelet,
+    &addons::Addons(CATALOG),
+    &EtcdCluster { etcd: Etcd::OfKubernetes, catalog: CATALOG },
+    &snapshots::Snapshots,
+    &files::Files,
+    &grpc_proxy::GrpcProxy,
+    &watchdog::Watchdog,
+];
+
+static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
+
+/// Every component; the position is the number that `-j` selects by.
+pub fn all() -> &'static [&'static dyn Component] {
+    ALL.get().map_or(OWN, Vec::as_slice)
+}
+
+/// Adds a component of another crate behind this one's own, before anything was asked; `false` if one was added before.
+pub fn add(component: &'static dyn Component) -> bool {
+    ALL.set(OWN.iter().copied().chain([component]).collect()).is_ok()
+}

@@ -1,0 +1,190 @@
+//! Queries about all components together.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::{Cluster, Endpoint, Host, HostName};
+use wire::{Note, Opening, Probe};
+
+use crate::builtin::{CATALOG, all};
+use crate::component::{At, Capability, Component, Deployable, Descriptor, Losses, Messages, Rule};
+use crate::database::external;
+use crate::database::replication::replicas::Replicas;
+use crate::platform::site::{Handover, Site};
+use crate::reach::export::Balancer;
+use crate::reach::{self, Published};
+use crate::shared::ids::{self, MOUNT, VIP};
+use crate::shared::room;
+use crate::vip::{self, Held};
+use crate::{firewall, outside, platform, service};
+
+/// What must be seen of a database that somebody else keeps before anything is changed on a host that needs it.
+pub fn external_query(cluster: &Cluster, host: &Host) -> Option<wire::FactQuery> {
+    external::query(cluster, host).map(Into::into)
+}
+
+/// A host's answer to [`external_query`].
+pub fn external_facts(at: At<'_>) -> Option<&external::Answer> {
+    at.fact(&external::query(at.cluster, at.host)?)
+}
+
+/// The events outside the cluster that are looked at all the same, each with the component whose probes see it.
+pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
+    let storage = outside::storage(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
+    outside::database(cluster).map(|event| (event, ids::EXTERNAL)).into_iter().chain(storage).collect()
+}
+
+/// The texts of every component, and those that several share.
+pub fn words() -> impl Iterator<Item = Messages> {
+    std::iter::once(room::MESSAGES).chain(all().iter().map(|c| c.descriptor().messages))
+}
+
+/// The components that run on a host.
+pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'static dyn Component> + 'a {
+    CATALOG.on(cluster, host)
+}
+
+/// What `apply --from` deploys only after it has pushed the bundle, from which these get their packages and programs.
+pub fn after_the_push(cluster: &Cluster) -> Vec<&'static str> {
+    all().iter().filter(|c| cluster.kubernetes.is_some() && c.descriptor().order.needs_bundle).map(|c| c.id()).collect()
+}
+
+/// Whose work on the same host comes before a component starts, whichever of the two says so.
+pub fn after(id: &str) -> Vec<&'static str> {
+    let precedes = |d: &&Descriptor| d.order.before.contains(&id) || (id == VIP && !d.endpoints.is_empty());
+    let others = all().iter().map(|c| c.descriptor()).filter(precedes).map(|d| d.id);
+    by_id(id).into_iter().flat_map(|c| c.descriptor().order.after).copied().chain(others).collect()
+}
+
+/// The same for work on every host.
+pub fn after_everywhere(id: &str) -> Vec<&'static str> {
+    let others = all().iter().filter(|c| c.descriptor().order.before_everywhere.contains(&id)).map(|c| c.id());
+    by_id(id).into_iter().flat_map(|c| c.descriptor().order.after_everywhere).copied().chain(others).collect()
+}
+
+/// The component of that identifier.
+pub fn by_id(id: &str) -> Option<&'static dyn Component> {
+    all().iter().copied().find(|c| c.id() == id)
+}
+
+/// The number under which `-j` knows the component, from 1.
+pub fn number(id: &str) -> usize {
+    all().iter().position(|c| c.id() == id).map_or(0, |p| p + 1)
+}
+
+/// The component that a leaf of a rule is about. Leaves are named like their component; those of services that the
+/// file names are `service/NAME`.
+pub fn of_leaf(leaf: &str) -> Option<&'static dyn Component> {
+    by_id(leaf.split('/').next().unwrap_or(leaf))
+}
+
+/// Whether a leaf is the component, or a part of it.
+pub fn is_part(leaf: &str, component: &str) -> bool {
+    leaf.strip_prefix(component).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// The hosts that a component, or a part of one, runs on.
+pub fn hosts_of<'c>(cluster: &'c Cluster, leaf: &str) -> Vec<&'c Host> {
+    let mut parts = of_leaf(leaf).into_iter().flat_map(|component| component.parts(cluster));
+    parts.find(|(part, _)| part == leaf).map(|(_, hosts)| hosts).unwrap_or_default()
+}
+
+/// What the file asks for and this version cannot deploy yet, with the hosts; `apply` must not begin.
+pub fn later(cluster: &Cluster) -> Vec<(&'static dyn Component, Vec<&Host>)> {
+    let of = |component: &'static dyn Component| {
+        let mut hosts = component.hosts(cluster);
+        hosts.retain(|h| component.deployable(cluster, h) == Deployable::Later);
+        (component, hosts)
+    };
+    all().iter().copied().map(of).filter(|(_, hosts)| !hosts.is_empty()).collect()
+}
+
+/// Accounts of the database that components log in with by a password: it is made up, like those of the file's accounts.
+pub fn logins(cluster: &Cluster) -> Vec<&'static str> {
+    CATALOG.logins(cluster)
+}
+
+/// All secrets that are made up for components, by their names.
+pub fn secrets(cluster: &Cluster) -> Vec<&'static str> {
+    all().iter().flat_map(|c| c.logins(cluster).into_iter().chain(c.secrets(cluster))).collect()
+}
+
+/// What users of an endpoint come for.
+pub fn behind(endpoint: &Endpoint) -> Capability {
+    CATALOG.behind(endpoint)
+}
+
+/// The hosts that keep data of any component.
+pub fn hosts_with_data(cluster: &Cluster) -> impl Iterator<Item = &Host> {
+    all().iter().filter(|c| c.data_unit().is_some()).flat_map(|c| c.hosts(cluster))
+}
+
+/// The capability and all those that it rests on, directly or through others.
+pub fn foundation(cluster: &Cluster, capability: Capability) -> BTreeSet<Capability> {
+    let pairs: Vec<_> = all().iter().flat_map(|c| c.failure_model().dependencies(cluster)).collect();
+    let mut found = BTreeSet::from([capability]);
+    let mut open = vec![capability];
+    while let Some(upper) = open.pop() {
+        open.extend(pairs.iter().filter(|(u, _)| *u == upper).map(|(_, l)| *l).filter(|l| found.insert(*l)));
+    }
+    found
+}
+
+/// When each capability of this cluster works: all that its components contribute to it and to what it rests on.
+pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
+    let mut contributed: BTreeMap<Capability, Vec<Rule>> = BTreeMap::new();
+    for (capability, rule) in all().iter().flat_map(|c| c.failure_model().rules(cluster)) {
+        contributed.entry(capability).or_default().push(rule);
+    }
+    let whole = |capability: Capability| {
+        let mut foundation = foundation(cluster, capability);
+        foundation.remove(&capability);
+        let parts = std::iter::once(capability).chain(foundation);
+        let mut rules: Vec<Rule> = parts.filter_map(|c| contributed.get(&c)).flatten().cloned().collect();
+        if rules.len() == 1 { rules.remove(0) } else { Rule::All(rules) }
+    };
+    contributed.keys().map(|c| (*c, whole(*c))).collect()
+}
+
+impl Replicas<'_> {
+    /// What would happen if this host died now, given which components work on which hosts. No primary goes on without etcd.
+    pub fn if_lost(&self, host: &HostName, cluster: &Cluster, works: &dyn Fn(&str, &HostName) -> bool) -> Note {
+        if self.lacks_etcd() {
+            return Note::new("db-fate-no-etcd");
+        }
+        let left = |component: &str, other: &HostName| other != host && works(component, other);
+        let rules = capabilities(cluster);
+        let loses = rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &left));
+        if loses { Note::new("db-fate-loses-etcd") } else { self.fate(host) }
+    }
+}
+
+/// Exports functions whose first argument is the catalog, with that argument supplied.
+macro_rules! with_catalog {
+    ($($name:ident$(<$life:lifetime>)?($($argument:ident: $type:ty),*) -> $result:ty = $function:path;)*) => {$(
+        #[doc = concat!("See [`", stringify!($function), "`].")]
+        pub fn $name$(<$life>)?($($argument: $type),*) -> $result {
+            $function(CATALOG, $($argument),*)
+        }
+    )*};
+}
+
+with_catalog! {
+    export(cluster: &Cluster, balancer: Balancer) -> Result<String, Note> = reach::export::export;
+    handover(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> = platform::handover::prepare;
+    held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> = vip::held_with_inbound_blocked;
+    openings(cluster: &Cluster, host: &Host) -> Vec<Opening> = firewall::openings;
+    published(cluster: &Cluster) -> Vec<Published<'_>> = reach::published;
+    service_clash(cluster: &Cluster) -> Option<(&Host, Note)> = service::clashes::in_file;
+    used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool = reach::used_by_hosts;
+}
+
+/// An external load balancer in front of the cluster's hosts.
+pub mod external_balancer {
+    use super::*;
+
+    with_catalog! {
+        hosts<'c>(cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> = reach::external_balancer::hosts;
+        doors(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> = reach::external_balancer::doors;
+        doors_from(cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> = reach::external_balancer::doors_from;
+    }
+}
