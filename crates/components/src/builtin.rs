@@ -9,7 +9,7 @@ use crate::etcd::EtcdCluster;
 use crate::etcd::instance::Etcd;
 use crate::kubernetes::{self, addons, grpc_proxy, kubelet, masters, runtime};
 use crate::platform::{self, listeners};
-use crate::shared::catalog::Catalog;
+use crate::shared::Catalog;
 use crate::singleton::fence;
 use crate::storage::{self, bricks, mounts};
 use crate::{

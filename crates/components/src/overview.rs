@@ -161,7 +161,7 @@ impl Replicas<'_> {
 /// Exports functions whose first argument is the catalog, with that argument supplied.
 macro_rules! with_catalog {
     ($($name:ident$(<$life:lifetime>)?($($argument:ident: $type:ty),*) -> $result:ty = $function:path;)*) => {$(
-        #[doc = concat!("See [`", stringify!($function), "`].")]
+        #[doc = concat!("See `", stringify!($function), "`.")]
         pub fn $name$(<$life>)?($($argument: $type),*) -> $result {
             $function(CATALOG, $($argument),*)
         }

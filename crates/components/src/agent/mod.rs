@@ -10,10 +10,7 @@ use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{
-    AlertRule, At, Caller, ClusterFacts, Component, Descriptor, Disruption, FailureModel, HealthCheck, Membership,
-    MembershipPlan, Messages, Metric, Monitoring, Order, Port, Rollout, Start, VipRoles, unit_failures,
-};
+use crate::component::*;
 use crate::database::galera::group;
 use crate::database::replication::{self, membership};
 use crate::database::{external, mode, server};
@@ -21,13 +18,10 @@ use crate::platform::installer;
 use crate::reach::{self, external_balancer, published};
 use crate::registry::servers;
 use crate::shared::agent_config::{self, Config};
-use crate::shared::catalog::Catalog;
 use crate::shared::credentials::{self, AGENT_CERTIFICATES, agent_certificate};
-use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, AGENT as ID, ENDPOINT};
-use crate::shared::render::render;
 use crate::shared::units::AGENT as UNIT;
-use crate::shared::{placement, services};
+use crate::shared::{Catalog, directory, placement, plain_file, probe, render, services};
 use crate::{notify, watchdog};
 
 pub struct Agent(pub Catalog);
@@ -162,21 +156,13 @@ impl Monitoring for Agent {
         probes.extend(external_balancer::doors_from(self.0, cluster, Some(host)));
         // A member that refuses writes counts like one without its agent: as a vote, not as a writer.
         if mode::galera_members(cluster).iter().any(|h| h.name == host.name) {
-            probes.push(Probe {
-                component: ID.to_owned(),
-                name: "writable".to_owned(),
-                kind: ProbeKind::GaleraWritable,
-            });
+            probes.push(probe(ID, "writable", ProbeKind::GaleraWritable));
         }
         probes
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        vec![Probe {
-            component: ID.to_owned(),
-            name: "answers".to_owned(),
-            kind: ProbeKind::Agent { address: SocketAddr::new(host.address, AGENT_PORT) },
-        }]
+        vec![probe(ID, "answers", ProbeKind::Agent { address: SocketAddr::new(host.address, AGENT_PORT) })]
     }
 
     fn agent_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {

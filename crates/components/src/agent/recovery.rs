@@ -8,10 +8,8 @@ use wire::{Resource, Touch, UnitEffect};
 use crate::component::At;
 use crate::database::galera::group;
 use crate::database::mode;
-use crate::shared::agent_config;
 use crate::shared::credentials::etcd_access;
-use crate::shared::files::plain_file;
-use crate::shared::render::render;
+use crate::shared::{agent_config, plain_file, render};
 
 pub const UNIT: &str = "quorate-galera-recover.service";
 

@@ -7,7 +7,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::jobs::{self, FILES, folder, none_yet, timer_probe, told, without_timers};
 use super::placement::{self, kept_in};
-use crate::component::{At, Component, Descriptor, HealthCheck, Monitoring, Order, Reports, Rollout};
+use crate::component::*;
 use crate::shared::ids::{self, FILES_BACKUP as ID};
 
 pub struct Files;

@@ -9,9 +9,7 @@ use wire::{FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::placement::{self, kept_in, masters, settings};
 use crate::component::{At, HealthCheck, Reports};
-use crate::shared::credentials;
-use crate::shared::files::{directory, plain_file};
-use crate::shared::render::render;
+use crate::shared::{credentials, directory, plain_file, render};
 
 const DIRECTORY: &str = "/etc/quorate/backup";
 pub(super) const TAKE: &str = "quorate-backup";

@@ -14,9 +14,7 @@ use model::{Backup as Settings, Cluster, Host};
 use wire::backup::STATUS;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use crate::component::{
-    At, Component, Descriptor, HealthCheck, Messages, Monitoring, Order, Package, Reports, Rollout,
-};
+use crate::component::*;
 use crate::shared::ids::{self, BACKUP as ID};
 use jobs::{FILES, SHIP, TAKE, Work, every, folder, none_yet, queries, timer_probe, told, without_timers};
 use placement::{database_hosts, kept_in, settings};

@@ -5,7 +5,7 @@ use wire::{FactQuery, Probe, ProbeKind, Resource};
 
 use super::jobs::{self, Work, every, folder, timer_probe, told, without_timers};
 use super::placement::{kept_in, snapshot_hosts};
-use crate::component::{At, Component, Descriptor, HealthCheck, Monitoring, Order, Rollout};
+use crate::component::*;
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
 
 pub struct Snapshots;

@@ -6,7 +6,6 @@ use wire::Resource;
 use super::markers;
 
 /// Refines [`Descriptor::rollout`](super::Descriptor::rollout) where the impact depends on the cluster file.
-#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
 pub trait Disruption: markers::Disruption {
     /// Whether clients do not notice a restart, because service continues meanwhile.
     fn restarts_transparently(&self, cluster: &Cluster) -> bool {

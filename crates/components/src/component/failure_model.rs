@@ -8,7 +8,6 @@ use super::rule::Rule;
 
 /// A capability is a function that users depend on: `database` means that a write is acknowledged. It works while the rules
 /// of all components hold. Its failure tolerance is the number of additional host failures that they allow in the worst case.
-#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
 pub trait FailureModel: markers::FailureModel {
     /// Its contributions to capabilities. The guard protects each rule separately.
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {

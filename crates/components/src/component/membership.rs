@@ -10,7 +10,6 @@ use super::facts::ClusterFacts;
 use super::markers;
 
 /// Decisions about members that depend on the facts of all hosts.
-#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
 pub trait Membership: markers::Membership {
     /// How each member starts, or why it cannot.
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan;

@@ -18,8 +18,8 @@
 //!
 //! # Adding a component
 //!
-//! `crates/quorate/tests/new_component` adds a cache with a virtual IP. To start, copy its `cache/` directory and replace
-//! `components::` with `crate::`. Steps 6 to 8 apply to components with configuration keys, a virtual IP or data.
+//! `crates/quorate/tests/new_component` adds a cache with a virtual IP. To start, copy its `cache/` directory and import
+//! from `crate::component` and `crate::shared`. Steps 6 to 8 apply to components with configuration keys, a virtual IP or data.
 //!
 //! 1. **Implement it** in `NAME/mod.rs`, or in the directory of its subject, with its templates alongside. Put definitions
 //!    that another component needs in `shared/`. To query all other components, give it a `Catalog` field.
@@ -53,6 +53,8 @@
 //! shell. Secrets go to standard input, which the first two read from a file such as a [`Resource::SecretFile`]. Any other
 //! type needs a variant in `wire`, an implementation on the host, and an arm in `wire/src/secrets.rs` for its secret fields.
 
+#![allow(unused_variables, reason = "default methods name their arguments for the reader")]
+
 pub(crate) mod agreement;
 pub(crate) mod authorities;
 mod declaration;
@@ -85,7 +87,6 @@ pub use preflight::{Finding, Preflight, Severity};
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 
 /// The methods of this trait and of the optional ones are pure functions of the cluster file and the observed facts.
-#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
 pub trait Component: Declaration + Sync {
     /// The hosts that run the component; empty if the cluster does not use it.
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host>;

@@ -9,7 +9,6 @@ use wire::{Note, Probe, ProbeReport};
 use super::markers;
 
 /// How a running component is observed.
-#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
 pub trait Monitoring: markers::Monitoring {
     /// Functional checks of the component on a host, for `status`, verification and the guard.
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe>;

@@ -9,7 +9,6 @@ use super::facts::At;
 use super::markers;
 
 /// A component's additional checks of the hosts and the cluster file.
-#[allow(unused_variables, reason = "default methods name their arguments for the reader")]
 pub trait Preflight: markers::Preflight {
     /// Facts that only preflight collects, in addition to [`Component::queries`](super::Component::queries).
     fn extra_queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {

@@ -7,14 +7,12 @@ use minijinja::context;
 use model::{AccountGrant, Cluster, DatabaseMode, Engines, Host};
 use wire::reach::{Candidate, Choice};
 use wire::resource::Certificate;
-use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, Touch, UnitEffect};
+use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, UnitEffect};
 
 use super::{accounts, mode};
 use crate::backup::placement;
 use crate::component::{At, Caller, Engine, HealthCheck, Package, Port, UpgradePath};
-use crate::shared::files::plain_file;
-use crate::shared::render::render;
-use crate::shared::{addresses, credentials, packages};
+use crate::shared::{addresses, credentials, packages, plain_file, probe, render, touch};
 
 pub use crate::shared::credentials::AGENT_ACCOUNT;
 pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
@@ -115,29 +113,14 @@ pub(crate) fn units() -> Vec<Resource> {
 
 /// `group`: Galera's traffic is encrypted with it too, and goes on to trust what it trusted until the server restarts.
 pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
-    let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
-    Resource::Certificate(Certificate {
-        dir: CERTIFICATES.into(),
-        name: CERTIFICATE.to_owned(),
-        owner: "mysql".to_owned(),
-        common_name: common_name(at.cluster, at.host),
-        subjects: {
-            let mut subjects = credentials::subjects(at);
-            subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
-            let read = at.cluster.endpoint(model::DATABASE_READ);
-            subjects.extend(read.map(|e| addresses::endpoint_name(at.cluster, &e.name)));
-            subjects
-        },
-        touches: vec![touch(UnitEffect::Reload)],
-        issued: None,
-        root: String::new(),
-        with_root: true,
-        read_each_time: false,
-        serves_only: false,
-        trusts_servers: false,
-        distrust: if group { vec![touch(UnitEffect::Restart)] } else { vec![] },
-        authority: None,
-    })
+    let mut subjects = credentials::subjects(at);
+    subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
+    let read = at.cluster.endpoint(model::DATABASE_READ);
+    subjects.extend(read.map(|e| addresses::endpoint_name(at.cluster, &e.name)));
+    let (name, reload) = (common_name(at.cluster, at.host), touch(UNIT, UnitEffect::Reload));
+    let certificate = credentials::certificate(at, (CERTIFICATES, CERTIFICATE), "mysql", name, reload);
+    let distrust = if group { touch(UNIT, UnitEffect::Restart) } else { vec![] };
+    Resource::Certificate(Certificate { subjects, with_root: true, distrust, ..certificate })
 }
 
 fn common_name(cluster: &Cluster, host: &Host) -> String {
@@ -199,11 +182,10 @@ pub(crate) fn of_server(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Probe)>
 /// What is to be seen in a server beside its work: the file's schemas, and what loads of backups left when they were cut
 /// off.
 pub(crate) fn contents(component: &str, cluster: &Cluster) -> Vec<Probe> {
-    let probe = |name: &str, kind| Probe { component: component.to_owned(), name: name.to_owned(), kind };
     let names: Vec<_> = cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
-    let schemas = (!names.is_empty()).then(|| probe("schemas", ProbeKind::Schemas { names }));
-    let loads = placement::settings(cluster).map(|_| probe("loads", ProbeKind::CutOffLoads));
-    let zone = (cluster.database_members().len() > 1).then(|| probe("time-zone", ProbeKind::TimeZone));
+    let schemas = (!names.is_empty()).then(|| probe(component, "schemas", ProbeKind::Schemas { names }));
+    let loads = placement::settings(cluster).map(|_| probe(component, "loads", ProbeKind::CutOffLoads));
+    let zone = (cluster.database_members().len() > 1).then(|| probe(component, "time-zone", ProbeKind::TimeZone));
     schemas.into_iter().chain(loads).chain(zone).collect()
 }
 

@@ -8,7 +8,7 @@ use wire::{FactQuery, Resource, Touch, UnitEffect};
 
 use super::server::{OPTIONS, UNIT};
 use crate::component::At;
-use crate::shared::files::directory;
+use crate::shared::directory;
 
 const FILE: &str = "95-quorate-settings.cnf";
 /// Where the distribution rotates the logs that such settings switch on; Debian 13 no longer makes it.

@@ -8,8 +8,7 @@ use wire::{Note, Touch, UnitEffect, query};
 use super::server::{ADDITIONS, UNIT};
 use crate::component::agreement::{differences, differing_readings, most_common};
 use crate::component::{Agreement, ClusterFacts, Component, Reports};
-use crate::shared::files::{directory, plain_file};
-use crate::shared::ids;
+use crate::shared::{directory, ids, plain_file};
 
 struct Member<'f> {
     host: &'f HostName,

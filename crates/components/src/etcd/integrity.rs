@@ -11,8 +11,7 @@ use wire::{Note, Resource};
 use super::instance::{ETCD_MEMBERS, Etcd};
 use crate::component::ClusterFacts;
 use crate::shared::agent_config::Access;
-use crate::shared::files::plain_file;
-use crate::shared::render::render;
+use crate::shared::{plain_file, render};
 
 /// Keeps a member from starting, and contains the evidence. It is relative to the data directory and moves with the data.
 pub const DAMAGE_MARKER: &str = "member/quorate-damaged";

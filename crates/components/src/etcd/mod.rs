@@ -15,17 +15,10 @@ use model::{Cluster, Host, HostName, Owner};
 use wire::resource::Certificate;
 use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{
-    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, Engine, FailureModel, Finding, HealthCheck,
-    Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity,
-    Snapshots, Start, UpgradePath, unit_failures,
-};
+use crate::component::*;
 use crate::shared::agent_config::Access;
-use crate::shared::catalog::Catalog;
-use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, ETCD as ID};
-use crate::shared::render::render;
-use crate::shared::{credentials, room};
+use crate::shared::{Catalog, credentials, deferred_file, directory, plain_file, probe, render, room};
 use instance::{CLIENT, ETCD_MEMBERS, Etcd, KUBERNETES_UNIT, LOCAL_ONLY, PACKAGE, PACKAGES};
 use membership::ETCD_ALONE;
 
@@ -94,6 +87,7 @@ impl Component for EtcdCluster {
             include_str!("quorate-data.conf.j2"),
             context! { data_dir => self.etcd.data_dir(at.cluster), flag => self.etcd.flag() },
         );
+        let common_name = format!("{}.{}", at.host.name, at.cluster.name);
         let mut resources = vec![
             Resource::package(PACKAGE),
             // Restores snapshots, on a day when no package source may be there.
@@ -102,24 +96,13 @@ impl Component for EtcdCluster {
             directory(self.etcd.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
             directory(self.etcd.certificates(), "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
-                dir: self.etcd.certificates().into(),
-                name: "member".to_owned(),
-                owner: "etcd".to_owned(),
-                common_name: format!("{}.{}", at.host.name, at.cluster.name),
-                subjects: credentials::subjects(at),
-                touches: restart(),
-                issued: None,
-                root: String::new(),
-                with_root: false,
                 read_each_time: true,
-                serves_only: false,
-                trusts_servers: false,
-                distrust: vec![],
                 authority: (!self.etcd.is_own()).then(|| wire::kubernetes::ETCD_CA.to_owned()),
+                ..credentials::certificate(at, (self.etcd.certificates(), "member"), "etcd", common_name, restart())
             }),
-            Resource::File {
-                path: self.etcd.settings().into(),
-                content: render(
+            deferred_file(
+                self.etcd.settings(),
+                render(
                     include_str!("etcd.env.j2"),
                     context! {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
@@ -128,26 +111,20 @@ impl Component for EtcdCluster {
                         client_port, peer_port, health => self.etcd.health(at.cluster).map(|address| address.to_string()),
                     },
                 ),
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o644,
-                touches: restart(),
-                later: vec![ETCD_MEMBERS.to_owned()],
-            },
+                restart(),
+                vec![ETCD_MEMBERS.to_owned()],
+            ),
             directory(&additions, "root", "root", 0o755),
-            Resource::File {
-                path: format!("{additions}/quorate.conf").into(),
-                content: render(
+            deferred_file(
+                &format!("{additions}/quorate.conf"),
+                render(
                     include_str!("etcd.service.j2"),
                     context! { flag => self.etcd.flag(), settings => self.etcd.settings(), local_only => self.etcd.is_own().then_some(LOCAL_ONLY) },
                 ),
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o644,
-                touches: restart(),
+                restart(),
                 // These matter at its next end or start: nothing to restart it for.
-                later: vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{LOCAL_ONLY}"), "#".to_owned()],
-            },
+                vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{LOCAL_ONLY}"), "#".to_owned()],
+            ),
             // It counts at the next start alone, so nobody has to take it up.
             plain_file(&format!("{additions}/quorate-data.conf"), guard, vec![]),
         ];
@@ -270,17 +247,14 @@ impl FailureModel for EtcdCluster {
 
 impl Monitoring for EtcdCluster {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let member = Probe {
-            component: self.etcd.id().to_owned(),
-            name: "member".to_owned(),
-            kind: ProbeKind::Etcd {
-                address: self.etcd.client(cluster, host),
-                ca: self.etcd.certificate("ca.crt"),
-                certificate: self.etcd.certificate("member.crt"),
-                key: self.etcd.certificate("member.key"),
-                members: self.etcd.members(cluster).iter().map(|h| h.name.to_string()).collect(),
-            },
+        let kind = ProbeKind::Etcd {
+            address: self.etcd.client(cluster, host),
+            ca: self.etcd.certificate("ca.crt"),
+            certificate: self.etcd.certificate("member.crt"),
+            key: self.etcd.certificate("member.key"),
+            members: self.etcd.members(cluster).iter().map(|h| h.name.to_string()).collect(),
         };
+        let member = probe(self.etcd.id(), "member", kind);
         vec![member, room::disk(self.etcd.id(), self.etcd.data_dir(cluster))]
     }
 
@@ -355,18 +329,18 @@ pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
     Access { endpoints: endpoints.to_owned(), ca, certificate, key }
 }
 
-/// Where the member of a host has its data, by the text of its [`SETTINGS`].
+/// Where the member of a host has its data, by the text of its [`instance::SETTINGS`].
 pub fn own_data(settings: &str) -> &'static str {
     let named = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
     ETCD_DATA.into_iter().find(|directory| Some(*directory) == named).unwrap_or(ETCD_DATA[0])
 }
 
-/// That the member with these [`SETTINGS`] is [`LOCAL_ONLY`].
+/// That the member with these [`instance::SETTINGS`] is [`LOCAL_ONLY`].
 pub fn own_local_only(settings: &str) -> Note {
     membership::unfinished(settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"))
 }
 
-/// Where the member of a host listens for the host itself, by the text of its [`SETTINGS`].
+/// Where the member of a host listens for the host itself, by the text of its [`instance::SETTINGS`].
 pub fn own_address(settings: &str) -> SocketAddr {
     let urls = settings.lines().find_map(|line| line.strip_prefix("ETCD_LISTEN_CLIENT_URLS="));
     let port = urls.and_then(|urls| urls.rsplit_once(':')?.1.parse().ok());

@@ -7,8 +7,8 @@ use std::net::IpAddr;
 use model::{Cluster, Host};
 use wire::{Opening, Probe, ProbeKind, Resource, Traffic};
 
-use crate::component::{At, Caller, Component, Deployable, Descriptor, Messages, Monitoring, Order, Port, Rollout};
-use crate::shared::catalog::Catalog;
+use crate::component::*;
+use crate::shared::Catalog;
 use crate::shared::ids::FIREWALL as ID;
 
 pub struct Firewall(pub Catalog);

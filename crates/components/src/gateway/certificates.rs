@@ -7,8 +7,7 @@ use wire::{Note, ProbeKind, ProbeReport, Resource, Touch};
 
 use super::placement;
 use crate::component::{AlertRule, At, Metric};
-use crate::shared::addresses;
-use crate::shared::files::directory;
+use crate::shared::{addresses, credentials, directory, secret_resource};
 
 pub(super) const LEFT: Metric = Metric {
     name: "quorate_gateway_certificate_seconds",
@@ -64,16 +63,15 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
     let mut resources = Vec::new();
     for endpoint in given {
         let secrets = endpoint.tls_secrets();
-        let file = |path: String, mode, of: &[String], touches| Resource::SecretFile {
-            path: path.into(),
-            owner: "root".to_owned(),
-            group: "root".to_owned(),
-            mode,
-            secret: of.join(", "),
-            around: None,
-            pieces: of.iter().map(|name| Piece::Secret(name.clone(), Escape::None)).collect(),
-            touches,
-            value: None,
+        let file = |path: String, mode, of: &[String], touches| {
+            secret_resource(
+                path,
+                "root",
+                mode,
+                &of.join(", "),
+                of.iter().map(|name| Piece::Secret(name.clone(), Escape::None)).collect(),
+                touches,
+            )
         };
         resources.push(file(self::file(endpoint), 0o600, &secrets, vec![reload.clone()]));
         resources.push(file(public(endpoint), 0o644, &secrets[..1], vec![]));
@@ -81,22 +79,10 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
     if !issued.is_empty() {
         let dir = format!("{DIRECTORY}/issued");
         resources.push(directory(&dir, "root", "root", 0o755));
-        resources.push(Resource::Certificate(Certificate {
-            dir: dir.into(),
-            name: "gateway".to_owned(),
-            owner: "root".to_owned(),
-            common_name: format!("gateway.{}.{}", at.host.name, at.cluster.name),
-            subjects: subjects(at.cluster, &issued),
-            touches: vec![reload.clone()],
-            issued: None,
-            root: String::new(),
-            with_root: false,
-            read_each_time: false,
-            serves_only: true,
-            trusts_servers: false,
-            distrust: vec![],
-            authority: None,
-        }));
+        let name = format!("gateway.{}.{}", at.host.name, at.cluster.name);
+        let certificate = credentials::certificate(at, (&dir, "gateway"), "root", name, vec![reload.clone()]);
+        let subjects = subjects(at.cluster, &issued);
+        resources.push(Resource::Certificate(Certificate { subjects, serves_only: true, ..certificate }));
     }
     resources
 }

@@ -9,15 +9,10 @@ mod real_server;
 use model::{Cluster, EndpointKind, Host};
 use wire::{Fault, Note, Probe, ProbeKind, Resource};
 
-use crate::component::{
-    AlertRule, At, Caller, Capability, Component, Descriptor, Disruption, FailureModel, HealthCheck, Messages,
-    Monitoring, Order, Port, Reports, Rollout, Rule, VipRoles, unit_failures,
-};
-use crate::shared::catalog::Catalog;
+use crate::component::*;
 use crate::shared::ids::{self, GATEWAY as ID};
-use crate::shared::{services, units};
+use crate::shared::{Catalog, probe, services, units};
 use placement::{hosts, left_to_platform};
-use proxy::probe;
 
 pub struct Gateway(pub Catalog);
 crate::declare_component!(Gateway, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
@@ -107,7 +102,7 @@ impl Monitoring for Gateway {
         }
         page::ports(cluster)
             .into_iter()
-            .map(|port| probe(format!("http-{port}"), page::answers(cluster, host, port)))
+            .map(|port| probe(ID, &format!("http-{port}"), page::answers(cluster, host, port)))
             .collect()
     }
 

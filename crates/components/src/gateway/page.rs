@@ -7,9 +7,7 @@ use model::{Cluster, Host};
 use wire::{ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::{At, Package};
-use crate::shared::files::plain_file;
-use crate::shared::render::render;
-use crate::shared::units;
+use crate::shared::{plain_file, render, units};
 
 pub(crate) const UNIT: &str = "nginx.service";
 pub(crate) const CONFIGURATION: &str = "/etc/nginx/conf.d/quorate.conf";

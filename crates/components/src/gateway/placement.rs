@@ -6,7 +6,7 @@ pub(super) fn uses_proxy(cluster: &Cluster) -> bool {
     cluster.endpoints.iter().any(|endpoint| endpoint.proxied)
 }
 
-/// Whether it is what answers at an endpoint.
+/// Whether the proxy answers at an endpoint.
 pub(crate) fn serves(cluster: &Cluster, endpoint: &Endpoint) -> bool {
     endpoint.proxied || (endpoint.name == model::PLATFORM && endpoint.ports_by == Owner::Quorate && uses_proxy(cluster))
 }

@@ -13,10 +13,9 @@ use super::certificates::{self, DIRECTORY};
 use super::placement;
 use crate::component::At;
 use crate::shared::credentials::AGENT_ACCOUNT;
-use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::GATEWAY as ID;
-use crate::shared::render::render;
 use crate::shared::units::GATEWAY as UNIT;
+use crate::shared::{directory, plain_file, probe, render};
 
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
 /// Names cluster and host. No service would want it.
@@ -63,16 +62,18 @@ pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: SocketAd
 }
 
 pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
-    let mut probes = vec![probe("alive".to_owned(), ProbeKind::HaproxyAlive { socket: SOCKET.into() })];
-    probes.push(probe("backends".to_owned(), ProbeKind::HaproxyBackends { socket: SOCKET.into() }));
+    let mut probes = vec![probe(ID, "alive", ProbeKind::HaproxyAlive { socket: SOCKET.into() })];
+    probes.push(probe(ID, "backends", ProbeKind::HaproxyBackends { socket: SOCKET.into() }));
     for (port, endpoint) in ports(cluster, host) {
         let kind = function(cluster, endpoint, SocketAddr::new(host.address, port), Some(host));
-        probes.push(probe(format!("http-{port}"), kind));
+        probes.push(probe(ID, &format!("http-{port}"), kind));
     }
     for endpoint in placement::endpoints(cluster, host).filter(|endpoint| !endpoint.former) {
-        probes.extend(certificates::probe(endpoint).map(|kind| probe(format!("certificate-{}", endpoint.name), kind)));
+        probes.extend(
+            certificates::probe(endpoint).map(|kind| probe(ID, &format!("certificate-{}", endpoint.name), kind)),
+        );
         if let (EndpointKind::Vip(vip), Some(_)) = (&endpoint.kind, &endpoint.lvs) {
-            probes.push(probe(format!("has-{}", endpoint.name), ProbeKind::Has { address: vip.address }));
+            probes.push(probe(ID, &format!("has-{}", endpoint.name), ProbeKind::Has { address: vip.address }));
         }
     }
     probes
@@ -202,8 +203,4 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
     resources.push(plain_file(&path, content, vec![touch(UnitEffect::Reload)]));
     resources.push(plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch(UnitEffect::Restart)]));
     resources
-}
-
-pub(super) fn probe(name: String, kind: ProbeKind) -> Probe {
-    Probe { component: ID.to_owned(), name, kind }
 }

@@ -5,9 +5,7 @@ use model::Role;
 use wire::{Resource, UnitEffect};
 
 use crate::component::At;
-use crate::shared::files::{kernel_settings, own_unit};
-use crate::shared::placement;
-use crate::shared::render::render;
+use crate::shared::{kernel_settings, own_unit, placement, render};
 
 const UNIT: &str = "quorate-real-server.service";
 

@@ -4,12 +4,9 @@ use model::{Cluster, Host, HostName};
 use wire::resource::Certificate;
 use wire::{Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use crate::component::{
-    AlertRule, At, Component, Descriptor, HealthCheck, Messages, Metric, Monitoring, Order, Reports, Rollout,
-};
-use crate::shared::credentials;
-use crate::shared::files::directory;
+use crate::component::*;
 use crate::shared::ids::IDENTITY as ID;
+use crate::shared::{credentials, directory};
 
 pub struct Identity;
 crate::declare_component!(Identity, DESCRIPTOR, [Monitoring]);

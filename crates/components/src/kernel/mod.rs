@@ -3,9 +3,9 @@
 use model::{Cluster, Host};
 use wire::Resource;
 
-use crate::component::{At, Component, Descriptor, Disruption, Messages, Rollout, VipRoles};
-use crate::shared::files::kernel_settings;
+use crate::component::*;
 use crate::shared::ids::KERNEL as ID;
+use crate::shared::kernel_settings;
 
 pub struct Kernel;
 crate::declare_component!(Kernel, DESCRIPTOR, [Disruption]);

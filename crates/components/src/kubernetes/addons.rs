@@ -7,15 +7,12 @@ use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
 use wire::{FactQuery, Probe, ProbeKind};
 
-use super::nodes::{act, delegated, probe, roles, seen};
+use super::nodes::{act, delegated, roles, seen};
 use super::{configuration, joining, volumes};
-use crate::component::{
-    AlertRule, At, ClusterFacts, Component, Descriptor, Finding, HealthCheck, Membership, MembershipPlan, Monitoring,
-    Order, Preflight, Rollout, Start,
-};
+use crate::component::*;
 use crate::platform::{installer, needs, registry};
-use crate::shared::catalog::Catalog;
 use crate::shared::ids::{self, KUBE_ADDONS as ID};
+use crate::shared::{Catalog, probe};
 
 pub struct Addons(pub Catalog);
 crate::declare_component!(Addons, DESCRIPTOR, [Preflight, Membership, Monitoring]);

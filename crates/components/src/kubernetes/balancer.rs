@@ -9,13 +9,11 @@ use model::{Cluster, Host};
 use wire::{Probe, ProbeKind, Resource, UnitEffect};
 
 use super::configuration;
-use super::nodes::{pki_file_in, probe, roles};
-use crate::component::{At, Caller, Component, Descriptor, Monitoring, Order, Port, Rollout};
-use crate::shared::files::{directory, plain_file, running, touch};
+use super::nodes::{pki_file_in, roles};
+use crate::component::*;
 use crate::shared::ids::KUBE_BALANCER as ID;
-use crate::shared::packages;
-use crate::shared::render::render;
 use crate::shared::units::KUBE_BALANCER as UNIT;
+use crate::shared::{directory, packages, plain_file, probe, render, running, touch};
 
 pub struct Balancer;
 crate::declare_component!(Balancer, DESCRIPTOR, [Monitoring]);

@@ -8,8 +8,7 @@ use wire::kubernetes::{CLIENT_CA, CLIENT_SIGNER, Master, PKI};
 
 use crate::component::At;
 use crate::etcd::instance::Etcd;
-use crate::shared::credentials;
-use crate::shared::render::render;
+use crate::shared::{credentials, render};
 
 /// The API servers' port, which is the endpoint's.
 pub(super) fn port(cluster: &Cluster) -> u16 {

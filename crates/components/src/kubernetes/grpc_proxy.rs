@@ -8,17 +8,12 @@ use wire::resource::Certificate;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{ETCD_BEHIND_PROXY, WORKERS_ETCD};
-use super::nodes::{among, delegated, probe};
-use crate::component::{
-    AlertRule, At, Caller, ClusterFacts, Component, Descriptor, HealthCheck, Membership, MembershipPlan, Monitoring,
-    Order, Port, Preflight, Rollout, Start,
-};
+use super::nodes::{among, delegated};
+use crate::component::*;
 use crate::etcd::instance;
-use crate::shared::files::{directory, plain_file, running, touch};
 use crate::shared::ids::{self, KUBE_ETCD_PROXY as ID};
-use crate::shared::placement;
-use crate::shared::render::render;
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
+use crate::shared::{credentials, directory, placement, plain_file, probe, render, running, touch};
 
 pub struct GrpcProxy;
 crate::declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
@@ -62,21 +57,10 @@ impl Component for GrpcProxy {
         resources.extend([
             directory(FOLDER, "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
-                dir: FOLDER.into(),
-                name: "proxy".to_owned(),
-                owner: "etcd".to_owned(),
-                // It starts with no other.
-                common_name: String::new(),
                 subjects: vec![WORKERS_ETCD.ip().to_string(), "localhost".to_owned()],
-                touches: restart(),
-                issued: None,
-                root: String::new(),
-                with_root: false,
-                read_each_time: false,
-                serves_only: false,
-                trusts_servers: false,
-                distrust: vec![],
                 authority: Some(ETCD_CA.to_owned()),
+                // It starts only with an empty common name.
+                ..credentials::certificate(at, (FOLDER, "proxy"), "etcd", String::new(), restart())
             }),
             plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, restart()),
         ]);

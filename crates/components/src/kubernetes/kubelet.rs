@@ -13,17 +13,11 @@ use wire::registry::some_of;
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{self, BALANCER};
-use super::nodes::{act, among, pki_file_in, probe, roles, seen};
+use super::nodes::{act, among, pki_file_in, roles, seen};
 use super::{image, joining, runtime};
-use crate::component::{
-    At, Caller, Capability, ClusterFacts, Component, Descriptor, Disruption, FailureModel, Finding, HealthCheck,
-    Membership, MembershipPlan, Monitoring, Order, Package, Port, Preflight, Reports, Rollout, Rule, Severity, Start,
-    unit_failures,
-};
-use crate::shared::files::{directory, plain_file, running, touch};
+use crate::component::*;
 use crate::shared::ids::{self, KUBELET as ID};
-use crate::shared::images;
-use crate::shared::render::render;
+use crate::shared::{directory, images, plain_file, probe, render, running, touch};
 
 pub struct Kubelet;
 crate::declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);

@@ -10,18 +10,14 @@ use wire::kubernetes::{
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
 
 use super::authorities::{self, replace};
-use super::nodes::{act, among, pki_file, probe, seen};
+use super::nodes::{act, among, pki_file, seen};
 use super::{configuration, joining, skew};
 use crate::backup::placement;
 use crate::component::authorities::OwnAuthorities;
-use crate::component::{
-    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, Disruption, FailureModel, Finding,
-    HealthCheck, Membership, MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout,
-    Rule, Severity, Start,
-};
+use crate::component::*;
 use crate::etcd::instance::Etcd;
-use crate::shared::files::{directory, running};
 use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};
+use crate::shared::{directory, probe, running};
 
 pub struct Masters;
 crate::declare_component!(Masters, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);

@@ -6,7 +6,7 @@ use wire::{Note, Resource};
 
 use crate::component::Severity;
 use crate::registry::containerd::for_containerd;
-use crate::shared::render::render;
+use crate::shared::render;
 
 /// Each registry with its mirror, of those that the bootstrap pair serves or of the others.
 fn listed(cluster: &Cluster, by_pair: bool) -> impl Iterator<Item = (&String, &String)> {

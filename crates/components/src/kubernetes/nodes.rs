@@ -5,6 +5,7 @@ use wire::kubernetes::{NodeFacts, PKI, Work, secret};
 use wire::{Probe, ProbeKind, Resource, Touch, query};
 
 use crate::component::ClusterFacts;
+use crate::shared::secret_resource;
 
 /// Those of these hosts that were reached, with what they have.
 pub(super) fn seen<'c>(
@@ -29,10 +30,6 @@ pub(super) fn act(work: Work) -> Resource {
     Resource::Kubernetes(work)
 }
 
-pub(super) fn probe(component: &str, name: &str, kind: ProbeKind) -> Probe {
-    Probe { component: component.to_owned(), name: name.to_owned(), kind }
-}
-
 /// The agent's view of a probe that the node daemon runs for it.
 pub(super) fn delegated(probe: Probe) -> Probe {
     let path = format!("/run/quorate-{}-{}.json", probe.component, probe.name).into();
@@ -45,15 +42,12 @@ pub(super) fn pki_file(name: &str) -> Resource {
 }
 
 pub(super) fn pki_file_in(directory: &str, name: &str, touches: Vec<Touch>) -> Resource {
-    Resource::SecretFile {
-        path: format!("{directory}/{name}").into(),
-        owner: "root".to_owned(),
-        group: "root".to_owned(),
-        mode: if name.ends_with("key") { 0o600 } else { 0o644 },
-        secret: secret(name),
-        around: None,
-        pieces: vec![],
+    secret_resource(
+        format!("{directory}/{name}"),
+        "root",
+        if name.ends_with("key") { 0o600 } else { 0o644 },
+        &secret(name),
+        vec![],
         touches,
-        value: None,
-    }
+    )
 }

@@ -8,18 +8,15 @@ use wire::engines::Image;
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
-use super::nodes::{self, act, pki_file, probe, roles, seen};
+use super::nodes::{self, act, pki_file, roles, seen};
 use super::{configuration, image, mirrors, skew, volumes};
-use crate::component::{
-    At, ClusterFacts, Component, Descriptor, Finding, Membership, MembershipPlan, Monitoring, Order, Package,
-    Preflight, Rollout, Severity, Start,
-};
+use crate::component::*;
 use crate::registry::{containerd, pair};
-use crate::shared::files::{directory, kernel_settings, plain_file, running, touch};
 use crate::shared::ids::{self, CONTAINERD as ID};
-use crate::shared::render::render;
 use crate::shared::units::CONTAINERD as UNIT;
-use crate::shared::{cgroups, images, packages, room};
+use crate::shared::{
+    cgroups, directory, images, kernel_settings, packages, plain_file, probe, render, room, running, touch,
+};
 
 pub struct Runtime;
 crate::declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);

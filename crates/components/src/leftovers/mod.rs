@@ -3,7 +3,7 @@
 
 use model::{Cluster, Host};
 
-use crate::component::{Component, Descriptor, Messages, Rollout};
+use crate::component::*;
 use crate::shared::ids::LEFTOVERS as ID;
 
 pub struct Leftovers;

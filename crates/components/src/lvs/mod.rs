@@ -8,15 +8,10 @@ use minijinja::{Value, context};
 use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 
-use crate::component::{
-    At, Capability, ClusterFacts, Component, Descriptor, FailureModel, HealthCheck, Membership, MembershipPlan,
-    Messages, Monitoring, Order, Package, Port, Rollout, Rule, Start,
-};
+use crate::component::*;
 use crate::gateway::proxy::{self, Speaks};
-use crate::shared::catalog::Catalog;
-use crate::shared::files::own_unit;
 use crate::shared::ids::{self, LVS as ID};
-use crate::shared::placement;
+use crate::shared::{Catalog, own_unit, placement};
 
 pub struct Lvs(pub Catalog);
 crate::declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);

@@ -4,12 +4,10 @@ use minijinja::context;
 use model::{Cluster, Host};
 use wire::{Probe, ProbeKind, Resource};
 
-use crate::component::{
-    AlertRule, At, Component, Descriptor, Disruption, HealthCheck, Messages, Monitoring, Rollout, VipRoles,
-};
+use crate::component::*;
 use crate::shared::addresses::{HOSTS_FILE, named};
 use crate::shared::ids::NAMES as ID;
-use crate::shared::render::render;
+use crate::shared::render;
 
 pub struct Names;
 crate::declare_component!(Names, DESCRIPTOR, [Disruption, Monitoring]);

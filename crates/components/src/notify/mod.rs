@@ -8,13 +8,9 @@ use model::{Cluster, Host, HostName, Part, Role, Ssh, SshAuth, Template, Variabl
 use serde::{Deserialize, Serialize};
 use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{
-    AlertRule, At, Caller, Component, Descriptor, HealthCheck, Messages, Monitoring, Port, Rollout,
-};
-use crate::shared::agent_config;
-use crate::shared::files::{directory, plain_file};
+use crate::component::*;
 use crate::shared::ids::NOTIFY as ID;
-use crate::shared::render::render;
+use crate::shared::{agent_config, directory, plain_file, probe, render, secret_resource};
 
 pub struct Notify;
 crate::declare_component!(Notify, DESCRIPTOR, [Monitoring]);
@@ -87,16 +83,8 @@ pub fn redacted(cluster: &Cluster) -> Cluster {
 pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
     let Some(touch) = touch(at.cluster, at.host) else { return vec![] };
     let cluster = redacted(at.cluster);
-    let secret = |(name, _): (String, _)| Resource::SecretFile {
-        path: secret_file(&name),
-        owner: "root".to_owned(),
-        group: ACCOUNT.to_owned(),
-        mode: 0o640,
-        secret: name,
-        pieces: vec![],
-        around: None,
-        touches: vec![touch.clone()],
-        value: None,
+    let secret = |(name, _): (String, _)| {
+        secret_resource(secret_file(&name), ACCOUNT, 0o640, &name, vec![], vec![touch.clone()])
     };
     let unit = render(
         include_str!("quorate-notify.service.j2"),
@@ -134,10 +122,9 @@ impl Component for Notify {
 
 impl Monitoring for Notify {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let probe = |name: &str, kind| Probe { component: ID.to_owned(), name: name.to_owned(), kind };
         vec![
-            probe("runs", ProbeKind::Unit { unit: UNIT.to_owned() }),
-            probe("delivers", ProbeKind::Noted { path: TROUBLE.into() }),
+            probe(ID, "runs", ProbeKind::Unit { unit: UNIT.to_owned() }),
+            probe(ID, "delivers", ProbeKind::Noted { path: TROUBLE.into() }),
         ]
     }
 

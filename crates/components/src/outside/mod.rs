@@ -4,9 +4,9 @@
 
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
-use crate::component::{Capability, Component, Deployable, Descriptor, FailureModel, Messages, Rollout, Rule};
+use crate::component::*;
 use crate::registry::dns;
-use crate::shared::catalog::Catalog;
+use crate::shared::Catalog;
 use crate::shared::ids::OUTSIDE as ID;
 
 pub struct Outside(pub Catalog);

@@ -9,7 +9,7 @@ use super::installer::first;
 use super::site::{Handover, Site, text, unquoted};
 use super::{cloudpods_chart, ranges};
 use crate::database::accounts::INSTALLER as ACCOUNT;
-use crate::shared::render::render;
+use crate::shared::render;
 
 const FILE: &str = "config.yml";
 /// Before it each master was installed by hand.

@@ -8,7 +8,7 @@ use wire::Note;
 use super::installer::first;
 use super::site::{Handover, Site, text, unquoted};
 use crate::database::accounts::INSTALLER as ACCOUNT;
-use crate::shared::render::render;
+use crate::shared::render;
 
 const FILE: &str = "cloudpods-values.yaml";
 const CHART: &str = "charts/cloudpods";

@@ -10,8 +10,7 @@ use wire::Note;
 use super::installer::{first, is_node};
 use super::ranges;
 use super::site::{Handover, Site, text, word};
-use crate::shared::addresses;
-use crate::shared::render::render;
+use crate::shared::{addresses, render};
 
 const FILE: &str = "clusterConfig.yaml";
 const STANDBY_FILE: &str = "clusterConfig-standby.yaml";

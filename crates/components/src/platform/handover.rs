@@ -10,8 +10,7 @@ use wire::{FactQuery, Note};
 use super::installer::{self, first};
 use super::site::{Handover, KEY, Site, word};
 use super::{cloudpods, dce, ports, rainbond, rancher};
-use crate::shared::catalog::Catalog;
-use crate::shared::placement;
+use crate::shared::{Catalog, placement};
 
 /// The input of the installer that the file names, or all that keeps it from working. `file` is the path of the cluster
 /// file, for commands that need it.

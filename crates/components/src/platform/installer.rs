@@ -4,9 +4,9 @@ use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Platform, PlatformKind
 use wire::Note;
 
 use crate::component::Capability;
-use crate::shared::catalog::Catalog;
+use crate::shared::Catalog;
 
-/// Rainbond's.
+/// The port of Rainbond's console.
 pub(super) const CONSOLE: u16 = 7070;
 /// For people and agents, among the servers, for Prometheus (RA16-12, RA16-14).
 pub(super) const RANCHER: [u16; 3] = [8080, 9345, 9108];

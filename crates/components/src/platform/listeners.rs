@@ -7,12 +7,9 @@ use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner};
 use wire::{AWAITED, Note, Probe, ProbeKind, ProbeReport};
 
 use super::installer::{served_endpoints, serves};
-use crate::component::{
-    Caller, Capability, Component, Deployable, Descriptor, FailureModel, HealthCheck, Monitoring, Port, Reports,
-    Rollout, Rule,
-};
+use crate::component::*;
 use crate::gateway::page;
-use crate::shared::catalog::Catalog;
+use crate::shared::Catalog;
 use crate::shared::ids::{ENDPOINT, LISTENERS as ID};
 
 pub struct Listeners(pub Catalog);

@@ -30,12 +30,9 @@ pub(crate) mod site;
 use model::{Cluster, Host, Owner, PlatformKind, Role};
 use wire::{FactQuery, Note};
 
-use crate::component::{
-    At, Capability, Component, Deployable, Descriptor, FailureModel, Finding, Messages, Preflight, Rollout, Rule,
-    Severity,
-};
+use crate::component::*;
 use crate::database::accounts;
-use crate::shared::catalog::Catalog;
+use crate::shared::Catalog;
 use crate::shared::ids::{COMPUTE, PLATFORM as ID};
 
 pub struct Platform(pub Catalog);

@@ -10,7 +10,7 @@ use super::installer::platform;
 use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
 use super::{demands, registry};
 use crate::component::{At, Finding, Severity};
-use crate::shared::catalog::Catalog;
+use crate::shared::Catalog;
 
 /// Without them containers have no files and no network.
 const MODULES: [&str; 2] = ["overlay", "br_netfilter"];

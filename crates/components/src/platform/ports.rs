@@ -8,8 +8,7 @@ use wire::Note;
 use super::cloudpods;
 use super::installer::{self, CONSOLE, RANCHER, is_node, platform};
 use crate::component::{Deployable, Port};
-use crate::shared::catalog::Catalog;
-use crate::shared::ids;
+use crate::shared::{Catalog, ids};
 
 const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT, Kubernetes::SCHEDULER_PORT];
 /// The scheduler and the controller manager of Kubernetes 1.15, which ocboot installed before k3s.

@@ -11,7 +11,7 @@ use wire::storage::nfs::Export;
 use super::installer::{first, is_node};
 use super::ranges;
 use super::site::{Handover, KEY, Login, Site, text, unquoted, word};
-use crate::shared::render::render;
+use crate::shared::render;
 use crate::storage::{class, export};
 
 const GRDATA: &str = "/grdata";

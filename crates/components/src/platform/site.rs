@@ -27,7 +27,7 @@ pub struct Site<'a> {
     pub cluster: &'a Cluster,
     /// By account.
     pub passwords: &'a BTreeMap<String, Secret>,
-    /// With the answers to [`queries`].
+    /// With the answers to [`handover_queries`](crate::handover_queries).
     pub facts: &'a BTreeMap<HostName, Facts>,
 }
 

@@ -9,8 +9,7 @@ use wire::{AGENT_PORT, Note, ProbeKind};
 use super::external_balancer::hosts;
 use crate::gateway::proxy;
 use crate::reach;
-use crate::shared::catalog::Catalog;
-use crate::shared::render::render;
+use crate::shared::{Catalog, render};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Balancer {

@@ -7,9 +7,8 @@ use wire::balancer::{Address, Sign};
 use wire::{Probe, ProbeKind};
 
 use crate::gateway::{page, placement, proxy};
-use crate::shared::addresses;
-use crate::shared::catalog::Catalog;
 use crate::shared::ids::ENDPOINT;
+use crate::shared::{Catalog, addresses, probe};
 
 /// The hosts that it passes connections on to.
 pub fn hosts<'c>(catalog: Catalog, cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
@@ -73,11 +72,7 @@ pub fn doors(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option
     sign(catalog, cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != Sign::SqlGreeting)?;
     let addresses = hosts(catalog, cluster, endpoint).into_iter().map(|host| host.address);
     let doors = addresses.flat_map(|at| endpoint.ports.iter().map(move |port| SocketAddr::new(at, *port))).collect();
-    Some(Probe {
-        component: ENDPOINT.to_owned(),
-        name: format!("behind-{}", endpoint.name),
-        kind: ProbeKind::Doors { doors },
-    })
+    Some(probe(ENDPOINT, &format!("behind-{}", endpoint.name), ProbeKind::Doors { doors }))
 }
 
 /// The same for the endpoints that a host is behind itself, or for all from the operator's machine.

@@ -12,8 +12,8 @@ use wire::{AGENT_PORT, Probe, ProbeKind};
 
 use crate::component::Capability;
 use crate::gateway::{page, placement, proxy};
+use crate::shared::Catalog;
 use crate::shared::agent_config::{Place, Reach, Witness};
-use crate::shared::catalog::Catalog;
 use crate::shared::ids::ENDPOINT;
 
 /// So many agents tell each other what they reach, where there are no more candidates: a word each second to every host

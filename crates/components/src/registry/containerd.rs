@@ -2,7 +2,7 @@
 
 use wire::Resource;
 
-use crate::shared::files::{directory, plain_file};
+use crate::shared::{directory, plain_file};
 
 const CONTAINERD: &str = "/etc/containerd/certs.d";
 

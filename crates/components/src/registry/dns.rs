@@ -11,8 +11,7 @@ use wire::{FactQuery, Note, Resource, UnitEffect};
 
 use super::pair;
 use crate::component::{At, Package, package};
-use crate::shared::files::{own_unit, plain_file, touch};
-use crate::shared::render::render;
+use crate::shared::{own_unit, plain_file, render, secret_resource, touch};
 
 const UNIT: &str = "quorate-bootstrap-dns.service";
 pub(super) const USUAL: &str = "named.service";
@@ -81,21 +80,18 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     let restart = || if own { touch(UNIT, UnitEffect::Restart) } else { vec![] };
     let key = dns.server.as_ref().map_or(KEY, |server| &server.key);
     let mut resources: Vec<_> = missing(at).into_iter().map(Resource::package).collect();
-    resources.push(Resource::SecretFile {
-        path: key_file(dns).into(),
-        owner: "root".to_owned(),
-        group: if own { "bind" } else { "root" }.to_owned(),
-        mode: 0o640,
-        secret: Bootstrap::DNS_KEY.to_owned(),
-        around: None,
-        pieces: vec![
+    resources.push(secret_resource(
+        key_file(dns),
+        if own { "bind" } else { "root" },
+        0o640,
+        Bootstrap::DNS_KEY,
+        vec![
             Piece::Text(format!("key \"{key}\" {{ algorithm hmac-sha256; secret \"")),
             Piece::Secret(Bootstrap::DNS_KEY.to_owned(), Escape::None),
             Piece::Text("\"; };\n".to_owned()),
         ],
-        touches: restart(),
-        value: None,
-    });
+        restart(),
+    ));
     if !own {
         return resources;
     }

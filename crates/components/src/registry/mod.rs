@@ -14,15 +14,10 @@ use wire::engines::Image;
 use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, some_of};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
-use crate::component::{
-    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, Disruption, FailureModel, HealthCheck,
-    Membership, MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Start,
-    VipRoles, unit_failures,
-};
+use crate::component::*;
 use crate::gateway::page;
-use crate::shared::catalog::Catalog;
-use crate::shared::ids;
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;
+use crate::shared::{Catalog, ids, probe};
 use pair::takes_uploads;
 
 pub use crate::shared::ids::{BOOTSTRAP as ID, SOURCES};
@@ -40,19 +35,15 @@ const STANDBY: Metric = Metric {
 /// The guide wants the primary back at once (DCE-1).
 const STANDBY_LIMIT_S: u64 = 3600;
 
-fn probe(name: &str, kind: ProbeKind) -> Probe {
-    Probe { component: ID.to_owned(), name: name.to_owned(), kind }
-}
-
 /// Fetches one thing of each kind from a host of the pair; to be run on any host (DCE-11, DCE-14).
 pub fn fetches(cluster: &Cluster, from: &Host) -> Option<Probe> {
     let check = Check::Serves { service: service(cluster)?, address: from.address };
-    Some(probe(&format!("serves-{}", from.name), ProbeKind::Bootstrap(check)))
+    Some(probe(ID, &format!("serves-{}", from.name), ProbeKind::Bootstrap(check)))
 }
 
 /// What a host's keeper has found.
 pub fn whole() -> Probe {
-    probe("whole", ProbeKind::Bootstrap(Check::Whole))
+    probe(ID, "whole", ProbeKind::Bootstrap(Check::Whole))
 }
 
 /// What is worth a word in the reports of all hosts.
@@ -263,23 +254,24 @@ impl FailureModel for Pair {
 
 impl Monitoring for Pair {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let keeper = probe("keeper", ProbeKind::Unit { unit: servers::KEEPER_UNIT.to_owned() });
-        let room = probe("room", ProbeKind::Disk { directory: DIRECTORY.into() });
-        let name = dns::unit(cluster).map(|unit| probe("dns", ProbeKind::Unit { unit: unit.to_owned() }));
+        let keeper = probe(ID, "keeper", ProbeKind::Unit { unit: servers::KEEPER_UNIT.to_owned() });
+        let room = probe(ID, "room", ProbeKind::Disk { directory: DIRECTORY.into() });
+        let name = dns::unit(cluster).map(|unit| probe(ID, "dns", ProbeKind::Unit { unit: unit.to_owned() }));
         fetches(cluster, host).into_iter().chain([whole(), keeper, room]).chain(name).collect()
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         // A new host copies for as long as it takes.
         let started =
-            |service| probe("started", ProbeKind::Bootstrap(Check::Started { service, address: host.address }));
+            |service| probe(ID, "started", ProbeKind::Bootstrap(Check::Started { service, address: host.address }));
         service(cluster).map(started).into_iter().collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // A host with a full disk or one damaged blob serves better than none.
         let decides = |probe: &Probe| matches!(probe.kind, ProbeKind::Bootstrap(Check::Serves { .. } | Check::Stands));
-        let all = self.probes(cluster, host).into_iter().chain([probe("stands", ProbeKind::Bootstrap(Check::Stands))]);
+        let all =
+            self.probes(cluster, host).into_iter().chain([probe(ID, "stands", ProbeKind::Bootstrap(Check::Stands))]);
         all.map(|probe| (decides(&probe).then_some(ID), probe)).collect()
     }
 

@@ -16,10 +16,11 @@ use super::dns;
 use super::pair::{self, takes_uploads, unused};
 use crate::component::{At, Package};
 use crate::gateway::{page, placement};
-use crate::shared::files::{directory, kernel_settings, own_unit, plain_file, touch};
-use crate::shared::render::render;
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;
-use crate::shared::{addresses, agent_config, credentials};
+use crate::shared::{
+    addresses, agent_config, credentials, directory, kernel_settings, own_unit, plain_file, render, secret_resource,
+    touch,
+};
 
 const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
 pub(super) const KEEPER_UNIT: &str = "quorate-bootstrap-keeper.service";
@@ -71,16 +72,15 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         // It is read again and again.
         plain_file(SETTINGS, agent_config::text(&settings(at, service)), vec![]),
     ];
-    resources.extend(takes_uploads(at.cluster).then(|| Resource::SecretFile {
-        path: UPLOAD_PASSWORD.into(),
-        owner: "root".to_owned(),
-        group: "root".to_owned(),
-        mode: 0o600,
-        secret: model::Bootstrap::UPLOAD.to_owned(),
-        around: None,
-        pieces: vec![Piece::Secret(model::Bootstrap::UPLOAD.to_owned(), Escape::None)],
-        touches: vec![],
-        value: None,
+    resources.extend(takes_uploads(at.cluster).then(|| {
+        secret_resource(
+            UPLOAD_PASSWORD,
+            "root",
+            0o600,
+            model::Bootstrap::UPLOAD,
+            vec![Piece::Secret(model::Bootstrap::UPLOAD.to_owned(), Escape::None)],
+            vec![],
+        )
     }));
     if at.cluster.vips().any(|(endpoint, vip)| endpoint.pair && vip.address.is_ipv6()) {
         resources.extend(kernel_settings("/etc/sysctl.d/92-quorate-bootstrap.conf", include_str!("ipv6.conf")));

@@ -11,12 +11,9 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 use super::containerd::{for_containerd, hosts_toml};
 use super::dns;
 use super::pair::{folder, service};
-use crate::component::{
-    At, Component, Descriptor, Finding, HealthCheck, Metric, Monitoring, Order, Preflight, Rollout, Severity,
-};
-use crate::shared::files::{directory, plain_file};
+use crate::component::*;
 use crate::shared::ids::{self, SOURCES as ID};
-use crate::shared::render::render;
+use crate::shared::{directory, plain_file, render};
 
 pub struct Sources;
 crate::declare_component!(Sources, DESCRIPTOR, [Preflight, Monitoring]);

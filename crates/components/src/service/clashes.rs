@@ -8,7 +8,7 @@ use wire::{Facts, Fault, Note, Resource};
 use super::paths;
 use crate::component::{At, Port};
 use crate::platform::rancher;
-use crate::shared::catalog::Catalog;
+use crate::shared::Catalog;
 use crate::shared::ids::SERVICE as ID;
 use crate::shared::services::{self, checked};
 

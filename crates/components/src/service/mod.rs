@@ -20,17 +20,11 @@ use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::singleton::STANDBY;
 use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource};
 
-use crate::component::{
-    Agreement, AlertRule, At, Caller, Capability, ClusterFacts, Component, Deployable, Descriptor, Disruption,
-    FailureModel, Finding, HealthCheck, Membership, MembershipPlan, Messages, Monitoring, Order, Package, Port,
-    Preflight, Reports, Rollout, Rule, Severity, Start, unit_failures,
-};
+use crate::component::*;
 use crate::gateway::proxy;
-use crate::shared::catalog::Catalog;
-use crate::shared::cgroups;
-use crate::shared::files::directory;
 use crate::shared::ids::{self, MOUNT, SERVICE as ID, service_leaf as leaf};
 use crate::shared::services::{self, checked};
+use crate::shared::{Catalog, cgroups, directory};
 use crate::singleton::keeper;
 use crate::storage::ganesha;
 use values::Values;

@@ -12,9 +12,7 @@ use super::container;
 use super::paths::{environment_files, on_host};
 use super::values::{self, Values};
 use crate::component::At;
-use crate::shared::files::{directory, plain_file};
-use crate::shared::render::render;
-use crate::shared::{agent_config, services, units};
+use crate::shared::{agent_config, directory, plain_file, render, services, units};
 use crate::singleton::keeper;
 use crate::storage::ganesha;
 

@@ -1,18 +1,32 @@
 //! Files and directories as most components want them.
 
+use std::path::PathBuf;
+
+use wire::service::Piece;
 use wire::{Resource, Touch, UnitEffect};
 
 /// A file that everybody may read and root alone may change.
 pub fn plain_file(path: &str, content: String, touches: Vec<Touch>) -> Resource {
-    Resource::File {
-        path: path.into(),
-        content,
-        owner: "root".to_owned(),
-        group: "root".to_owned(),
-        mode: 0o644,
-        touches,
-        later: vec![],
-    }
+    deferred_file(path, content, touches, vec![])
+}
+
+/// A [`plain_file`] whose lines with one of the prefixes in `later` take effect at the next start, and restart nothing.
+pub(crate) fn deferred_file(path: &str, content: String, touches: Vec<Touch>, later: Vec<String>) -> Resource {
+    let (owner, group) = ("root".to_owned(), "root".to_owned());
+    Resource::File { path: path.into(), content, owner, group, mode: 0o644, touches, later }
+}
+
+/// A file of root's that contains a secret, or the `pieces` if there are any.
+pub(crate) fn secret_resource(
+    path: impl Into<PathBuf>,
+    group: &str,
+    mode: u32,
+    secret: &str,
+    pieces: Vec<Piece>,
+    touches: Vec<Touch>,
+) -> Resource {
+    let (path, owner, group, secret) = (path.into(), "root".to_owned(), group.to_owned(), secret.to_owned());
+    Resource::SecretFile { path, owner, group, mode, secret, around: None, pieces, touches, value: None }
 }
 
 /// Kernel settings: the file that keeps them over a reboot, and each of them from now on.

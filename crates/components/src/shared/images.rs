@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use wire::engines::{DECLARED, ENGINES, HostLinks, Image, SETTINGS};
 use wire::{Resource, Touch, UnitEffect};
 
-use super::{files, units};
+use super::files::{self, deferred_file};
+use super::units;
 use crate::component::package::Package;
 
 pub(crate) const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
@@ -98,14 +99,13 @@ fn of_units(
     links: &HostLinks,
 ) -> Vec<Resource> {
     let in_image = [wire::engines::settings(digest), links.settings(digest)].concat().join("\n");
-    let file = |path: String, content: String, unit: &str| Resource::File {
-        path: path.into(),
-        content,
-        owner: "root".to_owned(),
-        group: "root".to_owned(),
-        mode: 0o644,
-        touches: vec![Touch { unit: unit.to_owned(), effect: UnitEffect::Restart }],
-        later: if package.in_hosts_root.is_some() { vec![] } else { deferred_settings(unit) },
+    let file = |path: String, content: String, unit: &str| {
+        deferred_file(
+            &path,
+            content,
+            vec![Touch { unit: unit.to_owned(), effect: UnitEffect::Restart }],
+            if package.in_hosts_root.is_some() { vec![] } else { deferred_settings(unit) },
+        )
     };
     let mut resources = Vec::new();
     for (unit, text) in units {

@@ -2,7 +2,7 @@
 
 pub(crate) mod addresses;
 pub mod agent_config;
-pub(crate) mod catalog;
+mod catalog;
 pub(crate) mod cgroups;
 pub(crate) mod credentials;
 pub(crate) mod files;
@@ -10,7 +10,14 @@ pub(crate) mod ids;
 pub(crate) mod images;
 pub(crate) mod packages;
 pub(crate) mod placement;
-pub(crate) mod render;
+mod probes;
+mod render;
 pub(crate) mod room;
 pub(crate) mod services;
 pub(crate) mod units;
+
+pub(crate) use catalog::Catalog;
+pub(crate) use files::{deferred_file, kernel_settings, own_unit, running, secret_resource, touch};
+pub use files::{directory, plain_file};
+pub(crate) use probes::probe;
+pub use render::render;

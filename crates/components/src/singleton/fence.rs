@@ -8,11 +8,9 @@ use wire::storage::BRICK_UNIT;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::site;
-use crate::component::{AlertRule, At, Component, Descriptor, Messages, Monitoring, Order, Reports, Rollout};
-use crate::shared::files::plain_file;
+use crate::component::*;
 use crate::shared::ids::{self, FENCE as ID};
-use crate::shared::render::render;
-use crate::shared::{packages, placement};
+use crate::shared::{packages, placement, plain_file, render};
 
 pub struct Fence;
 crate::declare_component!(Fence, DESCRIPTOR, [Monitoring]);

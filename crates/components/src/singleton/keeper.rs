@@ -7,9 +7,8 @@ use wire::singleton::{STANDBY, keeper, lead, permit};
 use wire::{FactQuery, Note, Resource, Touch};
 
 use crate::component::{At, ClusterFacts, Reports};
-use crate::shared::files::plain_file;
 use crate::shared::ids::service_leaf as leaf;
-use crate::shared::render::render;
+use crate::shared::{plain_file, render};
 
 /// Seconds beside those for draining: a server has 30 to stop.
 const STOP_S: u32 = 45;

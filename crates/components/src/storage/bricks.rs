@@ -13,14 +13,9 @@ use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resour
 
 use super::membership;
 use super::volume::{self, Client};
-use crate::component::{
-    AlertRule, At, Caller, Capability, ClusterFacts, Component, Descriptor, FailureModel, Membership, MembershipPlan,
-    Messages, Metric, Monitoring, Order, Package, Port, Preflight, Reports, Rollout, Rule, unit_failures,
-};
-use crate::shared::files::plain_file;
+use crate::component::*;
 use crate::shared::ids::{self, GLUSTERFS as ID, MOUNT};
-use crate::shared::render::render;
-use crate::shared::{placement, room};
+use crate::shared::{placement, plain_file, probe, render, room};
 
 pub struct Bricks;
 crate::declare_component!(Bricks, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -54,12 +49,8 @@ fn is_listed(reports: &Reports, reading: &str, host: &HostName) -> bool {
     lists.flat_map(|list| list.split(' ')).any(|name| name == host.as_str())
 }
 
-fn probe(name: &str, kind: ProbeKind) -> Probe {
-    Probe { component: ID.to_owned(), name: name.to_owned(), kind }
-}
-
 fn listens(host: &Host) -> Probe {
-    probe("listens", ProbeKind::Listens { address: SocketAddr::new(host.address, PORT) })
+    probe(ID, "listens", ProbeKind::Listens { address: SocketAddr::new(host.address, PORT) })
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -193,7 +184,7 @@ impl FailureModel for Bricks {
 impl Monitoring for Bricks {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let disk = cluster.glusterfs().map(|volume| room::disk(ID, &volume.directory));
-        std::iter::once(probe("brick", ProbeKind::Brick)).chain(disk).collect()
+        std::iter::once(probe(ID, "brick", ProbeKind::Brick)).chain(disk).collect()
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {

@@ -34,5 +34,5 @@ pub fn storage_class(cluster: &Cluster, name: &str) -> Result<String, Note> {
         name => json!(name).to_string(), server => json!(export.server).to_string(),
         share => json!(export.path).to_string(), options => json!(options(&export)).to_string(),
     };
-    Ok(crate::shared::render::render(include_str!("class.yaml.j2"), values))
+    Ok(crate::shared::render(include_str!("class.yaml.j2"), values))
 }

@@ -9,9 +9,7 @@ use wire::{FactQuery, Note, Resource, Touch, UnitEffect};
 
 use super::watcher;
 use crate::component::{At, Finding, Severity};
-use crate::shared::agent_config;
-use crate::shared::files::{directory, plain_file};
-use crate::shared::render::render;
+use crate::shared::{agent_config, directory, plain_file, render};
 
 /// Brings the locks of version 3.
 const PACKAGE: &str = "nfs-common";

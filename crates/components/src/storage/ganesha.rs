@@ -10,8 +10,7 @@ use wire::singleton::export::{FILES, STATE};
 use wire::{Resource, Touch, UnitEffect};
 
 use crate::component::{At, Package};
-use crate::shared::files::plain_file;
-use crate::shared::render::render;
+use crate::shared::{plain_file, render};
 
 pub(crate) const PACKAGE: Package = Package {
     directories: "d /var/lib/nfs/ganesha 0755 root root -\nd /var/log/ganesha 0755 root root -\n",

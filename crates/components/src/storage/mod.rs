@@ -15,7 +15,7 @@ mod watcher;
 
 use model::{Cluster, Host, Role, Storage};
 
-use crate::component::{Capability, Component, Deployable, Descriptor, FailureModel, Order, Rollout, Rule};
+use crate::component::*;
 use crate::shared::ids::NFS;
 
 pub struct Nfs;

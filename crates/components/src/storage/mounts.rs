@@ -8,15 +8,10 @@ use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::volume::{self, Client};
 use super::{export, growth, watcher};
-use crate::component::{
-    AlertRule, At, Capability, ClusterFacts, Component, Descriptor, FailureModel, Finding, HealthCheck, Membership,
-    MembershipPlan, Metric, Monitoring, Order, Package, Preflight, Rollout, Rule, Severity, Start, unit_failures,
-};
+use crate::component::*;
 use crate::shared::addresses::HOSTS_FILE;
-use crate::shared::files::{plain_file, touch};
 use crate::shared::ids::{self, MOUNT as ID};
-use crate::shared::render::render;
-use crate::shared::{placement, room};
+use crate::shared::{placement, plain_file, render, room, touch};
 use crate::singleton::site;
 
 pub struct Mounts;

@@ -9,9 +9,7 @@ use wire::{FactQuery, Note, Resource, Touch};
 
 use super::watcher;
 use crate::component::{At, Package};
-use crate::shared::files::directory;
-use crate::shared::render::render;
-use crate::shared::{credentials, images, placement};
+use crate::shared::{credentials, directory, images, placement, render};
 
 pub(super) const PACKAGE: Package =
     Package { directories: "d /var/log/glusterfs 0755 root root\n", ..Package::plain(wire::storage::PACKAGE) };

@@ -6,9 +6,7 @@ use wire::storage::{BRICK_DIR, BRICK_WATCH_UNIT, MOUNT_WATCH_UNIT, WATCH};
 use wire::{Resource, UnitEffect};
 
 use crate::component::At;
-use crate::shared::files::{plain_file, touch};
-use crate::shared::render::render;
-use crate::shared::{agent_config, placement};
+use crate::shared::{agent_config, placement, plain_file, render, touch};
 
 /// So many mounts together write no more than once in this time to see that they can.
 const WRITE_MS: u64 = 50;

@@ -10,15 +10,10 @@ use wire::query::{self, Query, Versions};
 use wire::service::{Escape, Piece};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{
-    AlertRule, At, ClusterFacts, Component, Descriptor, Finding, Membership, MembershipPlan, Messages, Metric,
-    Monitoring, Order, Package, Port, Preflight, Reports, Rollout, Severity, Start,
-};
-use crate::shared::files::{directory, plain_file};
+use crate::component::*;
 use crate::shared::ids::{self, TIME as ID};
-use crate::shared::images;
-use crate::shared::render::render;
 use crate::shared::units::TIME as UNIT;
+use crate::shared::{directory, images, plain_file, render, secret_resource};
 
 pub struct Time;
 crate::declare_component!(Time, DESCRIPTOR, [Preflight, Membership, Monitoring]);
@@ -121,21 +116,18 @@ impl Component for Time {
             render(template, values)
         };
         let path = |name: &str| format!("{DIRECTORY}/{name}");
-        let key = Resource::SecretFile {
-            path: path("quorate.keys").into(),
-            owner: "root".to_owned(),
-            group: ACCOUNT.to_owned(),
-            mode: 0o640,
-            secret: KEY.to_owned(),
-            around: None,
-            pieces: vec![
+        let key = secret_resource(
+            path("quorate.keys"),
+            ACCOUNT,
+            0o640,
+            KEY,
+            vec![
                 Piece::Text("1 SHA256 ASCII:".to_owned()),
                 Piece::Secret(KEY.to_owned(), Escape::None),
                 Piece::Text("\n".to_owned()),
             ],
-            touches: restart(),
-            value: None,
-        };
+            restart(),
+        );
         let settings = include_str!("chrony.conf.j2");
         let mut resources = vec![
             Resource::package(PACKAGE.name),

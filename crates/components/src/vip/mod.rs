@@ -10,17 +10,13 @@ use serde::{Deserialize, Serialize};
 use wire::reach::Choice;
 use wire::{AGENT_PORT, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use crate::component::{
-    AlertRule, At, Capability, Component, Deployable, Descriptor, Disruption, Engine, FailureModel, Messages,
-    Monitoring, Order, Package, Port, Preflight, Rollout, Rule, UpgradePath, VipRoles, unit_failures,
-};
+use crate::component::*;
 use crate::database::mode;
 use crate::lvs;
 use crate::reach::{Published, published};
 use crate::shared::addresses::candidates;
-use crate::shared::catalog::Catalog;
 use crate::shared::ids::{self, ENDPOINT, VIP as ID};
-use crate::shared::render::render;
+use crate::shared::{Catalog, directory, plain_file, probe, render};
 
 pub struct Vip(pub Catalog);
 crate::declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monitoring]);
@@ -88,11 +84,7 @@ pub fn held_with_inbound_blocked(catalog: Catalog, cluster: &Cluster, host: &Hos
 }
 
 fn running() -> Vec<Probe> {
-    vec![Probe {
-        component: ID.to_owned(),
-        name: "keepalived".to_owned(),
-        kind: ProbeKind::Unit { unit: UNIT.to_owned() },
-    }]
+    vec![probe(ID, "keepalived", ProbeKind::Unit { unit: UNIT.to_owned() })]
 }
 
 /// Whether keepalived's configuration still names the interface that has the host's address.
@@ -184,34 +176,21 @@ impl Component for Vip {
         let (program, directed) = (wire::PROGRAM, lvs::virtual_servers(at.cluster, at.host));
         vec![
             Resource::package("keepalived"),
-            Resource::File {
-                path: SETTINGS.into(),
-                content: render(
+            plain_file(
+                SETTINGS,
+                render(
                     include_str!("keepalived.conf.j2"),
                     context! { host => at.host.name.as_str(), own => at.host.address.to_string(), interface, instances, scripts, program, directed => directed.clone() },
                 ),
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o644,
-                touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
-                later: vec![],
-            },
-            Resource::Directory {
-                path: "/etc/systemd/system/keepalived.service.d".into(),
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o755,
-            },
-            Resource::File {
-                path: DROP_IN.into(),
-                content: render(include_str!("keepalived.service.j2"), context! { addresses, interface, directed }),
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o644,
+                vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
+            ),
+            directory("/etc/systemd/system/keepalived.service.d", "root", "root", 0o755),
+            plain_file(
+                DROP_IN,
+                render(include_str!("keepalived.service.j2"), context! { addresses, interface, directed }),
                 // Says how it is ended and started again: one that runs has nothing to take up, and would drop its addresses.
-                touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
-                later: vec![],
-            },
+                vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
+            ),
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
         ]
     }
@@ -261,11 +240,7 @@ impl Monitoring for Vip {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = running();
         for (endpoint, vip) in of_host(cluster, host) {
-            probes.push(Probe {
-                component: ID.to_owned(),
-                name: format!("holds-{}", endpoint.tag()),
-                kind: ProbeKind::Holds { address: vip.address },
-            });
+            probes.push(probe(ID, &format!("holds-{}", endpoint.tag()), ProbeKind::Holds { address: vip.address }));
         }
         // A host that leaves its addresses to others, as nobody reaches it, is no stand-in for them.
         let choices = of_host(cluster, host).iter().map(|(e, _)| choice(e)).collect();

@@ -9,14 +9,12 @@ use model::{Cluster, Host, HostName, Owner, Vip};
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 use wire::{NOT_INSTALLED, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
-use crate::component::{AlertRule, Component, Descriptor, HealthCheck, Messages, Monitoring, Reports, Rollout};
+use crate::component::*;
 use crate::database::balancer;
 use crate::gateway::{page, placement, proxy};
 use crate::registry::pair;
-use crate::shared::files::plain_file;
 use crate::shared::ids::WATCHDOG as ID;
-use crate::shared::render::render;
-use crate::shared::{agent_config, units};
+use crate::shared::{agent_config, plain_file, render, units};
 use crate::{kubernetes, vip};
 
 pub struct Watchdog;

@@ -14,13 +14,9 @@ use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::galera::group;
 use super::mode;
-use crate::component::{
-    At, Caller, Component, Descriptor, FailureModel, Messages, Monitoring, Order, Package, Port, Rollout, unit_failures,
-};
-use crate::shared::credentials;
-use crate::shared::files::{directory, plain_file};
+use crate::component::*;
 use crate::shared::ids::{self, ARBITRATOR as ID};
-use crate::shared::render::render;
+use crate::shared::{credentials, directory, plain_file, probe, render};
 
 pub struct Arbitrator;
 crate::declare_component!(Arbitrator, DESCRIPTOR, [FailureModel, Monitoring]);
@@ -112,11 +108,7 @@ impl Monitoring for Arbitrator {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let members = mode::galera_members(cluster);
         let agents = members.iter().map(|h| SocketAddr::new(h.address, AGENT_PORT)).collect();
-        vec![Probe {
-            component: ID.to_owned(),
-            name: "vote".to_owned(),
-            kind: ProbeKind::Arbitrator { unit: UNIT.to_owned(), agents },
-        }]
+        vec![probe(ID, "vote", ProbeKind::Arbitrator { unit: UNIT.to_owned(), agents })]
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

@@ -10,14 +10,10 @@ use model::{Cluster, Endpoint, Host, Vip};
 use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::{mode, server};
-use crate::component::{
-    At, Caller, Capability, Component, Descriptor, Disruption, Engine, FailureModel, HealthCheck, Messages, Monitoring,
-    Order, Port, Rollout, Rule, UpgradePath, VipRoles, unit_failures,
-};
+use crate::component::*;
 use crate::shared::ids::{self, BALANCER as ID};
-use crate::shared::render::render;
 use crate::shared::units::BALANCER as UNIT;
-use crate::shared::{credentials, packages};
+use crate::shared::{credentials, packages, plain_file, probe, render};
 
 pub struct Balancer;
 crate::declare_component!(Balancer, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
@@ -72,21 +68,17 @@ impl Component for Balancer {
             Resource::package("haproxy"),
             // The agent reads HAProxy's own view over its socket.
             Resource::User { name: credentials::AGENT_ACCOUNT.to_owned() },
-            Resource::File {
-                path: "/etc/haproxy/haproxy.cfg".into(),
-                content: render(
+            plain_file(
+                "/etc/haproxy/haproxy.cfg",
+                render(
                     include_str!("haproxy.cfg.j2"),
                     context! {
                         servers, binds, own, reads, max_connections, of_server, agent_port => AGENT_PORT, socket => SOCKET,
                         backend => model::DATABASE, group => credentials::AGENT_ACCOUNT,
                     },
                 ),
-                owner: "root".to_owned(),
-                group: "root".to_owned(),
-                mode: 0o644,
-                touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
-                later: vec![],
-            },
+                vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
+            ),
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
         ]
     }
@@ -119,12 +111,11 @@ impl Monitoring for Balancer {
         if !self.hosts(cluster).iter().any(|h| h.name == host.name) {
             return vec![];
         }
-        let probe = |name: &str, kind| Probe { component: ID.to_owned(), name: name.to_owned(), kind };
         let (socket, backend) = (PathBuf::from(SOCKET), model::DATABASE.to_owned());
-        let mut probes = vec![probe("writer", ProbeKind::HaproxyWriter { socket, backend })];
+        let mut probes = vec![probe(ID, "writer", ProbeKind::HaproxyWriter { socket, backend })];
         if !binds(cluster, host, model::DATABASE_READ).is_empty() {
             let (socket, backend) = (PathBuf::from(SOCKET), model::DATABASE_READ.to_owned());
-            probes.push(probe("reader", ProbeKind::HaproxyReader { socket, backend }));
+            probes.push(probe(ID, "reader", ProbeKind::HaproxyReader { socket, backend }));
         }
         probes
     }
@@ -173,9 +164,5 @@ pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     if !Balancer.hosts(cluster).iter().any(|h| h.name == host.name) {
         return vec![];
     }
-    vec![Probe {
-        component: ID.to_owned(),
-        name: "alive".to_owned(),
-        kind: ProbeKind::HaproxyAlive { socket: PathBuf::from(SOCKET) },
-    }]
+    vec![probe(ID, "alive", ProbeKind::HaproxyAlive { socket: PathBuf::from(SOCKET) })]
 }

@@ -11,11 +11,10 @@ use wire::query::{self, Query};
 use wire::{ExternalFacts, ExternalTrouble, Note, Probe, ProbeKind, Resource};
 
 use super::mode;
-use crate::component::{
-    ClusterFacts, ClusterResources, Component, Descriptor, Messages, Monitoring, Order, Reports, Rollout,
-};
+use crate::component::*;
 use crate::shared::credentials::AGENT_ACCOUNT;
 use crate::shared::ids::{self, EXTERNAL as ID};
+use crate::shared::secret_resource;
 
 pub struct External;
 crate::declare_component!(External, DESCRIPTOR, [Monitoring]);
@@ -37,17 +36,11 @@ pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
 /// The password for the probe, as the agent and root may read it.
 pub(crate) fn password_file(cluster: &Cluster, host: &Host) -> Option<Resource> {
     let server = mode::external(cluster)?;
-    External.hosts(cluster).iter().any(|h| h.name == host.name).then(|| Resource::SecretFile {
-        path: PASSWORD_FILE.into(),
-        owner: "root".to_owned(),
-        group: AGENT_ACCOUNT.to_owned(),
-        mode: 0o640,
-        secret: server.user,
-        pieces: vec![],
-        around: None,
-        touches: vec![],
-        value: None,
-    })
+    External
+        .hosts(cluster)
+        .iter()
+        .any(|h| h.name == host.name)
+        .then(|| secret_resource(PASSWORD_FILE, AGENT_ACCOUNT, 0o640, &server.user, vec![], vec![]))
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {

@@ -21,16 +21,10 @@ use super::server::{
 use super::tables::Tables;
 use super::{accounts, mode, settings, time_zone};
 use crate::backup::placement;
-use crate::component::{
-    Agreement, AlertRule, At, Caller, Capability, ClusterFacts, ClusterResources, Component, Descriptor, Engine,
-    FailureModel, Finding, HealthCheck, Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight,
-    Reports, Rollout, Rule, Start, UpgradePath, unit_failures,
-};
+use crate::component::*;
 use crate::shared::addresses::candidates;
-use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, GALERA as ID};
-use crate::shared::render::render;
-use crate::shared::room;
+use crate::shared::{deferred_file, directory, plain_file, probe, render, room};
 use group::{FLAG, LEAD, settings_path};
 use watching::MEMBER;
 
@@ -84,9 +78,9 @@ impl Component for Galera {
         let mut resources = packages();
         resources.push(directory(CERTIFICATES, "root", "mysql", 0o755));
         resources.push(certificate(at, true));
-        resources.push(Resource::File {
-            path: settings_path().into(),
-            content: render(
+        resources.push(deferred_file(
+            &settings_path(),
+            render(
                 include_str!("90-quorate-galera.cnf.j2"),
                 context! {
                     cluster => at.cluster.name.as_str(), name => at.host.name.as_str(),
@@ -98,13 +92,10 @@ impl Component for Galera {
                     encryption => group::encryption(CERTIFICATES, server::CERTIFICATE),
                 },
             ),
-            owner: "root".to_owned(),
-            group: "root".to_owned(),
-            mode: 0o644,
-            touches: restart(),
+            restart(),
             // Whom a member looks for when it starts; one that runs learns of others from its group.
-            later: vec!["wsrep_cluster_address =".to_owned()],
-        });
+            vec!["wsrep_cluster_address =".to_owned()],
+        ));
         resources.push(directory(server::ADDITIONS, "root", "root", 0o755));
         resources.push(server::reload(true));
         resources.push(plain_file(
@@ -115,15 +106,11 @@ impl Component for Galera {
             ),
             vec![],
         ));
-        resources.push(Resource::File {
-            path: format!("{}/quorate.conf", server::ADDITIONS).into(),
-            content: render(include_str!("mariadb.service.j2"), context! { flag => FLAG }),
-            owner: "root".to_owned(),
-            group: "root".to_owned(),
-            mode: 0o644,
-            touches: restart(),
-            later: vec![],
-        });
+        resources.push(plain_file(
+            &format!("{}/quorate.conf", server::ADDITIONS),
+            render(include_str!("mariadb.service.j2"), context! { flag => FLAG }),
+            restart(),
+        ));
         resources.extend(settings::files(at));
         resources.extend(units());
         resources
@@ -216,11 +203,7 @@ impl FailureModel for Galera {
 impl Monitoring for Galera {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = host;
-        let member = Probe {
-            component: ID.to_owned(),
-            name: MEMBER.to_owned(),
-            kind: ProbeKind::Galera { members: group::votes(cluster).len() },
-        };
+        let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::votes(cluster).len() });
         let left = [room::disk(ID, DATA), room::connections(ID)];
         std::iter::once(member).chain(left).chain(server::contents(ID, cluster)).collect()
     }

@@ -7,15 +7,9 @@ use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect
 use super::server::{self, MAX_CONNECTIONS};
 use super::{settings, time_zone};
 use crate::backup::placement;
-use crate::component::{
-    Agreement, AlertRule, At, Capability, ClusterFacts, ClusterResources, Component, Descriptor, FailureModel,
-    HealthCheck, Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule,
-    Start, unit_failures,
-};
-use crate::shared::files::directory;
+use crate::component::*;
 use crate::shared::ids::{self, MARIADB as ID};
-use crate::shared::render::render;
-use crate::shared::room;
+use crate::shared::{directory, plain_file, render, room};
 
 pub struct Mariadb;
 crate::declare_component!(Mariadb, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -55,9 +49,9 @@ impl Component for Mariadb {
             directory(server::ADDITIONS, "root", "root", 0o755),
             server::reload(false),
         ];
-        resources.push(Resource::File {
-            path: format!("{}/90-quorate.cnf", server::OPTIONS).into(),
-            content: render(
+        resources.push(plain_file(
+            &format!("{}/90-quorate.cnf", server::OPTIONS),
+            render(
                 include_str!("90-quorate.cnf.j2"),
                 context! {
                     address => at.host.address.to_string(), port => server::PORT,
@@ -65,12 +59,8 @@ impl Component for Mariadb {
                     extra_port => model::REPLICATION_PORT, reserved => server::RESERVED,
                 },
             ),
-            owner: "root".to_owned(),
-            group: "root".to_owned(),
-            mode: 0o644,
-            touches: vec![Touch { unit: server::UNIT.to_owned(), effect: UnitEffect::Restart }],
-            later: vec![],
-        });
+            vec![Touch { unit: server::UNIT.to_owned(), effect: UnitEffect::Restart }],
+        ));
         resources.extend(settings::files(at));
         resources.extend(server::units());
         resources

@@ -12,12 +12,9 @@ use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::accounts::MAXSCALE as ACCOUNT;
 use super::{mode, server};
-use crate::component::{
-    At, Caller, Capability, Component, Descriptor, FailureModel, HealthCheck, Messages, Monitoring, Order, Port,
-    Rollout, Rule, unit_failures,
-};
+use crate::component::*;
 use crate::shared::ids::{self, MAXSCALE as ID};
-use crate::shared::render::render;
+use crate::shared::{probe, render};
 
 pub struct Maxscale;
 crate::declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
@@ -126,10 +123,9 @@ impl Monitoring for Maxscale {
         // At a virtual IP the instance that holds it answers, whoever asks: that is the endpoint's own probe.
         if let Some(endpoint) = mode::maxscale_endpoint(cluster).filter(|e| matches!(e.kind, EndpointKind::Host { .. }))
         {
-            probes.extend(endpoint.ports.iter().map(|port| Probe {
-                component: ID.to_owned(),
-                name: format!("greets-{port}"),
-                kind: ProbeKind::SqlGreeting { address: SocketAddr::new(host.address, *port) },
+            probes.extend(endpoint.ports.iter().map(|port| {
+                let kind = ProbeKind::SqlGreeting { address: SocketAddr::new(host.address, *port) };
+                probe(ID, &format!("greets-{port}"), kind)
             }));
         }
         probes

@@ -20,17 +20,11 @@ use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch
 use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
 use super::tables::Tables;
 use super::{mode, settings, time_zone};
-use crate::component::{
-    Agreement, AlertRule, At, COPY_LIMIT, Caller, Capability, ClusterFacts, ClusterResources, Component, Descriptor,
-    FailureModel, Finding, Membership, MembershipPlan, Messages, Monitoring, Order, Port, Preflight, Reports, Rollout,
-    Rule, Start,
-};
+use crate::component::*;
 use crate::shared::addresses::candidates;
 use crate::shared::credentials::etcd_access;
-use crate::shared::files::{directory, plain_file};
 use crate::shared::ids::{self, ENDPOINT, REPLICATION as ID};
-use crate::shared::render::render;
-use crate::shared::{agent_config, room};
+use crate::shared::{agent_config, directory, plain_file, probe, render, room};
 use watching::MEMBER;
 
 pub struct Replication;
@@ -217,10 +211,8 @@ impl Monitoring for Replication {
         probes.extend([room::disk(ID, DATA), room::connections(ID)]);
         probes.extend(server::contents(ID, cluster));
         // At the former address, too, while it moves: clients are there until names point to the new one.
-        probes.extend(mode::primary_vips(cluster).map(|(endpoint, vip)| Probe {
-            component: ENDPOINT.to_owned(),
-            name: format!("holds-{}", endpoint.tag()),
-            kind: ProbeKind::Holds { address: vip.address },
+        probes.extend(mode::primary_vips(cluster).map(|(endpoint, vip)| {
+            probe(ENDPOINT, &format!("holds-{}", endpoint.tag()), ProbeKind::Holds { address: vip.address })
         }));
         probes
     }
