@@ -46,7 +46,7 @@ pub struct Bundle {
 pub const LEFT_OUT: &str = "dev.quorate.left-out";
 
 /// What one catalogue has and another one has not.
-#[derive(Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Difference {
     pub added: Vec<String>,
     pub changed: Vec<String>,

@@ -18,7 +18,7 @@ pub enum LabFault {
 pub type CancelUndo = Box<dyn FnOnce() -> Result<(), String>>;
 
 /// Control over test hosts. Errors are messages for the operator.
-pub trait Lab {
+pub trait Lab: Send {
     /// Has another process undo the fault after a delay, in case this one dies.
     fn schedule_undo(&self, fault: &LabFault, after: Duration) -> Result<CancelUndo, String>;
     fn inject(&mut self, fault: &LabFault) -> Result<(), String>;

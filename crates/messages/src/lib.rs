@@ -7,9 +7,7 @@ use std::sync::{Arc, LazyLock, OnceLock};
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 use wire::Note;
-
-/// The argument of a note that names the key of the cluster file that it concerns.
-pub const FILE_KEY: &str = "file_key";
+use wire::note::FILE_KEY;
 
 /// The program's own texts of a language.
 macro_rules! catalogue {
@@ -128,7 +126,7 @@ pub struct Texts {
     language: Language,
     revise: Option<Revise>,
     /// The subjects that make up the capability `control`, if the cluster file has services in it.
-    control: OnceLock<Vec<String>>,
+    control: Arc<OnceLock<Vec<String>>>,
 }
 
 impl Texts {
@@ -140,7 +138,7 @@ impl Texts {
             .unwrap_or_default();
         let wanted = asked.map_or(from_environment, str::to_owned).to_lowercase();
         let language = if wanted.starts_with("zh") { Language::Chinese } else { Language::English };
-        Self { language, revise: None, control: OnceLock::new() }
+        Self { language, revise: None, control: Arc::default() }
     }
 
     /// From now on, calls the capability `control` by the names of this cluster's services.
@@ -170,6 +168,16 @@ impl Texts {
         match self.control.get().filter(|_| id == model::Capability::Control.id()) {
             Some(subjects) => subjects.iter().map(|id| self.subject(id)).collect::<Vec<_>>().join(" + "),
             None => self.subject(id),
+        }
+    }
+
+    /// What a host leads, in words: an address, a service that runs once, a component, or the writing to the database.
+    pub fn role(&self, choice: &str) -> String {
+        match choice.split_once('-') {
+            Some(("vip", endpoint)) => self.get("leads-address", &[("endpoint", endpoint.to_owned())]),
+            Some(("service", service)) => self.get("leads-service", &[("service", service.to_owned())]),
+            _ if components::by_id(choice).is_some() => self.plain(&format!("component-{choice}")),
+            _ => self.plain("leads-writes"),
         }
     }
 
@@ -211,8 +219,10 @@ impl Texts {
             None => self.word(name, text).map_or_else(|| value(text), FluentValue::from),
         };
         let mut values: Values<'_> = note.args.iter().map(|(k, v)| (Cow::Owned(k.clone()), worded(k, v))).collect();
-        if let Some(at) = note.args.get("at_ms").and_then(|ms| ms.parse().ok()) {
-            values.insert(Cow::Borrowed("at"), FluentValue::from(clock(at)));
+        for (milliseconds, name) in [("at_ms", "at"), ("since_ms", "since")] {
+            if let Some(at) = note.args.get(milliseconds).and_then(|ms| ms.parse().ok()) {
+                values.insert(Cow::Borrowed(name), FluentValue::from(clock(at)));
+            }
         }
         if let Some(affected) = note.args.get(components::AFFECTED) {
             let names = affected.split(", ").map(|id| self.subject(id)).collect::<Vec<_>>().join(", ");
@@ -237,6 +247,13 @@ impl Texts {
         let kind = match argument {
             "capabilities" => return list("capability"),
             "componentList" => return list("component"),
+            "leads" => return Some(code.split(", ").map(|choice| self.role(choice)).collect::<Vec<_>>().join(", ")),
+            "placements" => {
+                let named = |(id, hosts)| format!("{} {hosts}", self.plain(&format!("component-{id}")));
+                return Some(
+                    code.split("; ").filter_map(|it| it.split_once(' ')).map(named).collect::<Vec<_>>().join("; "),
+                );
+            }
             "watch" => return self.find(&format!("watch-{code}"), &[]),
             "capability" if services_only => return Some(self.capability(code)),
             "component" if code.starts_with("service/") => return Some(self.subject(code)),

@@ -7,35 +7,36 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::net::{SocketAddr, TcpStream};
+use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+use mio::net::TcpStream;
+use mio::{Events, Interest, Poll, Token};
 use rustix::io::Errno;
 use rustix::net::{AddressFamily, SocketFlags, SocketType, connect, socket_with, sockopt};
 
-const FIRST_PAUSE: Duration = Duration::from_micros(250);
-/// Far below the delay after which the kernel would send the held-back acknowledgement.
-const LONGEST_PAUSE: Duration = Duration::from_millis(10);
-
 /// Tries all of them at the same time; `true` where the way is free and somebody listens.
 pub fn knock(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
-    let deadline = Instant::now() + limit;
     let mut open: BTreeMap<SocketAddr, bool> = doors.iter().map(|door| (*door, false)).collect();
-    let mut waiting: Vec<_> = doors.iter().filter_map(|door| Some((*door, begin(*door).ok()?))).collect();
-    let mut pause = FIRST_PAUSE;
-    loop {
-        waiting.retain(|(door, socket)| {
-            let connected = socket.peer_addr().is_ok();
-            open.insert(*door, connected);
-            !connected && matches!(socket.take_error(), Ok(None))
-        });
-        let left = deadline.saturating_duration_since(Instant::now());
-        if waiting.is_empty() || left.is_zero() {
-            return open;
-        }
-        std::thread::sleep(pause.min(left));
-        pause = (pause * 2).min(LONGEST_PAUSE);
+    // After an error, as after the time limit, the remaining ports count as closed.
+    let _ = await_handshakes(&mut open, Instant::now() + limit);
+    open
+}
+
+fn await_handshakes(open: &mut BTreeMap<SocketAddr, bool>, deadline: Instant) -> io::Result<()> {
+    let (mut poll, mut events, mut waiting) = (Poll::new()?, Events::with_capacity(64), BTreeMap::new());
+    for (index, door) in open.keys().enumerate() {
+        let Ok(mut socket) = begin(*door) else { continue };
+        poll.registry().register(&mut socket, Token(index), Interest::WRITABLE)?;
+        waiting.insert(Token(index), (*door, socket));
     }
+    while let Some(left) = deadline.checked_duration_since(Instant::now()).filter(|_| !waiting.is_empty()) {
+        poll.poll(&mut events, Some(left))?;
+        for (door, socket) in events.iter().filter_map(|event| waiting.remove(&event.token())) {
+            open.insert(door, matches!(socket.take_error(), Ok(None)));
+        }
+    }
+    Ok(())
 }
 
 fn begin(door: SocketAddr) -> io::Result<TcpStream> {
@@ -46,7 +47,7 @@ fn begin(door: SocketAddr) -> io::Result<TcpStream> {
     // Closing means a reset, at once.
     sockopt::set_socket_linger(&socket, Some(Duration::ZERO))?;
     match connect(&socket, &door) {
-        Ok(()) | Err(Errno::INPROGRESS) => Ok(socket.into()),
+        Ok(()) | Err(Errno::INPROGRESS) => Ok(TcpStream::from_std(socket.into())),
         Err(error) => Err(error.into()),
     }
 }

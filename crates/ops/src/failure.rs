@@ -1,135 +1,137 @@
-//! How a command fails: what to say, what to advise, and the exit code.
+//! Why a workflow did not complete.
 
-use anstyle::{AnsiColor, Style};
-use messages::Texts;
-use model::HostName;
+use std::path::PathBuf;
+
+use model::{HostName, Problems};
 use planner::preflight::Finding;
 use wire::{Note, code};
 
-use crate::exit;
-use crate::render::file::Refused;
+/// The class of a failure. The CLI maps it to an exit code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Failed,
+    /// The options or the cluster file are wrong, or the operator declined.
+    Input,
+    /// Everything works, but with less failure tolerance or fewer backups than intended.
+    Degraded,
+    /// A capability is down.
+    Lost,
+    Cancelled,
+}
 
-/// A failed command. Libraries return typed errors; this is where they become words.
 #[derive(Debug)]
 pub struct Failure {
-    pub code: u8,
-    pub message: Message,
+    pub kind: Kind,
+    pub reason: Reason,
+    /// An earlier failure that led to this one, or occurred in the same workflow.
+    pub cause: Option<Box<Failure>>,
 }
 
 #[derive(Debug)]
-pub enum Message {
-    /// The problems of a cluster file.
-    File(Box<Refused>),
-    Plain(String),
+pub enum Reason {
     Note(Note),
-    /// What a host said.
-    At(HostName, Note),
-    /// What several did: each once, with the names of those that say it.
+    /// An error that has no translation.
+    Text(String),
+    Host(HostName, Note),
+    /// Each distinct error once, with the comma-separated hosts that report it.
     Hosts(Vec<(String, Note)>),
     Findings(Vec<Finding>),
+    InvalidFile(Box<InvalidFile>),
+    /// The cluster has a newer file, which is the note's argument `diff`, than the `local` text.
+    StaleFile {
+        note: Note,
+        local: String,
+    },
 }
 
-impl Failure {
-    pub fn file(refused: Refused) -> Self {
-        Self { code: exit::USAGE, message: Message::File(Box::new(refused)) }
-    }
+/// A cluster file that failed validation.
+#[derive(Debug)]
+pub struct InvalidFile {
+    pub path: PathBuf,
+    pub text: String,
+    pub problems: Problems,
+    /// The text is the result of an edit by the workflow, and was not saved.
+    pub edited: bool,
+}
 
-    pub fn plain(code: u8, text: impl Into<String>) -> Self {
-        Self { code, message: Message::Plain(text.into()) }
+impl From<Note> for Reason {
+    fn from(note: Note) -> Self {
+        Self::Note(note)
     }
+}
 
-    pub fn note(code: u8, note: Note) -> Self {
-        Self { code, message: Message::Note(note) }
-    }
-
-    /// Where a host went away before it could say how something ended: what that means for this very work. Anything else
-    /// stays as it is.
-    pub fn cut_off(self, code: &str, what: &str) -> Self {
-        match &self.message {
-            Message::Note(note) if note.is_disconnect() => {
-                let host = note.args.get("host").cloned().unwrap_or_default();
-                Self::note(self.code, Note::new(code).with("host", host).with("what", what))
-            }
-            _ => self,
-        }
-    }
-
-    pub fn print(&self, texts: &Texts) {
-        let style = Style::new().fg_color(Some(AnsiColor::Red.into())).bold();
-        let label = texts.plain("label-error");
-        match &self.message {
-            Message::File(refused) => refused.show(texts),
-            Message::Findings(findings) => {
-                for finding in findings {
-                    let host = finding.host.as_ref().map(|h| format!("{h}: ")).unwrap_or_default();
-                    eprintln!("{style}{label}{style:#} {host}{}", texts.note(&finding.note));
-                    for line in finding.note.args.get("lines").iter().flat_map(|lines| lines.lines()) {
-                        eprintln!("    {line}");
-                    }
-                }
-                eprintln!("{}", texts.plain("hosts-not-ready"));
-            }
-            Message::Plain(text) => eprintln!("{style}{label}{style:#} {text}"),
-            Message::Note(note) => eprintln!("{style}{label}{style:#} {}", texts.note(note)),
-            Message::At(host, note) => eprintln!("{style}{label}{style:#} {host}: {}", texts.note(note)),
-            Message::Hosts(said) => {
-                for (hosts, note) in said {
-                    eprintln!("{style}{label}{style:#} {hosts}: {}", texts.note(note));
-                }
-            }
-        }
+impl From<String> for Reason {
+    fn from(text: String) -> Self {
+        Self::Text(text)
     }
 }
 
 impl Failure {
-    /// What `--json` gives instead of a result.
-    pub fn json(&self, texts: &Texts) -> String {
-        let of = |host: Option<&HostName>, note: &Note| serde_json::json!({ "host": host, "code": note.code, "args": note.args, "message": texts.note(note) });
-        let errors = match &self.message {
-            Message::File(refused) => refused.json(texts),
-            Message::Plain(text) => vec![serde_json::json!({ "message": text })],
-            Message::Note(note) => vec![of(None, note)],
-            Message::At(host, note) => vec![of(Some(host), note)],
-            Message::Hosts(said) => {
-                let each = |(hosts, note): &(String, Note)| {
-                    let hosts = hosts.split(", ").map(HostName::from);
-                    hosts.map(|host| of(Some(&host), note)).collect::<Vec<_>>()
-                };
-                said.iter().flat_map(each).collect()
+    pub fn new(kind: Kind, reason: impl Into<Reason>) -> Self {
+        Self { kind, reason: reason.into(), cause: None }
+    }
+
+    pub fn failed(reason: impl Into<Reason>) -> Self {
+        Self::new(Kind::Failed, reason)
+    }
+
+    pub fn input(reason: impl Into<Reason>) -> Self {
+        Self::new(Kind::Input, reason)
+    }
+
+    pub fn cancelled(reason: impl Into<Reason>) -> Self {
+        Self::new(Kind::Cancelled, reason)
+    }
+
+    /// A phase that ended early, by cancellation or by a failed step.
+    pub(crate) fn incomplete(cancelled: bool, note: Note) -> Self {
+        Self::new(if cancelled { Kind::Cancelled } else { Kind::Failed }, note)
+    }
+
+    /// Appends `earlier` to the chain of causes.
+    pub(crate) fn after(mut self, earlier: Self) -> Self {
+        self.cause = Some(Box::new(match self.cause {
+            Some(cause) => cause.after(earlier),
+            None => earlier,
+        }));
+        self
+    }
+
+    /// The reason, if it is a single note.
+    pub fn note(&self) -> Option<&Note> {
+        if let Reason::Note(note) = &self.reason { Some(note) } else { None }
+    }
+
+    /// If a host disconnected before its reply, replaces the reason by one that explains the consequence.
+    pub(crate) fn on_disconnect(self, consequence: Note) -> Self {
+        match self.note().filter(|note| note.is_disconnect()) {
+            Some(note) => {
+                Self::new(self.kind, consequence.with("host", note.args.get("host").map_or("", String::as_str)))
             }
-            Message::Findings(findings) => findings.iter().map(|f| of(f.host.as_ref(), &f.note)).collect(),
-        };
-        serde_json::to_string_pretty(&serde_json::json!({ "errors": errors })).unwrap_or_default()
+            None => self,
+        }
     }
 }
 
 impl From<runner::Error> for Failure {
     fn from(error: runner::Error) -> Self {
+        let kind = |input| if input { Kind::Input } else { Kind::Failed };
         match error {
-            runner::Error::Noted(mut note) => {
-                if let Some(since) = note.args.get("since_ms").and_then(|s| s.parse::<i64>().ok()) {
-                    note = note.with("since", crate::render::clock(since));
-                }
+            runner::Error::Noted(note) => {
                 // A file that the cluster has moved past is wrong input.
-                let usage = [code::FILE_STALE, code::PLAN_OUTDATED, code::HOST_OF_OTHER_CLUSTER, code::SECRET_UNKNOWN]
-                    .contains(&note.code.as_str());
-                if usage { Self::note(exit::USAGE, note) } else { note.into() }
+                let input = [code::FILE_STALE, code::PLAN_OUTDATED, code::HOST_OF_OTHER_CLUSTER, code::SECRET_UNKNOWN];
+                if input.contains(&note.code.as_str()) { Self::input(note) } else { note.into() }
             }
-            runner::Error::AtHost { host, note } => Self { code: exit::FAILED, message: Message::At(host, note) },
-            runner::Error::NotReady(findings) => Self { code: exit::FAILED, message: Message::Findings(findings) },
-            runner::Error::Ssh(error) => {
-                let code = if is_input(&error) { exit::USAGE } else { exit::FAILED };
-                let message = match error.host() {
-                    Some(host) => Message::At(HostName(host.to_owned()), error.note()),
-                    None => Message::Note(error.note()),
-                };
-                Self { code, message }
-            }
+            runner::Error::AtHost { host, note } => Self::failed(Reason::Host(host, note)),
+            runner::Error::NotReady(findings) => Self::failed(Reason::Findings(findings)),
+            runner::Error::Ssh(error) => match error.host() {
+                Some(host) => Self::new(kind(is_input(&error)), Reason::Host(host.into(), error.note())),
+                None => Self::new(kind(is_input(&error)), error.note()),
+            },
             runner::Error::Hosts(errors) => {
-                let code = if errors.iter().any(is_input) { exit::USAGE } else { exit::FAILED };
-                Self { code, message: Message::Hosts(together(&errors)) }
+                Self::new(kind(errors.iter().any(is_input)), Reason::Hosts(together(&errors)))
             }
-            other => Self::plain(exit::FAILED, other.to_string()),
+            other => Self::failed(other.to_string()),
         }
     }
 }
@@ -161,19 +163,6 @@ fn is_input(error: &ssh::Error) -> bool {
     }
 }
 
-impl Failure {
-    /// Shows what the cluster's latest file has that the operator's lacks, where that is what is wrong.
-    pub fn of_run(error: runner::Error, text: &str, texts: &Texts) -> Self {
-        if let runner::Error::Noted(note) = &error
-            && note.code == code::FILE_STALE
-            && let Some(latest) = note.args.get("diff")
-        {
-            crate::render::file_difference(text, latest, texts);
-        }
-        error.into()
-    }
-}
-
 impl From<Note> for Failure {
     fn from(note: Note) -> Self {
         // A secret that is not where the file says, an address that is none: the file or its surroundings are wrong.
@@ -186,7 +175,7 @@ impl From<Note> for Failure {
                 | code::SECRET_FILE_EMPTY
                 | code::SECRET_FILE_ENCODING
         );
-        Self::note(if usage { exit::USAGE } else { exit::FAILED }, note)
+        Self::new(if usage { Kind::Input } else { Kind::Failed }, note)
     }
 }
 
@@ -198,10 +187,10 @@ mod tests {
     fn hosts_with_the_same_fault_are_named_together() {
         let not_root = |host: &str, user: &str| ssh::Error::NotRoot { host: host.into(), user: user.into() };
         let errors = vec![not_root("a", "x"), not_root("b", "y"), not_root("c", "x")];
-        let Failure { code, message: Message::Hosts(said) } = Failure::from(runner::Error::Hosts(errors)) else {
+        let Failure { kind, reason: Reason::Hosts(said), .. } = Failure::from(runner::Error::Hosts(errors)) else {
             panic!("another message")
         };
         let hosts: Vec<_> = said.iter().map(|(hosts, _)| hosts.as_str()).collect();
-        assert_eq!((code, hosts), (exit::USAGE, vec!["a, c", "b"]));
+        assert_eq!((kind, hosts), (Kind::Input, vec!["a, c", "b"]));
     }
 }

@@ -9,7 +9,6 @@ use std::path::Path;
 use textfile::NotText;
 use wire::Note;
 
-use crate::exit;
 use crate::failure::Failure;
 
 /// Saved plans and predictions of the largest clusters are far smaller.
@@ -37,6 +36,12 @@ pub fn saved(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
     text(path, MOST_JSON, unreadable, textfile::decode)
 }
 
+/// A value that Quorate saved as JSON.
+pub fn json<T: serde::de::DeserializeOwned>(path: &Path, unreadable: &'static str) -> Result<T, Failure> {
+    let parsed = serde_json::from_str(&saved(path, unreadable)?);
+    parsed.map_err(|error| Failure::input(Note::new(unreadable).with("path", path.display()).with("error", error)))
+}
+
 /// The text of a key.
 pub fn key(path: &Path) -> Result<String, Failure> {
     text(path, MOST_KEY, "key-unreadable", textfile::decode)
@@ -55,7 +60,7 @@ pub fn may_hold_page(path: &Path) -> Result<(), Failure> {
     let there = path.is_file() && File::open(path).and_then(|f| f.take(64).read_to_end(&mut beginning)).is_ok();
     let page = String::from_utf8_lossy(&beginning).trim_start().to_ascii_lowercase().starts_with("<!doctype html");
     if there && !beginning.is_empty() && !page {
-        return Err(Failure::note(exit::USAGE, Note::new("file-is-no-page").with("path", path.display())));
+        return Err(Failure::input(Note::new("file-is-no-page").with("path", path.display())));
     }
     Ok(())
 }
@@ -88,14 +93,14 @@ pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
         written.inspect(|()| runner::changes::record()).map(|()| true)
     };
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
-    replaced().map_err(|e| Failure::note(exit::FAILED, unwritable(e)))
+    replaced().map_err(|e| Failure::failed(unwritable(e)))
 }
 
 /// Writes a report's page.
 pub fn page(path: &Path, page: &str) -> Result<(), Failure> {
     may_hold_page(path)?;
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
-    std::fs::write(path, page).map_err(|e| Failure::note(exit::FAILED, unwritable(e)))
+    std::fs::write(path, page).map_err(|e| Failure::failed(unwritable(e)))
 }
 
 fn text(
@@ -105,12 +110,11 @@ fn text(
     decode: fn(&[u8]) -> Result<String, NotText>,
 ) -> Result<String, Failure> {
     let about = |code: &'static str| Note::new(code).with("path", path.display());
-    let bytes = bytes(path, most).map_err(|e| Failure::note(exit::USAGE, about(unreadable).with("error", e)))?;
-    let bytes =
-        bytes.ok_or_else(|| Failure::note(exit::USAGE, about("file-too-large").with("mib", most.div_ceil(1 << 20))))?;
+    let bytes = bytes(path, most).map_err(|e| Failure::input(about(unreadable).with("error", e)))?;
+    let bytes = bytes.ok_or_else(|| Failure::input(about("file-too-large").with("mib", most.div_ceil(1 << 20))))?;
     let not_text = |why: &str, line: usize, encoding: &str| {
         let note = about("file-not-text").with("why", why).with("line", line).with("encoding", encoding);
-        Failure::note(exit::USAGE, note)
+        Failure::input(note)
     };
     let text = decode(&bytes).map_err(|e| match e {
         NotText::OtherEncoding { line, encoding } => not_text("other", line, encoding),

@@ -1,1 +1,42 @@
-//! The operator workflows.
+//! The operator workflows, independent of any front end.
+//!
+//! A workflow is an async function that takes a [`Session`], a [`ClusterFile`] and plain options, and returns a
+//! serializable result. It checks everything that it can, has the [`Frontend`] confirm a [`Preview`], and then runs a
+//! sequence of named [`Phase`]s, which report their progress as [`Event`]s. Safety steps, such as the backup before an
+//! upgrade, are phases of the workflow, so no front end can omit them by accident.
+//!
+//! This crate never prints, prompts, handles signals or builds a runtime. It needs a multi-threaded Tokio runtime.
+//! To stop a workflow, call [`Session::cancel`] and keep awaiting it: it ends at the next safe point, and its failure
+//! says how to resume. Dropping its future is like killing the CLI: the hosts finish their steps and release the lock.
+
+pub mod apply;
+pub mod backup;
+mod cluster_file;
+mod connect;
+pub mod database;
+pub mod destroy;
+pub mod drill;
+pub mod engines;
+mod failure;
+pub mod files;
+mod frontend;
+pub mod maintenance;
+pub mod node;
+pub mod plan;
+mod preview;
+pub mod reboot;
+pub mod registry;
+pub mod rotate;
+pub mod run;
+pub mod secrets;
+mod session;
+pub mod snapshot;
+pub mod status;
+pub mod upgrade;
+
+pub use cluster_file::{ClusterFile, comma_separated};
+pub use connect::Required;
+pub use failure::{Failure, InvalidFile, Kind, Reason};
+pub use frontend::{Answer, Event, Frontend, Phase, SecretPrompt};
+pub use preview::{Level, Message, Preview, Question, Section, Tolerance};
+pub use session::{Session, Settings, UnknownHostKeys};

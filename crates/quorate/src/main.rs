@@ -1,47 +1,25 @@
-//! The program: one subcommand per file under `commands`, rendering under `render`, words under `locales`.
+//! The binary. A command parses its arguments (`args`), calls a workflow of the `ops` crate (`commands`), and renders its
+//! events and result (`terminal`, `render`). Hidden commands start the helper and the daemons on hosts.
 
 #[macro_use]
 mod output;
 
 mod args;
 mod commands;
-mod context;
-#[path = "../../ops/src/failure.rs"]
-mod failure;
-#[path = "../../ops/src/files.rs"]
-mod files;
-mod interrupt;
-#[path = "../../ops/src/secrets/source.rs"]
-mod login;
+mod exit;
 mod render;
-mod running;
-#[path = "../../ops/src/secrets/mod.rs"]
-mod secret_sources;
+mod terminal;
 mod usage;
 
 use std::process::ExitCode;
 
 use messages::Texts;
+use ops::Failure;
 use wire::Note;
 
 use crate::args::{BackupWork, Cli, Command};
-use crate::failure::Failure;
-
-/// Exit codes that scripts may rely on.
-pub mod exit {
-    /// Done, or healthy.
-    pub const DONE: u8 = 0;
-    /// Something that was asked for did not get done.
-    pub const FAILED: u8 = 1;
-    /// Wrong input or usage.
-    pub const USAGE: u8 = 2;
-    /// Everything works, with less margin than the file provides.
-    pub const DEGRADED: u8 = 3;
-    /// A capability is down.
-    pub const LOST: u8 = 4;
-    /// Left at once after Ctrl-C, as shells count it.
-    pub const INTERRUPTED: u8 = 130;
-}
+use crate::output::log;
+use crate::terminal::block_on;
 
 fn main() -> ExitCode {
     // keepalived asks once a second on every host: answered before anything else is set up.
@@ -67,17 +45,17 @@ fn main() -> ExitCode {
     let code = match run(cli, &texts) {
         Ok(code) => code,
         Err(failure) => {
-            failure.print(&texts);
+            render::failure::show(&failure, &texts);
             if changes_cluster {
                 render::report_if_unchanged(&texts);
             }
-            ExitCode::from(failure.code)
+            exit::of_failure(failure.kind)
         }
     };
     match output::mishap() {
         Some(error) => {
             let note = Note::new("output-incomplete").with("error", error);
-            Failure::note(exit::FAILED, note).print(&texts);
+            render::failure::show(&Failure::failed(note), &texts);
             ExitCode::from(exit::FAILED)
         }
         None => code,
@@ -105,17 +83,16 @@ fn changes_cluster(command: &Command) -> bool {
 fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
     match cli.command {
         Command::Init(args) => commands::init::run(&args, texts),
-        Command::Check(args) => commands::check::run(&args, texts),
-        Command::Plan(args) => commands::plan::run(&args, texts),
-        Command::Apply(args) if args.from.is_some() => commands::bootstrap::apply_from(args, texts),
-        Command::Apply(args) => commands::apply::run(args, texts),
-        Command::Status(args) => commands::status::run(&args, texts),
-        Command::Drill(args) => commands::drill::run(&args, texts),
+        Command::Check(args) => block_on(commands::check::run(&args, texts)),
+        Command::Plan(args) => block_on(commands::plan::run(args, texts)),
+        Command::Apply(args) => block_on(commands::apply::run(args, texts)),
+        Command::Status(args) => block_on(commands::status::run(&args, texts)),
+        Command::Drill(args) => block_on(commands::drill::run(&args, texts)),
         Command::Survive(args) => commands::survive::run(&args, texts),
-        Command::Exec(args) => commands::exec::run(&args, texts),
-        Command::Db(args) => commands::db::run(args, texts),
-        Command::Destroy(args) => commands::destroy::run(&args, texts),
-        Command::Secret(args) => commands::secret::run(args, texts),
+        Command::Exec(args) => block_on(commands::exec::run(&args, texts)),
+        Command::Db(args) => block_on(commands::db::run(args, texts)),
+        Command::Destroy(args) => block_on(commands::destroy::run(&args, texts)),
+        Command::Secret(args) => block_on(commands::secret::run(args, texts)),
         Command::Alerts(args) => commands::alerts::run(&args, texts),
         Command::Export(what) => commands::export::run(&what, texts),
         Command::Service(hook) => {
@@ -126,7 +103,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             log();
             commands::storage::run(&work, texts)
         }
-        Command::Kubeconfig(args) => commands::kubeconfig::run(&args, texts),
+        Command::Kubeconfig(args) => block_on(commands::kubeconfig::run(&args, texts)),
         Command::KubeKeeper => {
             log();
             host_kubernetes::keep(host::delegated::run);
@@ -142,22 +119,22 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Engines(args) => commands::engines::run(&args, texts),
         Command::Bundle(work) => commands::bundle::run(&work, texts),
         Command::Bootstrap(work) => commands::bootstrap::run(&work, texts),
-        Command::Node(args) => commands::node::run(args, texts),
-        Command::Upgrade(args) => commands::upgrade::run(args, texts),
-        Command::Maintenance(args) => commands::maintenance::run(&args, texts),
-        Command::Handover(args) => commands::handover::run(&args, texts),
-        Command::Snapshot(args) => commands::snapshot::run(args.action, texts),
+        Command::Node(args) => block_on(commands::node::run(args, texts)),
+        Command::Upgrade(args) => block_on(commands::upgrade::run(args, texts)),
+        Command::Maintenance(args) => block_on(commands::maintenance::run(&args, texts)),
+        Command::Handover(args) => block_on(commands::handover::run(&args, texts)),
+        Command::Snapshot(args) => block_on(commands::snapshot::run(args.action, texts)),
         Command::Lab(args) => commands::lab_with_file(args, texts),
         Command::Helper => Ok(host::helper::serve()),
         Command::Checksum => {
             let program = std::fs::read("/proc/self/exe").map(ssh::Program::new);
-            println!("{}", program.map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?.sha256());
+            println!("{}", program.map_err(|e| Failure::failed(e.to_string()))?.sha256());
             Ok(ExitCode::SUCCESS)
         }
         Command::UndoFault { id } => Ok(host::faults::undo_here(&id)),
         Command::Agent { config } => {
             log();
-            agent::run(&config).map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;
+            agent::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
         Command::Backup { work: BackupWork::Take } => Ok(host_backup::take_here()),
@@ -168,7 +145,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Backup { work: BackupWork::Ship } => Ok(host_backup::ship_here()),
         Command::GaleraRecover { config } => {
             log();
-            agent::recover::run(&config).map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;
+            agent::recover::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
         Command::Watch { file } => {
@@ -181,10 +158,4 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         Command::Verdict { name } => Ok(agent::ask(&name)),
     }
-}
-
-/// Daemons log to the journal, which adds the time.
-fn log() {
-    let lines = tracing_subscriber::fmt().with_writer(std::io::stderr).with_ansi(false).without_time().compact();
-    lines.log_internal_errors(false).init();
 }

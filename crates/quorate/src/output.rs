@@ -53,3 +53,9 @@ pub fn mishap() -> Option<&'static Error> {
     }
     CLOSED.get().filter(|e| e.kind() != ErrorKind::BrokenPipe)
 }
+
+/// Daemons log to the journal, which adds the time.
+pub fn log() {
+    let lines = tracing_subscriber::fmt().with_writer(std::io::stderr).with_ansi(false).without_time().compact();
+    lines.log_internal_errors(false).init();
+}

@@ -9,11 +9,13 @@ use model::HostName;
 use secret::Secret;
 use wire::database::external::{Rows, Statement};
 use wire::database::replication::{self, Status, Verification};
-use wire::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use wire::maintenance::Maintenance;
 use wire::registry::{Ask, Catalogue, Digest, Generation, Told, Uploads};
-use wire::{Act, ActResult, BackupReply, BackupRequest, Begun, ClusterState, Comparison, FactQuery, Facts, HostRecord};
-use wire::{Injection, LockGrant, LockRequest, Note, Probe, ProbeReport, Reply, Request, Resource};
+use wire::{
+    Act, ActResult, BackupReply, BackupRequest, Begun, ClusterState, Comparison, FactQuery, Facts, HostRecord,
+    Injection, LockGrant, LockRequest, Note, Probe, ProbeReport, Reply, Request, Resource, SnapshotReply,
+    SnapshotRequest,
+};
 
 /// A [`Request`] whose reply has the type `R`. [`Link::call`](crate::link::Link::call) sends it.
 pub struct Call<R> {

@@ -11,8 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use components::{ClusterFacts, Component, Snapshots};
 use model::{Cluster, HostName};
 use secret::Secret;
-use wire::etcd::snapshot::SnapshotRequest;
-use wire::{Facts, Note, Resource};
+use wire::{Facts, Note, Resource, SnapshotRequest};
 
 use crate::call::{self, Call};
 use crate::fleet::Fleet;

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use russh::keys::PublicKey;
 
 /// The key that a host offered.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct HostKey {
     /// The host's name in the cluster file.
     pub host: String,
@@ -17,6 +17,7 @@ pub struct HostKey {
     pub algorithm: String,
     /// `SHA256:…`, as `ssh-keygen -lf` prints it.
     pub fingerprint: String,
+    #[serde(skip)]
     pub(crate) key: PublicKey,
 }
 

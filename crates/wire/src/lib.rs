@@ -35,6 +35,7 @@ pub mod watchdog;
 pub use backup::{BackupReply, BackupRequest};
 pub use database::external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts};
 pub use disk::Disk;
+pub use etcd::snapshot::{SnapshotReply, SnapshotRequest};
 pub use facts::{DirectoryFacts, Fact, FactQuery, Facts, Interface, UnitFacts};
 pub use fault::{Fault, Injection};
 pub use firewall::{Opening, Refusal, Traffic};

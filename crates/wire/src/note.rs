@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::code;
 
+/// The argument of a note that names the key of the cluster file that it concerns.
+pub const FILE_KEY: &str = "file_key";
+
 /// A code and its arguments; the texts are in the program's message catalogue under `note-<code>`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Note {

@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 use model::{Cluster, HostName};
 use runner::Fleet;
 use runner::link::Link;
-use tokio::runtime::Runtime;
-use wire::{Probe, ProbeKind, Reply, Request};
+use tokio::runtime::Handle;
+use wire::{Probe, ProbeKind};
 
 use super::seen::Moments;
 use crate::prediction::Holding;
@@ -37,9 +37,15 @@ pub(super) struct Holders {
 /// What was sampled.
 pub(super) struct Sampled(Vec<Sample>);
 
+impl Drop for Holders {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
 impl Holders {
     /// Begins to sample; `now` is the clients' clock.
-    pub fn start(runtime: &Runtime, cluster: &Cluster, fleet: &Fleet, now: u64) -> Self {
+    pub fn start(runtime: &Handle, cluster: &Cluster, fleet: &Fleet, now: u64) -> Self {
         let samples: Arc<Mutex<Vec<Sample>>> = Arc::default();
         let (into, links, probes, begun) = (Arc::clone(&samples), fleet.links.clone(), probes(cluster), Instant::now());
         let task = runtime.spawn(async move {
@@ -53,13 +59,12 @@ impl Holders {
     }
 
     /// One sample over other connections, such as those to a host that has come back.
-    pub fn look(&self, runtime: &Runtime, cluster: &Cluster, fleet: &Fleet) {
+    pub fn look(&self, runtime: &Handle, cluster: &Cluster, fleet: &Fleet) {
         let taken = runtime.block_on(sample(&fleet.links, &probes(cluster), self.zero, self.begun));
         self.samples.lock().unwrap_or_else(PoisonError::into_inner).push(taken);
     }
 
     pub fn stop(self) -> Sampled {
-        self.task.abort();
         let mut samples = std::mem::take(&mut *self.samples.lock().unwrap_or_else(PoisonError::into_inner));
         samples.sort_by_key(|s| s.at);
         Sampled(samples)
@@ -125,12 +130,12 @@ async fn sample(
     let at = zero + u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX);
     let answers = runner::fleet::ask(links, LIMIT, |host| {
         let probes = probes.get(host).filter(|p| !p.is_empty())?.clone();
-        Some(Request::Probe { probes })
+        Some(runner::call::probe(probes))
     })
     .await;
     let mut holders = Holding::new();
     for (host, answer) in answers {
-        let Ok(Reply::Probed(reports)) = answer else { continue };
+        let Ok(reports) = answer else { continue };
         for report in reports.iter().filter(|r| r.readings.get("holds").is_some_and(|h| h == "yes")) {
             let address = probes.get(&host).into_iter().flatten().find(|p| p.name == report.name);
             if let Some(ProbeKind::Holds { address }) = address.map(|p| &p.kind) {

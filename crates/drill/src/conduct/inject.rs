@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use model::HostName;
 use runner::Fleet;
-use tokio::runtime::Runtime;
 use wire::fault::{Cut, Direction};
-use wire::{Fault, Injection, Note, Request, code};
+use wire::{Fault, Injection, Note, code};
 
 use super::{Conductor, LIMIT, UNDO_LIMIT, reached};
 use crate::lab::{CancelUndo, LabFault};
@@ -27,14 +26,7 @@ pub(super) struct Broken {
 
 impl Conductor<'_> {
     /// Breaks what the trial says, all in one moment.
-    pub(super) fn strike(
-        &mut self,
-        runtime: &Runtime,
-        fleet: &Fleet,
-        trial: &Trial,
-        token: u64,
-        drill: &str,
-    ) -> Result<Broken, Note> {
+    pub(super) fn strike(&mut self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str) -> Result<Broken, Note> {
         let of = |wanted: How| -> Vec<String> {
             trial.strikes.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
         };
@@ -45,14 +37,14 @@ impl Conductor<'_> {
         // Behind the lab's cut a host takes no order any more.
         let behind = |s: &Strike| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
         let outcome = if broken.cut.is_some() && trial.strikes.iter().any(behind) {
-            self.inside(runtime, fleet, trial, token, drill, &mut broken).and_then(|()| self.outside(&mut broken))
+            self.inside(fleet, trial, token, drill, &mut broken).and_then(|()| self.outside(&mut broken))
         } else {
-            self.outside(&mut broken).and_then(|()| self.inside(runtime, fleet, trial, token, drill, &mut broken))
+            self.outside(&mut broken).and_then(|()| self.inside(fleet, trial, token, drill, &mut broken))
         };
         match outcome {
             Ok(()) => Ok(broken),
             Err(note) => {
-                let left = self.undo(runtime, fleet, broken);
+                let left = self.undo(fleet, broken);
                 if left.is_empty() {
                     return Err(note);
                 }
@@ -81,15 +73,7 @@ impl Conductor<'_> {
     }
 
     /// Everything else is ordered from the hosts' own helpers.
-    fn inside(
-        &self,
-        runtime: &Runtime,
-        fleet: &Fleet,
-        trial: &Trial,
-        token: u64,
-        drill: &str,
-        broken: &mut Broken,
-    ) -> Result<(), Note> {
+    fn inside(&self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str, broken: &mut Broken) -> Result<(), Note> {
         let mut orders = Vec::new();
         let mut strikes = trial.strikes.clone();
         if let (Some(partition), None) = (&trial.partition, &self.lab) {
@@ -112,15 +96,15 @@ impl Conductor<'_> {
             broken.injected.push((strike.host.clone(), injection.id.clone()));
             orders.push((strike.host.clone(), injection));
         }
-        let answers = runtime.block_on(async {
+        let answers = self.runtime.block_on(async {
             let mut tasks = tokio::task::JoinSet::new();
             for (host, injection) in orders {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 // A host that is reset does not answer any more.
                 let silent = matches!(injection.fault, Fault::Reset);
                 tasks.spawn(async move {
-                    let answer = link.request(Request::Inject(injection), LIMIT).await;
-                    if silent { Ok(()) } else { answer.map(|_| ()) }
+                    let answer = link.call(runner::call::inject(injection), LIMIT).await;
+                    if silent { Ok(()) } else { answer }
                 });
             }
             tasks.join_all().await
@@ -156,7 +140,7 @@ impl Conductor<'_> {
     }
 
     /// Takes everything back; what could not be, in words.
-    pub(super) fn undo(&mut self, runtime: &Runtime, fleet: &Fleet, broken: Broken) -> Vec<String> {
+    pub(super) fn undo(&mut self, fleet: &Fleet, broken: Broken) -> Vec<String> {
         let mut left = Vec::new();
         if let Some(lab) = self.lab.as_mut() {
             left.extend(broken.halted.iter().rev().chain(&broken.cut).filter_map(|fault| lab.undo(fault).err()));
@@ -164,12 +148,12 @@ impl Conductor<'_> {
         if left.is_empty() {
             left.extend(broken.supervisors.into_iter().filter_map(|cancel| cancel().err()));
         }
-        let answers = runtime.block_on(async {
+        let answers = self.runtime.block_on(async {
             let mut tasks = tokio::task::JoinSet::new();
             for (host, id) in broken.injected {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 tasks.spawn(async move {
-                    let answer = link.request(Request::Undo { id }, UNDO_LIMIT).await;
+                    let answer = link.call(runner::call::undo(id), UNDO_LIMIT).await;
                     // A host that is gone undoes it by itself; whether it did is looked for at the end.
                     answer.err().filter(|n| n.code != code::HOST_LOST).map(|n| format!("{host}: {n}"))
                 });

@@ -10,16 +10,16 @@ mod seen;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use holders::Holders;
 use model::{Cluster, HostName};
 use planner::health::{Health, State};
 use runner::Fleet;
 use time::OffsetDateTime;
-use tokio::runtime::Runtime;
-use wire::{Note, Reply, Request, code};
+use tokio::runtime::Handle;
+use tokio_util::sync::CancellationToken;
+use wire::{Note, code};
 
 use crate::checker;
 use crate::prediction::{Expected, Prediction};
@@ -27,17 +27,17 @@ use crate::report::{NotTested, Outcome, Report, Settings, TrialReport};
 use crate::trial::EXERCISED;
 use crate::verdict::{Observation, differences};
 use crate::workload::{Pace, Targets, Traces, Workload};
-use holders::Holders;
 
 /// Makes connections to the hosts; a drill does so before each trial, for trials end connections.
 pub trait Hosts {
     /// # Errors
     /// When no connection is to be had at all, in words for the operator.
-    fn connect(&self) -> Result<(Runtime, Fleet), Note>;
+    fn connect(&self) -> Result<Fleet, Note>;
 }
 
 /// What somebody who watches is told.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
 pub enum Moment {
     /// The trial of this number, of so many.
     Begins {
@@ -58,6 +58,8 @@ pub enum Moment {
 pub struct Conductor<'a> {
     pub cluster: &'a Cluster,
     pub hosts: &'a dyn Hosts,
+    /// Drives the connections. The conductor blocks on it, and so must run outside of its tasks.
+    pub runtime: Handle,
     /// The test hosts of this machine, if that is what is broken.
     pub lab: Option<Box<dyn crate::Lab>>,
     pub settings: Settings,
@@ -69,7 +71,7 @@ pub struct Conductor<'a> {
     /// No trial begins after this; those that are left are nobody's loss.
     pub until: Option<Instant>,
     /// Set when the operator wants it to end: the fault under way is undone first.
-    pub stop: Arc<AtomicBool>,
+    pub stop: CancellationToken,
     pub tell: Box<dyn Fn(Moment) + 'a>,
 }
 
@@ -136,12 +138,12 @@ impl Conductor<'_> {
     }
 
     fn stopped(&self) -> bool {
-        self.stop.load(Ordering::SeqCst)
+        self.stop.is_cancelled()
     }
 
     fn versions(&self) -> BTreeMap<String, Vec<String>> {
-        let Ok((runtime, mut fleet)) = self.hosts.connect() else { return Default::default() };
-        let seen = runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
+        let Ok(mut fleet) = self.hosts.connect() else { return Default::default() };
+        let seen = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         // The engines are what the plan would install.
         let mut engines: BTreeMap<HostName, Vec<String>> = BTreeMap::new();
         for part in planner::desired::parts(self.cluster, &seen, None, planner::desired::Supply::Packages) {
@@ -153,7 +155,7 @@ impl Conductor<'_> {
         }
         let look =
             |host: &model::Host| engines.get(&host.name).cloned().map(wire::FactQuery::Packages).into_iter().collect();
-        let seen = runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, look)).facts;
+        let seen = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, look)).facts;
         seen.iter().map(|(host, facts)| (host.to_string(), versions_of(facts))).collect()
     }
 
@@ -185,15 +187,16 @@ impl Conductor<'_> {
         number: usize,
         prediction: &Prediction,
     ) -> Result<(Observation, crate::report::Timeline), Note> {
-        let (runtime, mut fleet) = self.all_hosts()?;
-        let facts = runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
+        let mut fleet = self.all_hosts()?;
+        let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
-        let held = runtime.block_on(runner::lock::Held::take(self.cluster, &fleet, &facts, holder, run))?;
-        self.steady(&runtime, &mut fleet)?;
+        let held = self.runtime.block_on(runner::lock::Held::take(self.cluster, &fleet, &facts, holder, run))?;
+        self.steady(&mut fleet)?;
         // On disk before anything is broken; from here on the rules are not asked again.
         self.keep(&format!("{number}-prediction.json"), &serde_json::to_vec_pretty(prediction).unwrap_or_default())?;
 
-        let secrets = runtime
+        let secrets = self
+            .runtime
             .block_on(runner::status::kept_secrets(&mut fleet))
             .map_err(|e| Note::new("drill-no-clients").with("error", e))?;
         let no_clients = |e: crate::workload::Error| Note::new("drill-no-clients").with("error", e);
@@ -208,19 +211,19 @@ impl Conductor<'_> {
                 return Err(no_clients(error));
             }
         };
-        let holders = Holders::start(&runtime, self.cluster, &fleet, workload.now());
+        let holders = Holders::start(&self.runtime, self.cluster, &fleet, workload.now());
         let asked = asked(&targets);
         let begun = self.warm(&workload, &asked).and_then(|()| {
             (self.tell)(Moment::Steady);
             workload.mark("inject");
-            self.strike(&runtime, &fleet, &prediction.trial, held.token, &name)
+            self.strike(&fleet, &prediction.trial, held.token, &name)
         });
         let broken = match begun {
             Ok(broken) => broken,
             Err(note) => {
                 workload.stop();
                 let _ = traces.clean_up();
-                runtime.block_on(held.release());
+                self.runtime.block_on(held.release());
                 return Err(note);
             }
         };
@@ -230,7 +233,7 @@ impl Conductor<'_> {
 
         workload.mark("undo");
         let undone = workload.now();
-        let mut left = self.undo(&runtime, &fleet, broken);
+        let mut left = self.undo(&fleet, broken);
         (self.tell)(Moment::Undone);
         let whole = self.whole(&holders);
         if whole.is_ok() {
@@ -243,7 +246,7 @@ impl Conductor<'_> {
         let copies = traces.read_back();
         left.extend(self.residue(&traces));
         // Also where the cluster is not whole: the drill's run is over.
-        runtime.block_on(held.release());
+        self.runtime.block_on(held.release());
 
         let mut saved = Vec::new();
         let _ = history.save(&mut saved);
@@ -263,22 +266,22 @@ impl Conductor<'_> {
     }
 
     /// Connects until every host has answered, for a while: one that was too busy once would stay missing.
-    fn all_hosts(&self) -> Result<(Runtime, Fleet), Note> {
+    fn all_hosts(&self) -> Result<Fleet, Note> {
         let deadline = Instant::now() + CONNECT_LIMIT;
         loop {
-            let (runtime, fleet) = self.hosts.connect()?;
+            let fleet = self.hosts.connect()?;
             if fleet.absent.is_empty() || Instant::now() >= deadline || self.stopped() {
-                return Ok((runtime, fleet));
+                return Ok(fleet);
             }
             std::thread::sleep(Duration::from_secs(1));
         }
     }
 
     /// Waits until every part of the cluster is well.
-    fn steady(&self, runtime: &Runtime, fleet: &mut Fleet) -> Result<(), Note> {
+    fn steady(&self, fleet: &mut Fleet) -> Result<(), Note> {
         let deadline = Instant::now() + STEADY_LIMIT;
         loop {
-            let health = runtime.block_on(runner::status::status(self.cluster, fleet, LIMIT));
+            let health = self.runtime.block_on(runner::status::status(self.cluster, fleet, LIMIT));
             if health.state == State::Healthy {
                 return Ok(());
             }
@@ -355,14 +358,14 @@ impl Conductor<'_> {
         let (mut last, mut connected) = (vec![], None);
         while begun.elapsed() < patience {
             match connected.take().map_or_else(|| self.hosts.connect(), Ok) {
-                Ok((runtime, mut fleet)) => {
-                    let health = runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
-                    holders.look(&runtime, self.cluster, &fleet);
+                Ok(mut fleet) => {
+                    let health = self.runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
+                    holders.look(&self.runtime, self.cluster, &fleet);
                     if health.state == State::Healthy {
                         return Ok(begun.elapsed());
                     }
                     last = not_well(&health);
-                    connected = fleet.absent.is_empty().then_some((runtime, fleet));
+                    connected = fleet.absent.is_empty().then_some(fleet);
                 }
                 Err(note) => last = vec![(String::new(), note)],
             }
@@ -375,12 +378,11 @@ impl Conductor<'_> {
     fn residue(&self, traces: &Traces) -> Vec<String> {
         let mut left = traces.removed(LATE);
         match self.hosts.connect() {
-            Ok((runtime, mut fleet)) => {
-                let answers = runtime.block_on(fleet.ask_all(LIMIT, |_| Some(Request::Residue)));
+            Ok(mut fleet) => {
+                let answers = self.runtime.block_on(fleet.ask_all(LIMIT, |_| Some(runner::call::residue())));
                 for (host, answer) in answers {
                     match answer {
-                        Ok(Reply::Residue(notes)) => left.extend(notes.iter().map(|n| format!("{host}: {n}"))),
-                        Ok(_) => {}
+                        Ok(notes) => left.extend(notes.iter().map(|n| format!("{host}: {n}"))),
                         Err(note) => left.push(format!("{host}: {note}")),
                     }
                 }

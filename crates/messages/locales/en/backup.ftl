@@ -11,10 +11,10 @@ backup-binlogs = binary logs of { $host }: continuous from { $from } to { $to }
 backup-taken = { $backup } was created on { $host } in { $seconds } s: { $size } stored, { $raw } when restored
 backup-verified = verified by a test restore in { $seconds } s: { counted-tables } with { counted-rows }, all intact
 backup-removed = { $backup } was deleted by the retention policy (`keep`): newer backups cover its period
-backup-unverified = { $backup } has not been verified by a test restore and may not be restorable. Verify it with `quorate db restore { $backup }`.
+note-backup-unverified = { $backup } has not been verified by a test restore and may not be restorable. Verify it with `quorate db restore { $backup }`.
 backup-diverged = the backup is from a diverged Galera member, so its rows may differ from those of the majority
 backup-may-lack = may be missing writes: the primary was unreachable
-backup-without-primary = This backup may be missing writes: { $host } could not reach a primary and backed up its local data. It does not count as a recent backup. Create another when `quorate db status` shows { $host } replicating again.
+note-backup-without-primary = This backup may be missing writes: { $host } could not reach a primary and backed up its local data. It does not count as a recent backup. Create another when `quorate db status` shows { $host } replicating again.
 
 backup-stage-copy = copying
 backup-stage-catch-up = waiting up to an hour for the replica to catch up
@@ -34,25 +34,25 @@ age-days = { counted-days }
 restore-column-schema = SCHEMA
 restore-column-tables = TABLES
 restore-column-rows = ROWS
-restore-as-backed-up = as of the backup
-restore-target-time = recovery target: { $time }
-restore-target-latest = recovery target: the end of the binary logs
-restore-target-gtid = recovery target: GTID { $gtid }, inclusive
+note-restore-as-backed-up = as of the backup
+note-restore-target-time = recovery target: { $at }
+note-restore-target-latest = recovery target: the end of the binary logs
+note-restore-target-gtid = recovery target: GTID { $gtid }, inclusive
 restore-done = { $backup } was restored on { $host } in { $seconds } s, { counted-tables-present } intact, and the scratch instance was removed; last transaction: { $gtid }
 restore-replayed = { counted-binlogs-applied } applied; the last transaction was committed at { $at }
 backup-goes-on = The operation will run to completion on { $host }. Press Ctrl-C again to stop waiting, and check the result with `quorate status`.
 restore-needs-lead = This command must keep running to make { $host } the primary for loading and then switch back. Press Ctrl-C again to exit anyway: the data may not be loaded, or { $host } may remain the primary. Check `quorate db status` afterwards.
 restore-saved = the state before the restore is saved in { $backup }
 restore-loaded = loaded into the live database as { $schema }
-restore-load-warning =
+note-restore-load-warning =
     { $backup } will be restored into a scratch instance ({ $until }). Its schema { $schema } is then loaded into the live database as { $under }, which must not contain tables. Existing data is not modified.
-restore-replace-warning =
+note-restore-replace-warning =
     { $backup } will be restored into a scratch instance ({ $until }), and the live database will be backed up. The restored { $schema } then replaces the live { $under }, which is DROPPED.
     Applications see either the current or the restored { $under }, never a mixture. Stop them first: writes made in the meantime survive only in the new backup and the binary logs that follow it.
 restore-question = Continue? (yes/no)
 files-list-empty = There are no shared storage backups yet. Create one with `quorate storage backup`.
 files-verified = verified by reading it back; files and directories: { $entries }
 files-restored = { $backup } was restored to { $path } on { $host }. Other files were not modified. Move the files you need into place, and delete the rest
-files-of-another = This is the latest backup of the current cluster. The latest backup of an earlier cluster with the same name is { $name }.
+note-files-of-another = This is the latest backup of the current cluster. The latest backup of an earlier cluster with the same name is { $name }.
 files-missed = paths that were moved or deleted during the backup and may be missing: { $count }
 files-restored-missed = Some paths were moved or deleted during this backup ({ $count }, listed in { $list }). They and their contents are missing or zero-filled: restore them from another backup.

@@ -15,7 +15,7 @@ note-preflight-data-unwanted = { $unit } holds data on this host, but the cluste
        *[other] roles
     }
 note-preflight-data-of-former = this host was removed from the cluster but still has its old { $unit }. Clean it first: `quorate node clean { $host }={ $address }`
-file-differs = This file differs from the last applied configuration (revision { $generation }). Health is reported for the applied configuration; run `quorate plan` to see the pending changes.
+note-file-differs = This file differs from the last applied configuration (revision { $generation }). Health is reported for the applied configuration; run `quorate plan` to see the pending changes.
 note-file-not-applied = this file differs from the last applied configuration (revision { $generation }), so it does not describe the running cluster. Run `quorate apply` first, or use the applied file
 
 ## What hosts still lack of the file that was applied last
@@ -72,31 +72,31 @@ note-settling = waiting up to { $seconds } s for the cluster to become healthy{ 
 
 ## Hosts that come and leave
 
-node-remove = { $hosts } will be removed from the cluster. Active roles move to other hosts, then everything that `apply` installed is stopped and removed. Database data and shared files stay on disk.
-node-remove-lost = { $hosts } will be treated as permanently lost. Wipe it before you power it on again: otherwise it would still act as a cluster member and could claim the cluster's addresses.
-node-successor = Then { $host } ({ $address }) will join.
-node-successor-first = { $host } ({ $address }) will join first, then { $former } will be removed.
-node-backup = Backups have moved to another host. Creating the first backup there.
+note-node-remove = { $hosts } will be removed from the cluster. Active roles move to other hosts, then everything that `apply` installed is stopped and removed. Database data and shared files stay on disk.
+note-node-remove-lost = { $hosts } will be treated as permanently lost. Wipe it before you power it on again: otherwise it would still act as a cluster member and could claim the cluster's addresses.
+note-node-successor = Then { $host } ({ $address }) will join.
+note-node-successor-first = { $host } ({ $address }) will join first, then { $former } will be removed.
+note-node-backup = Backups have moved to another host. Creating the first backup there.
 note-node-no-backup = the hosts were removed, but { $to } has no backup yet. Fix the error above, then take each configured kind of backup: `quorate db backup` (database), `quorate storage backup` (shared storage), `quorate snapshot take` (etcd). { $stays ->
         [lost] Earlier backups were lost with { $from }, unless { $path } was on remote storage
        *[other] Earlier backups are still in { $path } on { $from }
     }
 note-remove-hands-over = switching the database primary from { $host } to { $to }: clients must reconnect
-node-after-that = After that:
-node-leaves = { $host } will be removed from: { $groups }.
-node-successor-copies = { $host } will copy the database after that, because the database already has its maximum number of hosts.
+note-node-after-that = After that:
+note-node-leaves = { $host } will be removed from: { $componentList }.
+note-node-successor-copies = { $host } will copy the database after that, because the database already has its maximum number of hosts.
 note-node-other-successor = the replacement of { $host } by { $successor } is incomplete. Rerun the original command to finish it, or cancel it with `quorate node remove { $successor }` (add `--lost` if that host is gone)
 note-node-not-joined = { $successor } has not finished joining, so { $host } was not removed. Rerun this command to resume, or cancel with `quorate node remove { $successor }` (add `--lost` if that host is gone)
 note-replacement-not-ended = the replacement of { $host } by { $successor } is incomplete. To resume, rerun the same `quorate node replace` or `quorate apply --remove-hosts`. To cancel, run `quorate node remove { $successor }` with a cluster file that lists { $host }
-node-had-outside-key = { $hosts } held a private key for these servers, which is deleted from its disk. Cluster hosts will reject that key, but external clients accept it as long as they trust the same root CA. If copies of the disks exist, run `quorate secret rotate --authorities` afterwards and distribute the new root CA.
-node-had-passwords = Cluster passwords are not rotated and may remain on the disks of { $hosts }. If those disks could be exposed, run `quorate secret rotate --all` afterwards.
-node-then-authorities = The certificate authorities (CAs) will then be rotated on all hosts; `--keep-authorities` skips this. Servers that use them restart one at a time, which temporarily lowers the failure tolerance by one. Back up the new `root-ca.key` afterwards.
-node-rotation-postponed = The CAs cannot be rotated while { $hosts } is unreachable. Run `quorate secret rotate --authorities` when it is back.
-node-plan-apply = The new cluster file will then be applied:
-node-remove-refused = Removing { $hosts } would make the cluster file invalid, as shown below. Replace the host with `quorate node replace HOST NAME=ADDRESS`, or remove several hosts at once with `quorate node remove HOST,HOST`. Add `--lost` for permanently lost hosts.
-node-removed = The hosts were removed. Reconfiguring the remaining hosts.
-node-keys-kept = CA rotation was skipped as requested, so the certificates of { $hosts } remain valid. If its disks could be exposed, invalidate them with `quorate secret rotate --authorities`.
-node-keys-deleted = The private keys on { $hosts } were deleted. If copies of its disks exist, such as VM snapshots, invalidate the keys with `quorate secret rotate --authorities`.
+note-node-had-outside-key = { $hosts } held a private key for these servers, which is deleted from its disk. Cluster hosts will reject that key, but external clients accept it as long as they trust the same root CA. If copies of the disks exist, run `quorate secret rotate --authorities` afterwards and distribute the new root CA.
+note-node-had-passwords = Cluster passwords are not rotated and may remain on the disks of { $hosts }. If those disks could be exposed, run `quorate secret rotate --all` afterwards.
+note-node-then-authorities = The certificate authorities (CAs) will then be rotated on all hosts; `--keep-authorities` skips this. Servers that use them restart one at a time, which temporarily lowers the failure tolerance by one. Back up the new `root-ca.key` afterwards.
+note-node-rotation-postponed = The CAs cannot be rotated while { $hosts } is unreachable. Run `quorate secret rotate --authorities` when it is back.
+note-node-plan-apply = The new cluster file will then be applied:
+note-node-remove-refused = Removing { $hosts } would make the cluster file invalid, as shown below. Replace the host with `quorate node replace HOST NAME=ADDRESS`, or remove several hosts at once with `quorate node remove HOST,HOST`. Add `--lost` for permanently lost hosts.
+note-node-removed = The hosts were removed. Reconfiguring the remaining hosts.
+note-node-keys-kept = CA rotation was skipped as requested, so the certificates of { $hosts } remain valid. If its disks could be exposed, invalidate them with `quorate secret rotate --authorities`.
+note-node-keys-deleted = The private keys on { $hosts } were deleted. If copies of its disks exist, such as VM snapshots, invalidate the keys with `quorate secret rotate --authorities`.
 node-ok-to-stop = { $hosts } can be stopped now without causing an outage.
 note-remove-begins = removing { $host }
 note-remove-host-silent = { $host } is unreachable. Power it on so that it can be removed gracefully. If it is permanently lost, add `--lost` to `node remove` or `node replace`
@@ -112,7 +112,7 @@ note-remove-no-heir = cannot remove { $host }: it is the database primary, and n
 note-node-unknown = { $host } is not in the cluster. Hosts: { $hosts }
 note-clean-belongs = { $host } ({ $address }) is still a cluster member. Remove it with `quorate node remove { $host }`, or, if it is permanently lost, run `quorate node replace --lost { $host } NAME=ADDRESS`
 note-clean-nobody-tells = cannot determine whether { $host } is still a cluster member: too few control hosts are reachable. Bring a majority online, then retry
-node-clean = All services and files that cluster { $cluster } left on { $host } will be removed, except database data and shared files.
+note-node-clean = All services and files that cluster { $cluster } left on { $host } will be removed, except database data and shared files.
 node-clean-nothing = Nothing to clean: { $host } has no resources of cluster { $cluster }.
 node-clean-data-stay = No data was deleted, because its owner can no longer be determined. If { $path } still exists, delete it manually.
 note-node-there-already = { $host } is already in the cluster file. If it has not joined yet, run `quorate apply`
@@ -124,10 +124,10 @@ note-node-file-changed = { $path } was modified while this command was running a
 note-node-role = unknown role “{ $role }”. Roles: { $roles }
 note-node-address = invalid host “{ $host }”: expected NAME=ADDRESS, such as node4=10.88.0.14
 note-node-by-hand = cannot edit the host list in { $path } automatically: it uses YAML features such as a bracketed list or a shared anchor. Edit it manually, then run `quorate apply` to add hosts or `quorate node remove HOST` to remove them
-node-to-galera = The single database server becomes the first member of a Galera cluster (`galera: {"{}"}`). For a primary with replicas, set `replication: {"{}"}` instead before you apply the file.
+note-node-to-galera = The single database server becomes the first member of a Galera cluster (`galera: {"{}"}`). For a primary with replicas, set `replication: {"{}"}` instead before you apply the file.
 node-added = Added the hosts to { $path }. Run `quorate apply` to deploy them.
-node-never-applied = { $hosts } was never deployed, so only the cluster file was changed.
-node-not-added = { $path } is unchanged.
+note-node-never-applied = { $hosts } was never deployed, so only the cluster file was changed.
+note-node-not-added = { $path } is unchanged.
 node-file-then = { $path }, after the change
 node-remove-stopping = Finishing the removal of the current host. Press Ctrl-C again to exit immediately
 note-remove-stopped = interrupted between two hosts. Resume with `quorate node remove { $hosts }`
@@ -156,37 +156,37 @@ maintenance-entered = { $hosts } is in maintenance and can be stopped. Its activ
 node-drained = { $hosts } is drained: its active roles have moved to other hosts. To undo this, run `quorate node undrain { $word }`
 maintenance-left = { $hosts } can take active roles again; roles that moved are not moved back. Replicas may still be catching up: run `quorate node ok-to-stop` before you stop the next host.
 maintenance-was-not = { $hosts } was neither in maintenance nor drained.
-note-maintenance-still-leads = { $host } still holds { $what }: no other host can take over yet. Check `quorate status` for unhealthy or drained hosts. The role moves as soon as possible; to cancel, run `quorate { $ends } { $hosts }`
+note-maintenance-still-leads = { $host } still holds { $leads }: no other host can take over yet. Check `quorate status` for unhealthy or drained hosts. The role moves as soon as possible; to cancel, run `quorate { $ends } { $hosts }`
 note-drain-nobody-left = no host would be left to take over
 note-maintenance-yields = this host is in maintenance and yields its active roles to other hosts
 note-host-maintenance = { $host } is in maintenance (since { $since }, by { $by }): it takes no active roles, and member-down alerts are silenced. When it is back, run `quorate maintenance exit { $host }`
 note-db-switchover-to = cluster file { $host } not found. To specify the new primary, use `--to { $host }`
 note-db-successor-rests = { $host } cannot become the primary: it is in maintenance or drained. Run `quorate { $ends } { $host }` first
 maintenance-ended-too = { $hosts } has also left maintenance: its alerts are active again, and rolling restarts may rely on it.
-stop-has-backups = { $host } holds the backup directory: backups and restores are unavailable while it is stopped.
+note-stop-has-backups = { $host } holds the backup directory: backups and restores are unavailable while it is stopped.
 note-host-drained = { $host } is drained (since { $since }, by { $by }): it takes no active roles. To undo this, run `quorate node undrain { $host }`
 
 ## Upgrades and reboots
 
-upgrade-looking = Checking all hosts for updates
-upgrade-newest = The engines are up to date with the hosts' package sources.
-upgrade-image-same = The hosts already use this engine image. Build a newer one with `quorate engines build`.
+note-upgrade-looking = Checking all hosts for updates
+note-upgrade-newest = The engines are up to date with the hosts' package sources.
+note-upgrade-image-same = The hosts already use this engine image. Build a newer one with `quorate engines build`.
 note-upgrade-image-whole = an engine image upgrades all engines on all hosts: omit `--engine` and `--hosts`
-upgrade-backup = Creating a backup before the upgrade
-upgrade-no-reboot = No host needs a reboot.
-upgrade-wants-reboot = { $host } needs a reboot: { $why }
-upgrade-plan-backup = A backup will be taken before the first host is upgraded.
-upgrade-plan-reboots = These hosts will be rebooted one at a time, each lowering the failure tolerance while it is down: { $hosts }
+note-upgrade-backup = Creating a backup before the upgrade
+note-upgrade-no-reboot = No host needs a reboot.
+note-upgrade-wants-reboot = { $host } needs a reboot: { $why }
+note-upgrade-plan-backup = A backup will be taken before the first host is upgraded.
+note-upgrade-plan-reboots = These hosts will be rebooted one at a time, each lowering the failure tolerance while it is down: { $hosts }
 note-upgrade-reboot-unknown = cannot determine whether { $host } needs a reboot: { $error }. Fix this, then retry
 note-upgrade-hosts-unchecked = cannot check unreachable hosts for upgrades and pending reboots. Restore access and retry, or select the others with --hosts
 note-reboot-needs-all = cannot reboot several hosts while another is unreachable. Restore access and retry, or reboot one host per command
-upgrade-then-reboot = For a rolling reboot: `quorate node reboot { $hosts }`
+note-upgrade-then-reboot = For a rolling reboot: `quorate node reboot { $hosts }`
 reboot-question = Rolling reboot of { $hosts }? [y/N]
-reboot-ends-maintenance = { $host } is in maintenance or drained, and will return to service after the reboot
+note-reboot-ends-maintenance = { $host } is in maintenance or drained, and will return to service after the reboot
 note-upgrade-no-such-engine = this cluster does not run { $engine }. Engines: { $known }
-reboot-begun = rebooting { $host }
-reboot-done = { $host } is back, and the cluster is healthy.
-reboot-done-degraded = { $host } is back. The cluster still has problems from before the reboot; see `quorate status`.
+note-reboot-begun = rebooting { $host }
+note-reboot-done = { $host } is back, and the cluster is healthy.
+note-reboot-done-degraded = { $host } is back. The cluster still has problems from before the reboot; see `quorate status`.
 note-upgrade-of-image = this cluster uses an engine image. Build a newer one with `quorate engines build`, then run `quorate upgrade --engines IMAGE`. For pending reboots, run `quorate upgrade --reboot`
 note-upgrade-no-source = cannot check for updates: { $host } failed to fetch its package lists ({ $error }). Check /etc/apt and connectivity to the package sources
 note-upgrade-unsaved = skipping the pre-upgrade backup: backups are not configured
@@ -218,4 +218,4 @@ note-node-replaced-already = the cluster file already lists { $successor } inste
 note-run-tries-again = checking the hosts again to retry the failed steps (attempt { $pass } of { $passes }); press Ctrl-C to stop
 note-plan-address-known = the platform may have been installed with { $from }: update its settings and certificates too
 note-plan-address-left = Quorate will release { $vip }: the address is unreachable until the platform claims it
-maintenance-platform = The platform manages { $vip } and moves it when its current host is stopped.
+note-maintenance-platform = The platform manages { $vip } and moves it when its current host is stopped.

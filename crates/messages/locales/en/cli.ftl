@@ -40,13 +40,13 @@ apply-stopping = { $steps ->
         [0] Stopping: no step is running.
        *[other] Stopping after { counted-steps } in progress.
     } Press Ctrl-C again to exit immediately; the run lock then expires within 20 s.
-apply-first-part = This is the first of two plans. Kubernetes, storage and services follow when the bundle has been pushed.
+note-apply-first-part = This is the first of two plans. Kubernetes, storage and services follow when the bundle has been pushed.
 apply-unchanged = nothing to change, { $seconds } s
 apply-done = { counted-done } done in { $seconds } s; log in { $directory }
 apply-incomplete = { $done } of { counted-total } done in { $seconds } s. Fix the errors above, then run `quorate apply` to resume. Log in { $directory }
 apply-part-stopped = { $done } of { counted-total } done in { $seconds } s. Log in { $directory }
 apply-stopped = { $done } of { counted-total } done in { $seconds } s, then stopped. Run `quorate apply` to resume. Log in { $directory }
-apply-stopped-before = Stopped.
+note-apply-stopped-before = Stopped.
 step-skipped = not started, because { $needs } did not complete
 
 destroy-question = This removes { $cluster } from all its hosts. Type the cluster's name to continue:
@@ -125,14 +125,14 @@ db-role-fencing = fencing itself ({ $why })
 db-role-starting = starting
 db-role-silent = not responding
 db-role-uncoordinated = (no recent response from etcd)
-db-switched = { $host } is primary now ({ $seconds } s)
-db-switching = waiting up to { $seconds } s for { $host } to catch up; { $primary } accepts writes until then
-db-switched-alone = there is no synchronous replica yet, so no host can take over from { $host }. Check `quorate db status` before you stop a host
-db-forced = { $host } is primary now after a forced failover ({ $seconds } s). Check your applications for missing writes.
-db-reinitialised = { $host } was reinitialized from the primary and is replicating again ({ $seconds } s)
-db-failover-warning =
+note-db-switched = { $host } is primary now ({ $seconds } s)
+note-db-switching = waiting up to { $seconds } s for { $host } to catch up; { $primary } accepts writes until then
+note-db-switched-alone = there is no synchronous replica yet, so no host can take over from { $host }. Check `quorate db status` before you stop a host
+note-db-forced = { $host } is primary now after a forced failover ({ $seconds } s). Check your applications for missing writes.
+note-db-reinitialised = { $host } was reinitialized from the primary and is replicating again ({ $seconds } s)
+note-db-failover-warning =
     Automatic failover has not happened because it could lose data. Acknowledged writes are on the last primary, { $primary }, or on its synchronous replicas: { $sync }.
     Promoting { $host } (log position { $log }) permanently discards every acknowledged write that it is missing. Unresponsive hosts: { $silent }.
     To avoid data loss, bring { $primary } or a synchronous replica online instead; the database then recovers automatically.
-db-reinit-warning = The data on { $host } will be replaced with a copy from the primary. The current data is kept as .quorate-old in the data directory until the next reinitialization.
+note-db-reinit-warning = The data on { $host } will be replaced with a copy from the primary. The current data is kept as .quorate-old in the data directory until the next reinitialization.
 db-go-on = Continue? (yes/no)

@@ -88,7 +88,7 @@ note-secret-unknown = unknown account { $name }. Accounts: { $known }
 note-plan-unreadable = { $path } is not a saved plan: { $error }. Create one with `quorate plan -o`
 note-plan-outdated = the saved plan is out of date: the hosts or the cluster file have changed. Review and save a new one with `quorate plan`
 note-apply-declined = the plan was not confirmed. Use --yes in non-interactive sessions
-note-not-deployable-yet = this version of Quorate cannot deploy: { $what }. `survive` can analyze this cluster file, but `apply` rejects it. Remove the feature, or wait for a release that supports it
+note-not-deployable-yet = this version of Quorate cannot deploy: { $placements }. `survive` can analyze this cluster file, but `apply` rejects it. Remove the feature, or wait for a release that supports it
 note-destroy-yes-file = --yes expects the cluster name. Run `quorate destroy { $file } --yes NAME`
 note-destroy-declined = destroying { $cluster } requires confirmation: type its name, or pass --yes { $cluster }
 note-selection-unknown = `{ $name }` does not match a component, host, step or step number. Components, in step order: { $components }. Hosts: { $hosts }
@@ -229,7 +229,6 @@ note-db-order-not-done = the request was accepted but has not completed after { 
 note-db-order-lags = { $host } is still { $lag } s behind after { $seconds } s, so { $primary } remains the primary. Check { $host } for long transactions or locks (`SHOW PROCESSLIST`), and retry when `quorate db status` shows no lag
 note-db-not-replicated = this command requires a database with primary/replica replication (`database: replication`). For the state of this database, run `quorate status`
 note-db-verify-no-copies = this command requires a database with several copies (`database: galera` or `database: replication`)
-note-host-odd-answer = unexpected response from { $host }: its agent is a different version. Run `quorate apply`
 
 note-restore-declined = loading into the live database requires confirmation: answer yes, or pass --yes
 note-block-without-end = cannot update { $path }: the end marker of Quorate's block is missing. Restore `{ $line }` above any lines of your own

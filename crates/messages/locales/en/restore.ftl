@@ -3,9 +3,9 @@
 backup-stage-logs = reading earlier binary logs
 backup-progress-of = { $bytes } of about { $total }
 
-restore-load-tables-warning =
+note-restore-load-tables-warning =
     { $backup } will be restored into a scratch instance ({ $until }). { $schema } is then loaded into the live database as { $under }, without its foreign keys and triggers. Existing data is not modified.
-restore-replace-tables-warning =
+note-restore-replace-tables-warning =
     { $backup } will be restored into a scratch instance ({ $until }), and the live database will be backed up. The restored { $schema }, with its foreign keys and triggers, then replaces { $under }, which is DROPPED.
     Applications see either the current or the restored table, never a mixture. Stop them first: writes made in the meantime survive only in the new backup and the binary logs that follow it.
 restore-dangling = { $rows } rows of { $table } refer to missing rows in { $refers }: the two tables are now from different points in time
@@ -20,7 +20,7 @@ note-restore-left-empty = An interrupted restore left empty staging schemas: { $
 note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate db restore` would start over.
 note-restore-failed = The last restore of { $what } failed: { $error }
 note-host-restoring = cannot drain, stop or remove { $host }: it is restoring { $what }. Retry when the restore has finished
-restore-cannot-promote = The backup host must become the primary to load data, but the switchover is not possible.
+note-restore-cannot-promote = The backup host must become the primary to load data, but the switchover is not possible.
 note-restore-left-replaced = { $what } holds the data that a restore replaced. The next `quorate db restore` that loads data drops it, after verifying that it is backed up.
 restore-ended = { $schema } is in the live database: completed an earlier restore that was interrupted after loading it
 restore-open-to = accounts with access: { $accounts }
@@ -34,4 +34,4 @@ backup-stage-change = replacing the live tables
 backup-stage-settle = completing an interrupted restore
 backup-column-reaches = CAN BE RESTORED UP TO
 backup-hole = Point-in-time recovery is not possible between { $from } and { $to }: binary logs are missing.
-restore-may-lack = { $backup } may be missing writes: { $host } could not reach a primary during the backup, so the data may be older than its timestamp. List other backups with `quorate db backup --list`.
+note-restore-may-lack = { $backup } may be missing writes: { $host } could not reach a primary during the backup, so the data may be older than its timestamp. List other backups with `quorate db backup --list`.

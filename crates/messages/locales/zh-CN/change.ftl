@@ -15,7 +15,7 @@ note-preflight-data-unwanted = { $unit } 在此主机上存有数据，但集群
        *[other] 重新加入
     }
 note-preflight-data-of-former = 此主机已从集群移除，但仍残留旧的 { $unit }。请先清理：`quorate node clean { $host }={ $address }`
-file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
+note-file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
 note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），与运行中的集群不符：请先运行 `quorate apply`，或改用已部署的文件
 
 ## 主机尚缺少最近应用的文件中的哪些内容
@@ -69,31 +69,31 @@ note-settling = 最多等待 { $seconds } 秒，直到集群健康{ $host ->
 
 ## 主机的加入与移出
 
-node-remove = { $hosts } 将从集群中移除：其活动角色先切换到其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
-node-remove-lost = { $hosts } 将被视为永久丢失。再次开机前请先清除其数据，否则它仍会以集群成员身份运行，并可能抢占集群地址。
-node-successor = 随后 { $host }（{ $address }）加入。
-node-successor-first = { $host }（{ $address }）先加入，然后移除 { $former }。
-node-backup = 备份现在改在另一台主机上进行，因此先在那里做第一次备份。
+note-node-remove = { $hosts } 将从集群中移除：其活动角色先切换到其他主机，然后停止并移除 `apply` 在其上创建的全部内容。数据库的数据和共享文件保留在磁盘上。
+note-node-remove-lost = { $hosts } 将被视为永久丢失。再次开机前请先清除其数据，否则它仍会以集群成员身份运行，并可能抢占集群地址。
+note-node-successor = 随后 { $host }（{ $address }）加入。
+note-node-successor-first = { $host }（{ $address }）先加入，然后移除 { $former }。
+note-node-backup = 备份现在改在另一台主机上进行，因此先在那里做第一次备份。
 note-node-no-backup = 主机已移除，但 { $to } 上还没有备份。请处理上面的问题，然后创建已配置的每一类备份：`quorate db backup`（数据库）、`quorate storage backup`（共享存储）、`quorate snapshot take`（etcd）。{ $stays ->
         [lost] 以前的备份已随 { $from } 丢失，除非 { $path } 位于远程存储上
        *[other] 以前的备份仍在 { $from } 的 { $path } 中
     }
 note-remove-hands-over = { $host } 将主库切换到 { $to }：客户端需要重新连接
-node-after-that = 之后：
-node-leaves = { $host } 将退出以下各组：{ $groups }。
-node-successor-copies = 随后 { $host } 复制数据库；因为当前数据库主机数已达上限。
+note-node-after-that = 之后：
+note-node-leaves = { $host } 将退出以下各组：{ $componentList }。
+note-node-successor-copies = 随后 { $host } 复制数据库；因为当前数据库主机数已达上限。
 note-node-other-successor = 用 { $successor } 替换 { $host } 的操作尚未完成。请用同一条命令完成它，或先放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
 note-node-not-joined = { $successor } 尚未完全加入，因此 { $host } 暂时保留。要继续，请再次运行同一条命令。要放弃：`quorate node remove { $successor }`，它已丢失时加上 `--lost`
 note-replacement-not-ended = 用 { $successor } 替换 { $host } 的操作尚未完成。要继续，请再次运行同一条 `quorate node replace` 或 `quorate apply --remove-hosts`。要放弃：用仍含 { $host } 的文件运行 `quorate node remove { $successor }`
-node-had-outside-key = { $hosts } 曾持有这些服务器的密钥。集群内的主机将拒绝它；外部客户端只要仍信任该根证书，就会接受它。该密钥会在其上删除。如果它的磁盘还有副本，请随后运行 `quorate secret rotate --authorities`，并把新的根证书交给这些客户端。
-node-had-passwords = 集群的各个密码不变，而 { $hosts } 的磁盘上可能存有它们。如果这些磁盘存在泄露风险，请随后运行 `quorate secret rotate --all`。
-node-then-authorities = 随后在所有主机上轮换 CA（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
-node-rotation-postponed = { $hosts } 无法连接时不能轮换 CA。请在它恢复后运行 `quorate secret rotate --authorities`。
-node-plan-apply = 随后将应用新的集群文件：
-node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
-node-removed = 主机已移除，正在更新其余主机的配置。
-node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它的磁盘存在泄露风险，`quorate secret rotate --authorities` 可以让这些证书失效。
-node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
+note-node-had-outside-key = { $hosts } 曾持有这些服务器的密钥。集群内的主机将拒绝它；外部客户端只要仍信任该根证书，就会接受它。该密钥会在其上删除。如果它的磁盘还有副本，请随后运行 `quorate secret rotate --authorities`，并把新的根证书交给这些客户端。
+note-node-had-passwords = 集群的各个密码不变，而 { $hosts } 的磁盘上可能存有它们。如果这些磁盘存在泄露风险，请随后运行 `quorate secret rotate --all`。
+note-node-then-authorities = 随后在所有主机上轮换 CA（`--keep-authorities` 则不更换）。信任它们的服务器逐台重启，其间可容忍故障数减一。届时需要保管新的 `root-ca.key`。
+note-node-rotation-postponed = { $hosts } 无法连接时不能轮换 CA。请在它恢复后运行 `quorate secret rotate --authorities`。
+note-node-plan-apply = 随后将应用新的集群文件：
+note-node-remove-refused = 去掉 { $hosts } 之后集群文件会有错误，见下文。可以用 `quorate node replace 主机 名称=地址` 换上新主机，或一次指明所有要离开的主机：`quorate node remove 主机,主机`。主机已永久丢失时加上 `--lost`。
+note-node-removed = 主机已移除，正在更新其余主机的配置。
+note-node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它的磁盘存在泄露风险，`quorate secret rotate --authorities` 可以让这些证书失效。
+note-node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
 node-ok-to-stop = 现在可以停止 { $hosts }，不会造成服务中断。
 note-remove-begins = 正在移除 { $host }
 note-remove-host-silent = 无法连接 { $host }。请开机，以便平滑移除；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
@@ -109,7 +109,7 @@ note-remove-no-heir = 无法移除 { $host }：它是主库，且没有其他主
 note-node-unknown = { $host } 不是集群的主机；集群的主机有 { $hosts }
 note-clean-belongs = { $host }（{ $address }）属于集群：`quorate node remove { $host }` 可将其移出；如果它已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替
 note-clean-nobody-tells = 能连接的控制主机太少，无法确定 { $host } 是否仍属于集群。请先恢复其中的多数，再执行同一条命令
-node-clean = 将清除集群 { $cluster } 在 { $host } 上残留的所有服务和文件，数据库数据和共享文件除外。
+note-node-clean = 将清除集群 { $cluster } 在 { $host } 上残留的所有服务和文件，数据库数据和共享文件除外。
 node-clean-nothing = { $host } 上没有集群 { $cluster } 的任何内容。
 node-clean-data-stay = 未删除任何数据：该主机上已没有能证明数据归属的记录。如果 { $path } 仍在，请手动删除。
 note-node-there-already = 文件中已有 { $host }：如果它还没有加入，`quorate apply` 会让它加入
@@ -121,10 +121,10 @@ note-node-file-changed = 本命令运行期间 { $path } 已被修改，因此�
 note-node-role = 未知角色“{ $role }”；可用的角色有 { $roles }
 note-node-address = 主机“{ $host }”无效：格式应为 NAME=ADDRESS，例如 node4=10.88.0.14
 note-node-by-hand = 无法自动修改 { $path } 中的主机列表：其中使用了方括号列表、共享锚点等 YAML 语法。请手工编辑。之后 `quorate apply` 会加入新主机，`quorate node remove 主机` 会移除文件中已没有的主机
-node-to-galera = 单台数据库服务器将成为 Galera 集群的第一个成员（`galera: {"{}"}`）。若要主从复制，请在应用文件之前把它改为 `replication: {"{}"}`。
+note-node-to-galera = 单台数据库服务器将成为 Galera 集群的第一个成员（`galera: {"{}"}`）。若要主从复制，请在应用文件之前把它改为 `replication: {"{}"}`。
 node-added = 新主机已写入 { $path }；运行 `quorate apply` 后才会加入。
-node-never-applied = 含有 { $hosts } 的文件从未应用过，因此只修改了文件。
-node-not-added = { $path } 已恢复原样。
+note-node-never-applied = 含有 { $hosts } 的文件从未应用过，因此只修改了文件。
+note-node-not-added = { $path } 已恢复原样。
 node-file-then = { $path }（改动之后）
 node-remove-stopping = 正在完成当前主机的移出；再次按 Ctrl-C 立即退出
 note-remove-stopped = 已在两台主机之间停止；`quorate node remove { $hosts }` 会从那里继续
@@ -153,37 +153,37 @@ maintenance-entered = { $hosts } 已进入维护模式，可以停机。其活�
 node-drained = { $hosts } 已排空，其活动角色已迁移到其他主机。如需撤销，请运行 `quorate node undrain { $word }`
 maintenance-left = { $hosts } 可以重新承担活动角色，已迁走的角色不会迁回。副本可能仍在追赶：处理下一台主机之前请先运行 `quorate node ok-to-stop`。
 maintenance-was-not = { $hosts } 既不在维护中，也未排空。
-note-maintenance-still-leads = { $host } 仍在承担：{ $what }。目前没有其他主机能接管：请查看 `quorate status`，以及还有哪些主机已排空。一旦有主机能接管就会切换；`quorate { $ends } { $hosts }` 可以撤销
+note-maintenance-still-leads = { $host } 仍在承担：{ $leads }。目前没有其他主机能接管：请查看 `quorate status`，以及还有哪些主机已排空。一旦有主机能接管就会切换；`quorate { $ends } { $hosts }` 可以撤销
 note-drain-nobody-left = 没有剩余主机可以接管
 note-maintenance-yields = 此主机处于维护模式，活动角色由其他主机承担
 note-host-maintenance = { $host } 自 { $since } 起处于维护模式（{ $by }）：不承担活动角色，成员故障告警已静默。恢复后请运行：`quorate maintenance exit { $host }`
 note-db-switchover-to = 没有名为 { $host } 的文件。新的主库请用 `--to { $host }` 指定
 note-db-successor-rests = { $host } 正在维护或已排空，不能成为主库。请先运行 `quorate { $ends } { $host }`
 maintenance-ended-too = { $hosts } 原本处于维护模式，现已一并结束：告警会重新计入它，其他主机的重启也可能依赖它。
-stop-has-backups = 备份存放在 { $host } 的目录中：它关机期间，无法备份，也无法恢复。
+note-stop-has-backups = 备份存放在 { $host } 的目录中：它关机期间，无法备份，也无法恢复。
 note-host-drained = { $host } 自 { $since } 起已排空（{ $by }）：不承担活动角色。如需撤销，请运行 `quorate node undrain { $host }`
 
 ## 升级与重启
 
-upgrade-looking = 正在所有主机上查找新版本
-upgrade-newest = 引擎已是各主机软件源提供的最新版本。
-upgrade-image-same = 各主机已在使用该镜像中的引擎。`quorate engines build` 可构建更新的镜像。
+note-upgrade-looking = 正在所有主机上查找新版本
+note-upgrade-newest = 引擎已是各主机软件源提供的最新版本。
+note-upgrade-image-same = 各主机已在使用该镜像中的引擎。`quorate engines build` 可构建更新的镜像。
 note-upgrade-image-whole = 引擎镜像会升级所有主机上的全部引擎：请去掉 `--engine` 和 `--hosts`
-upgrade-backup = 正在创建升级前备份
-upgrade-no-reboot = 没有主机需要重启。
-upgrade-wants-reboot = { $host } 需要重启：{ $why }
-upgrade-plan-backup = 升级第一台主机之前将先做备份。
-upgrade-plan-reboots = 将逐台重启以下主机，每台停机期间可容忍故障数会降低：{ $hosts }
+note-upgrade-backup = 正在创建升级前备份
+note-upgrade-no-reboot = 没有主机需要重启。
+note-upgrade-wants-reboot = { $host } 需要重启：{ $why }
+note-upgrade-plan-backup = 升级第一台主机之前将先做备份。
+note-upgrade-plan-reboots = 将逐台重启以下主机，每台停机期间可容忍故障数会降低：{ $hosts }
 note-upgrade-reboot-unknown = 无法确定 { $host } 是否需要重启：{ $error }。请解决后重试
 note-upgrade-hosts-unchecked = 无法检查连接不上的主机是否需要升级或重启。请恢复访问后重试，或用 --hosts 选择其余主机
 note-reboot-needs-all = 有主机无法连接时不能重启多台主机。请恢复访问后重试，或每条命令只重启一台主机
-upgrade-then-reboot = 滚动重启：`quorate node reboot { $hosts }`
+note-upgrade-then-reboot = 滚动重启：`quorate node reboot { $hosts }`
 reboot-question = 滚动重启 { $hosts }？[y/N]
-reboot-ends-maintenance = { $host } 正在维护或已排空：它重启完成后该状态即告结束
+note-reboot-ends-maintenance = { $host } 正在维护或已排空：它重启完成后该状态即告结束
 note-upgrade-no-such-engine = 本集群没有运行 { $engine }；它有 { $known }
-reboot-begun = { $host } 正在重启
-reboot-done = { $host } 已恢复，集群健康。
-reboot-done-degraded = { $host } 已恢复。集群在重启前已有的问题仍然存在，见 `quorate status`。
+note-reboot-begun = { $host } 正在重启
+note-reboot-done = { $host } 已恢复，集群健康。
+note-reboot-done-degraded = { $host } 已恢复。集群在重启前已有的问题仍然存在，见 `quorate status`。
 note-upgrade-of-image = 本集群的引擎来自镜像：请用 `quorate engines build` 构建更新的镜像，再运行 `quorate upgrade --engines 镜像`。只需重启时：`quorate upgrade --reboot`
 note-upgrade-no-source = { $host } 无法获取软件包列表，因此不知道有哪些新版本。请检查 /etc/apt 以及到软件源的网络：{ $error }
 note-upgrade-unsaved = 未配置备份，跳过升级前备份
@@ -215,4 +215,4 @@ note-node-replaced-already = 集群文件中有 { $successor } 而没有 { $host
 note-run-tries-again = 重新检查各主机，重试失败的步骤（第 { $pass } 次，最多 { $passes } 次）；按 Ctrl-C 可结束运行
 note-plan-address-known = 安装平台时可能使用了 { $from }：请同时修改平台的配置和证书
 note-plan-address-left = Quorate 将释放 { $vip }：平台接管前该地址不可达
-maintenance-platform = { $vip } 由平台自己切换：持有它的主机停机后才会迁移。
+note-maintenance-platform = { $vip } 由平台自己切换：持有它的主机停机后才会迁移。

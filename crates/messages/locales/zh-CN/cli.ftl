@@ -37,13 +37,13 @@ apply-stopping = { $steps ->
     [0] 正在停止：没有正在执行的步骤，也不再开始新的步骤。再按一次 Ctrl-C 立即退出，锁随后最多再保持 20 秒。
    *[other] 将在当前 { $steps } 个步骤完成后停止。再按一次 Ctrl-C 立即退出，锁随后最多再保持 20 秒。
 }
-apply-first-part = 这是两份计划中的第一份。离线包推送之后再部署 Kubernetes、存储和服务。
+note-apply-first-part = 这是两份计划中的第一份。离线包推送之后再部署 Kubernetes、存储和服务。
 apply-unchanged = 没有需要改动的内容，用时 { $seconds } 秒
 apply-done = { $done } 步完成，用时 { $seconds } 秒；日志在 { $directory }
 apply-incomplete = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒。请解决上面指出的问题，再执行一次 apply 即可完成其余步骤。日志在 { $directory }
 apply-part-stopped = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒。日志在 { $directory }
 apply-stopped = { $total } 步中完成 { $done } 步，用时 { $seconds } 秒，随后停止。`quorate apply` 可完成其余步骤。日志在 { $directory }
-apply-stopped-before = 已停止。
+note-apply-stopped-before = 已停止。
 step-skipped = 未开始，因为 { $needs } 没有完成
 
 destroy-question = 这会从所有主机上卸载 { $cluster }。请输入集群名称以继续：
@@ -122,14 +122,14 @@ db-role-fencing = 正在自我隔离（{ $why }）
 db-role-starting = 正在启动
 db-role-silent = 无响应
 db-role-uncoordinated = （最近没有 etcd 的响应）
-db-switched = { $host } 现为主库（{ $seconds } 秒）
-db-switching = 最多等待 { $seconds } 秒，让 { $host } 应用已写入的内容；在此之前仍由 { $primary } 接受写入
-db-switched-alone = 还没有同步从库，因此没有主机能接替 { $host }：停止任何主机之前请先查看 `quorate db status`
-db-forced = { $host } 已被强制提升为主库（{ $seconds } 秒）。请检查应用是否有写入丢失。
-db-reinitialised = { $host } 已用主库数据的新副本重新开始复制（{ $seconds } 秒）
-db-failover-warning =
+note-db-switched = { $host } 现为主库（{ $seconds } 秒）
+note-db-switching = 最多等待 { $seconds } 秒，让 { $host } 应用已写入的内容；在此之前仍由 { $primary } 接受写入
+note-db-switched-alone = 还没有同步从库，因此没有主机能接替 { $host }：停止任何主机之前请先查看 `quorate db status`
+note-db-forced = { $host } 已被强制提升为主库（{ $seconds } 秒）。请检查应用是否有写入丢失。
+note-db-reinitialised = { $host } 已用主库数据的新副本重新开始复制（{ $seconds } 秒）
+note-db-failover-warning =
     由于可能丢失数据，未执行自动故障切换。上一任主库是 { $primary }，已确认的写入位于该主机或其同步从库：{ $sync }。
     把 { $host } 提升为主库（其日志止于 { $log }）会永久丢失它缺少的所有已确认写入。无响应的主机：{ $silent }。
     也可以恢复 { $primary } 或同步从库：这样不会丢失任何数据，数据库随后自动恢复。
-db-reinit-warning = { $host } 上的数据将被主库数据的副本替换。现有数据会保留在数据目录的 .quorate-old 中，直到下一次替换。
+note-db-reinit-warning = { $host } 上的数据将被主库数据的副本替换。现有数据会保留在数据目录的 .quorate-old 中，直到下一次替换。
 db-go-on = 继续吗？（是/否，yes/no）

@@ -88,7 +88,7 @@ note-secret-unknown = 没有账号 { $name }；已有账号：{ $known }
 note-plan-unreadable = { $path } 不是保存的计划：{ $error }；请用 `quorate plan -o` 生成
 note-plan-outdated = 计划保存之后主机或文件已有变化：请重新查看 `quorate plan` 并保存
 note-apply-declined = 计划没有得到确认（非交互式会话中请用 --yes）
-note-not-deployable-yet = 文件要求部署本版本尚不能部署的组件：{ $what }。只要文件中还有它们，`apply` 就不会改动任何东西；`survive` 已将它们计算在内。请从文件中去掉，或等待支持它们的版本
+note-not-deployable-yet = 文件要求部署本版本尚不能部署的组件：{ $placements }。只要文件中还有它们，`apply` 就不会改动任何东西；`survive` 已将它们计算在内。请从文件中去掉，或等待支持它们的版本
 note-destroy-yes-file = 这里的 --yes 需要集群的名称。请写成 `quorate destroy { $file } --yes 名称`
 note-destroy-declined = 要卸载 { $cluster }，请输入它的名称，或使用 --yes { $cluster }
 note-selection-unknown = `{ $name }` 不是本集群的组件、主机、步骤或步骤编号；组件（按编号顺序）：{ $components }；主机：{ $hosts }
@@ -229,7 +229,6 @@ note-db-order-not-done = 命令已被接受，但 { $seconds } 秒后仍未完�
 note-db-order-lags = { $seconds } 秒后 { $host } 仍落后 { $lag } 秒，因此 { $primary } 继续担任主库。请在 { $host } 上检查长事务或锁（`SHOW PROCESSLIST`），待 `quorate db status` 不再显示延迟后重新运行此命令
 note-db-not-replicated = 此命令仅适用于主从复制模式（`database: replication`）：请用 `quorate status` 查看
 note-db-verify-no-copies = 此命令仅适用于有多个副本的数据库（`database: galera` 或 `database: replication`）
-note-host-odd-answer = { $host } 的响应不符合预期：其 agent 版本不同；请运行 `quorate apply`
 
 note-restore-declined = 导入线上数据库需要确认，或加 --yes
 note-block-without-end = { $path } 中 Quorate 的区块缺少结束行，因此没有改动该文件：请把 `{ $line }` 放回去，位置在您自己添加的行之前

@@ -3,9 +3,9 @@
 backup-stage-logs = 正在读取此前的二进制日志
 backup-progress-of = { $bytes }，共约 { $total }
 
-restore-load-tables-warning =
+note-restore-load-tables-warning =
     { $backup } 将恢复到临时实例（{ $until }），其中的 { $schema } 将以 { $under } 导入线上数据库，不带外键和触发器。已有内容不会改变。
-restore-replace-tables-warning =
+note-restore-replace-tables-warning =
     { $backup } 将恢复到临时实例（{ $until }），并对全部线上数据重新备份一次。随后，恢复出的 { $schema } 连同外键和触发器取代 { $under }，后者被**删除**。
     在此之前应用看到的是旧表，之后是恢复后的表，绝不会混杂。其间写入的内容只留在那次新备份及其后的二进制日志中：请先停止应用。
 restore-dangling = { $table } 中有 { $rows } 行引用了 { $refers } 中不存在的行：两张表现在处于不同时刻
@@ -20,7 +20,7 @@ note-restore-left-empty = 被中断的恢复遗留了空的暂存库：{ $what }
 note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate db restore` 会重新开始。
 note-restore-failed = 上次恢复 { $what } 失败：{ $error }
 note-host-restoring = 无法排空、停止或移除 { $host }：它正在恢复 { $what }。请在恢复结束后重试
-restore-cannot-promote = 导入数据时备份主机必须担任主库，但目前无法切换。
+note-restore-cannot-promote = 导入数据时备份主机必须担任主库，但目前无法切换。
 note-restore-left-replaced = { $what } 中是被恢复内容取代的旧数据。下一次导入数据的 `quorate db restore` 会在证实备份中有这些数据后将其删除。
 restore-ended = { $schema } 已在线上数据库中：此命令上次已导入它但被中断，这次只完成了收尾
 restore-open-to = 以下账号可以使用它：{ $accounts }
@@ -34,4 +34,4 @@ backup-stage-settle = 正在完成被中断的恢复
 backup-column-reaches = 可恢复到
 backup-hole = { $from } 与 { $to } 之间的时间点都无法恢复：缺少那段二进制日志。
 note-switchover-while-loading = 正在把备份中的 { $what } 加载到数据库，切换会中断加载：请等待其结束
-restore-may-lack = { $backup } 可能缺少写入：{ $host } 创建它时无法连接主库，其中的数据可能比名称所示的更旧。`quorate db backup --list` 可列出其他备份。
+note-restore-may-lack = { $backup } 可能缺少写入：{ $host } 创建它时无法连接主库，其中的数据可能比名称所示的更旧。`quorate db backup --list` 可列出其他备份。

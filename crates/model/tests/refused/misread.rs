@@ -4,7 +4,7 @@ use crate::BASE;
 use crate::compose::file;
 
 const TEXTS: [&str; 2] =
-    [include_str!("../../../messages/locales/en/typed.ftl"), include_str!("../../../quorate/locales/zh-CN/typed.ftl")];
+    [include_str!("../../../messages/locales/en/typed.ftl"), include_str!("../../../messages/locales/zh-CN/typed.ftl")];
 
 fn warnings(text: &str) -> String {
     let doubts = model::parse(text).expect(text).doubts;

@@ -1,23 +1,26 @@
 //! Reads the secrets that the cluster file refers to. A secret that is unavailable on this machine keeps its deployed
 //! value, so that a cluster can be recovered with only its file and an SSH key.
 
+mod source;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
+use std::sync::PoisonError;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use messages::{FILE_KEY, Texts};
 use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, SecretSource};
 use runner::Fleet;
 use runner::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
 use secret::Secret;
+use wire::note::FILE_KEY;
 use wire::{ClusterState, Note, code};
 
-use crate::context::home;
-use crate::failure::{Failure, Message};
-use crate::login::read_secret;
-use crate::{exit, files, render};
+use self::source::read_secret;
+pub use self::source::ssh_targets;
+use crate::failure::Failure;
+use crate::files;
+use crate::session::Session;
 
 type Values = BTreeMap<String, Secret>;
 
@@ -88,28 +91,26 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
 }
 
 impl Reference<'_> {
-    fn read(&self) -> Result<Values, Failure> {
+    fn read(&self, session: &Session) -> Result<Values, Failure> {
         let values = match self.source {
-            Source::Secret(source) => self.read_once(source).map(|value| vec![value]).map_err(Failure::from),
-            Source::Tls { certificate, key } => read_tls(certificate, key),
+            Source::Secret(source) => self.read_once(session, source).map(|value| vec![value]).map_err(Failure::from),
+            Source::Tls { certificate, key } => read_tls(session, certificate, key),
         };
-        let values = values.map_err(|failure| match failure.message {
-            Message::Note(note) => Failure::note(failure.code, note.with(FILE_KEY, &self.key)),
-            _ => failure,
+        let values = values.map_err(|failure| match failure.note() {
+            Some(note) => Failure::new(failure.kind, note.clone().with(FILE_KEY, &self.key)),
+            None => failure,
         })?;
         Ok(self.names.iter().cloned().zip(values).collect())
     }
 
     /// All steps of a command use the value that was checked before the first, and a prompt appears only once.
-    fn read_once(&self, source: &SecretSource) -> Result<Secret, Note> {
-        type Entry = ((String, SecretSource), Result<Secret, Note>);
-        static CACHE: Mutex<Vec<Entry>> = Mutex::new(Vec::new());
+    fn read_once(&self, session: &Session, source: &SecretSource) -> Result<Secret, Note> {
         let (mut cache, id) =
-            (CACHE.lock().unwrap_or_else(PoisonError::into_inner), (self.key.clone(), source.clone()));
+            (session.secrets.lock().unwrap_or_else(PoisonError::into_inner), (self.key.clone(), source.clone()));
         if let Some((_, value)) = cache.iter().find(|(known, _)| *known == id) {
             return value.clone();
         }
-        let value = read_secret(source, &home());
+        let value = read_secret(session, source);
         cache.push((id, value.clone()));
         value
     }
@@ -122,8 +123,8 @@ impl Reference<'_> {
     }
 
     /// The warning with which the deployed values replace `local`. `None` if `local` is wrong rather than unavailable.
-    fn fallback_warning(&self, local: &Result<Values, Failure>, deployed: &Values) -> Option<Note> {
-        let error = if let Err(Failure { message: Message::Note(note), .. }) = local { Some(note) } else { None };
+    fn fallback_warning(&self, session: &Session, local: &Result<Values, Failure>, deployed: &Values) -> Option<Note> {
+        let error = local.as_ref().err().and_then(Failure::note);
         let kept = |kind: &str, source: &str| Note::new("secret-kept").with("kind", kind).with("source", source);
         let note = match (&self.source, error) {
             (Source::Secret(SecretSource::Env(name)), _) => kept("env", name),
@@ -134,7 +135,7 @@ impl Reference<'_> {
             // A certificate that has expired since it was deployed must not block the repair of something else.
             (Source::Tls { certificate, .. }, Some(note)) => {
                 let why = note.inner("why").filter(|why| why.code == code::TLS_NOT_VALID)?;
-                let (local, chain) = (read_pem(certificate).ok()?, deployed.get(self.names.first()?)?);
+                let (local, chain) = (read_pem(session, certificate).ok()?, deployed.get(self.names.first()?)?);
                 let unchanged = chain.expose().lines().all(|line| local.contains(line));
                 unchanged.then(|| Note::new("secret-kept-expired").with_note("why", &why))?
             }
@@ -146,7 +147,7 @@ impl Reference<'_> {
 
 /// Whether a file was read and is wrong. No deployed value replaces it, so it is reported without connecting to the hosts.
 fn is_invalid(failure: &Failure) -> bool {
-    let Message::Note(note) = &failure.message else { return false };
+    let Some(note) = failure.note() else { return false };
     match note.code.as_str() {
         code::SECRET_FILE_EMPTY | code::SECRET_FILE_ENCODING => true,
         code::TLS_REFUSED => note.inner("why").is_some_and(|why| why.code != code::TLS_NOT_VALID),
@@ -154,15 +155,19 @@ fn is_invalid(failure: &Failure) -> bool {
     }
 }
 
-fn read_pem(path: &Path) -> Result<String, Failure> {
-    files::saved(&runner::targets::expand(path, &home()), "tls-unreadable")
+fn read_pem(session: &Session, path: &Path) -> Result<String, Failure> {
+    files::saved(&runner::targets::expand(path, &session.settings.home), "tls-unreadable")
 }
 
-fn read_tls(certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
-    let given = pki::given(&read_pem(certificate)?, &Secret::new(read_pem(key)?), time::OffsetDateTime::now_utc());
+fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
+    let given = pki::given(
+        &read_pem(session, certificate)?,
+        &Secret::new(read_pem(session, key)?),
+        time::OffsetDateTime::now_utc(),
+    );
     let (chain, key) = given.map_err(|why| {
         let note = Note::new(code::TLS_REFUSED).with("certificate", certificate.display()).with("key", key.display());
-        Failure::note(exit::USAGE, note.with_note("why", &why))
+        Failure::input(note.with_note("why", &why))
     })?;
     Ok(vec![Secret::new(chain), key])
 }
@@ -170,11 +175,11 @@ fn read_tls(certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
 fn validate(cluster: &Cluster, values: &Values) -> Result<(), Failure> {
     for channel in cluster.notify.iter().flat_map(|notify| &notify.channels) {
         if values.get(&channel.url_name()).is_some_and(|url| !notify::is_url(url)) {
-            return Err(Failure::note(exit::USAGE, Note::new("notify-no-url").with("channel", channel.word())));
+            return Err(Failure::input(Note::new("notify-no-url").with("channel", channel.word())));
         }
     }
     if values.get(Bootstrap::DNS_KEY).is_some_and(|key| STANDARD.decode(key.expose()).is_err()) {
-        return Err(Failure::note(exit::USAGE, Note::new("bootstrap-dns-secret")));
+        return Err(Failure::input(Note::new("bootstrap-dns-secret")));
     }
     Ok(())
 }
@@ -185,27 +190,39 @@ pub fn names(cluster: &Cluster) -> BTreeSet<String> {
 }
 
 /// Reads the secrets whose names start with `prefix`, for commands that do not connect to the hosts.
-pub fn read_local(cluster: &Cluster, prefix: &str) -> Result<Values, Failure> {
+pub fn read_local(session: &Session, cluster: &Cluster, prefix: &str) -> Result<Values, Failure> {
     let mut values = Values::new();
     for reference in references(cluster).iter().filter(|it| it.names.iter().all(|name| name.starts_with(prefix))) {
-        values.extend(reference.read()?);
+        values.extend(reference.read(session)?);
     }
     validate(cluster, &values)?;
     Ok(values)
 }
 
+/// The passwords of accounts and services that are readable here and differ from the `deployed` ones.
+pub fn changed_passwords(session: &Session, cluster: &Cluster, deployed: &Values) -> Vec<String> {
+    let logins = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, source)| (user.to_owned(), source));
+    let changed = |(name, source): (String, Option<_>)| {
+        let given = read_secret(session, source?).ok()?;
+        (*deployed.get(&name)? != given).then_some(name)
+    };
+    logins.chain(cluster.service_secrets()).filter_map(changed).collect()
+}
+
 /// The result of reading every reference on this machine.
 pub struct LocalSecrets<'c> {
+    session: &'c Session,
+    cluster: &'c Cluster,
     values: Values,
     /// An error, or the empty answer to a prompt.
     unresolved: Vec<(Reference<'c>, Result<Values, Failure>)>,
 }
 
 impl<'c> LocalSecrets<'c> {
-    pub fn read(cluster: &'c Cluster) -> Result<Self, Failure> {
-        let mut local = Self { values: Values::new(), unresolved: Vec::new() };
+    pub fn read(session: &'c Session, cluster: &'c Cluster) -> Result<Self, Failure> {
+        let mut local = Self { session, cluster, values: Values::new(), unresolved: Vec::new() };
         for reference in references(cluster) {
-            match reference.read() {
+            match reference.read(session) {
                 Ok(values) if values.values().all(|value| !value.expose().is_empty()) => local.values.extend(values),
                 Err(failure) if is_invalid(&failure) => return Err(failure),
                 other => local.unresolved.push((reference, other)),
@@ -216,30 +233,24 @@ impl<'c> LocalSecrets<'c> {
     }
 
     /// Fills the gaps from the cluster state on these hosts.
-    pub async fn complete(self, cluster: &Cluster, fleet: &mut Fleet, texts: &Texts) -> Result<Values, Failure> {
+    pub async fn complete(self, fleet: &mut Fleet) -> Result<Values, Failure> {
         if self.unresolved.is_empty() {
             return Ok(self.values);
         }
-        let state = runner::status::kept(fleet, runner::apply::FACTS_LIMIT).await.0;
+        let state = runner::status::kept(fleet, runner::FACTS_LIMIT).await.0;
         // Only a majority of the control hosts can show that there is no deployed value.
-        if state.is_none() && runner::lock::obtainable(cluster, fleet).is_err() {
+        if state.is_none() && runner::lock::obtainable(self.cluster, fleet).is_err() {
             return Err(fleet.no_state().into());
         }
-        self.complete_from(cluster, state.as_ref(), texts)
+        self.complete_from(state.as_ref())
     }
 
     /// Fills the gaps from `state`, and warns about each once per command.
-    pub fn complete_from(
-        self,
-        cluster: &Cluster,
-        state: Option<&ClusterState>,
-        texts: &Texts,
-    ) -> Result<Values, Failure> {
-        static WARNED: Mutex<BTreeSet<Note>> = Mutex::new(BTreeSet::new());
+    pub(crate) fn complete_from(self, state: Option<&ClusterState>) -> Result<Values, Failure> {
+        let (session, cluster) = (self.session, self.cluster);
         let (values, warnings) = self.resolve(state.filter(|state| state.cluster == cluster.name))?;
         validate(cluster, &values)?;
-        let mut warned = WARNED.lock().unwrap_or_else(PoisonError::into_inner);
-        warnings.iter().filter(|&note| warned.insert(note.clone())).for_each(|note| render::warning(note, texts));
+        warnings.into_iter().for_each(|note| session.warn_once(note));
         Ok(values)
     }
 
@@ -247,7 +258,8 @@ impl<'c> LocalSecrets<'c> {
         let mut warnings = Vec::new();
         for (reference, local) in self.unresolved {
             let deployed = state.and_then(|state| reference.deployed(state));
-            match deployed.and_then(|values| Some((reference.fallback_warning(&local, &values)?, values))) {
+            match deployed.and_then(|values| Some((reference.fallback_warning(self.session, &local, &values)?, values)))
+            {
                 Some((warning, values)) => {
                     warnings.push(warning);
                     self.values.extend(values);
@@ -262,6 +274,8 @@ impl<'c> LocalSecrets<'c> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::session::tests::unattended;
+    use crate::{Kind, Reason};
 
     const FILE: &str = "
 apiVersion: quorate.dev/v1alpha1
@@ -307,7 +321,7 @@ spec:
     }
 
     fn resolve(state: Option<&ClusterState>) -> Result<(Values, Vec<Note>), Failure> {
-        LocalSecrets::read(&model::parse(FILE).unwrap())?.resolve(state)
+        LocalSecrets::read(&unattended(), &model::parse(FILE).unwrap())?.resolve(state)
     }
 
     #[test]
@@ -328,7 +342,7 @@ spec:
     #[test]
     fn an_empty_secret_file_is_a_usage_error_before_any_connection() {
         let cluster = model::parse(&FILE.replace("/nonexistent/shop", "/dev/null")).unwrap();
-        assert_eq!(LocalSecrets::read(&cluster).err().map(|failure| failure.code), Some(exit::USAGE));
+        assert_eq!(LocalSecrets::read(&unattended(), &cluster).err().map(|failure| failure.kind), Some(Kind::Input));
     }
 
     #[test]
@@ -336,7 +350,7 @@ spec:
         let generated = applied(&FILE.replace(", passwordFrom: { file: /nonexistent/shop }", ""));
         let moved = applied(&FILE.replace("/nonexistent/shop", "/nonexistent/former"));
         for state in [None, Some(&generated), Some(&moved)] {
-            let Err(Failure { code: exit::USAGE, message: Message::Note(note) }) = resolve(state) else {
+            let Err(Failure { kind: Kind::Input, reason: Reason::Note(note), .. }) = resolve(state) else {
                 panic!("accepted")
             };
             assert_eq!(note.args[FILE_KEY], "database.schemas[shop].passwordFrom");

@@ -1,8 +1,7 @@
-//! What the operator logs in with: secrets from where the file says, passphrases asked at the terminal, ssh-agent.
+//! Reads a secret from its source, and resolves the credentials for SSH.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use messages::Texts;
 use model::{Cluster, SecretSource};
 use runner::targets::Operator;
 use secret::Secret;
@@ -10,46 +9,35 @@ use ssh::{Keys, Target};
 use wire::{Note, code};
 
 use crate::failure::Failure;
+use crate::frontend::SecretPrompt;
+use crate::session::Session;
 
 /// How often a passphrase may be wrong, as with `ssh`.
 const ATTEMPTS: usize = 3;
 
 /// The hosts with everything that logging in to them needs.
-pub fn targets(
-    cluster: &Cluster,
-    home: &Path,
-    runtime: &tokio::runtime::Runtime,
-    texts: &Texts,
-) -> Result<Vec<Target>, Failure> {
-    let agent = std::env::var_os("SSH_AUTH_SOCK").filter(|socket| !socket.is_empty()).map(PathBuf::from);
-    let mut keys = runtime.block_on(Keys::new(agent));
-    Ok(runner::targets::targets(cluster, home, &mut keys, &mut AtTerminal { home, texts })?)
+pub async fn ssh_targets(session: &Session, cluster: &Cluster) -> Result<Vec<Target>, Failure> {
+    let mut keys = Keys::new(session.settings.ssh_agent.clone()).await;
+    Ok(runner::targets::targets(cluster, &session.settings.home, &mut keys, &mut &*session)?)
 }
 
-struct AtTerminal<'a> {
-    home: &'a Path,
-    texts: &'a Texts,
-}
-
-impl Operator for AtTerminal<'_> {
+impl Operator for &Session {
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
-        read_secret(source, self.home)
+        read_secret(self, source)
     }
 
     fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note> {
         if wrong == ATTEMPTS {
             return Ok(None);
         }
-        let id = if wrong == 0 { "passphrase-question" } else { "passphrase-again" };
-        let question = self.texts.get(id, &[("path", key.display().to_string())]);
-        // Without a terminal there is no answer, and what to do then is said of the key.
-        let answer = rpassword::prompt_password(format!("{question}: ")).ok();
-        Ok(answer.filter(|text| !text.is_empty()).map(Secret::new))
+        // Without an answer, the error about the key says what to do.
+        let answer = self.frontend.secret(SecretPrompt::Passphrase { key, retry: wrong > 0 });
+        Ok(answer.ok().filter(|secret| !secret.expose().is_empty()))
     }
 }
 
 /// Reads a secret from where the cluster file says it is.
-pub fn read_secret(source: &SecretSource, home: &Path) -> Result<Secret, Note> {
+pub fn read_secret(session: &Session, source: &SecretSource) -> Result<Secret, Note> {
     match source {
         SecretSource::Env(name) => match std::env::var(name) {
             Ok(text) if text.is_empty() => Err(Note::new(code::SECRET_ENV_EMPTY).with("name", name)),
@@ -57,13 +45,14 @@ pub fn read_secret(source: &SecretSource, home: &Path) -> Result<Secret, Note> {
             Err(_) => Err(Note::new(code::SECRET_ENV_MISSING).with("name", name)),
         },
         SecretSource::File(path) => {
-            let path = runner::targets::expand(path, home);
+            let path = runner::targets::expand(path, &session.settings.home);
             let bytes = std::fs::read(&path)
                 .map_err(|e| Note::new(code::SECRET_FILE_UNREADABLE).with("path", path.display()).with("error", e))?;
             first_line(&bytes).map_err(|note| note.with("path", path.display()))
         }
-        SecretSource::Prompt(question) => rpassword::prompt_password(format!("{question}: "))
-            .map(Secret::new)
+        SecretSource::Prompt(question) => session
+            .frontend
+            .secret(SecretPrompt::Question(question))
             .map_err(|e| Note::new("secret-prompt-failed").with("question", question).with("error", e)),
     }
 }

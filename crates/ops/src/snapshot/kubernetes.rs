@@ -7,13 +7,11 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use components::kubernetes::authorities::{Authorities, former_marks};
-use planner::Plan;
 use runner::Fleet;
 use secret::Secret;
-use wire::kubernetes::minor;
-use wire::{Note, code};
+use wire::Note;
 
-use crate::exit;
+use super::checksum::unwritable;
 use crate::failure::Failure;
 
 /// Whether so many bytes in a row are anywhere in a file what is sought.
@@ -30,15 +28,6 @@ fn any_window(path: &Path, length: usize, mut sought: impl FnMut(&[u8]) -> bool)
 
 fn contains(path: &Path, text: &str) -> io::Result<bool> {
     any_window(path, text.len(), |bytes| bytes == text.as_bytes())
-}
-
-/// Whether a plan takes the masters to the next minor version.
-pub(super) fn leaves_minor(plan: &Plan) -> bool {
-    let forward = |note: &Note| {
-        let [from, to] = ["from", "to"].map(|key| note.args.get(key).and_then(|version| minor(version)));
-        note.code == code::PLAN_KUBERNETES_VERSION && from < to
-    };
-    plan.remarks.iter().any(forward) && plan.steps.iter().any(|step| step.component == components::kubernetes::ID)
 }
 
 /// Where a snapshot is not of the minor version that runs, by what kubeadm has noted in it.
@@ -76,7 +65,7 @@ pub(super) fn keep(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
     let path = beside(snapshot);
     let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&path);
     let written = file.and_then(|mut file| file.write_all(text.expose().as_bytes()).and_then(|()| file.sync_all()));
-    written.map_err(|error| super::unwritable(&path, &error))?;
+    written.map_err(|error| unwritable(&path, &error))?;
     Ok(path)
 }
 
@@ -96,10 +85,10 @@ pub(super) fn to_take(
             let said = || if was_own() { earlier() } else { note("kubernetes-authorities-missing") };
             return Ok((None, (!has(own)).then(said)));
         }
-        Err(error) => return Err(Failure::note(exit::USAGE, note("snapshot-unreadable").with("error", error))),
+        Err(error) => return Err(Failure::input(note("snapshot-unreadable").with("error", error))),
     };
     match textfile::decode(&bytes).ok().and_then(|text| Authorities::read(&Secret::new(text))).filter(has) {
-        None => Err(Failure::note(exit::USAGE, note("kubernetes-authorities-unfit"))),
+        None => Err(Failure::input(note("kubernetes-authorities-unfit"))),
         // Those that the cluster has replaced since must not come back.
         Some(theirs) if theirs.mark() == own.mark() => Ok((None, None)),
         Some(theirs) if former.iter().any(|mark| mark == theirs.mark()) => Ok((None, Some(earlier()))),

@@ -70,6 +70,10 @@ pub struct SelectArgs {
 }
 
 impl SelectArgs {
+    pub fn filter(&self) -> ops::run::StepFilter {
+        ops::run::StepFilter { only: self.only.clone(), except: self.except.clone(), numbers: self.numbers.clone() }
+    }
+
     pub fn is_empty(&self) -> bool {
         self.only.is_empty() && self.except.is_empty() && self.numbers.is_none()
     }

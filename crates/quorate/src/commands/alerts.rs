@@ -4,16 +4,16 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use model::Cluster;
+use ops::Failure;
 use serde_json::json;
 use survival::alerts::{Alert, Level, ReadingAlert, alerts, of_cluster, reading_alerts};
 
 use crate::args::AlertsArgs;
-use crate::context;
-use crate::failure::Failure;
+use crate::{render, terminal};
 
 pub fn run(args: &AlertsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (cluster, _) = context::read(&args.file, texts)?;
-    println!("{}", serde_json::to_string_pretty(&document(&cluster, texts)).unwrap_or_default());
+    let cluster = terminal::load(&args.file, texts)?.cluster;
+    render::json(&document(&cluster, texts));
     Ok(ExitCode::SUCCESS)
 }
 

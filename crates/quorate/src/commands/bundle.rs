@@ -8,14 +8,12 @@ use bundle::{Bundle, Difference};
 use clap::Subcommand;
 use engine_image::Key;
 use messages::{Texts, clock};
+use ops::{Failure, InvalidFile, Reason, files};
 use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
 use wire::{Note, code};
 
-use crate::failure::Failure;
 use crate::render::backup::size;
-use crate::render::file::Refused;
 use crate::render::{self, DIM, GOOD};
-use crate::{context, exit, files};
 
 #[derive(Debug, Subcommand)]
 pub enum Work {
@@ -77,15 +75,16 @@ fn part_size(text: &str) -> Result<u64, String> {
 }
 
 /// A bundle that a command names.
-pub fn open(path: &Path, signer: Option<&str>) -> Result<Bundle, Failure> {
-    Bundle::open(path, signer).map_err(|note| Failure::note(exit::USAGE, note))
+fn open(path: &Path, signer: Option<&str>) -> Result<Bundle, Failure> {
+    Bundle::open(path, signer).map_err(Failure::input)
 }
 
 pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
     match work {
         Work::Create { recipe, output, from, part_size, key } => {
             let former = from.as_deref().map(|path| open(path, None)).transpose()?;
-            let key = key.clone().unwrap_or_else(|| context::state_home().join("quorate/bundle.key"));
+            let key =
+                key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("bundle.key"));
             let made = create(recipe, (output, *part_size), former.as_ref(), &key, texts)?;
             made.files().iter().for_each(|path| println!("{}", path.display()));
             summary(&made, texts);
@@ -93,11 +92,11 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         Work::Verify { bundle, signer } => {
             if signer.as_deref().is_some_and(|signer| !signer::is_signer(signer)) {
-                return Err(Failure::note(exit::USAGE, Note::new("bundle-no-signer")));
+                return Err(Failure::input(Note::new("bundle-no-signer")));
             }
             let opened = open(bundle, signer.as_deref())?;
             let refused = |why| Note::new("bundle-refused").with("path", bundle.display()).with_note("why", &why);
-            let bytes = opened.verify().map_err(|why| Failure::note(exit::USAGE, refused(why)))?;
+            let bytes = opened.verify().map_err(|why| Failure::input(refused(why)))?;
             println!("{GOOD}✔{GOOD:#} {}", texts.get("bundle-verified", &[("size", size(bytes))]));
             summary(&opened, texts);
             if signer.is_some() {
@@ -114,9 +113,9 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             }
             let found = Difference::between(&old.catalogue, &new.catalogue);
             if *json {
-                println!("{}", serde_json::to_string_pretty(&found).unwrap_or_default());
+                render::json(&found);
             } else {
-                difference(&found, usize::MAX, texts);
+                render::registry::difference(&found, usize::MAX, texts);
             }
         }
     }
@@ -132,14 +131,20 @@ fn create(
 ) -> Result<Bundle, Failure> {
     let text = files::recipe(path)?;
     let doubts = model::without_value(&text);
-    let recipe: Recipe =
-        model::read(&text).map_err(|problems| Failure::file(Refused { path: path.to_owned(), text, problems }))?;
+    let recipe: Recipe = model::read(&text).map_err(|problems| {
+        Failure::input(Reason::InvalidFile(Box::new(InvalidFile {
+            path: path.to_owned(),
+            text,
+            problems,
+            edited: false,
+        })))
+    })?;
     render::file::show_warnings(&render::file::doubts(&doubts, texts), texts);
-    let (home, is_new) = (context::home(), !key_file.exists());
+    let (home, is_new) = (ops::Settings::from_environment().home, !key_file.exists());
     if is_new && former.is_some() {
-        return Err(Failure::note(exit::USAGE, Note::new(code::BUNDLE_FORMER_SIGNER)));
+        return Err(Failure::input(Note::new(code::BUNDLE_FORMER_SIGNER)));
     }
-    let key = Key::at(key_file).map_err(|error| Failure::note(exit::FAILED, error.note()))?;
+    let key = Key::at(key_file).map_err(|error| Failure::failed(error.note()))?;
     if is_new {
         render::warning(&Note::new("bundle-new-key").with("path", key_file.display()), texts);
     }
@@ -171,17 +176,9 @@ fn create(
     };
     builder::bundles::create(&order).map_err(|mut notes| {
         let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
-        notes.into_iter().for_each(|note| Failure::note(exit::FAILED, note).print(texts));
-        Failure::note(
-            if [code::BUNDLE_EXISTS, code::BUNDLE_MIRROR, code::BUNDLE_NO_PLACE, code::BUNDLE_FORMER_SIGNER]
-                .contains(&last.code.as_str())
-            {
-                exit::USAGE
-            } else {
-                exit::FAILED
-            },
-            last,
-        )
+        notes.into_iter().for_each(|note| render::failure::show(&Failure::failed(note), texts));
+        let input = [code::BUNDLE_EXISTS, code::BUNDLE_MIRROR, code::BUNDLE_NO_PLACE, code::BUNDLE_FORMER_SIGNER];
+        if input.contains(&last.code.as_str()) { Failure::input(last) } else { Failure::failed(last) }
     })
 }
 
@@ -220,7 +217,7 @@ fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
             "name": name, "createdS": created_s, "signer": signer,
             "images": catalogue.images, "files": catalogue.files, "sizes": catalogue.sizes, "leftOut": left_out,
         });
-        return println!("{}", serde_json::to_string_pretty(&all).unwrap_or_default());
+        return render::json(&all);
     }
     let bytes = |digest| catalogue.sizes.get(digest).copied().unwrap_or(0);
     let images =
@@ -229,20 +226,6 @@ fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
     images.chain(files).for_each(|(name, bytes)| println!("{:>10}  {name}", size(bytes)));
     summary(bundle, texts);
     show_signer(bundle, "bundle-signer", texts);
-}
-
-/// At most so many of each kind.
-pub fn difference(found: &Difference, most: usize, texts: &Texts) {
-    for (sign, names) in [('+', &found.added), ('~', &found.changed), ('-', &found.removed)] {
-        names.iter().take(most).for_each(|name| println!("{sign} {name}"));
-        if names.len() > most {
-            println!("{sign} …");
-        }
-    }
-    let counts = [("added", &found.added), ("changed", &found.changed), ("removed", &found.removed)];
-    let mut arguments = counts.map(|(kind, names)| (kind, names.len().to_string())).to_vec();
-    arguments.push(("size", size(found.bytes)));
-    println!("{}", texts.get("bundle-difference", &arguments));
 }
 
 #[cfg(test)]

@@ -1,18 +1,17 @@
-//! `quorate destroy`: takes back everything that `apply` made.
+//! `quorate destroy` and `quorate node clean`: uninstall everything that `apply` created.
 
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use messages::Texts;
+use ops::Failure;
 use runner::destroy::Withdrawn;
-use ssh::Limits;
 use wire::Note;
 
-use crate::args::DestroyArgs;
-use crate::context::{self, Context};
-use crate::exit;
-use crate::failure::Failure;
+use crate::args::{CleanArgs, DestroyArgs};
+use crate::terminal::{self, View, prompt};
+use crate::{exit, render};
 
 /// A line for each kind of thing.
 fn what_stays(kept: &[String], texts: &Texts) -> Vec<String> {
@@ -30,7 +29,7 @@ fn what_stays(kept: &[String], texts: &Texts) -> Vec<String> {
 }
 
 /// Says what each host gave back, but for what is printed as JSON; whether all did.
-pub fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
+fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
     for (host, outcome) in withdrawn {
         match outcome {
             Ok((removed, kept)) if !json => {
@@ -51,35 +50,24 @@ pub fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
     withdrawn.values().all(Result::is_ok)
 }
 
-pub fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // Elsewhere `--yes` takes nothing, and no cluster's name has a dot.
     if let Some(file) = args.yes.as_ref().filter(|given| given.contains('.')) {
-        return Err(Failure::note(exit::USAGE, Note::new("destroy-yes-file").with("file", file)));
+        return Err(Failure::input(Note::new("destroy-yes-file").with("file", file)));
     }
-    let context = Context::load(&args.file.file, texts)?;
-    let name = &context.cluster.name;
+    let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
+    let name = &file.cluster.name;
     let typed = match &args.yes {
         Some(given) => given.clone(),
         None if std::io::stdin().is_terminal() => {
-            context::ask(&texts.get("destroy-question", &[("cluster", name.clone())]))
+            prompt::ask(&texts.get("destroy-question", &[("cluster", name.clone())]))
         }
         None => String::new(),
     };
-    if typed != *name {
-        return Err(Failure::note(exit::USAGE, Note::new("destroy-declined").with("cluster", name)));
-    }
-    let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
-    let run = format!("destroy-{}", std::process::id());
-    let withdrawn = runtime.block_on(runner::destroy::destroy(
-        &context.cluster,
-        &mut fleet,
-        &context::holder(),
-        &run,
-        args.delete_data,
-    ))?;
-    let mut code = if fleet.absent.is_empty() { exit::DONE } else { exit::FAILED };
+    let destroyed = ops::destroy::destroy(&session, &file, &typed, args.delete_data).await?;
     if args.json {
-        let shown: BTreeMap<_, _> = withdrawn
+        let shown: BTreeMap<_, _> = destroyed
+            .hosts
             .iter()
             .map(|(h, o)| {
                 let value = match o {
@@ -89,21 +77,28 @@ pub fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 (h.to_string(), value)
             })
             .collect();
-        println!("{}", serde_json::to_string_pretty(&shown).unwrap_or_default());
+        render::json(&shown);
     }
-    if !show(&withdrawn, args.json, texts) {
-        code = exit::FAILED;
-    }
-    for (host, note) in &fleet.absent {
+    show(&destroyed.hosts, args.json, texts);
+    for (host, note) in &destroyed.unreachable {
         eprintln!("{host}: {}", crate::render::report::skipped_host(note, texts));
     }
-    if code == exit::DONE {
-        // A cluster of the same name, recreated, must not be taken for this one; its runs and root key stay.
-        for file in ["memory.json", "known_hosts"] {
-            let _ = std::fs::remove_file(context.directory.join(file));
+    Ok(ExitCode::from(if destroyed.is_complete() { exit::DONE } else { exit::FAILED }))
+}
+
+pub async fn clean(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let host = super::hosts::with_address(&args.host)?;
+    let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
+    let withdrawn = ops::destroy::clean(&session, &file, &host, args.delete_data).await?;
+    if withdrawn.is_empty() {
+        let arguments = [("host", host.name.0), ("cluster", file.cluster.name.clone())];
+        println!("{}", texts.get("node-clean-nothing", &arguments));
+        if args.delete_data {
+            let path = components::etcd_data(&file.cluster).to_owned();
+            println!("{}", texts.get("node-clean-data-stay", &[("path", path)]));
         }
     }
-    Ok(ExitCode::from(code))
+    Ok(ExitCode::from(if show(&withdrawn, false, texts) { exit::DONE } else { exit::FAILED }))
 }
 
 #[cfg(test)]

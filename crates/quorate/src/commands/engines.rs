@@ -1,77 +1,25 @@
 //! `quorate engines`: the image with all engines, for hosts that install nothing.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use builder::engines::Recipe;
 use engine_image::{Carried, Key};
 use messages::Texts;
-use model::{Cluster, Engines};
-use planner::preflight::distrusted;
-use runner::engines::Source;
-use runner::targets::expand;
+use ops::Failure;
 use wire::Note;
 
 use crate::args::{EnginesAction, EnginesArgs};
-use crate::failure::Failure;
-use crate::{context, exit, render};
-
-/// Where hosts are to have their engines from: what `--engines` says, or else the cluster file. The cluster then says it too.
-pub fn wanted(
-    option: Option<&Path>,
-    file: &Path,
-    cluster: &mut Cluster,
-    texts: &Texts,
-) -> Result<Option<Source>, Failure> {
-    if let Some(word) = option {
-        let packages = word == Path::new("packages");
-        let same = match &cluster.engines {
-            Some(Engines::Packages) => packages,
-            Some(Engines::Image { path, .. }) => path.file_name() == word.file_name(),
-            None => true,
-        };
-        if !same {
-            render::warning(&Note::new("engines-file-differs").with("path", file.display()), texts);
-        }
-        let image = Engines::Image { path: word.to_owned(), signer: cluster.signer().map(str::to_owned) };
-        cluster.engines = Some(if packages { Engines::Packages } else { image });
-        return if packages { Ok(Some(Source::Packages)) } else { trusted(word, cluster).map(Some) };
-    }
-    let path = match &cluster.engines {
-        None => return Ok(None),
-        Some(Engines::Packages) => return Ok(Some(Source::Packages)),
-        // Both travel together, on a disk that is mounted somewhere else each time.
-        Some(Engines::Image { path, .. }) => {
-            file.parent().unwrap_or(Path::new("")).join(expand(path, &context::home()))
-        }
-    };
-    if path.exists() {
-        return trusted(&path, cluster).map(Some);
-    }
-    Ok(Some(Source::Elsewhere(Note::new("engines-elsewhere").with("path", path.display()))))
-}
-
-/// Reads an image that hosts are to have, by the key that the cluster file names.
-fn trusted(path: &Path, cluster: &Cluster) -> Result<Source, Failure> {
-    let carried = open(path)?;
-    match distrusted(None, cluster.signer(), &carried.image) {
-        Some(note) => Err(Failure::note(exit::USAGE, note)),
-        None => Ok(Source::Image(carried)),
-    }
-}
-
-/// Reads an image that a command names.
-fn open(path: &Path) -> Result<Carried, Failure> {
-    engine_image::open(path).map_err(|e| Failure::note(exit::USAGE, e.note()))
-}
+use crate::{render, terminal};
 
 pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match &args.action {
         EnginesAction::Build { output, clusters, release, sources, key } => {
-            let read = |path: &PathBuf| context::read(path, texts).map(|(cluster, _)| cluster);
+            let read = |path: &PathBuf| terminal::load(path, texts).map(|file| file.cluster);
             let clusters = clusters.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-            let failed = |e: engine_image::Error| Failure::note(exit::FAILED, e.note());
-            let key_file = key.clone().unwrap_or_else(|| context::state_home().join("quorate/engines.key"));
+            let failed = |e: engine_image::Error| Failure::failed(e.note());
+            let key_file =
+                key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("engines.key"));
             let is_new = !key_file.exists();
             let key = Key::at(&key_file).map_err(failed)?;
             if is_new {
@@ -84,11 +32,11 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             render::next::step("next-engines", output, texts);
         }
         EnginesAction::Show { image, all, json } => {
-            let found = open(image)?;
+            let found = ops::engines::open(image)?;
             if *json {
-                println!("{}", serde_json::to_string_pretty(&found.image).unwrap_or_default());
+                render::json(&found.image);
             } else if *all {
-                print!("{}", found.contents().map_err(|e| Failure::note(exit::USAGE, e.note()))?);
+                print!("{}", found.contents().map_err(|e| Failure::input(e.note()))?);
             } else {
                 show(&found, texts);
             }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use messages::Texts;
 use model::HostName;
+use ops::Failure;
 use rustix::termios::{OptionalActions, Termios, tcgetattr, tcgetwinsize, tcsetattr};
 use ssh::{Connector, Exec, Exit, Limits, OnUnknownKey, Sudo, Trust};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -13,44 +14,45 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use wire::{Note, code};
 
-use crate::args::ExecArgs;
-use crate::commands::node::known;
-use crate::context::Context;
+use crate::args::{ExecArgs, FileArgs};
 use crate::exit;
-use crate::failure::Failure;
+use crate::terminal::{self, View};
 
-pub fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let context = Context::load(&args.file, texts)?;
+pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let file = FileArgs { file: args.file.clone(), accept_new_host_keys: false };
+    let (operator, file) = terminal::open(&file, View::default(), texts)?;
     let name = HostName::from(args.host.as_str());
-    known(&context.cluster, std::slice::from_ref(&name))?;
-    let runtime = tokio::runtime::Runtime::new().map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;
-    let target = context.target(&name, &runtime, texts)?;
-    let trust =
-        Trust::open(context.directory.join("known_hosts"), OnUnknownKey::Refuse).map_err(runner::Error::from)?;
-    let ended = runtime.block_on(async {
+    file.require_hosts(std::slice::from_ref(&name))?;
+    // The credentials of other hosts are not needed, and may be missing.
+    let mut alone = file.cluster.clone();
+    alone.hosts.retain(|host| host.name == name);
+    let target = ops::secrets::ssh_targets(&operator, &alone).await?.pop();
+    let target = target.ok_or_else(|| Failure::input(Note::new("host-absent").with("host", &name)))?;
+    let trust = Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse).map_err(runner::Error::from)?;
+    let ended = async {
         let session = Connector::new(Arc::new(trust), Limits::default()).connect(&target).await?;
         let terminal = Terminal::open();
         let mut exec = match &terminal {
             Some(_) => {
                 let kind = std::env::var("TERM").unwrap_or_else(|_| "xterm".to_owned());
                 session
-                    .exec_at_terminal(&command(&context.cluster, target.sudo.as_ref(), &args.command), &kind, size())
+                    .exec_at_terminal(&command(&file.cluster, target.sudo.as_ref(), &args.command), &kind, size())
                     .await?
             }
-            None => session.exec_as_root(&command(&context.cluster, None, &args.command)).await?,
+            None => session.exec_as_root(&command(&file.cluster, None, &args.command)).await?,
         };
         // When nobody reads any more, as behind `head`, the command is left, which ends it.
         let ended = if pass_on(&mut exec).await { exec.wait().await } else { Exit::Status(0) };
         drop(terminal);
         let _ = std::io::stderr().write_all(exec.stderr().as_bytes());
         Ok::<_, ssh::Error>(ended)
-    });
-    match ended.map_err(runner::Error::from)? {
+    };
+    match ended.await.map_err(runner::Error::from)? {
         Exit::Status(code) => Ok(ExitCode::from(u8::try_from(code).unwrap_or(exit::FAILED))),
         Exit::Signal(_) => Ok(ExitCode::from(exit::INTERRUPTED)),
-        Exit::Refused => Err(Failure::note(exit::FAILED, Note::new("ssh-commands-forbidden"))),
+        Exit::Refused => Err(Failure::failed(Note::new("ssh-commands-forbidden"))),
         Exit::Lost(note) => {
-            Err(Failure::note(exit::FAILED, Note::new(code::HOST_LOST).with("host", name).with_note("error", &note)))
+            Err(Failure::failed(Note::new(code::HOST_LOST).with("host", name).with_note("error", &note)))
         }
     }
 }

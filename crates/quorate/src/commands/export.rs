@@ -6,9 +6,9 @@ use std::process::ExitCode;
 use clap::{Subcommand, ValueEnum};
 use components::Balancer;
 use messages::Texts;
+use ops::Failure;
 
-use crate::failure::Failure;
-use crate::{context, exit};
+use crate::terminal;
 
 #[derive(Debug, Subcommand)]
 pub enum Export {
@@ -41,13 +41,13 @@ pub enum Kind {
 
 pub fn run(what: &Export, texts: &Texts) -> Result<ExitCode, Failure> {
     let (Export::Balancer { file, .. } | Export::StorageClass { file, .. }) = what;
-    let (cluster, _) = context::read(file, texts)?;
+    let cluster = terminal::load(file, texts)?.cluster;
     let text = match what {
         Export::Balancer { kind: Kind::Haproxy, .. } => components::export(&cluster, Balancer::Haproxy),
         Export::Balancer { kind: Kind::Nginx, .. } => components::export(&cluster, Balancer::Nginx),
         Export::Balancer { kind: Kind::F5, .. } => components::export(&cluster, Balancer::F5),
         Export::StorageClass { name, .. } => components::storage_class(&cluster, name),
     };
-    print!("{}", text.map_err(|note| Failure::note(exit::USAGE, note))?);
+    print!("{}", text.map_err(Failure::input)?);
     Ok(ExitCode::SUCCESS)
 }

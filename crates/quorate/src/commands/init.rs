@@ -5,11 +5,11 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use messages::Texts;
+use ops::Failure;
 use wire::Note;
 
 use crate::args::{InitArgs, PresetName};
-use crate::failure::Failure;
-use crate::{exit, render};
+use crate::render;
 
 pub fn run(args: &InitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let preset = match args.preset {
@@ -26,10 +26,9 @@ pub fn run(args: &InitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         return Ok(ExitCode::SUCCESS);
     };
-    let mut file = std::fs::File::create_new(path).map_err(|e| {
-        Failure::note(exit::USAGE, Note::new("file-not-written").with("path", path.display()).with("error", e))
-    })?;
-    file.write_all(text.as_bytes()).map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;
+    let mut file = std::fs::File::create_new(path)
+        .map_err(|e| Failure::input(Note::new("file-not-written").with("path", path.display()).with("error", e)))?;
+    file.write_all(text.as_bytes()).map_err(|e| Failure::failed(e.to_string()))?;
     render::next::step("next-init", path, texts);
     Ok(ExitCode::SUCCESS)
 }

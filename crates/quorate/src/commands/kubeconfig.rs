@@ -6,16 +6,14 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::Args;
 use messages::Texts;
+use ops::Failure;
 use pki::kubernetes::{DAYS, Holder};
-use ssh::Limits;
 use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::ADMINS;
 
 use crate::args::FileArgs;
-use crate::context::{self, Context};
-use crate::exit;
-use crate::failure::Failure;
+use crate::terminal::{self, View};
 
 #[derive(Debug, Args)]
 pub struct KubeconfigArgs {
@@ -26,17 +24,16 @@ pub struct KubeconfigArgs {
     days: i64,
 }
 
-pub fn run(args: &KubeconfigArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let context = Context::load(&args.file.file, texts)?;
-    if context.cluster.kubernetes.is_none() {
-        return Err(Failure::note(exit::USAGE, Note::new("kubernetes-none")));
+pub async fn run(args: &KubeconfigArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(&args.file, View::default(), texts)?;
+    if file.cluster.kubernetes.is_none() {
+        return Err(Failure::input(Note::new("kubernetes-none")));
     }
-    let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
-    let secrets = runtime.block_on(runner::status::kept_secrets(&mut fleet))?;
-    let (cluster, user) = (&context.cluster, format!("quorate:{}", context::operator()));
+    let secrets = runner::status::kept_secrets(&mut session.connect(&file).await?).await?;
+    let (cluster, user) = (&file.cluster, format!("quorate:{}", session.settings.operator));
     let holder = Holder { days: args.days, ..Holder::client(&user, Some(ADMINS)) };
     let issued = components::kubernetes::authorities::client(&secrets, holder, OffsetDateTime::now_utc());
-    let (issued, ca) = issued.map_err(|note| Failure::note(exit::FAILED, note))?;
+    let (issued, ca) = issued.map_err(Failure::failed)?;
     let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem| STANDARD.encode(pem));
     let server = components::kubernetes::endpoint(cluster);
     print!("{}", components::kubernetes::kubeconfig(&cluster.name, &server, &format!("{user}@{}", cluster.name), data));

@@ -2,11 +2,9 @@
 
 pub mod alerts;
 pub mod apply;
-pub mod authorities;
 pub mod bootstrap;
 pub mod bundle;
 pub mod check;
-pub mod clean;
 pub mod db;
 pub mod destroy;
 pub mod drill;
@@ -14,11 +12,11 @@ pub mod engines;
 pub mod exec;
 pub mod export;
 pub mod handover;
+mod hosts;
 pub mod init;
 pub mod kubeconfig;
 pub mod lab;
 mod lab_faults;
-pub mod leave;
 pub mod maintenance;
 pub mod node;
 pub mod notify;
@@ -36,15 +34,15 @@ mod uploads;
 use std::process::ExitCode;
 
 use messages::Texts;
+use ops::Failure;
 
-use crate::failure::Failure;
-use crate::{context, exit};
+use crate::terminal;
 
 /// `quorate lab`, with the cluster file read that it may take its hosts from.
 pub fn lab_with_file(args: lab::LabArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let cluster = match args.file() {
-        Some(path) => Some(context::read(path, texts)?.0),
+        Some(path) => Some(terminal::load(path, texts)?.cluster),
         None => None,
     };
-    lab::run(args, cluster.as_ref()).map_err(|e| Failure::plain(exit::FAILED, e.to_string()))
+    lab::run(args, cluster.as_ref()).map_err(|e| Failure::failed(e.to_string()))
 }

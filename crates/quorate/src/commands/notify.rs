@@ -5,17 +5,17 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use model::Cluster;
+use ops::Failure;
 
-use crate::context::{self, Context};
-use crate::exit;
-use crate::failure::Failure;
+use crate::args::FileArgs;
+use crate::terminal::{self, View};
 
 fn of_messages(cluster: &Cluster) -> Texts {
     Texts::choose(Some(if cluster.notify.as_ref().is_some_and(|notify| notify.chinese) { "zh-CN" } else { "en" }))
 }
 
 pub fn on_host(configuration: &Path) -> Result<ExitCode, Failure> {
-    let failed = |error: notify::Error| Failure::plain(exit::FAILED, error.to_string());
+    let failed = |error: notify::Error| Failure::failed(error.to_string());
     let config = notify::configuration(configuration).map_err(failed)?;
     let texts = of_messages(&config.cluster);
     notify::run(&config, configuration, &|note| texts.note(note), host_system::progress::unfinished_run_age)
@@ -24,12 +24,12 @@ pub fn on_host(configuration: &Path) -> Result<ExitCode, Failure> {
 }
 
 pub fn watch(file: &Path, texts: &Texts) -> Result<ExitCode, Failure> {
-    let context = Context::load(file, texts)?;
-    let secrets = crate::secret_sources::read_local(&context.cluster, model::Channel::SECRETS)?;
-    let (messages, holder) = (of_messages(&context.cluster), context::holder());
+    let args = FileArgs { file: file.to_owned(), accept_new_host_keys: false };
+    let (session, file) = terminal::open(&args, View::default(), texts)?;
+    let secrets = ops::secrets::read_local(&session, &file.cluster, model::Channel::SECRETS)?;
+    let (messages, holder) = (of_messages(&file.cluster), session.settings.lock_holder());
     let machine = holder.rsplit('@').next().unwrap_or_default();
     let begins = |hosts: &str| println!("{}", texts.get("watch-begins", &[("hosts", hosts.to_owned())]));
-    notify::watch(&context.cluster, &secrets, &|note| messages.note(note), machine, begins)
-        .map_err(|note| Failure::note(exit::FAILED, note))?;
+    notify::watch(&file.cluster, &secrets, &|note| messages.note(note), machine, begins).map_err(Failure::failed)?;
     Ok(ExitCode::SUCCESS)
 }

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use crate::failure::Failure;
+use ops::Failure;
 
 pub fn run() -> Result<ExitCode, Failure> {
     println!("{:#}", model::schema());

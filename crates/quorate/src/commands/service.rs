@@ -8,9 +8,7 @@ use host_etcd::integrity;
 use host_service::hooks;
 use host_service::singleton::{fence, keeper, state};
 use ipnet::IpNet;
-
-use crate::exit;
-use crate::failure::Failure;
+use ops::Failure;
 
 #[derive(Debug, Subcommand)]
 pub enum Hook {
@@ -58,5 +56,5 @@ pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
         Hook::EtcdMonitor { unit } => integrity::monitor(unit),
         Hook::GaleraStarting => host_database::galera::choose_donors(),
     };
-    done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::note(exit::FAILED, error.note()))
+    done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::failed(error.note()))
 }

@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use components::Losses;
 use messages::Texts;
 use model::{Cluster, HostName};
+use ops::{Failure, files};
 use serde::Serialize;
 use survival::diagram::{Analysis, Limits};
 use survival::open_psa::{Options, Source};
@@ -14,8 +15,7 @@ use survival::{CapabilityTree, Grain, capability_tree};
 use wire::Note;
 
 use crate::args::SurviveArgs;
-use crate::failure::Failure;
-use crate::{context, exit, files, render};
+use crate::{exit, render, terminal};
 
 /// More sets than anybody reads; a program asks for them with `--json`.
 const MOST: usize = 200;
@@ -27,7 +27,7 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if !models.is_empty() {
         return open_psa(&models, args, texts);
     }
-    let (cluster, _) = context::read(&args.file, texts)?;
+    let cluster = terminal::load(&args.file, texts)?.cluster;
     let without = hosts(&cluster, &args.without)?;
     if !args.open_psa.is_empty() {
         let trees = trees(&cluster, &without)?;
@@ -43,7 +43,7 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         files::page(path, &page)?;
     }
     if args.json {
-        println!("{}", serde_json::to_string_pretty(&survey).unwrap_or_default());
+        render::json(&survey);
     } else {
         render::survive::show(&cluster, &survey, texts);
         if let Some(path) = &args.html {
@@ -55,7 +55,7 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 }
 
 fn failed(error: impl std::fmt::Display) -> Failure {
-    Failure::plain(exit::FAILED, error.to_string())
+    Failure::failed(error.to_string())
 }
 
 fn hosts(cluster: &Cluster, lists: &[String]) -> Result<Vec<HostName>, Failure> {
@@ -71,7 +71,7 @@ fn hosts(cluster: &Cluster, lists: &[String]) -> Result<Vec<HostName>, Failure> 
             Some(host) => Ok(host.name.clone()),
             None => {
                 let known = cluster.hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(", ");
-                Err(Failure::note(exit::USAGE, Note::new("unknown-host").with("host", name).with("hosts", known)))
+                Err(Failure::input(Note::new("unknown-host").with("host", name).with("hosts", known)))
             }
         })
         .collect()
@@ -113,8 +113,8 @@ fn open_psa(models: &[&Path], args: &SurviveArgs, texts: &Texts) -> Result<ExitC
     let read = |path: &&Path| Ok((path.display().to_string(), files::open_psa(path)?));
     let texts_of = models.iter().map(read).collect::<Result<Vec<_>, Failure>>()?;
     let sources: Vec<Source<'_>> = texts_of.iter().map(|(name, text)| Source { name, text }).collect();
-    let model = survival::open_psa::read(&sources, Options::default())
-        .map_err(|error| Failure::plain(exit::USAGE, error.to_string()))?;
+    let model =
+        survival::open_psa::read(&sources, Options::default()).map_err(|error| Failure::input(error.to_string()))?;
     let order = args.order.map(usize::from);
     let mut reports = Vec::new();
     for top in &model.tops {
@@ -137,7 +137,7 @@ fn open_psa(models: &[&Path], args: &SurviveArgs, texts: &Texts) -> Result<ExitC
         });
     }
     if args.json {
-        println!("{}", serde_json::to_string_pretty(&reports).unwrap_or_default());
+        render::json(&reports);
         return Ok(ExitCode::SUCCESS);
     }
     for note in &model.notes {

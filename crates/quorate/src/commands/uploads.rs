@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
 use messages::{Texts, clock};
+use ops::Failure;
 use serde::Serialize;
 use wire::registry::{Image, Uploads};
 
 use crate::args::FileArgs;
-use crate::context::{Context, Who};
-use crate::failure::Failure;
+use crate::render;
 use crate::render::backup::size;
-use crate::{commands, render, running};
+use crate::terminal::{self, View};
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -45,23 +45,24 @@ fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
     all
 }
 
-pub fn list(context: Context, file: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (context, runtime, fleet) = running::connect_to(Who::Any, context, file, commands::status::LIMITS, texts)?;
-    let uploads = runtime.block_on(runner::registry::uploads(&context.cluster, &fleet))?;
+pub async fn list(args: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(args, View::json(json), texts)?;
+    let (cluster, fleet) = ops::registry::connect(&session, &file, ops::status::LIMITS).await?;
+    let uploads = runner::registry::uploads(&cluster, &fleet).await?;
     let images = listed(&uploads);
     let row = |image: &Listed<'_>| {
         let tags = if image.tags.is_empty() { "-".to_owned() } else { image.tags.join(", ") };
         vec![image.name.to_owned(), tags, size(image.bytes), clock(image.uploaded_ms)]
     };
     if json {
-        println!("{}", serde_json::to_string_pretty(&images).unwrap_or_default());
+        render::json(&images);
     } else if images.is_empty() {
         println!("{}", texts.plain("bootstrap-no-uploads"));
     } else {
         let head = ["image", "tags", "size", "time"].map(|column| texts.plain(&format!("uploads-column-{column}")));
         let rows: Vec<_> = std::iter::once(head.to_vec()).chain(images.iter().map(row)).collect();
         render::table(&rows).iter().for_each(|line| println!("{line}"));
-        let service = components::registry::service(&context.cluster).map(|it| it.to_string()).unwrap_or_default();
+        let service = components::registry::service(&cluster).map(|it| it.to_string()).unwrap_or_default();
         println!("{}", texts.get("uploads-how-to-delete", &[("service", service)]));
     }
     Ok(ExitCode::SUCCESS)

@@ -1,17 +1,13 @@
 //! Backups, what was restored from them, and what is being done meanwhile.
 
-use std::cell::Cell;
-use std::convert::Infallible;
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use model::HostName;
-use tokio::signal::unix::{SignalKind, signal};
 use wire::backup::{BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored};
 
 use super::{BOLD, DIM, GOOD, WARN, clock, table};
-use crate::exit;
 
 /// A size for people.
 pub fn size(bytes: u64) -> String {
@@ -226,18 +222,17 @@ pub fn restored(restored: &Restored, texts: &Texts) {
 }
 
 /// What a host is doing: on a terminal all the time, elsewhere a line now and then once it takes long.
-pub struct BackupProgress<'t> {
+pub struct BackupProgress {
     bar: ProgressBar,
-    texts: &'t Texts,
     /// When the next line is due where there is no terminal.
-    next_line: Option<Cell<Instant>>,
+    next_line: Option<Instant>,
 }
 
 /// Until the first line, and between two.
 const QUIET: Duration = Duration::from_secs(15);
 
-impl<'t> BackupProgress<'t> {
-    pub fn new(texts: &'t Texts) -> Self {
+impl BackupProgress {
+    pub fn new() -> Self {
         let terminal = std::io::IsTerminal::is_terminal(&std::io::stderr());
         let target = if terminal { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
         let bar = ProgressBar::with_draw_target(None, target);
@@ -245,26 +240,26 @@ impl<'t> BackupProgress<'t> {
             bar.set_style(style);
         }
         bar.enable_steady_tick(Duration::from_millis(120));
-        Self { bar, texts, next_line: (!terminal).then(|| Cell::new(Instant::now() + QUIET)) }
+        Self { bar, next_line: (!terminal).then(|| Instant::now() + QUIET) }
     }
 
-    pub fn show(&self, host: &HostName, stage: &str, bytes: u64, total: Option<u64>) {
-        let words = self.texts.plain(&format!("backup-stage-{stage}"));
+    pub fn show(&mut self, host: &HostName, stage: &str, (bytes, total): (u64, Option<u64>), texts: &Texts) {
+        let words = texts.plain(&format!("backup-stage-{stage}"));
         let done = match total {
             _ if bytes == 0 => String::new(),
             // An estimate that was passed is none any more.
             Some(total) if bytes <= total => {
                 let arguments = [("bytes", size(bytes)), ("total", size(total))];
-                format!("  {}", self.texts.get("backup-progress-of", &arguments))
+                format!("  {}", texts.get("backup-progress-of", &arguments))
             }
             _ => format!("  {}", size(bytes)),
         };
         let line = format!("{host}: {words}{done}");
-        if let Some(next) = &self.next_line
-            && Instant::now() >= next.get()
+        if let Some(next) = &mut self.next_line
+            && Instant::now() >= *next
         {
             eprintln!("{line}");
-            next.set(Instant::now() + QUIET);
+            *next = Instant::now() + QUIET;
         }
         self.bar.set_message(line);
     }
@@ -273,16 +268,8 @@ impl<'t> BackupProgress<'t> {
         self.bar.finish_and_clear();
     }
 
-    /// Waits for Ctrl-C while a host does what it was asked for. The first one says what becomes of that without this program,
-    /// in the text of this name; the second leaves.
-    pub async fn leave_on_ctrl_c(&self, host: &HostName, text: &str) -> Infallible {
-        let Ok(mut signals) = signal(SignalKind::interrupt()) else { return std::future::pending().await };
-        signals.recv().await;
-        let words = self.texts.get(text, &[("host", host.to_string())]);
-        self.bar.suspend(|| eprintln!("{words}"));
-        signals.recv().await;
-        self.end();
-        std::process::exit(i32::from(exit::INTERRUPTED));
+    pub fn suspend(&self, print: impl FnOnce()) {
+        self.bar.suspend(print);
     }
 }
 

@@ -1,6 +1,7 @@
 //! A drill on a terminal: what is going to be tried, and predicted beside observed.
 
 use components::Held;
+use drill::conduct::Moment;
 use drill::{Expected, NotTested, Outcome, Prediction, Reads, Report};
 use messages::Texts;
 use model::HostName;
@@ -125,4 +126,19 @@ pub fn report(report: &Report, texts: &Texts) {
     untested(&report.not_tested, texts);
     let (style, id) = if report.passed() { (GOOD, "page-drill-passed") } else { (BAD, "drill-failed") };
     println!("{style}{}{style:#}", texts.plain(id));
+}
+
+/// The progress of a trial.
+pub fn moment(moment: &Moment, texts: &Texts) {
+    match moment {
+        Moment::Begins { number, of, name } => {
+            let arguments = [("number", number.to_string()), ("of", of.to_string()), ("name", name.clone())];
+            eprintln!("{}", texts.get("drill-begins", &arguments));
+        }
+        Moment::Steady => eprintln!("  {}", texts.plain("drill-steady")),
+        Moment::Broken => eprintln!("  {}", texts.plain("drill-broken")),
+        Moment::Undone => eprintln!("  {}", texts.plain("drill-undone")),
+        Moment::Whole => eprintln!("  {}", texts.plain("drill-whole")),
+        Moment::Ended { outcome } => eprintln!("  {}", self::outcome(outcome, texts)),
+    }
 }

@@ -21,17 +21,25 @@ const LONG: usize = 600;
 const NEAR: usize = 60;
 
 /// A cluster file that was read and found wrong.
-#[derive(Debug)]
-pub struct Refused {
-    pub path: PathBuf,
-    pub text: String,
-    pub problems: Problems,
+pub struct Refused<'a> {
+    path: PathBuf,
+    text: &'a str,
+    problems: &'a Problems,
 }
 
-impl Refused {
+impl<'a> Refused<'a> {
+    pub fn of(file: &'a ops::InvalidFile, texts: &Texts) -> Self {
+        let edited = || texts.get("node-file-then", &[("path", file.path.display().to_string())]).into();
+        Self {
+            path: if file.edited { edited() } else { file.path.clone() },
+            text: &file.text,
+            problems: &file.problems,
+        }
+    }
+
     /// Every problem with the lines that it is about. Secrets in those lines are masked.
     pub fn show(&self, texts: &Texts) {
-        let masked = model::mask_secrets(&self.text);
+        let masked = model::mask_secrets(self.text);
         for (first, further) in by_kind(&self.problems.0) {
             for problem in first {
                 eprintln!("{}\n", self.report(problem, &masked, texts));
@@ -200,7 +208,7 @@ fn missing_public_key(cluster: &Cluster) -> Option<String> {
         model::SshAuth::KeyFile(path) => path.extension()?.eq_ignore_ascii_case("pub").then_some(path),
         _ => None,
     });
-    let home = crate::context::home();
+    let home = ops::Settings::from_environment().home;
     public.into_iter().find(|path| !runner::targets::expand(path, &home).exists()).map(|p| p.display().to_string())
 }
 

@@ -2,11 +2,14 @@
 
 pub mod backup;
 pub mod drill;
+pub mod failure;
 pub mod file;
 pub mod next;
 pub mod pager;
 pub mod plan;
+pub mod preview;
 pub mod progress;
+pub mod registry;
 pub mod report;
 pub mod status;
 pub mod survive;
@@ -94,6 +97,11 @@ pub fn findings_json(findings: &[Finding], texts: &Texts) -> String {
         })
         .collect();
     serde_json::to_string_pretty(&list).unwrap_or_default()
+}
+
+/// Prints a result for programs.
+pub fn json(value: &impl serde::Serialize) {
+    println!("{}", serde_json::to_string_pretty(value).unwrap_or_default());
 }
 
 /// Seconds since 1970.

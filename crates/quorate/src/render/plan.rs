@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use messages::Texts;
-use model::{Cluster, HostName};
+use model::HostName;
 use planner::{ChangeKind, Plan, PlannedChange};
 use similar::{ChangeTag, TextDiff};
 use wire::Resource;
@@ -18,14 +18,14 @@ const SHORT: usize = 30;
 const NAMED: usize = 5;
 const IN_DATABASE: [&str; 3] = ["schema:", "account:", "table:"];
 
-/// Shows the plan; the details in the pager where they were asked for. Says whether everything was shown.
-pub fn show(cluster: &Cluster, plan: &Plan, details: bool, texts: &Texts) -> bool {
+/// Shows the plan for a cluster of so many `hosts`; the details in the pager where they were asked for. Says whether everything was shown.
+pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
     for (host, note) in &plan.absent {
         println!("{BAD}✘{BAD:#} {host}: {}", super::report::skipped_host(note, texts));
     }
     let mut whole = true;
     if plan.is_empty() {
-        let hosts = cluster.hosts.len() - plan.absent.len();
+        let hosts = hosts - plan.absent.len();
         if hosts > 0 {
             println!("{GOOD}✔{GOOD:#} {}", texts.get("plan-empty", &[("hosts", hosts.to_string())]));
         }

@@ -1,20 +1,20 @@
 //! Progress while steps are carried out: one bar over all, one line for each step that is under way.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use runner::{Event, StepOutcome};
-use tokio::sync::mpsc::UnboundedReceiver;
 
 /// Shown on a terminal; elsewhere each step's end is a line.
-#[derive(Clone)]
 pub struct Progress {
     bars: MultiProgress,
     total: ProgressBar,
-    active: Arc<Mutex<BTreeMap<String, ProgressBar>>>,
+    active: BTreeMap<String, ProgressBar>,
+    /// A further pass may find a step where the last one left it.
+    said: BTreeSet<String>,
+    counted: BTreeSet<String>,
     shown: bool,
     terminal: bool,
 }
@@ -27,7 +27,7 @@ impl Progress {
         let total = bars.add(ProgressBar::new(0));
         let style = ProgressStyle::with_template("{bar:30} {pos}/{len} {elapsed}");
         total.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-        Self { bars, total, active: Arc::default(), shown, terminal }
+        Self { bars, total, active: BTreeMap::new(), said: BTreeSet::new(), counted: BTreeSet::new(), shown, terminal }
     }
 
     pub fn begin(&self, steps: usize) {
@@ -38,7 +38,7 @@ impl Progress {
 
     /// Leaves nothing on the terminal but what was said.
     pub fn end(&self) {
-        for bar in self.active().values() {
+        for bar in self.active.values() {
             bar.finish_and_clear();
         }
         self.total.finish_and_clear();
@@ -55,18 +55,17 @@ impl Progress {
 
     /// The operator wants to stop: says what happens now.
     pub fn stopping(&self, texts: &Texts) {
-        let steps = self.active().len().to_string();
+        let steps = self.active.len().to_string();
         self.say(&texts.get("apply-stopping", &[("steps", steps)]));
     }
 
-    fn active(&self) -> MutexGuard<'_, BTreeMap<String, ProgressBar>> {
-        self.active.lock().unwrap_or_else(PoisonError::into_inner)
+    pub fn suspend(&self, print: impl FnOnce()) {
+        self.bars.suspend(print);
     }
 
     /// The line of a step that is under way, or waits for its turn.
-    fn line(&self, step: &str, words: String) {
-        let mut active = self.active();
-        let bar = active.entry(step.to_owned()).or_insert_with(|| {
+    fn line(&mut self, step: &str, words: String) {
+        let bar = self.active.entry(step.to_owned()).or_insert_with(|| {
             let bar = self.bars.add(ProgressBar::new_spinner());
             // Cut to the terminal's width: a line that wraps would be left behind.
             if let Ok(style) = ProgressStyle::with_template("{spinner} {wide_msg}") {
@@ -78,30 +77,24 @@ impl Progress {
         bar.set_message(words);
     }
 
-    /// Shows events until the run ends.
-    pub async fn follow(self, mut events: UnboundedReceiver<Event>, rotation_follows: bool, texts: Texts) {
-        // A further pass may find a step where the last one left it.
-        let (mut said, mut counted) = (BTreeSet::new(), BTreeSet::new());
-        while let Some(event) = events.recv().await {
-            match event {
-                Event::Started { step } => self.line(&step, step.clone()),
-                Event::Resumed { entry } => {
-                    let at = super::clock(entry.at_ms);
-                    self.say(&texts.get("apply-resumed", &[("step", entry.step), ("at", at)]));
+    pub fn show(&mut self, event: &Event, texts: &Texts) {
+        match event {
+            Event::Started { step } => self.line(step, step.clone()),
+            Event::Resumed { entry } => {
+                self.say(
+                    &texts.get("apply-resumed", &[("step", entry.step.clone()), ("at", super::clock(entry.at_ms))]),
+                );
+            }
+            Event::Noted { note } => self.say(&texts.note(note)),
+            Event::Waiting { step, note } => {
+                let words = texts.get("step-waits", &[("step", step.clone()), ("what", texts.briefly(note))]);
+                if self.terminal { self.line(step, words) } else { self.say(&format!("… {words}")) }
+            }
+            Event::Ended { step, outcome } => {
+                if self.counted.insert(step.clone()) {
+                    self.count(self.counted.len() as u64);
                 }
-                Event::Noted { note } if rotation_follows && note.code == wire::code::AUTHORITY_OWED => {}
-                Event::Noted { note } => self.say(&texts.note(&note)),
-                Event::Waiting { step, note } => {
-                    let arguments = [("step", step.clone()), ("what", texts.briefly(&note))];
-                    let words = texts.get("step-waits", &arguments);
-                    if self.terminal { self.line(&step, words) } else { self.say(&format!("… {words}")) }
-                }
-                Event::Ended { step, outcome } => {
-                    if counted.insert(step.clone()) {
-                        self.count(counted.len() as u64);
-                    }
-                    self.ended(&step, outcome, &mut said, &texts);
-                }
+                self.ended(step, outcome, texts);
             }
         }
     }
@@ -115,17 +108,17 @@ impl Progress {
     }
 
     /// What was not begun because of something else is left to the report, which says it once for all such steps.
-    fn ended(&self, step: &str, outcome: StepOutcome, said: &mut BTreeSet<String>, texts: &Texts) {
-        if let Some(bar) = self.active().remove(step) {
+    fn ended(&mut self, step: &str, outcome: &StepOutcome, texts: &Texts) {
+        if let Some(bar) = self.active.remove(step) {
             bar.finish_and_clear();
         }
         let line = match outcome {
             StepOutcome::Done { took_ms, .. } => format!("✔ {step}  {took_ms} ms"),
-            StepOutcome::Failed(note) => format!("✘ {step}: {}", texts.note(&note)),
-            StepOutcome::Blocked(note) if !super::report::follows(&note) => format!("■ {step}: {}", texts.note(&note)),
+            StepOutcome::Failed(note) => format!("✘ {step}: {}", texts.note(note)),
+            StepOutcome::Blocked(note) if !super::report::follows(note) => format!("■ {step}: {}", texts.note(note)),
             StepOutcome::Blocked(_) | StepOutcome::Skipped { .. } => return,
         };
-        if said.insert(line.clone()) {
+        if self.said.insert(line.clone()) {
             self.say(&line);
         }
     }

@@ -250,23 +250,13 @@ pub fn hosts(health: &Health, texts: &Texts) {
             None if h.reached => word(h.state, texts),
             None => texts.plain("state-unreachable"),
         };
-        let leads: Vec<_> = h.leads.iter().map(|choice| lead(choice, texts)).collect();
+        let leads: Vec<_> = h.leads.iter().map(|choice| texts.role(choice)).collect();
         let leads = if leads.is_empty() { "-".to_owned() } else { leads.join(", ") };
         rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state, leads]));
     }
     print(rows);
     for note in maintained {
         println!("{DIM}{}{DIM:#}", texts.note(note));
-    }
-}
-
-/// What a host leads, in words: an address, a service that runs once, a component, or the writing to the database.
-pub fn lead(choice: &str, texts: &Texts) -> String {
-    match choice.split_once('-') {
-        Some(("vip", endpoint)) => texts.get("leads-address", &[("endpoint", endpoint.to_owned())]),
-        Some(("service", service)) => texts.get("leads-service", &[("service", service.to_owned())]),
-        _ if components::by_id(choice).is_some() => texts.plain(&format!("component-{choice}")),
-        _ => texts.plain("leads-writes"),
     }
 }
 
@@ -332,7 +322,7 @@ mod tests {
     fn only_the_writer_is_said_to_write() {
         let texts = Texts::choose(Some("en"));
         let said =
-            ["vip-my-api", &wire::singleton::lead("my-store"), "etcd", "writer"].map(|choice| lead(choice, &texts));
+            ["vip-my-api", &wire::singleton::lead("my-store"), "etcd", "writer"].map(|choice| texts.role(choice));
         assert_eq!(said, ["address of my-api", "service my-store", "etcd", "database writes"]);
     }
 }

@@ -8,10 +8,9 @@ use clap_complete::engine::CompletionCandidate;
 use clap_complete::env::{Bash, CompleteEnv, EnvCompleter, Fish, Zsh};
 use messages::Texts;
 use model::Cluster;
+use ops::Failure;
 
 use crate::args::Shell;
-use crate::exit;
-use crate::failure::Failure;
 
 /// With this the shell says that it asks, and which shell it is.
 const ASKED: &str = "QUORATE_COMPLETE";
@@ -35,7 +34,7 @@ pub fn register(shell: Shell) -> Result<ExitCode, Failure> {
     let mut script = Vec::new();
     shell
         .write_registration(ASKED, PROGRAM, PROGRAM, PROGRAM, &mut script)
-        .map_err(|e| Failure::plain(exit::FAILED, e.to_string()))?;
+        .map_err(|e| Failure::failed(e.to_string()))?;
     print!("{}", String::from_utf8_lossy(&script));
     Ok(ExitCode::SUCCESS)
 }

@@ -286,7 +286,11 @@ fn an_s3_store_keeps_backups() {
     // Closed to writes by hand, it is no replica.
     demo.sh("node1", "mariadb -e 'SET GLOBAL read_only = ON'");
     assert!(
-        !demo.run(&["db", "backup"]).expect(0).stderr.says(msg!("backup-without-primary").or(msg!("backup-may-lack")))
+        !demo
+            .run(&["db", "backup"])
+            .expect(0)
+            .stderr
+            .says(msg!("note-backup-without-primary").or(msg!("backup-may-lack")))
     );
     demo.sh("node1", "mariadb -e 'SET GLOBAL read_only = OFF'");
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();

@@ -229,7 +229,7 @@ fn a_live_database_moves_to_newer_engines() {
         });
     }
 
-    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("upgrade-image-same")));
+    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("note-upgrade-image-same")));
     demo.edit(new, old);
     for command in ["apply", "upgrade"] {
         let refused = demo.run(&[command, "--yes"]);

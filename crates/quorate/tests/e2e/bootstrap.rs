@@ -148,7 +148,7 @@ fn both_hosts_serve_the_same_or_nothing() {
     let first = demo.bundle("first", "packages: { names: [hello] }", &[]);
     let applied = demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     assert!(!applied.stdout.says(msg!("note-bootstrap-empty")), "{applied:?}");
-    assert!(!applied.stderr.says(msg!("bootstrap-brought-back")), "{applied:?}");
+    assert!(!applied.stderr.says(msg!("note-bootstrap-brought-back")), "{applied:?}");
     demo.nothing_to_do();
     clients_are_served(&demo);
     if proof() {
@@ -426,7 +426,7 @@ fn changes_are_quiet(demo: &Demo) {
     demo.run(&["bootstrap", "switch"]).expect(0);
     std::thread::sleep(Duration::from_secs(8));
     demo.edit("mirrors: [", "mirrors: [more.example.com, ");
-    assert!(!demo.run(&["apply", "--yes"]).stderr.says(msg!("bootstrap-brought-back")));
+    assert!(!demo.run(&["apply", "--yes"]).stderr.says(msg!("note-bootstrap-brought-back")));
     says(demo.run(&["bootstrap", "status"]), 0, msg!("note-bootstrap-on-standby"));
     demo.run(&["bootstrap", "failback"]).expect(0);
     let file = fs::read_to_string(demo.file()).unwrap();

@@ -181,7 +181,7 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     let write = |id: u8| number(&sql(&demo, primary, &format!("INSERT INTO t VALUES ({id}); SELECT @@last_gtid")));
     let back_up = |demo: &Demo, alone: bool| {
         let made = demo.run(&["db", "backup", "--json"]).expect(0);
-        assert_eq!(made.stderr.says(msg!("backup-without-primary")), alone, "{}", made.stderr);
+        assert_eq!(made.stderr.says(msg!("note-backup-without-primary")), alone, "{}", made.stderr);
         assert_eq!(demo.run(&["db", "backup", "--list"]).stdout.says(msg!("backup-may-lack")), alone);
         let made = made.json();
         number(made["backup"]["record"]["gtid"].as_str().unwrap_or_else(|| panic!("{made}")))
@@ -209,5 +209,5 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     demo.lab.kill("node2").unwrap();
     assert!(back_up(&demo, true) >= written);
     let restored = demo.run(&["db", "restore", "latest"]).expect(0).stderr;
-    assert!(restored.says(msg!("restore-may-lack")), "{restored}");
+    assert!(restored.says(msg!("note-restore-may-lack")), "{restored}");
 }

@@ -154,7 +154,7 @@ fn forced(demo: &mut Demo) {
     std::thread::sleep(Duration::from_secs(8));
     assert_eq!(demo.db_status()["primary"], serde_json::Value::Null, "nobody guesses");
     let told = demo.run(&["db", "failover", "--force", "--yes"]).expect(0);
-    assert!(told.stdout.says(msg!("db-failover-warning")), "{}", told.stdout);
+    assert!(told.stdout.says(msg!("note-db-failover-warning")), "{}", told.stdout);
     eventually("it is primary", Duration::from_secs(30), || demo.db_status()["primary"] == replica.as_str());
     demo.lab.start(&primary).unwrap();
     demo.wait_for_recovery("the old primary follows");

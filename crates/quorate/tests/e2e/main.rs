@@ -51,6 +51,7 @@ mod integrity;
 mod kill_walk;
 mod kubeadm;
 mod kubernetes;
+mod library;
 mod load;
 mod lock;
 mod lvs;

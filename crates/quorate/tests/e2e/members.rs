@@ -45,7 +45,10 @@ fn is_replaced_host_by_host() {
     for (old, new) in [("node1", 4), ("node2", 5)] {
         let new = format!("node{new}={}1{new}", demo.prefix());
         let said = demo.run(&["node", "replace", old, &new, "--yes", "--keep-authorities"]).expect(0).stdout;
-        assert!(said.says(msg!("node-successor-first")) && said.says(msg!("node-successor-copies")), "{said}");
+        assert!(
+            said.says(msg!("note-node-successor-first")) && said.says(msg!("note-node-successor-copies")),
+            "{said}"
+        );
         writer.write(20, Duration::from_secs(20));
         survives(&demo, "node3");
     }
@@ -74,7 +77,7 @@ fn is_replaced_in_the_file() {
     swap(&demo, 1, 4);
     let planned = demo.run(&["plan"]).expect(1);
     assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
-    assert!(planned.stdout.says(msg!("node-successor-first", former = "node1")), "{}", planned.stderr);
+    assert!(planned.stdout.says(msg!("note-node-successor-first", former = "node1")), "{}", planned.stderr);
     assert!(!planned.stdout.says(msg!("note-plan-tolerance-replaced")), "{}", planned.stdout);
 
     let words = ["apply", "--yes", "--remove-hosts"];

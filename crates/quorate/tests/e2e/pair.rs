@@ -173,7 +173,7 @@ fn restored_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
     demo.sh("node3", "systemctl start quorate-agent");
 
     let accepted = demo.run(&["bootstrap", "rollback", "--only", "node2"]);
-    says(accepted, 3, msg!("bootstrap-without-uploads", host = "node2"));
+    says(accepted, 3, msg!("note-bootstrap-without-uploads", host = "node2"));
     assert_eq!(demo.text_at(&node2), "200 this is first");
     assert_eq!(["2", "3"].map(|tag| demo.pulls_own(&node2, tag)), [true, false]);
     demo.lab.start("node1").unwrap();
@@ -221,7 +221,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     says(
         demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[]), "--yes"]),
         0,
-        msg!("bootstrap-hides", names = "charts/web:2.0.0*"),
+        msg!("note-bootstrap-hides", names = "charts/web:2.0.0*"),
     );
     if proof() {
         other_clients_upload(&demo);
@@ -489,7 +489,10 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
     );
     demo.sh("node4", &ask_etcd);
     let removed = demo.run(&["node", "remove", "node4", "--yes"]).expect(0).stdout;
-    assert!(removed.says(msg!("authority-outside-stays")) && !removed.says(msg!("node-had-outside-key")), "{removed}");
+    assert!(
+        removed.says(msg!("note-authority-outside-stays")) && !removed.says(msg!("note-node-had-outside-key")),
+        "{removed}"
+    );
     assert_ne!(demo.try_sh("node4", &ask_etcd).0, 0);
     let second = root();
     assert!(second != first && served(&first) && served(&second) && demo.pulls());
@@ -498,12 +501,12 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
 
     // Of a lost host it matters what it had.
     demo.lab.kill("node5").unwrap();
-    says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, msg!("authority-outside-stays"));
+    says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, msg!("note-authority-outside-stays"));
     assert!(served(&first));
     cut_off_in_its_first_step(&demo);
-    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("authority-outside-stays"));
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-outside-stays"));
     assert!(served(&first));
-    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("authority-hand-out"));
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-hand-out"));
     let last = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     assert!(!served(&first) && !served(&second) && served(&last) && demo.pulls());
     assert_eq!(demo.sh("node3", "grep -c BEGIN /etc/quorate/pki/ca.crt"), "1\n");
@@ -549,8 +552,8 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     demo.lab.kill("node2").unwrap();
     let successor = format!("node5={}", demo.address("node5"));
     let removed = demo.run(&["node", "replace", "node2", &successor, "--lost", "--yes"]).expect(0).stdout;
-    let (once, again) = removed.split_at(msg!("authority-once-more").position(&removed).unwrap());
-    assert!(!once.says(msg!("authority-hand-out")) && again.says(msg!("authority-hand-out")), "{removed}");
+    let (once, again) = removed.split_at(msg!("note-authority-once-more").position(&removed).unwrap());
+    assert!(!once.says(msg!("note-authority-hand-out")) && again.says(msg!("note-authority-hand-out")), "{removed}");
     assert!(!accepted(&known) && accepted(&trusted(&demo)));
     demo.nothing_to_do();
 }
@@ -584,7 +587,7 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     says(
         demo.run(&["node", "replace", "node1", &successor, "--yes"]),
         0,
-        msg!("node-had-outside-key", hosts = "node1"),
+        msg!("note-node-had-outside-key", hosts = "node1"),
     );
     assert!(verdict("node1", 8443).starts_with("Verification error"));
     assert_eq!(verdict("node4", 443), "Verification: OK\n");

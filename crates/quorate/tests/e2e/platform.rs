@@ -98,7 +98,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     });
     demo.wait_for_recovery("all is healthy with the platform");
     assert!(!demo.run(&["status"]).stdout.contains("handover"));
-    assert!(demo.run(&["maintenance", "enter", "node3"]).expect(0).stderr.says(msg!("maintenance-platform")));
+    assert!(demo.run(&["maintenance", "enter", "node3"]).expect(0).stderr.says(msg!("note-maintenance-platform")));
     demo.run(&["maintenance", "exit", "node3"]).expect(0);
     demo.edit(" by: platform", " portsBy: platform");
     assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-preflight-vip-on-host")));

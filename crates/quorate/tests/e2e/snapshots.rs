@@ -86,11 +86,11 @@ fn is_restored_twice(demo: &mut Demo, path: &str) {
     let restore = ["snapshot", "restore", path, "--replace", "--yes"];
     let mut restoring = demo.spawn(&restore);
     let mut said = BufReader::new(restoring.stdout.take().unwrap()).lines();
-    assert!(said.any(|line| line.unwrap().says(msg!("snapshot-restored"))));
+    assert!(said.any(|line| line.unwrap().says(msg!("note-snapshot-restored"))));
     restoring.kill().unwrap();
     restoring.wait().unwrap();
     demo.lab.kill("node1").unwrap();
-    eventually("the others have it", LIMIT, || demo.run(&restore).stdout.says(msg!("snapshot-restored")));
+    eventually("the others have it", LIMIT, || demo.run(&restore).stdout.says(msg!("note-snapshot-restored")));
     demo.lab.start("node1").unwrap();
     eventually("both are named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-etcd-two-clusters")));
     assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-etcd-two-clusters")));

@@ -195,7 +195,7 @@ impl Demo {
         if words[0] == "status" && ended.code == 0 {
             // It judges by the file that was applied last.
             // Upgrade tests also run earlier releases, which have their own wording.
-            let differs = ended.stderr.says(msg!("file-differs").or("not the one that was applied last".into()));
+            let differs = ended.stderr.says(msg!("note-file-differs").or("not the one that was applied last".into()));
             self.assert_served(&if differs { self.applied() } else { self.cluster() }, &ended);
         }
         ended

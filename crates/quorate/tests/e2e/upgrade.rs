@@ -34,10 +34,10 @@ for name in etcd-server haproxy; do
 done
 tar -c source";
 
-pub fn offer_newer_packages(demo: &Demo) {
+pub fn offer_newer_packages(demo: &Demo, hosts: [&str; 3]) {
     let source = Command::new("sh").args(["-c", SOURCE]).output().unwrap();
     assert!(source.status.success(), "{}", String::from_utf8_lossy(&source.stderr));
-    for host in HOSTS {
+    for host in hosts {
         let unpacked = demo.lab.exec_with_stdin(host, &["tar", "-x", "-C", "/opt"], &source.stdout).unwrap();
         assert_eq!(unpacked.code, 0, "{}", unpacked.stderr);
         demo.sh(host, "echo 'deb [trusted=yes] file:/opt/source ./' > /etc/apt/sources.list");
@@ -55,8 +55,8 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     demo.apply().expect(0);
     let no_backup = || demo.status().stdout.says(msg!("note-backup-none-yet"));
     assert!(no_backup());
-    assert!(demo.run(&["node", "ok-to-stop", "node1"]).expect(0).stderr.says(msg!("stop-has-backups")));
-    offer_newer_packages(&demo);
+    assert!(demo.run(&["node", "ok-to-stop", "node1"]).expect(0).stderr.says(msg!("note-stop-has-backups")));
+    offer_newer_packages(&demo, HOSTS);
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
     let before = HOSTS.map(|host| demo.invocation(host, "mariadb"));
@@ -76,7 +76,7 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
     }
     assert_eq!(HOSTS.map(|host| demo.invocation(host, "mariadb")), before, "what has no newer version stays");
     demo.assert_one_of_each();
-    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("upgrade-newest")));
+    assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("note-upgrade-newest")));
 
     let boot = |host: &str| demo.sh(host, "cut -d' ' -f22 /proc/1/stat");
     let hosts = cases(HOSTS, 1);
@@ -101,8 +101,11 @@ fn newer_packages_and_reboots_come_to_one_host_after_another() {
         }
         let said = Ended::from(rebooting.wait_with_output().unwrap()).expect(0).stdout;
         for host in &hosts {
-            let done =
-                if by_upgrade { msg!("reboot-done", host = host) } else { msg!("reboot-done-degraded", host = host) };
+            let done = if by_upgrade {
+                msg!("note-reboot-done", host = host)
+            } else {
+                msg!("note-reboot-done-degraded", host = host)
+            };
             assert!(said.says(done), "{said}");
         }
         for (host, started) in HOSTS.into_iter().zip(started) {

@@ -127,7 +127,7 @@ fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
             said = status.stderr;
             status.code == 0
         });
-        assert!(said.says(msg!("file-differs")), "{case}: {said}");
+        assert!(said.says(msg!("note-file-differs")), "{case}: {said}");
         assert_eq!(all_of(&demo), before, "{case}");
     }
 

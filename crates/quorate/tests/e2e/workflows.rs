@@ -145,7 +145,7 @@ fn a_colleague_recovers_without_the_secrets_and_the_engine_image() {
     demo.sh("node3", "systemctl stop ssh");
     let (upgrade, unchecked) = (["upgrade", "--reboot", "--yes"], msg!("note-upgrade-hosts-unchecked"));
     let partial = demo.run(&upgrade).expect(3);
-    assert!(partial.stderr.says(&unchecked) && !partial.stdout.says(msg!("upgrade-no-reboot")), "{partial:?}");
+    assert!(partial.stderr.says(&unchecked) && !partial.stdout.says(msg!("note-upgrade-no-reboot")), "{partial:?}");
     demo.sh("node1", "touch /run/reboot-required");
     assert!(refused(&demo, &upgrade, 1).stderr.says(&unchecked));
     let error = refused(&demo, &["node", "reboot", "node1,node2", "--yes"], 1).stderr;

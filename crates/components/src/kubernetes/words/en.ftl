@@ -62,7 +62,7 @@ note-kubernetes-other-snapshot = { $of ->
         [kubernetes] { $path } is a Kubernetes snapshot and would overwrite the cluster's coordination etcd. Add `--kubernetes`
        *[other] { $path } is not a Kubernetes snapshot: restoring it would terminate all pods. Use a snapshot from `quorate snapshot save --kubernetes`
     }
-snapshot-restore-kubernetes = Kubernetes will be restored from { $path }: objects created since then are deleted, including their pods. The API, CoreDNS and kube-proxy will be down for a minute or two. Restart your own controllers afterwards
+note-snapshot-restore-kubernetes = Kubernetes will be restored from { $path }: objects created since then are deleted, including their pods. The API, CoreDNS and kube-proxy will be down for a minute or two. Restart your own controllers afterwards
 note-kubernetes-snapshot-failed = the Kubernetes etcd snapshot failed: { $error }
 note-kubernetes-snapshots-late = the latest Kubernetes etcd snapshot is { $hours } h old ({ $at }): later changes cannot be recovered if all control plane nodes are lost. Last error: { $error }. Check `journalctl -u quorate-snapshots -u quorate-binlogs` on a node that takes snapshots
 note-preflight-kubernetes-unsaved = { $why ->
@@ -86,16 +86,16 @@ note-kubernetes-kubelet-silent = the kubelet is unhealthy ({ $said }): existing 
 note-kubernetes-unscheduled = a test pod was not scheduled ({ $said }), so terminated pods are not being replaced. This is normal for up to 30 s after a control plane node fails; otherwise check `kubectl get nodes` and the scheduler logs under /var/log/pods
 note-kubernetes-no-pod = the API is ready, but pods cannot be created: { $why }. Check the admission webhooks (`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`) and the resource quotas in kube-system
 note-kubernetes-snapshots-down = all hosts with access to the snapshots are unreachable: { $hosts } ({ $error }). To take a snapshot now, run `quorate snapshot save --kubernetes FILE`. If the host of the backup directory is permanently lost, mount the directory on another control plane node, set `backup.to.directory.host` to that node, and run `quorate apply`
-snapshot-without-authorities = This snapshot does not include the Kubernetes CAs, because it was not taken on a control plane node. It can be restored into this cluster; take another one for disaster recovery.
-kubernetes-authorities-go = The Kubernetes client CA will be rotated: all certificate-based kubeconfigs stop working, and `quorate kubeconfig` creates new ones. Each of the three steps restarts the control plane, one node at a time, and the kubelets.
-kubernetes-tokens-go = The API server CA and the token signing key will be rotated: copies of tokens and of that CA outside the cluster stop working. Each step evicts the pods whose service account has a role, one per controller at a time and within their disruption budgets; they lose their `emptyDir` data. Other pods keep running.
+note-snapshot-without-authorities = This snapshot does not include the Kubernetes CAs, because it was not taken on a control plane node. It can be restored into this cluster; take another one for disaster recovery.
+note-kubernetes-authorities-go = The Kubernetes client CA will be rotated: all certificate-based kubeconfigs stop working, and `quorate kubeconfig` creates new ones. Each of the three steps restarts the control plane, one node at a time, and the kubelets.
+note-kubernetes-tokens-go = The API server CA and the token signing key will be rotated: copies of tokens and of that CA outside the cluster stop working. Each step evicts the pods whose service account has a role, one per controller at a time and within their disruption budgets; they lose their `emptyDir` data. Other pods keep running.
 note-kubernetes-authorities-replaced = The snapshot predates a Kubernetes CA rotation. The current CAs are kept: tokens will be signed again, and pods whose service account has a role will restart
 note-kubernetes-tokens-awaited = kube-controller-manager has not yet updated { $names } with the new CA and token. Check its log on the control plane nodes
 note-kubernetes-restart-unready = pod restarts for the CA rotation are paused: fewer pods are ready than before in { $controllers }. Check `kubectl describe`, fix or scale down those workloads, then retry
 note-kubernetes-restart-budget = a disruption budget blocks the restart of these pods for the CA rotation: { $pods }. Delete them with kubectl at a suitable time, then retry
 note-kubernetes-restart-kept = { $pods } would lose API access when the old CA is removed. They are not evicted, because they have no controller or run to completion. Let them finish or recreate them with kubectl, then retry
-kubernetes-etcd-secret-goes = The Kubernetes etcd CA will be rotated: pods that mount `rbd-etcd-secret` restart in each step. If you created that Secret yourself, delete it first; `quorate apply` recreates it.
-kubernetes-kubeconfigs-ended = Existing kubeconfigs no longer work. Create new ones with `quorate kubeconfig`.
+note-kubernetes-etcd-secret-goes = The Kubernetes etcd CA will be rotated: pods that mount `rbd-etcd-secret` restart in each step. If you created that Secret yourself, delete it first; `quorate apply` recreates it.
+note-kubernetes-kubeconfigs-ended = Existing kubeconfigs no longer work. Create new ones with `quorate kubeconfig`.
 note-kubernetes-left-drained = this node was drained for an upgrade and is still cordoned. If the upgrade is no longer running, resume it with `quorate apply`
 check-dns = CoreDNS is ready
 check-volumes = volume provisioning

@@ -62,7 +62,7 @@ note-kubernetes-other-snapshot = { $of ->
     [kubernetes] { $path } 是 Kubernetes 的快照，却将被用来替换集群自己的 etcd。请加上 `--kubernetes`
    *[other] { $path } 不是 Kubernetes 的快照，用它恢复会终止所有 Pod。请使用 `quorate snapshot save --kubernetes` 保存的快照
 }
-snapshot-restore-kubernetes = Kubernetes 将从 { $path } 恢复：此后创建的对象及其 Pod 都将被删除。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器
+note-snapshot-restore-kubernetes = Kubernetes 将从 { $path } 恢复：此后创建的对象及其 Pod 都将被删除。API 会中断一两分钟，CoreDNS 和 kube-proxy 也是如此。之后请重启您自己的控制器
 note-kubernetes-snapshot-failed = 未能取得 Kubernetes etcd 快照：{ $error }
 note-kubernetes-snapshots-late = Kubernetes 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有控制平面节点丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请在创建快照的控制平面节点上查看 `journalctl -u quorate-snapshots -u quorate-binlogs`
 note-preflight-kubernetes-unsaved = { $why ->
@@ -86,16 +86,16 @@ note-kubernetes-kubelet-silent = kubelet 不健康（{ $said }）：此节点不
 note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），因此结束的 Pod 不会被替换。丢失一台控制平面节点后，这种情况会在半分钟内消失；否则请查看 `kubectl get nodes` 以及 /var/log/pods 下调度器的日志
 note-kubernetes-no-pod = API 已就绪，但无法创建 Pod：请检查准入 Webhook（`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`）和 kube-system 的配额。原因：{ $why }
 note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即创建一份。若目录所在的主机永久丢失，请把目录挂载到另一台控制平面节点，将 `backup.to.directory.host` 设为该主机，然后运行 `quorate apply`
-snapshot-without-authorities = 此快照不含 CA，因为它不是由控制平面节点创建的。它可以恢复到本集群；如用于灾难恢复，请另行创建快照。
-kubernetes-authorities-go = 将轮换 Kubernetes 客户端 CA：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐节点重启控制平面组件；kubelet 也会重启。
-kubernetes-tokens-go = 将轮换 API 服务器 CA 和令牌签名密钥：集群之外的令牌和该 CA 的副本都会失效。每一步都会驱逐服务账号绑定了角色的 Pod：每个控制器一次一个，并遵守其干扰预算；其 `emptyDir` 中的内容会丢失。其他 Pod 照常运行。
+note-snapshot-without-authorities = 此快照不含 CA，因为它不是由控制平面节点创建的。它可以恢复到本集群；如用于灾难恢复，请另行创建快照。
+note-kubernetes-authorities-go = 将轮换 Kubernetes 客户端 CA：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐节点重启控制平面组件；kubelet 也会重启。
+note-kubernetes-tokens-go = 将轮换 API 服务器 CA 和令牌签名密钥：集群之外的令牌和该 CA 的副本都会失效。每一步都会驱逐服务账号绑定了角色的 Pod：每个控制器一次一个，并遵守其干扰预算；其 `emptyDir` 中的内容会丢失。其他 Pod 照常运行。
 note-kubernetes-authorities-replaced = 该快照是在此 Kubernetes 轮换 CA 之前生成的。新的 CA 保持不变：快照中的令牌会重新签发，服务账号绑定了角色的 Pod 会重启
 note-kubernetes-tokens-awaited = Kubernetes 的 controller manager 还没有把新的 CA 和令牌写入 { $names }：请查看控制平面节点上它的日志
 note-kubernetes-restart-unready = CA 轮换所需的 Pod 重启已暂停：{ $controllers } 的就绪 Pod 数量减少。请查看 `kubectl describe`，修复或缩容后重新执行该命令
 note-kubernetes-restart-budget = 轮换 CA 需要重启 Pod，但干扰预算不允许驱逐 { $pods }。请在合适的时候用 kubectl 删除它们，然后重新执行该命令
 note-kubernetes-restart-kept = 原 CA 失效后 { $pods } 将无法访问 API。它们没有控制器，或者是一次性任务，因此不会被驱逐。请等它们结束，或用 kubectl 删除后重新创建，然后重新执行该命令
-kubernetes-etcd-secret-goes = Kubernetes etcd 将使用新的 CA：挂载 `rbd-etcd-secret` 的 Pod 在每一步都会重启。如果这个 Secret 是您自己创建的，请先删除它；`quorate apply` 会重新创建。
-kubernetes-kubeconfigs-ended = 以前的 kubeconfig 现在会被拒绝：请用 `quorate kubeconfig` 重新生成。
+note-kubernetes-etcd-secret-goes = Kubernetes etcd 将使用新的 CA：挂载 `rbd-etcd-secret` 的 Pod 在每一步都会重启。如果这个 Secret 是您自己创建的，请先删除它；`quorate apply` 会重新创建。
+note-kubernetes-kubeconfigs-ended = 以前的 kubeconfig 现在会被拒绝：请用 `quorate kubeconfig` 重新生成。
 note-kubernetes-left-drained = 此节点因升级被排空，仍处于禁止调度状态。若升级已中断，请运行 `quorate apply` 继续
 check-dns = CoreDNS 已就绪
 check-volumes = 存储卷制备

@@ -1,38 +1,16 @@
 //! `quorate db`: everything that is done to the database by hand. One file per subcommand.
 
-pub mod backup;
-mod lead;
+mod backup;
 mod orders;
 mod restore;
 mod status;
 mod verify;
 
-use std::collections::BTreeMap;
 use std::process::ExitCode;
-use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use messages::Texts;
-use model::{DatabaseMode, HostName};
-use runner::Fleet;
-use ssh::Limits;
-use wire::Note;
-use wire::database::replication::{Ask, Status};
-
-use crate::args::FileArgs;
-use crate::context::Context;
-use crate::failure::Failure;
-use crate::{exit, running};
-
-/// A dead host must not keep the others waiting.
-const LIMITS: Limits = Limits {
-    connect: Duration::from_millis(1500),
-    exchange: super::status::LIMITS.exchange,
-    login: Duration::from_millis(2000),
-    start: Duration::from_secs(5),
-    keepalive: Duration::from_secs(5),
-    keepalive_max: 2,
-};
+use ops::Failure;
 
 #[derive(Debug, Args)]
 pub struct DbArgs {
@@ -58,50 +36,14 @@ pub enum DbAction {
     Restore(restore::RestoreArgs),
 }
 
-pub fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+pub async fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
-        DbAction::Status(args) => status::run(&args, texts),
-        DbAction::Switchover(args) => orders::switchover(&args, texts),
-        DbAction::Failover(args) => orders::failover(&args, texts),
-        DbAction::Reinit(args) => orders::reinit(&args, texts),
-        DbAction::Verify(args) => verify::run(&args, texts),
-        DbAction::Backup(args) => backup::run(&args, texts),
-        DbAction::Restore(args) => restore::run(&args, texts),
-    }
-}
-
-/// A cluster with a replicated database, connected to.
-struct Connected {
-    context: Context,
-    runtime: tokio::runtime::Runtime,
-    fleet: Fleet,
-}
-
-impl Connected {
-    fn to(file: &FileArgs, texts: &Texts) -> Result<Self, Failure> {
-        let connected = Self::in_any_mode(file, texts)?;
-        if !matches!(connected.mode(), Some(DatabaseMode::Replication(_))) {
-            return Err(Failure::note(exit::USAGE, Note::new("db-not-replicated")));
-        }
-        Ok(connected)
-    }
-
-    fn in_any_mode(file: &FileArgs, texts: &Texts) -> Result<Self, Failure> {
-        let file_context = Context::load(&file.file, texts)?;
-        let (context, runtime, fleet) = running::connect(file_context, file, LIMITS, texts)?;
-        Ok(Self { context, runtime, fleet })
-    }
-
-    fn mode(&self) -> Option<&DatabaseMode> {
-        self.context.cluster.database.as_ref().map(|d| &d.mode)
-    }
-
-    fn statuses(&self) -> (BTreeMap<HostName, Status>, BTreeMap<HostName, Note>) {
-        self.runtime.block_on(runner::database::statuses(&self.context.cluster, &self.fleet))
-    }
-
-    fn order(&self, host: &HostName, ask: Ask) -> Result<(), Failure> {
-        let ordered = self.runtime.block_on(runner::database::order(&self.fleet, host, ask));
-        ordered.map_err(|note| Failure::note(exit::FAILED, note))
+        DbAction::Status(args) => status::run(&args, texts).await,
+        DbAction::Switchover(args) => orders::switchover(&args, texts).await,
+        DbAction::Failover(args) => orders::failover(&args, texts).await,
+        DbAction::Reinit(args) => orders::reinit(&args, texts).await,
+        DbAction::Verify(args) => verify::run(&args, texts).await,
+        DbAction::Backup(args) => backup::run(&args, texts).await,
+        DbAction::Restore(args) => restore::run(&args, texts).await,
     }
 }

@@ -5,14 +5,14 @@ use std::process::ExitCode;
 use clap::Args;
 use components::Replicas;
 use messages::Texts;
+use ops::Failure;
 use planner::health::State;
 use wire::database::replication::{MemberState, Status};
 
-use super::Connected;
 use crate::args::FileArgs;
-use crate::exit;
-use crate::failure::Failure;
 use crate::render::{BOLD, table};
+use crate::terminal::{self, View};
+use crate::{exit, render};
 
 #[derive(Debug, Args)]
 pub struct DbStatusArgs {
@@ -23,29 +23,29 @@ pub struct DbStatusArgs {
     pub json: bool,
 }
 
-pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let mut connected = Connected::to(&args.file, texts)?;
-    let (health, needed) =
-        connected.runtime.block_on(runner::database::health(&connected.context.cluster, &mut connected.fleet));
+pub async fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
+    let (cluster, mut fleet) = ops::database::connect_replicated(&session, &file).await?;
+    let (health, needed) = runner::database::health(&cluster, &mut fleet).await;
     let problems: Vec<_> = needed.iter().flat_map(|component| component.notes.clone()).collect();
     let (state, margin, notes) = health.map_or((State::Lost, None, vec![]), |h| (h.state, h.margin, h.notes));
     let unserved = if state == State::Lost { notes.as_slice() } else { &[] };
     let no_failover = notes.iter().any(|note| note.code == wire::NO_FAILOVER);
-    let (told, silent) = connected.statuses();
+    let (told, silent) = runner::database::statuses(&cluster, &fleet).await;
     // As in `status`, a failed member counts even if the failure tolerance is unchanged.
     let state = if problems.is_empty() && silent.is_empty() { state } else { state.max(State::Degraded) };
-    let replicas = Replicas::new(&connected.context.cluster, &told);
+    let replicas = Replicas::new(&cluster, &told);
     let record = replicas.record();
     let works = |component: &str, host: &model::HostName| {
         // The members of a read-only etcd fail their probes, but still vote.
         let failed = !no_failover && needed.iter().any(|c| c.component == component && c.failed.contains(host));
-        !failed && !connected.fleet.absent.contains_key(host)
+        !failed && !fleet.absent.contains_key(host)
     };
     let if_lost = |host: &model::HostName| {
         if no_failover && record.is_some_and(|r| r.primary == host.0 || r.sync.contains(&host.0)) {
             return wire::Note::new("db-fate-no-failover");
         }
-        replicas.if_lost(host, &connected.context.cluster, &works)
+        replicas.if_lost(host, &cluster, &works)
     };
     if args.json {
         let hosts: serde_json::Map<_, _> = replicas
@@ -59,7 +59,7 @@ pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             "primary": replicas.primary(), "record": record, "hosts": hosts, "unserved": unserved,
             "state": state, "margin": margin, "notes": notes, "problems": problems,
         });
-        println!("{}", serde_json::to_string_pretty(&all).unwrap_or_default());
+        render::json(&all);
     } else {
         if let Some(record) = record {
             let sync = match (record.sync.is_empty(), replicas.blocks()) {

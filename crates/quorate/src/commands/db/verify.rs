@@ -7,33 +7,35 @@ use std::time::Duration;
 
 use components::Replicas;
 use messages::Texts;
-use model::{DatabaseMode, HostName};
+use model::{Cluster, DatabaseMode, HostName};
+use ops::Failure;
+use runner::Fleet;
+use runner::database::{order, statuses, verify_members};
 use wire::Note;
 use wire::database::replication::{Ask, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
 
-use super::Connected;
 use super::status::DbStatusArgs;
-use crate::exit;
-use crate::failure::Failure;
+use crate::terminal::{self, View};
+use crate::{exit, render};
 
 const POLL: Duration = Duration::from_millis(500);
 /// A busy agent may miss a status request without having failed.
 const MAX_MISSED_POLLS: u32 = 5;
 
-pub fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let connected = Connected::in_any_mode(&args.file, texts)?;
-    match connected.mode() {
-        Some(DatabaseMode::Replication(_)) => verify_replicas(&connected, args, texts),
-        Some(DatabaseMode::Galera(_)) => Ok(verify_galera(&connected, args, texts)),
-        _ => Err(Failure::note(exit::USAGE, Note::new("db-verify-no-copies"))),
+pub async fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
+    let (cluster, fleet) = ops::database::connect(&session, &file).await?;
+    match cluster.database.as_ref().map(|database| &database.mode) {
+        Some(DatabaseMode::Replication(_)) => verify_replicas(&cluster, &fleet, args, texts).await,
+        Some(DatabaseMode::Galera(_)) => Ok(verify_galera(&cluster, &fleet, args, texts).await),
+        _ => Err(Failure::input(Note::new("db-verify-no-copies"))),
     }
 }
 
-fn verify_galera(connected: &Connected, args: &DbStatusArgs, texts: &Texts) -> ExitCode {
-    let Connected { context, runtime, fleet } = connected;
-    let results = runtime.block_on(runner::database::verify_members(&context.cluster, fleet));
+async fn verify_galera(cluster: &Cluster, fleet: &Fleet, args: &DbStatusArgs, texts: &Texts) -> ExitCode {
+    let results = verify_members(cluster, fleet).await;
     if args.json {
-        println!("{}", serde_json::to_string_pretty(&serde_json::json!({ "members": results })).unwrap_or_default());
+        render::json(&serde_json::json!({ "members": results }));
     } else {
         for (host, result) in &results {
             for note in describe(result, Note::new("galera-verify-identical"), Note::new(GALERA_ROWS_DIFFER)) {
@@ -44,20 +46,27 @@ fn verify_galera(connected: &Connected, args: &DbStatusArgs, texts: &Texts) -> E
     exit_code(&results.values().map(Some).collect::<Vec<_>>())
 }
 
-fn verify_replicas(connected: &Connected, args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (statuses, _) = connected.statuses();
-    let members = Replicas::new(&connected.context.cluster, &statuses);
-    let primary = members.primary().ok_or_else(|| Failure::note(exit::FAILED, Note::new("db-no-primary")))?;
+async fn verify_replicas(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    args: &DbStatusArgs,
+    texts: &Texts,
+) -> Result<ExitCode, Failure> {
+    let (statuses, _) = statuses(cluster, fleet).await;
+    let members = Replicas::new(cluster, &statuses);
+    let primary = members.primary().ok_or_else(|| Failure::failed(Note::new("db-no-primary")))?;
     let replicas: Vec<_> = members.all().map(|(host, _)| host).filter(|host| *host != primary).collect();
     let reachable = |host: &HostName| statuses.contains_key(host);
     for host in replicas.iter().filter(|host| reachable(host)) {
-        connected.order(host, Ask::Verify {})?;
+        order(fleet, host, Ask::Verify {}).await?;
     }
-    let result = |host| reachable(host).then(|| wait_for_result(connected, host)).flatten();
-    let results: BTreeMap<_, _> = replicas.into_iter().map(|host| (host, result(host))).collect();
+    let mut results = BTreeMap::new();
+    for host in replicas {
+        results.insert(host, if reachable(host) { wait_for_result(cluster, fleet, host).await } else { None });
+    }
     if args.json {
         let report = serde_json::json!({ "primary": primary, "replicas": results });
-        println!("{}", serde_json::to_string_pretty(&report).unwrap_or_default());
+        render::json(&report);
     } else {
         for (host, result) in &results {
             let notes = match result {
@@ -84,11 +93,11 @@ fn exit_code(results: &[Option<&Verification>]) -> ExitCode {
     })
 }
 
-fn wait_for_result(connected: &Connected, host: &HostName) -> Option<Verification> {
+async fn wait_for_result(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Option<Verification> {
     let mut missed = 0;
     while missed < MAX_MISSED_POLLS {
-        std::thread::sleep(POLL);
-        match connected.statuses().0.remove(host) {
+        tokio::time::sleep(POLL).await;
+        match statuses(cluster, fleet).await.0.remove(host) {
             Some(status) if status.verifying => missed = 0,
             Some(status) => return status.verification,
             None => missed += 1,

@@ -5,13 +5,11 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
+use ops::Failure;
 use runner::journal::write_private;
 use secret::Secret;
 use sha2::{Digest, Sha256};
 use wire::Note;
-
-use crate::exit;
-use crate::failure::Failure;
 
 /// A line for every file that was written here, as `sha256sum` prints it.
 const WRITTEN: &str = ".written";
@@ -21,7 +19,7 @@ fn line(name: &str, content: &[u8]) -> String {
 }
 
 fn failed(path: &Path, error: impl Display) -> Failure {
-    Failure::note(exit::FAILED, Note::new("handover-not-written").with("path", path.display()).with("error", error))
+    Failure::failed(Note::new("handover-not-written").with("path", path.display()).with("error", error))
 }
 
 /// For this account alone to read. Where one of them is somebody else's, nothing is written.
@@ -36,10 +34,7 @@ pub fn write(directory: &Path, files: &[(&str, Secret)]) -> Result<(), Failure> 
         match fs::read(&path) {
             Ok(there) if written.contains(&line(name, &there)) => {}
             Ok(_) => {
-                return Err(Failure::note(
-                    exit::USAGE,
-                    Note::new("handover-file-differs").with("path", path.display()),
-                ));
+                return Err(Failure::input(Note::new("handover-file-differs").with("path", path.display())));
             }
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => return Err(failed(&path, error)),

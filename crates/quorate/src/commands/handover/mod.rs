@@ -8,47 +8,43 @@ use std::process::ExitCode;
 use components::Site;
 use messages::Texts;
 use model::Cluster;
+use ops::Failure;
 use planner::health::State;
 use planner::preflight::{self, Finding, Severity};
 use runner::Fleet;
 use runner::platform::Regions;
-use ssh::Limits;
 use wire::Note;
 
 use crate::args::HandoverArgs;
-use crate::commands::{check, status};
-use crate::context::{self, Context};
-use crate::failure::Failure;
+use crate::commands::check;
+use crate::render;
 use crate::render::GOOD;
-use crate::{exit, render, running};
+use crate::terminal::{self, View, prompt};
 
-pub fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let context = Context::load(&args.file.file, texts)?;
-    if !context.cluster.platform.is_some_and(model::Platform::has_installer) {
-        return Err(Failure::note(exit::USAGE, Note::new("handover-no-platform")));
+pub async fn run(args: &HandoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(&args.file, View::default(), texts)?;
+    if !file.cluster.platform.is_some_and(model::Platform::has_installer) {
+        return Err(Failure::input(Note::new("handover-no-platform")));
     }
-    running::is_applied(&context, &args.file, Limits::default(), texts)?;
-    let (runtime, mut fleet) = context.connect(&args.file, Limits::default(), texts)?;
-    let cluster = &context.cluster;
-    let health = runtime.block_on(runner::status::status(cluster, &mut fleet, status::PROBES));
+    session.require_applied(&file).await?;
+    let mut fleet = session.connect(&file).await?;
+    let cluster = &file.cluster;
+    let health = runner::status::status(cluster, &mut fleet, ops::status::PROBES).await;
     if health.state != State::Healthy {
         render::status::show(&health, texts);
-        let code = if health.state == State::Lost { exit::LOST } else { exit::DEGRADED };
-        return Err(Failure::note(code, Note::new("handover-not-healthy")));
+        let kind = if health.state == State::Lost { ops::Kind::Lost } else { ops::Kind::Degraded };
+        return Err(Failure::new(kind, Note::new("handover-not-healthy")));
     }
     if args.update_region {
-        return runtime.block_on(update_region(cluster, &mut fleet, args.yes, texts));
+        return update_region(cluster, &mut fleet, args.yes, texts).await;
     }
-    let passwords = runtime.block_on(runner::status::kept_secrets(&mut fleet))?.passwords;
-    let changed = context.changed_passwords(&passwords);
+    let passwords = runner::status::kept_secrets(&mut fleet).await?.passwords;
+    let changed = ops::secrets::changed_passwords(&session, cluster, &passwords);
     if !changed.is_empty() {
-        return Err(Failure::note(
-            exit::FAILED,
-            Note::new("handover-password-changed").with("names", changed.join(", ")),
-        ));
+        return Err(Failure::failed(Note::new("handover-password-changed").with("names", changed.join(", "))));
     }
     let besides = |host: &_| components::handover_queries(cluster, host);
-    let (facts, clocks) = runtime.block_on(check::ask_hosts(cluster, &mut fleet, &passwords, besides));
+    let (facts, clocks) = check::ask_hosts(cluster, &mut fleet, &passwords, besides).await;
     let site = Site { cluster, passwords: &passwords, facts: &facts };
     let handover = components::handover(site, &args.file.file.to_string_lossy()).map_err(|notes| {
         runner::Error::NotReady(
@@ -84,8 +80,8 @@ async fn update_region(cluster: &Cluster, fleet: &mut Fleet, yes: bool, texts: &
         println!("{}", texts.note(&note));
         render::lines(&note);
     }
-    if !(yes || (std::io::stdin().is_terminal() && context::ask_yes(&texts.plain("db-go-on")))) {
-        return Err(Failure::note(exit::USAGE, Note::new("region-declined")));
+    if !(yes || (std::io::stdin().is_terminal() && prompt::is_yes(&prompt::ask(&texts.plain("db-go-on"))))) {
+        return Err(Failure::input(Note::new("region-declined")));
     }
     for tied in &tied {
         regions.update(fleet, tied).await?;

@@ -5,14 +5,13 @@ mod backup;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-pub use backup::back_up;
 use clap::Subcommand;
 use host_storage::glusterfs::{admission, client, healing, names, program, refill, scrub};
 use host_storage::{nfs, point, writing};
 use messages::Texts;
+use ops::Failure;
 
-use crate::exit;
-use crate::failure::Failure;
+use crate::terminal::block_on;
 
 #[derive(Debug, Subcommand)]
 pub enum Work {
@@ -62,10 +61,10 @@ pub enum Work {
 }
 
 pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
-    let failed = |error: host_system::Error| Failure::note(exit::FAILED, error.note());
+    let failed = |error: host_system::Error| Failure::failed(error.note());
     match work {
-        Work::Backup(args) => backup::take(args, texts)?,
-        Work::Restore(args) => backup::restore(args, texts)?,
+        Work::Backup(args) => block_on(backup::take(args, texts))?,
+        Work::Restore(args) => block_on(backup::restore(args, texts))?,
         Work::BrickStarting { directory } => admission::check_start(directory).map_err(failed)?,
         Work::Inside { program, arguments } => match program::inside(program, arguments).map_err(failed)? {},
         Work::WatchBrick => healing::watch().map_err(failed)?,

@@ -44,7 +44,7 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
         demo.run(&["node", "remove", "node3", "--yes"])
             .expect(0)
             .stdout
-            .says(msg!("node-had-outside-key", hosts = "node3"))
+            .says(msg!("note-node-had-outside-key", hosts = "node3"))
     );
     assert!(!accepts(TRUSTED, &copy) && accepts(TRUSTED, &gateways) && accepts("/root/browser.crt", &gateways));
     assert!(accepts("/root/browser.crt", &copy), "as the command has said");
@@ -56,7 +56,7 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
                 .run(&["secret", "rotate", "--authorities", "--yes"])
                 .expect(0)
                 .stdout
-                .says(msg!("authority-announce"))
+                .says(msg!("note-authority-announce"))
         );
     }
     assert!(accepts("/root/browser.crt", &gateways));
@@ -74,7 +74,10 @@ fn is_interrupted_in_the_last_step(demo: &Demo) -> bool {
     let words = ["secret", "rotate", "--authorities", "--keep-outside", "--yes"];
     let mut rotate = demo.command(&words).stdout(says.try_clone().unwrap()).stderr(says).spawn().unwrap();
     let mut lines = BufReader::new(said).lines().map(Result::unwrap);
-    lines.find(|line| line.says(msg!("authority-forget"))).and_then(|_| lines.find(|line| line.contains('✔'))).unwrap();
+    lines
+        .find(|line| line.says(msg!("note-authority-forget")))
+        .and_then(|_| lines.find(|line| line.contains('✔')))
+        .unwrap();
     assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
     let rest: String = lines.collect();
     let code = rotate.wait().unwrap().code();

@@ -91,7 +91,10 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     demo.sh("node5", "cp -L /var/lib/kubelet/pki/kubelet-client-current.pem /root/copy");
     assert_eq!(answers(&demo, "node5", "/root/copy", API), ["200"; 2]);
     let said = unnoticed(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
-    assert!(said.says(msg!("kubernetes-authorities-go")) && !said.says(msg!("kubernetes-tokens-go")), "{said}");
+    assert!(
+        said.says(msg!("note-kubernetes-authorities-go")) && !said.says(msg!("note-kubernetes-tokens-go")),
+        "{said}"
+    );
     assert_eq!(answers(&demo, "node5", "/root/copy", API), ["401"; 2]);
     assert_eq!(demo.invocation("node2", "quorate-kube-etcd"), etcd, "a worker knows nothing of it");
 
@@ -109,7 +112,9 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     let snapshot = demo.directory().join("saved").display().to_string();
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
     let successor = format!("node6={}", demo.address("node6"));
-    assert!(unnoticed(&demo, &["node", "replace", "node1", &successor, "--yes"]).says(msg!("kubernetes-tokens-go")));
+    assert!(
+        unnoticed(&demo, &["node", "replace", "node1", &successor, "--yes"]).says(msg!("note-kubernetes-tokens-go"))
+    );
     let are_refused = || {
         assert_eq!([0, 1, 2, 3].map(copied), [["401"; 2], ["401"; 2], ["401"; 2], ["0"; 2]]);
         assert_eq!(

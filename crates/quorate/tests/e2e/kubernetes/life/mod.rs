@@ -166,7 +166,7 @@ fn the_way_back_was_kept(demo: &Demo) {
 }
 
 fn etcd_is_upgraded_after_a_snapshot(demo: &Demo) {
-    crate::upgrade::offer_newer_packages(demo);
+    crate::upgrade::offer_newer_packages(demo, crate::support::HOSTS);
     let kept = || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len();
     let members = || MASTERS.map(|master| demo.invocation(master, "quorate-kube-etcd"));
     let (before, writes) = ((kept(), members()), Requests::start(demo.api_write()));

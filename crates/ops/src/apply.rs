@@ -1,0 +1,74 @@
+//! Plans and applies a cluster file.
+
+use std::path::Path;
+
+use runner::Report;
+use runner::registry::{Survey, Wish};
+use serde::Serialize;
+
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::node::{self, RemoveOptions, Removed};
+use crate::registry;
+use crate::run::{self, Mode, RunOptions};
+use crate::session::Session;
+
+/// How applying a file ended.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Outcome {
+    /// The report may contain failed steps.
+    Applied(Box<Report>),
+    /// The workflow was cancelled before the plan was executed.
+    Cancelled,
+    Removed(Box<Removed>),
+    /// The last phase was the push of a bundle.
+    Pushed(Box<Report>, Box<Survey>),
+}
+
+/// Applies the file. One that drops hosts is refused; see [`apply_removing_hosts`].
+pub async fn apply(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Outcome, Failure> {
+    let report = run::run(session, file, options, Mode::default()).await?;
+    Ok(report.map_or(Outcome::Cancelled, |report| Outcome::Applied(Box::new(report))))
+}
+
+/// Applies the file, and removes the hosts that it no longer names.
+pub async fn apply_removing_hosts(
+    session: &Session,
+    file: &ClusterFile,
+    options: RemoveOptions,
+) -> Result<Outcome, Failure> {
+    match apply(session, file, &options.run).await {
+        Err(refusal) if node::only_drops_hosts(&refusal) => {
+            let removed = node::remove_dropped(session, file, options).await?;
+            Ok(Outcome::Removed(Box::new(removed.ok_or(refusal)?)))
+        }
+        other => other,
+    }
+}
+
+/// Deploys an air-gapped site: applies the file with the bundle's engines, pushes the bundle, then deploys Kubernetes,
+/// whose nodes fetch their binaries from the bootstrap pair.
+pub async fn apply_from_bundle(
+    session: &Session,
+    file: &ClusterFile,
+    bundle: &Path,
+    options: &RunOptions,
+) -> Result<Outcome, Failure> {
+    let bundle = registry::open_bundle(file, bundle)?;
+    let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };
+    first.steps.except.extend(components::after_the_push(&file.cluster).into_iter().map(str::to_owned));
+    let first_part = file.cluster.kubernetes.is_some();
+    let report = run::run(session, file, &first, Mode { first_part, push_follows: true, ..Mode::default() }).await;
+    let _ = first.engines.map(std::fs::remove_file);
+    let report = match report? {
+        None => return Ok(Outcome::Cancelled),
+        Some(report) if !report.complete() => return Ok(Outcome::Applied(Box::new(report))),
+        Some(report) => report,
+    };
+    let survey = registry::activate(session, file, Wish::Bundle { bundle: &bundle, older: false }, None).await?;
+    if first_part && !survey.is_lost() {
+        return apply(session, file, options).await;
+    }
+    Ok(Outcome::Pushed(Box::new(report), Box::new(survey)))
+}

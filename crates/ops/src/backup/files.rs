@@ -1,0 +1,114 @@
+//! Backups of the shared storage.
+
+use std::path::{Component, Path, PathBuf};
+
+use model::{HostName, Storage};
+use runner::backup::For;
+use serde::Serialize;
+use wire::Note;
+use wire::backup::{BackupReply, BackupRequest, ListedFiles};
+
+use super::client::{Client, not_configured, unexpected_reply};
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::frontend::Event;
+use crate::preview::Level;
+use crate::session::Session;
+
+#[derive(Clone, Debug)]
+pub struct RestoreOptions {
+    /// A backup's name, or `latest`.
+    pub backup: String,
+    /// Files or directories; empty for everything.
+    pub paths: Vec<String>,
+    /// The new directory in the root of the storage; defaults to `restored-BACKUP`.
+    pub directory: Option<String>,
+    /// A file with the backup key, if neither the cluster nor this machine has it.
+    pub key_file: Option<PathBuf>,
+}
+
+#[derive(Debug, Serialize)]
+pub struct Restored {
+    pub backup: String,
+    pub host: HostName,
+    pub path: PathBuf,
+    /// The number of files that the backup lacks; [`wire::backup::MISSED`] in `path` lists them.
+    pub missed: u64,
+}
+
+/// Creates and verifies a backup.
+pub async fn take(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFiles>, Failure> {
+    let mut client = Client::for_files(session, file).await?;
+    let identity = client.key().await?;
+    let backups = request_listing(&mut client, BackupRequest::TakeFiles { identity }).await?;
+    session.emit(Event::FilesBackedUp(&backups));
+    Ok(backups)
+}
+
+pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFiles>, Failure> {
+    request_listing(&mut Client::for_files(session, file).await?, BackupRequest::ListFiles).await
+}
+
+/// Restores a backup into a new directory. No existing file is changed.
+pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
+    runner::backup::makers_of_files(&file.cluster).map_err(not_configured)?;
+    let mounts: Vec<_> =
+        file.cluster.storage.iter().flat_map(Storage::mounts).map(|mount| mount.path.as_str()).collect();
+    let relative =
+        |typed: &String| inside(typed, &mounts).ok_or_else(|| Note::new("files-bad-path").with("path", typed));
+    let paths = options.paths.iter().map(relative).collect::<Result<_, _>>().map_err(Failure::input)?;
+    if let Some(name) = options.directory.as_ref().filter(|name| name.contains('/') || inside(name, &[]).is_none()) {
+        return Err(Failure::input(Note::new("files-bad-name").with("name", name)));
+    }
+    let mut client = Client::for_files(session, file).await?;
+    let identity = client.keys(options.key_file.as_deref()).await?;
+    let mut backup = options.backup.clone();
+    if backup == "latest" {
+        let all = request_listing(&mut client, BackupRequest::ListFiles).await?;
+        let latest = all.iter().max_by_key(|it| (!it.of_another, it.begun_s));
+        // After a total loss the latest is that of the new, empty cluster.
+        if let Some(other) = all.iter().rfind(|it| it.of_another).filter(|_| latest.is_some_and(|it| !it.of_another)) {
+            session.report(Level::Warning, Note::new("files-of-another").with("name", &other.name));
+        }
+        backup = latest.map_or(backup, |latest| latest.name.clone());
+    }
+    let under = options.directory.clone().unwrap_or_else(|| format!("restored-{backup}"));
+    let request = BackupRequest::RestoreFiles { backup: backup.clone(), identity, paths, under };
+    match client.request(For::Files, request).await? {
+        (host, BackupReply::FilesRestored { path, missed }) => Ok(Restored { backup, host, path, missed }),
+        (host, _) => Err(unexpected_reply(&host)),
+    }
+}
+
+async fn request_listing(client: &mut Client<'_>, request: BackupRequest) -> Result<Vec<ListedFiles>, Failure> {
+    let answer = client.request(For::Files, request).await;
+    let (host, reply) = answer.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
+    let BackupReply::Files { backups, own_disk } = reply else { return Err(unexpected_reply(&host)) };
+    client.warn_of_shared_disk(own_disk, &host);
+    Ok(backups)
+}
+
+/// A path from the top of the storage, as it was typed from there or with a mount's own path before it.
+fn inside(typed: &str, mounts: &[&str]) -> Option<String> {
+    let path = mounts.iter().find_map(|mount| Path::new(typed).strip_prefix(mount).ok()).unwrap_or(Path::new(typed));
+    let names = path.components().filter(|part| *part != Component::CurDir).map(|part| match part {
+        Component::Normal(name) => name.to_str(),
+        _ => None,
+    });
+    Some(names.collect::<Option<Vec<_>>>()?.join("/")).filter(|path| !path.is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_stays_inside_the_storage() {
+        for typed in ["app/上传", "./app//上传/", "/grdata/app/上传"] {
+            assert_eq!(inside(typed, &["/grdata"]).as_deref(), Some("app/上传"));
+        }
+        for typed in ["", ".", "/grdata", "/etc/passwd", "a/../../b", "/grdata2/a"] {
+            assert_eq!(inside(typed, &["/grdata"]), None, "{typed}");
+        }
+    }
+}

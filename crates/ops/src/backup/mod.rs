@@ -1,0 +1,83 @@
+//! Creates, lists and restores backups of the database and of the shared storage.
+
+mod client;
+pub mod files;
+mod promotion;
+mod restore;
+mod selection;
+
+use runner::backup::For;
+use serde::Serialize;
+use wire::Note;
+use wire::backup::{BackupReply, BackupRequest, ListedBackup};
+
+pub(crate) use self::client::Client;
+pub use self::client::Listing;
+use self::client::unexpected_reply;
+pub use self::restore::{RestoreOptions, recovery_target, restore};
+pub use self::selection::LoadSelection;
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::frontend::Event;
+use crate::preview::Level;
+use crate::session::Session;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub struct BackupOptions {
+    /// Skip the test restore. An unverified backup does not count as a recent one.
+    pub no_verify: bool,
+    /// Take an etcd snapshot too, even if none is due.
+    pub etcd: bool,
+}
+
+#[derive(Debug, Serialize)]
+pub struct Taken {
+    pub backup: ListedBackup,
+    /// Backups that retention has deleted.
+    pub removed: Vec<String>,
+}
+
+/// Backs the database up now.
+pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions) -> Result<Taken, Failure> {
+    let mut client = Client::for_database(session, file).await?;
+    let identity = if options.no_verify { None } else { Some(client.key().await?) };
+    let taken = client.request(For::Copying, BackupRequest::Take { identity, etcd: options.etcd }).await;
+    let (host, reply) = taken.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
+    let BackupReply::Taken { backup, removed, own_disk } = reply else { return Err(unexpected_reply(&host)) };
+    client.warn_of_shared_disk(own_disk, &host);
+    session.emit(Event::DatabaseBackedUp { backup: &backup, removed: &removed });
+    if backup.record.without_primary {
+        session.report(Level::Warning, Note::new("backup-without-primary").with("host", host));
+    }
+    if backup.verified.is_none() {
+        session.report(Level::Progress, Note::new("backup-unverified").with("backup", &backup.record.name));
+    }
+    Ok(Taken { backup, removed })
+}
+
+pub async fn list(session: &Session, file: &ClusterFile) -> Result<Listing, Failure> {
+    Client::for_database(session, file).await?.list().await
+}
+
+/// Stores etcd snapshots at the backup target, even if none is due.
+pub async fn take_snapshots(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+    request_snapshots(session, file).await?;
+    session.report(Level::Info, Note::new("snapshot-taken"));
+    Ok(())
+}
+
+pub(crate) async fn request_snapshots(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+    Client::for_snapshots(session, file).await?.request(For::Snapshots, BackupRequest::TakeSnapshots).await.map(drop)
+}
+
+/// Backs up the database and every etcd, as far as the file configures backups for them.
+pub(crate) async fn database_and_etcd(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+    let by_control_plane = !components::backup_masters(&file.cluster).is_empty();
+    if by_control_plane {
+        take_snapshots(session, file).await?;
+    }
+    if file.cluster.database.as_ref().is_some_and(|database| database.backup.is_some()) {
+        take(session, file, BackupOptions { no_verify: false, etcd: !by_control_plane }).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,94 @@
+//! Temporarily promotes the host whose directory has the backups: only a primary accepts a load, and only that host can
+//! read them.
+
+use std::time::{Duration, Instant};
+
+use model::HostName;
+use runner::backup::For;
+use tokio::sync::watch;
+use wire::backup::{BackupReply, BackupRequest};
+use wire::{Note, code};
+
+use super::client::{Client, unexpected_reply};
+use crate::database::{SWITCHOVER_LIMIT, await_primary, order_switchover, warn_unless_synchronous};
+use crate::failure::Failure;
+use crate::frontend::{Event, Phase};
+use crate::preview::Level;
+
+const PAUSE: Duration = Duration::from_secs(1);
+/// The stage in which a restore has passed all checks and waits to become the primary.
+const AWAITS_PROMOTION: &str = "lead";
+
+/// The host that must be promoted for a load, if any. Fails if it cannot be promoted now.
+pub(super) async fn candidate(client: &mut Client<'_>) -> Result<Option<HostName>, Failure> {
+    let host = match client.host_for(For::Writing).await {
+        Ok(_) => return Ok(None),
+        Err(runner::Error::Noted(note)) if note.code == code::BACKUP_LOAD_ELSEWHERE => note.args.get("host").cloned(),
+        Err(error) => return Err(error.into()),
+    };
+    let able = runner::database::successor(&client.file.cluster, &client.fleet, host.as_deref()).await;
+    able.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(client, why))
+}
+
+/// Reports the context separately, so that the failure keeps the code of the cause.
+fn cannot_promote(client: &Client<'_>, why: Note) -> Failure {
+    client.session.report(Level::Progress, Note::new("restore-cannot-promote"));
+    Failure::failed(why)
+}
+
+/// Has `host` restore, promotes it when it asks for that, and switches back afterwards.
+pub(super) async fn restore_as_primary(
+    client: &Client<'_>,
+    host: &HostName,
+    request: BackupRequest,
+) -> Result<BackupReply, Failure> {
+    let link = client.fleet.links.get(host).ok_or_else(|| unexpected_reply(host))?;
+    let (asks, mut asked) = watch::channel(false);
+    let restore = async move {
+        let progress = |stage: &str, bytes, total| {
+            if stage == AWAITS_PROMOTION {
+                asks.send_replace(true);
+            }
+            client.session.emit(Event::BackupProgress { host, stage, bytes, total });
+        };
+        runner::backup::ask(link, request, progress).await
+    };
+    // A promotion that has begun is awaited whatever became of the restore: only a primary can hand its role back.
+    let promote = async {
+        asked.wait_for(|asked| *asked).await.ok()?;
+        Some(switch_to(client, host).await)
+    };
+    let phase = Phase::RestoreAsPrimary { host: host.clone() };
+    let (answer, promotion) = client.session.phase(phase, async { tokio::join!(restore, promote) }).await;
+    match promotion {
+        Some(Ok(former)) => switch_back(client, host, &former).await,
+        // Why the promotion failed says more than that the host is not the primary.
+        Some(Err(why)) if answer.is_err() => return Err(cannot_promote(client, why)),
+        _ => {}
+    }
+    Ok(answer?)
+}
+
+/// Returns the former primary.
+async fn switch_to(Client { file, fleet, .. }: &Client<'_>, host: &HostName) -> Result<HostName, Note> {
+    let (from, to) = order_switchover(&file.cluster, fleet, Some(host.as_str())).await?;
+    await_primary(&file.cluster, fleet, &to, SWITCHOVER_LIMIT).await.map(|_| from)
+}
+
+/// Waits until the former primary is fit for its role again. If it is not, the database works all the same, and the
+/// operator is told which host is the primary, unless that host is gone.
+async fn switch_back(client: &Client<'_>, promoted: &HostName, former: &HostName) {
+    let Client { session, file, fleet } = client;
+    let deadline = Instant::now() + SWITCHOVER_LIMIT;
+    while let Err(why) = switch_to(client, former).await {
+        if !runner::database::statuses(&file.cluster, fleet).await.0.contains_key(promoted) {
+            return;
+        }
+        if Instant::now() >= deadline || why.code == code::DB_SUCCESSOR_RESTS {
+            let note = Note::new("restore-lead-stays").with("host", promoted).with("before", former);
+            return session.report(Level::Progress, note);
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
+    warn_unless_synchronous(session, &file.cluster, fleet, former).await;
+}

@@ -1,0 +1,122 @@
+//! Restores a backup into a scratch instance, optionally to a point in time, and loads parts of it into the live database.
+
+use std::path::PathBuf;
+
+use model::HostName;
+use runner::backup::For;
+use wire::Note;
+use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadTable, Piece, Restored, Until};
+
+use super::client::{Client, unexpected_reply};
+use super::promotion;
+use super::selection::{self, LoadSelection};
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::preview::{Level, Preview, Question};
+use crate::session::Session;
+
+#[derive(Clone, Debug)]
+pub struct RestoreOptions {
+    /// A backup's name, or `latest` for the last one before the recovery target.
+    pub backup: String,
+    pub until: Until,
+    pub load: LoadSelection,
+    /// A file with the backup key, if neither the cluster nor this machine has it.
+    pub key_file: Option<PathBuf>,
+}
+
+pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
+    let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
+    let mut client = Client::for_database(session, file).await?;
+    let identity = client.keys(options.key_file.as_deref()).await?;
+    let backups = client.list().await?.backups;
+    let backup = choose(&options.backup, &until, &backups).map_err(Failure::input)?;
+    if let Some(made) = backups.iter().map(|b| &b.record).find(|r| r.name == backup && r.without_primary) {
+        session.report(Level::Progress, Note::new("restore-may-lack").with("backup", &backup).with("host", &made.host));
+    }
+    let (mut promoted, mut work, mut if_disconnected) = (None, For::Copying, Note::new("restore-trial-cut-off"));
+    if let Some(load) = &load {
+        promoted = promotion::candidate(&mut client).await?;
+        let (backup, until, identity, lead) = (backup.clone(), until.clone(), identity.clone(), promoted.is_some());
+        let preview = preview(&backup, &until, load, promoted.as_ref());
+        let request = BackupRequest::CheckRestore { backup, until, identity, load: load.clone(), lead };
+        check(&mut client, promoted.as_ref(), request).await?;
+        session.confirm(&preview, Question::LoadBackup, Note::new("restore-declined")).await?;
+        // A load must go through the host that takes writes; a mere test restore spares it.
+        (work, if_disconnected) = (For::Writing, Note::new("restore-cut-off").with("what", names(load).1));
+    }
+    let request = BackupRequest::Restore { backup, until, identity, load, lead: promoted.is_some() };
+    let answer = match promoted {
+        Some(host) => promotion::restore_as_primary(&client, &host, request).await.map(|reply| (host, reply)),
+        None => client.request(work, request).await,
+    };
+    match answer.map_err(|failure| failure.on_disconnect(if_disconnected))? {
+        (_, BackupReply::Restored(restored)) => Ok(restored),
+        (host, _) => Err(unexpected_reply(&host)),
+    }
+}
+
+/// Has the host that will restore check the request.
+async fn check(client: &mut Client<'_>, promoted: Option<&HostName>, request: BackupRequest) -> Result<(), Failure> {
+    let link = match promoted {
+        Some(host) => client.fleet.links.get(host).cloned().ok_or_else(|| unexpected_reply(host))?,
+        None => client.host_for(For::Writing).await?,
+    };
+    match runner::backup::ask(&link, request, |_, _, _| ()).await? {
+        BackupReply::RestoreChecked => Ok(()),
+        _ => Err(unexpected_reply(&link.host)),
+    }
+}
+
+fn preview(backup: &str, until: &Until, load: &Load, promoted: Option<&HostName>) -> Preview {
+    let note = match (&load.piece, load.replace) {
+        (Piece::Tables(_), false) => Note::new("restore-load-tables-warning"),
+        (Piece::Tables(_), true) => Note::new("restore-replace-tables-warning"),
+        (_, false) => Note::new("restore-load-warning"),
+        (_, true) => Note::new("restore-replace-warning"),
+    };
+    let (from, to) = names(load);
+    let note = note.with("schema", from).with("under", to).with("backup", backup);
+    let mut preview = Preview::of(Level::Info, note.with_note("until", &recovery_target(until)));
+    if let Some(host) = promoted {
+        preview.add(Level::Info, Note::new("restore-lead-warning").with("host", host));
+    }
+    preview
+}
+
+/// Describes the parsed target, so that the operator notices a wrong time zone before confirming.
+pub fn recovery_target(until: &Until) -> Note {
+    match until {
+        Until::Backup => Note::new("restore-as-backed-up"),
+        Until::Latest => Note::new("restore-target-latest"),
+        Until::Time(at_s) => Note::new("restore-target-time").with("at_ms", at_s.saturating_mul(1000)),
+        Until::Gtid(gtid) => Note::new("restore-target-gtid").with("gtid", gtid),
+    }
+}
+
+/// What is loaded, by its names in the backup and in the live database.
+fn names(load: &Load) -> (String, String) {
+    let whole = load.piece.schemas().into_iter().map(|(schema, under)| (schema.to_owned(), under.to_owned()));
+    let (from, to): (Vec<_>, Vec<_>) = match &load.piece {
+        Piece::Tables(tables) => {
+            let named = |t: &LoadTable| (format!("{}.{}", t.schema, t.table), format!("{}.{}", t.schema, t.under));
+            tables.iter().map(named).unzip()
+        }
+        _ => whole.unzip(),
+    };
+    (from.join(", "), to.join(", "))
+}
+
+/// The backup of that name, or the one that `latest` means; otherwise why there is none.
+fn choose(name: &str, until: &Until, backups: &[ListedBackup]) -> Result<String, Note> {
+    let found = match name {
+        "latest" => backup::latest(until, backups),
+        _ => backups.iter().find(|b| b.record.name == name),
+    };
+    let first = backups.iter().filter(|b| b.failed.is_none()).map(|b| b.record.ended_s).min();
+    found.map(|b| b.record.name.clone()).ok_or_else(|| match (name, first) {
+        ("latest", Some(at_s)) => Note::new("backup-none-before").with("first", backup::written(at_s)),
+        ("latest", None) => Note::new("backup-none-yet"),
+        _ => Note::new("backup-none-such").with("backup", name),
+    })
+}

@@ -1,0 +1,87 @@
+//! A validated cluster file, with the local state that belongs to its cluster.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
+
+use model::{Cluster, HostName};
+use wire::{Note, code};
+
+use crate::failure::{Failure, InvalidFile, Reason};
+use crate::files;
+use crate::session::Settings;
+
+/// A version of a cluster file: the saved one, an edited one, or the one that was applied last.
+#[derive(Clone)]
+pub struct ClusterFile {
+    pub path: PathBuf,
+    pub text: String,
+    pub cluster: Cluster,
+    /// This machine's directory for the cluster.
+    pub directory: PathBuf,
+    /// The hosts' credentials, resolved once so that a passphrase is not requested for each connection.
+    pub(crate) targets: Arc<OnceLock<Vec<ssh::Target>>>,
+}
+
+impl ClusterFile {
+    pub fn load(path: &Path, settings: &Settings) -> Result<Self, Failure> {
+        let text = files::cluster(path)?;
+        let mut cluster = parse(path, &text, false)?;
+        cluster.doubts.extend(model::without_value(&text));
+        let directory = settings.state_directory.join(&cluster.name);
+        Ok(Self { path: path.to_owned(), text, cluster, directory, targets: Arc::default() })
+    }
+
+    /// Another version, which may have other hosts.
+    pub(crate) fn version(&self, cluster: Cluster, text: String) -> Self {
+        Self { path: self.path.clone(), text, cluster, directory: self.directory.clone(), targets: Arc::default() }
+    }
+
+    /// Validates the result of a `model::edit` function, which is `None` if the layout cannot be edited. Saves nothing.
+    pub(crate) fn edited(&self, text: Option<String>) -> Result<Self, Failure> {
+        let text = text.ok_or_else(|| Failure::input(Note::new("node-by-hand").with("path", self.path.display())))?;
+        Ok(self.version(parse(&self.path, &text, true)?, text))
+    }
+
+    /// Saves `next` over this version. `done` selects the advice if someone else has changed the file meanwhile.
+    pub(crate) fn replace_with(&self, next: &Self, done: &str) -> Result<(), Failure> {
+        if files::replace(&self.path, &self.text, &next.text)? { Ok(()) } else { Err(self.changed_meanwhile(done)) }
+    }
+
+    pub(crate) fn changed_meanwhile(&self, done: &str) -> Failure {
+        Failure::failed(Note::new("node-file-changed").with("path", self.path.display()).with("done", done))
+    }
+
+    /// Fails if a name is not that of a host in this version.
+    pub fn require_hosts(&self, names: &[HostName]) -> Result<(), Failure> {
+        let Some(unknown) = names.iter().find(|name| self.cluster.host(name).is_none()) else { return Ok(()) };
+        let hosts = comma_separated(self.cluster.hosts.iter().map(|host| &host.name));
+        Err(Failure::input(Note::new("node-unknown").with("host", unknown).with("hosts", hosts)))
+    }
+
+    /// The failure of a run of this version. If it is stale, a front end can show the difference.
+    pub(crate) fn failure(&self, error: runner::Error) -> Failure {
+        match error {
+            runner::Error::Noted(note) if note.code == code::FILE_STALE => {
+                Failure::input(Reason::StaleFile { note, local: self.text.clone() })
+            }
+            other => other.into(),
+        }
+    }
+}
+
+fn parse(path: &Path, text: &str, edited: bool) -> Result<Cluster, Failure> {
+    model::parse(text).map_err(|problems| {
+        let file = InvalidFile { path: path.to_owned(), text: text.to_owned(), problems, edited };
+        Failure::input(Reason::InvalidFile(Box::new(file)))
+    })
+}
+
+/// Host names for a sentence.
+pub fn comma_separated<'a>(hosts: impl IntoIterator<Item = &'a HostName>) -> String {
+    hosts.into_iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
+}
+
+/// Host names for a suggested command.
+pub(crate) fn as_argument<'a>(hosts: impl IntoIterator<Item = &'a HostName>) -> String {
+    hosts.into_iter().map(HostName::as_str).collect::<Vec<_>>().join(",")
+}

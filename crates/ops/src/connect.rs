@@ -1,0 +1,188 @@
+//! Connections to the hosts of a cluster file, or to those of the file that was applied last.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use model::Cluster;
+use runner::Fleet;
+use runner::fleet::Connected;
+use ssh::{Limits, OnUnknownKey, Program, Trust};
+use wire::{ClusterState, Note};
+
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::preview::{Level, Preview, Question};
+use crate::secrets;
+use crate::session::{Session, UnknownHostKeys};
+
+/// For a host to return the cluster state.
+const STATE_LIMIT: Duration = Duration::from_secs(3);
+
+/// Which hosts must accept the login and present their pinned key. An unreachable host is never an error here.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Required {
+    /// For changes: the operator must examine a host that refuses before anything is done anywhere.
+    AllHosts,
+    /// For reading, or when a host is given up.
+    AnyHost,
+}
+
+impl Session {
+    /// Connects for a change, with the default time limits.
+    pub async fn connect(&self, file: &ClusterFile) -> Result<Fleet, Failure> {
+        self.connect_with(file, Required::AllHosts, Limits::default()).await
+    }
+
+    pub async fn connect_with(&self, file: &ClusterFile, required: Required, limits: Limits) -> Result<Fleet, Failure> {
+        let targets = match file.targets.get() {
+            Some(targets) => targets,
+            None => {
+                let targets = secrets::ssh_targets(self, &file.cluster).await?;
+                file.targets.get_or_init(|| targets)
+            }
+        };
+        let program =
+            self.settings.binary.clone().map_or_else(|| Program::current(&file.directory.join("program")), Ok);
+        let program = program.map_err(|error| Failure::failed(error.to_string()))?;
+        let unknown = self.settings.unknown_host_keys;
+        let policy = if unknown == UnknownHostKeys::Accept { OnUnknownKey::AcceptNew } else { OnUnknownKey::Refuse };
+        // A bastion is seen before the hosts behind it, so there may be two questions.
+        let mut questions = if unknown == UnknownHostKeys::Ask { 2 } else { 0 };
+        loop {
+            let trust = Arc::new(Trust::open(file.directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
+            trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
+            match runner::fleet::connect(targets.clone(), Arc::clone(&trust), limits, &program).await {
+                Connected::Fleet(fleet) => return Ok(fleet),
+                Connected::Refused(fleet, _) if required == Required::AnyHost && !fleet.links.is_empty() => {
+                    return Ok(fleet);
+                }
+                Connected::Refused(_, error) => return Err(error.into()),
+                Connected::UnknownKeys(keys) if questions > 0 => {
+                    questions -= 1;
+                    let question = Question::TrustHostKeys(keys.clone());
+                    self.confirm(&Preview::default(), question, Note::new("host-keys-declined")).await?;
+                    trust.pin(&keys).map_err(runner::Error::from)?;
+                }
+                Connected::UnknownKeys(keys) => {
+                    let listed: Vec<_> =
+                        keys.iter().map(|key| format!("{} {} {}", key.host, key.algorithm, key.fingerprint)).collect();
+                    let note = match was_destroyed(&file.directory) {
+                        true => Note::new("cluster-taken-back").with("cluster", &file.cluster.name),
+                        false => Note::new("host-keys-unknown"),
+                    };
+                    return Err(Failure::input(note.with("keys", listed.join(", "))));
+                }
+            }
+        }
+    }
+
+    /// Connects to the cluster as it was applied last, and returns that version. Reports if `file` differs from it.
+    pub async fn connect_applied(
+        &self,
+        file: &ClusterFile,
+        required: Required,
+        limits: Limits,
+    ) -> Result<(ClusterFile, Fleet), Failure> {
+        self.find_applied(file, required, limits, true).await
+    }
+
+    /// The same with the default limits, for a workflow whose purpose is to change the file.
+    pub(crate) async fn connect_applied_quietly(
+        &self,
+        file: &ClusterFile,
+        required: Required,
+    ) -> Result<(ClusterFile, Fleet), Failure> {
+        self.find_applied(file, required, Limits::default(), false).await
+    }
+
+    async fn find_applied(
+        &self,
+        file: &ClusterFile,
+        required: Required,
+        limits: Limits,
+        report_difference: bool,
+    ) -> Result<(ClusterFile, Fleet), Failure> {
+        let mut fleet = self.connect_with(file, required, limits).await?;
+        let Some((cluster, state)) = differing_version(file, &mut fleet).await else {
+            return Ok((file.clone(), fleet));
+        };
+        if report_difference {
+            self.report(Level::Notice, Note::new("file-differs").with("generation", state.generation));
+        }
+        let same_hosts = hosts(&cluster).eq(hosts(&file.cluster));
+        let mut applied = file.version(with_logins_of(cluster, &file.cluster), state.file);
+        if same_hosts {
+            applied.targets = Arc::clone(&file.targets);
+        } else {
+            drop(fleet);
+            fleet = self.connect_with(&applied, required, limits).await?;
+        }
+        Ok((applied, fleet))
+    }
+
+    /// Refuses a file that was not applied last: conclusions from it would not hold for the running cluster.
+    pub async fn require_applied(&self, file: &ClusterFile) -> Result<(), Failure> {
+        match differing_version(file, &mut self.connect(file).await?).await {
+            Some((_, state)) if !runner::state::is_equivalent(&file.text, &state.file) => Err(not_applied(&state)),
+            _ => Ok(()),
+        }
+    }
+
+    /// The same, except that the file may name other engines.
+    pub(crate) async fn require_applied_except_engines(&self, file: &ClusterFile) -> Result<(), Failure> {
+        let Some((applied, state)) = differing_version(file, &mut self.connect(file).await?).await else {
+            return Ok(());
+        };
+        let applied = Cluster { engines: file.cluster.engines.clone(), ..with_logins_of(applied, &file.cluster) };
+        if applied == file.cluster { Ok(()) } else { Err(not_applied(&state)) }
+    }
+}
+
+fn not_applied(state: &ClusterState) -> Failure {
+    Failure::input(Note::new("file-not-applied").with("generation", state.generation))
+}
+
+/// The cluster as it was applied last, if the file describes another one.
+async fn differing_version(file: &ClusterFile, fleet: &mut Fleet) -> Option<(Cluster, ClusterState)> {
+    let state = runner::status::kept(fleet, STATE_LIMIT).await.0;
+    runner::remember_if_current(&file.directory, &file.text, state.as_ref());
+    let state = state.filter(|state| state.file != file.text)?;
+    let applied = model::parse(&state.file).ok()?;
+    (applied != file.cluster).then_some((applied, state))
+}
+
+fn hosts(cluster: &Cluster) -> impl Iterator<Item = (&model::HostName, std::net::IpAddr)> {
+    cluster.hosts.iter().map(|host| (&host.name, host.address))
+}
+
+/// The SSH settings may have changed since the last `apply`, and the operator's file has the current ones.
+pub(crate) fn with_logins_of(mut applied: Cluster, file: &Cluster) -> Cluster {
+    for host in &mut applied.hosts {
+        if let Some(now) = file.hosts.iter().find(|other| other.address == host.address) {
+            host.ssh = now.ssh.clone();
+        }
+    }
+    applied
+}
+
+/// `destroy` keeps the journals of a cluster and forgets its hosts.
+fn was_destroyed(directory: &Path) -> bool {
+    let exists = |name| directory.join(name).exists();
+    exists("runs") && !exists("known_hosts") && !exists("memory.json")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_destroy_leaves_is_no_cluster_of_which_nothing_is_known() {
+        let directory = tempfile::tempdir().unwrap();
+        assert!(!was_destroyed(directory.path()), "never applied from here");
+        std::fs::create_dir(directory.path().join("runs")).unwrap();
+        assert!(was_destroyed(directory.path()));
+        std::fs::write(directory.path().join("known_hosts"), "").unwrap();
+        assert!(!was_destroyed(directory.path()), "applied again, and a host is new");
+    }
+}

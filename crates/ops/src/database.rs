@@ -1,0 +1,148 @@
+//! Switchover, forced failover and reinitialization of a replicated database.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use components::Replicas;
+use model::{Cluster, DatabaseMode, HostName};
+use runner::Fleet;
+use runner::database::{order, statuses};
+use serde::Serialize;
+use ssh::Limits;
+use wire::Note;
+use wire::database::replication::{Ask, MemberState, Status};
+
+use crate::cluster_file::{ClusterFile, comma_separated};
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::preview::{Level, Preview, Question};
+use crate::session::Session;
+
+/// A dead host must not keep the others waiting.
+const LIMITS: Limits =
+    Limits { connect: Duration::from_millis(1500), login: Duration::from_millis(2000), ..crate::status::LIMITS };
+/// The new primary may first have to catch up and become synchronous.
+pub(crate) const SWITCHOVER_LIMIT: Duration = Duration::from_secs(70);
+const FAILOVER_LIMIT: Duration = Duration::from_secs(60);
+/// For a copy of all data.
+const REINIT_LIMIT: Duration = Duration::from_secs(24 * 3600);
+
+type Statuses = BTreeMap<HostName, Status>;
+
+/// The host that has reached its new role, and how long that took.
+#[derive(Debug, Serialize)]
+pub struct RoleChange {
+    pub host: HostName,
+    pub took: Duration,
+}
+
+impl RoleChange {
+    fn reported(self, session: &Session, note: Note) -> Self {
+        let seconds = format!("{:.1}", self.took.as_secs_f64());
+        session.report(Level::Info, note.with("host", &self.host).with("seconds", seconds));
+        self
+    }
+}
+
+/// Connects to the cluster as it was applied last, whatever its kind of database.
+pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
+    let (applied, fleet) = session.connect_applied(file, Required::AllHosts, LIMITS).await?;
+    Ok((applied.cluster, fleet))
+}
+
+/// The same, and fails unless the database is replicated.
+pub async fn connect_replicated(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
+    let (cluster, fleet) = connect(session, file).await?;
+    match cluster.database.as_ref().map(|database| &database.mode) {
+        Some(DatabaseMode::Replication(_)) => Ok((cluster, fleet)),
+        _ => Err(Failure::input(Note::new("db-not-replicated"))),
+    }
+}
+
+/// Changes the primary without data loss. `to` defaults to the synchronous replica.
+pub async fn switchover(session: &Session, file: &ClusterFile, to: Option<&str>) -> Result<RoleChange, Failure> {
+    let (cluster, fleet) = connect_replicated(session, file).await?;
+    let (from, to) = order_switchover(&cluster, &fleet, to).await?;
+    let note = Note::new("db-switching").with("host", &to).with("primary", from);
+    session.report(Level::Progress, note.with("seconds", SWITCHOVER_LIMIT.as_secs()));
+    let change =
+        await_primary(&cluster, &fleet, &to, SWITCHOVER_LIMIT).await?.reported(session, Note::new("db-switched"));
+    warn_unless_synchronous(session, &cluster, &fleet, &to).await;
+    Ok(change)
+}
+
+/// Promotes a host that may lack acknowledged writes. `to` defaults to the most up-to-date one.
+pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&str>) -> Result<RoleChange, Failure> {
+    let (cluster, fleet) = connect_replicated(session, file).await?;
+    let (members, unreachable) = statuses(&cluster, &fleet).await;
+    let replicas = Replicas::new(&cluster, &members);
+    let (to, record) = (replicas.force(to)?, replicas.record());
+    let or_dash = |hosts: String| if hosts.is_empty() { "-".to_owned() } else { hosts };
+    let warning = Note::new("db-failover-warning")
+        .with("host", &to)
+        .with("log", members.get(&to).map_or("", |status| &status.server.position))
+        .with("primary", record.map_or("", |record| &record.primary))
+        .with("sync", or_dash(record.map(|record| record.sync.join(", ")).unwrap_or_default()))
+        .with("silent", or_dash(comma_separated(unreachable.keys())));
+    confirm(session, warning).await?;
+    order(&fleet, &to, Ask::Force {}).await?;
+    Ok(await_primary(&cluster, &fleet, &to, FAILOVER_LIMIT).await?.reported(session, Note::new("db-forced")))
+}
+
+/// Replaces a replica's data by a copy of the primary's.
+pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> Result<RoleChange, Failure> {
+    let (cluster, fleet) = connect_replicated(session, file).await?;
+    let (before, _) = statuses(&cluster, &fleet).await;
+    let host = Replicas::new(&cluster, &before).reinit(host)?;
+    confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
+    order(&fleet, &host, Ask::Rebuild {}).await?;
+    let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
+    let copied = |now: &Statuses| Replicas::new(&cluster, now).follows(&host) && instance(now) != instance(&before);
+    let change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, copied).await?;
+    Ok(change.reported(session, Note::new("db-reinitialised")))
+}
+
+async fn confirm(session: &Session, warning: Note) -> Result<(), Failure> {
+    session.confirm(&Preview::of(Level::Info, warning), Question::ChangeDatabase, Note::new("db-declined")).await
+}
+
+/// Returns the present and the next primary, once the order is accepted.
+pub(crate) async fn order_switchover(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    to: Option<&str>,
+) -> Result<(HostName, HostName), Note> {
+    let (from, to) = runner::database::successor(cluster, fleet, to).await?;
+    order(fleet, &from, Ask::Switchover { to: Some(to.0.clone()) }).await?;
+    Ok((from, to))
+}
+
+pub(crate) async fn await_primary(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    host: &HostName,
+    limit: Duration,
+) -> Result<RoleChange, Note> {
+    let is_primary = |members: &Statuses| members.get(host).is_some_and(|status| status.state == MemberState::Primary);
+    await_role(cluster, fleet, host, limit, is_primary).await
+}
+
+async fn await_role(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    host: &HostName,
+    limit: Duration,
+    reached: impl Fn(&Statuses) -> bool + Send + Sync,
+) -> Result<RoleChange, Note> {
+    if let Some(took) = runner::database::until(cluster, fleet, limit, reached).await {
+        return Ok(RoleChange { host: host.clone(), took });
+    }
+    let (members, _) = statuses(cluster, fleet).await;
+    Err(Replicas::new(cluster, &members).not_done(host, limit.as_secs()))
+}
+
+pub(crate) async fn warn_unless_synchronous(session: &Session, cluster: &Cluster, fleet: &Fleet, primary: &HostName) {
+    if !runner::database::until_synchronous(cluster, fleet).await {
+        session.report(Level::Progress, Note::new("db-switched-alone").with("host", primary));
+    }
+}

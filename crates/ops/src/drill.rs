@@ -1,0 +1,161 @@
+//! Injects faults into the running cluster, and compares their effects with the predictions.
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use drill::conduct::{Conductor, Hosts};
+use drill::workload::Pace;
+use drill::{Means, NotTested, Prediction, Report, Settings, Trial};
+use model::Cluster;
+use runner::Fleet;
+use runner::journal::write_private;
+use serde::Serialize;
+use time::OffsetDateTime;
+use tokio::runtime::Handle;
+use wire::Note;
+
+use crate::cluster_file::ClusterFile;
+use crate::failure::{Failure, Reason};
+use crate::frontend::{Event, Phase};
+use crate::preview::{Preview, Question, Section};
+use crate::session::Session;
+
+/// The time at the end of a fault in which it is judged whether a capability serves.
+const JUDGED_MS: u64 = 5000;
+/// For the cluster to recover. A database that copies its state again takes a while.
+const PATIENCE_MS: u64 = 180_000;
+/// The time after the end of a fault at which hosts and supervisors undo it by themselves.
+const SLACK_MS: u64 = 30_000;
+
+/// The faults to inject.
+#[derive(Clone, Debug)]
+pub enum Trials {
+    /// Every combination of up to `order` faults.
+    All { order: usize, hosts_only: bool },
+    /// Such as `stop etcd node1`.
+    Named(Vec<String>),
+    /// Random faults for this long.
+    Soak { minutes: u32, seed: u64 },
+    /// Trials with predictions that were saved earlier.
+    Saved(Vec<Prediction>),
+}
+
+pub struct DrillOptions {
+    pub trials: Trials,
+    pub rounds: usize,
+    /// Include trials that are predicted to cause an outage.
+    pub expect_loss: bool,
+    /// Include resets of hosts.
+    pub allow_power: bool,
+    /// The lab, if the hosts run in one, for faults from outside of them.
+    pub lab: Option<Box<dyn drill::Lab>>,
+    /// The duration of each fault.
+    pub hold_s: Option<u64>,
+    /// The shortest time between two requests of a client.
+    pub interval: Duration,
+}
+
+#[derive(Debug, Serialize)]
+pub struct Drilled {
+    pub report: Report,
+    /// Contains the predictions, the clients' histories and `report.json`.
+    pub directory: PathBuf,
+}
+
+pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions) -> Result<Drilled, Failure> {
+    // Failovers must be over before the time that is judged.
+    let slow = file.cluster.glusterfs().is_some() || components::registry::name_servers(&file.cluster).is_some();
+    let hold_s = options.hold_s.unwrap_or(if slow { 20 } else { 15 });
+    let (predictions, not_tested) = predict(&file.cluster, &options, hold_s)?;
+    let trials = Section::Trials { predictions: predictions.clone(), not_tested: not_tested.clone() };
+    let preview = Preview { sections: vec![trials] };
+    if predictions.is_empty() {
+        session.emit(Event::Preview(&preview));
+        return Err(Failure::input(Note::new("drill-nothing")));
+    }
+    session.confirm(&preview, Question::InjectFaults, Note::new("drill-declined")).await?;
+    session.require_applied(file).await?;
+
+    let directory = file.directory.join("drills").join(OffsetDateTime::now_utc().unix_timestamp().to_string());
+    write_private(&directory.join("predictions.json"), &serde_json::to_vec_pretty(&predictions).unwrap_or_default())?;
+    let hosts = Connector { session: session.clone(), file: file.clone(), runtime: Handle::current() };
+    let (hold_ms, kept_in) = (hold_s * 1000, directory.clone());
+    // The conductor times faults against client threads, and blocks meanwhile.
+    let conduct = move || {
+        let (judged_ms, undo_after_ms) = (JUDGED_MS.min(hold_ms / 2), hold_ms + SLACK_MS);
+        let conductor = Conductor {
+            cluster: &hosts.file.cluster,
+            hosts: &hosts,
+            runtime: hosts.runtime.clone(),
+            lab: options.lab,
+            settings: Settings { rounds: options.rounds, hold_ms, judged_ms, patience_ms: PATIENCE_MS, undo_after_ms },
+            pace: Pace::at_most_every(options.interval),
+            directory: kept_in,
+            holder: hosts.session.settings.lock_holder(),
+            until: match options.trials {
+                Trials::Soak { minutes, .. } => Some(Instant::now() + Duration::from_secs(u64::from(minutes) * 60)),
+                _ => None,
+            },
+            stop: hosts.session.cancellation.clone(),
+            tell: Box::new(|moment| hosts.session.emit(Event::Drill(&moment))),
+        };
+        conductor.drill(predictions, not_tested)
+    };
+    let report = session.phase(Phase::Drill, async { tokio::task::spawn_blocking(conduct).await }).await;
+    let report = report.map_err(|error| Failure::failed(error.to_string()))?;
+    write_private(&directory.join("report.json"), &serde_json::to_vec_pretty(&report).unwrap_or_default())?;
+    Ok(Drilled { report, directory })
+}
+
+/// The trials to run, and those that are omitted because they are predicted to cause an outage.
+fn predict(
+    cluster: &Cluster,
+    options: &DrillOptions,
+    hold_s: u64,
+) -> Result<(Vec<Prediction>, Vec<NotTested>), Failure> {
+    let (means, rules) =
+        (Means { lab: options.lab.is_some(), power: options.allow_power }, components::capabilities(cluster));
+    let predict =
+        |trials: Vec<Trial>| trials.into_iter().map(|trial| Prediction::new(cluster, &rules, trial)).collect();
+    let all: Vec<_> = match &options.trials {
+        Trials::Saved(predictions) => predictions.clone(),
+        Trials::All { order, hosts_only } => predict(drill::trials(cluster, *order, !hosts_only, means)),
+        Trials::Named(faults) => {
+            let trials = faults.iter().map(|fault| drill::parse(fault, cluster, means)).collect::<Result<_, _>>();
+            predict(trials.map_err(|error| Failure::input(error.to_string()))?)
+        }
+        Trials::Soak { minutes, seed } => {
+            // More than fit in: each takes at least as long as its fault.
+            let count = usize::try_from(u64::from(*minutes) * 60 / hold_s).unwrap_or(0) + 1;
+            predict(drill::soak(cluster, *seed, count, means))
+        }
+    };
+    let is_allowed =
+        |it: &Prediction| options.expect_loss || (!it.expects_loss() && it.lost_services(cluster).is_empty());
+    let (allowed, omitted): (Vec<_>, Vec<_>) = all.into_iter().partition(is_allowed);
+    let why = |it: &Prediction| match it.expects_loss() {
+        true => Note::new("drill-expects-loss"),
+        false => Note::new("drill-loses-services").with("services", it.lost_services(cluster).join(", ")),
+    };
+    Ok((allowed, omitted.into_iter().map(|it| NotTested { why: why(&it), what: it.trial.name }).collect()))
+}
+
+/// Trials end connections, so the conductor connects again before each.
+struct Connector {
+    session: Session,
+    file: ClusterFile,
+    runtime: Handle,
+}
+
+impl Hosts for Connector {
+    fn connect(&self) -> Result<Fleet, Note> {
+        let other = |error: &str| Note::new("drill-no-hosts").with("error", error);
+        self.runtime.block_on(self.session.connect(&self.file)).map_err(|failure| match failure.reason {
+            Reason::Note(note) => note,
+            Reason::Host(host, note) => Note::new("at-host").with("host", host).with_note("error", &note),
+            Reason::Hosts(errors) => errors.into_iter().next().map_or_else(|| other("-"), |(_, note)| note),
+            Reason::Text(error) => other(&error),
+            _ => other("-"),
+        })
+    }
+}

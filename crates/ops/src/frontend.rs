@@ -1,0 +1,116 @@
+//! The interface between a workflow and whatever presents it.
+
+use std::path::Path;
+
+use futures_util::future::BoxFuture;
+use model::HostName;
+use runner::Report;
+use secret::Secret;
+use serde::Serialize;
+use wire::backup::{ListedBackup, ListedFiles, ListedSnapshot};
+
+use crate::preview::{Message, Preview, Question};
+
+/// The pending answer to a [`Question`].
+pub type Answer<'a> = BoxFuture<'a, bool>;
+
+/// Presents workflows to an operator.
+pub trait Frontend: Send + Sync {
+    /// Receives progress, possibly on several threads.
+    fn event(&self, event: Event<'_>);
+
+    /// Shows the preview and asks the question. A front end that always declines gets a dry run.
+    fn confirm<'a>(&'a self, preview: &'a Preview, question: &'a Question) -> Answer<'a>;
+
+    /// Asks for a secret that neither a file nor the environment provides.
+    fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret>;
+}
+
+#[derive(Clone, Copy, Debug)]
+pub enum SecretPrompt<'a> {
+    /// The text of a `prompt:` in the cluster file.
+    Question(&'a str),
+    /// The passphrase of an SSH key; `retry` after a wrong one.
+    Passphrase { key: &'a Path, retry: bool },
+}
+
+/// A named part of a workflow. Phases nest: most workflows contain [`Phase::Run`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Phase {
+    /// One run of a plan, from observation to verification.
+    Run,
+    /// The steps of a confirmed run. After cancellation, running steps finish and no new step starts.
+    Execute {
+        steps: usize,
+    },
+    /// The backups before an upgrade, or after the host that stored them has left.
+    SafetyBackup,
+    UpgradeEngines,
+    /// Cancellation takes effect before the next host.
+    Reboot,
+    /// New hosts receive the engine image before any host leaves for them.
+    CopyImage,
+    JoinSuccessors,
+    /// Cancellation takes effect before the next host.
+    RemoveHosts,
+    /// The remaining hosts get the cluster file without the removed ones.
+    Reconfigure,
+    RotatePasswords,
+    RotateBackupKey,
+    /// Cancellation takes effect before the next of its three runs.
+    RotateCa,
+    ListBackups,
+    /// A host creates or restores a backup. It cannot be cancelled, and continues if the operator disconnects.
+    Backup {
+        host: HostName,
+    },
+    /// A host restores a backup, and is the primary while it loads it. It cannot be cancelled.
+    RestoreAsPrimary {
+        host: HostName,
+    },
+    /// etcd's data is replaced. Cancellation takes effect afterwards.
+    RestoreEtcd,
+    /// Cancellation takes effect at once; a later push resumes the transfer.
+    Push,
+    /// Cancellation takes effect when the current fault has been undone.
+    Drill,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Event<'a> {
+    PhaseStarted(&'a Phase),
+    /// Also after a failure.
+    PhaseEnded(&'a Phase),
+    Message(&'a Message),
+    /// A preview that needs no confirmation.
+    Preview(&'a Preview),
+    Step(runner::Event),
+    RunEnded {
+        report: &'a Report,
+        /// Unreachable hosts that the plan has named already.
+        announced: &'a [HostName],
+        /// Components that a later run of the workflow deploys.
+        deferred: &'a [&'static str],
+        /// Whether the workflow itself says how to resume an incomplete run.
+        explains_resumption: bool,
+    },
+    /// `total` is an estimate.
+    BackupProgress {
+        host: &'a HostName,
+        stage: &'a str,
+        bytes: u64,
+        total: Option<u64>,
+    },
+    DatabaseBackedUp {
+        backup: &'a ListedBackup,
+        /// Backups that retention has deleted.
+        removed: &'a [String],
+    },
+    FilesBackedUp(&'a [ListedFiles]),
+    SnapshotSelected(&'a ListedSnapshot),
+    PushProgress(runner::registry::Step<'a>),
+    Pushed(&'a runner::registry::Survey),
+    Drill(&'a drill::conduct::Moment),
+}

@@ -1,0 +1,65 @@
+//! Checks the runs that follow the removal of hosts, while those hosts still serve.
+
+use model::Host;
+use planner::Plan;
+use runner::renew::Renew;
+
+use super::request::{Removal, RemovalRequest};
+use crate::failure::Failure;
+use crate::files;
+use crate::run::{self, Mode};
+use crate::secrets::LocalSecrets;
+
+/// If all hosts with the cluster state are replaced, their successors get it only when they join.
+pub(super) fn is_possible(removal: &Removal<'_>) -> bool {
+    removal.transition.is_none()
+        || removal.facts.iter().any(|(host, facts)| !removal.hosts.contains(host) && facts.state.is_some())
+}
+
+/// Returns the plan that applies the next file to the remaining and the new hosts, if it can be known yet.
+pub(super) async fn check(removal: &Removal<'_>) -> Result<Option<Plan>, Failure> {
+    let RemovalRequest { saved, next, options, .. } = &removal.request;
+    if let Some(note) = run::undeployable(&next.cluster) {
+        return Err(note.into());
+    }
+    if next.text != saved.text {
+        files::check_replaceable(&saved.path)?;
+    }
+    let leaving: Vec<_> = removal.hosts.iter().filter_map(|host| removal.applied.cluster.host(host)).cloned().collect();
+    if !is_possible(removal) {
+        return before_join(removal, &leaving).await.map(|()| None);
+    }
+    let plan = after_removal(&removal.request, &leaving, Renew::Nothing).await?;
+    // The CA rotation restarts more servers, which a host in maintenance may not allow.
+    let in_maintenance = removal.facts.values().any(|facts| !facts.maintenance.hosts.is_empty());
+    if in_maintenance && !options.keep_authorities && plan.absent.is_empty() {
+        after_removal(&removal.request, &leaving, Renew::Authorities { outside: false, of_engines: false }).await?;
+    }
+    Ok(Some(plan))
+}
+
+/// The deferred check: the successors have the cluster state now, and no host has been removed yet.
+pub(super) async fn after_join(removal: &Removal<'_>) -> Result<(), Failure> {
+    let Err(why) = check(removal).await else { return Ok(()) };
+    Err(match planner::leave::not_ended(&removal.applied.cluster).next() {
+        Some(incomplete) => Failure::new(why.kind, incomplete).after(why),
+        None => why,
+    })
+}
+
+async fn after_removal(request: &RemovalRequest<'_>, leaving: &[Host], renew: Renew) -> Result<Plan, Failure> {
+    let RemovalRequest { session, next, options, .. } = request;
+    let (inputs, mut fleet) = run::connect(session, next, &options.run, &Mode::confirmed(renew)).await?;
+    runner::forecast::after_removal(&inputs, &mut fleet, leaving).await.map_err(|error| next.failure(error))
+}
+
+/// Checks the next file against the leaving hosts' state, as far as that is possible before their successors join.
+async fn before_join(removal: &Removal<'_>, leaving: &[Host]) -> Result<(), Failure> {
+    let RemovalRequest { session, next, options, .. } = &removal.request;
+    let state = removal.facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.version());
+    let Some(state) = state else { return Ok(()) };
+    let mut inputs = run::inputs(session, next, &options.run, &Mode::default())?;
+    inputs.passwords.extend(LocalSecrets::read(session, &next.cluster)?.complete_from(Some(state))?);
+    let mut fleet = session.connect(next).await?;
+    runner::forecast::before_join(&inputs, &mut fleet, leaving, state).await.map_err(|error| next.failure(error))
+}

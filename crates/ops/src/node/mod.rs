@@ -1,0 +1,216 @@
+//! Adds, removes and replaces hosts. These workflows edit the cluster file in place; applying a file that was edited by
+//! hand has the same effect.
+
+mod forecast;
+mod preview;
+mod removal;
+mod request;
+
+use std::net::IpAddr;
+
+use model::{DatabaseMode, HostName, Role};
+use planner::leave::{NOT_ENDED, NOT_IN_FILE, added, dropped};
+use wire::Note;
+
+pub use self::removal::Removed;
+pub use self::request::RemoveOptions;
+use self::request::{Removal, RemovalRequest};
+use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
+use crate::connect::Required;
+use crate::engines;
+use crate::failure::{Failure, Reason};
+use crate::plan::{Planned, plan};
+use crate::preview::{Level, Preview};
+use crate::run::RunOptions;
+use crate::session::Session;
+
+/// A host that is not in the cluster file.
+#[derive(Clone, Debug)]
+pub struct NewHost {
+    pub name: HostName,
+    pub address: IpAddr,
+}
+
+/// Adds hosts to the file, if they can be planned for. Returns the new file and its plan, which is not applied.
+pub async fn add(
+    session: &Session,
+    file: &ClusterFile,
+    hosts: &[NewHost],
+    roles: &[Role],
+) -> Result<(ClusterFile, Planned), Failure> {
+    /// With a second server, a single one becomes the first member of a Galera cluster.
+    const SINGLE: &str = "single: {}";
+    if let Some(host) = hosts.iter().find(|host| file.cluster.host(&host.name).is_some()) {
+        return Err(Failure::input(Note::new("node-there-already").with("host", &host.name)));
+    }
+    let with_host =
+        |text: String, host: &NewHost| model::edit::with_host(&text, host.name.as_str(), host.address, roles);
+    let mut text = hosts.iter().try_fold(file.text.clone(), with_host);
+    let single = matches!(file.cluster.database.as_ref().map(|database| &database.mode), Some(DatabaseMode::Single));
+    if let Some(text) =
+        text.as_mut().filter(|text| single && roles.contains(&Role::Database) && text.matches(SINGLE).count() == 1)
+    {
+        session.report(Level::Info, Note::new("node-to-galera"));
+        *text = text.replace(SINGLE, "galera: {}");
+    }
+    let next = file.edited(text)?;
+    // The file changes last, so that a mistyped address is corrected by repeating the command.
+    let planned = plan(session, &next, &RunOptions::default()).await.inspect_err(|_| {
+        session.report(Level::Progress, Note::new("node-not-added").with("path", file.path.display()));
+    })?;
+    file.replace_with(&next, "nothing")?;
+    Ok((next, planned))
+}
+
+/// Removes hosts from the cluster and from the file.
+pub async fn remove(
+    session: &Session,
+    file: &ClusterFile,
+    hosts: &[HostName],
+    options: RemoveOptions,
+) -> Result<Removed, Failure> {
+    let names: Vec<_> = hosts.iter().map(HostName::as_str).collect();
+    let next = file.edited(model::edit::without_hosts(&file.text, &names));
+    if matches!(next, Err(Failure { reason: Reason::InvalidFile(_), .. })) {
+        let staying = file.cluster.database_members().into_iter().filter(|host| !hosts.contains(&host.name));
+        runner::remove::keeps_its_group(&file.cluster, staying.count()).map_err(Failure::input)?;
+        session.report(Level::Notice, Note::new("node-remove-refused").with("hosts", as_argument(hosts)));
+    }
+    remove_named(RemovalRequest { session, saved: file, next: next?, options }, hosts).await
+}
+
+/// Replaces a host. Where possible, the successor joins before the host leaves.
+pub async fn replace(
+    session: &Session,
+    file: &ClusterFile,
+    host: &HostName,
+    successor: &NewHost,
+    options: RemoveOptions,
+) -> Result<Removed, Failure> {
+    let (NewHost { name, address }, hosts) = (successor, std::slice::from_ref(host));
+    if file.cluster.host(host).is_none() && file.cluster.host(name).is_some() {
+        return Err(Failure::input(Note::new("node-replaced-already").with("host", host).with("successor", name)));
+    }
+    if let Err(unknown) = file.require_hosts(hosts) {
+        // It may be the successor in another replacement.
+        let applied = session.connect_applied_quietly(file, Required::AnyHost).await.ok();
+        return Err(applied
+            .and_then(|(applied, _)| unfinished_replacement(applied.cluster.host(host)?))
+            .unwrap_or(unknown));
+    }
+    let next = file.edited(match file.cluster.successor(host) {
+        Some(new) if new.name == *name && new.address == *address => {
+            model::edit::without_hosts(&file.text, &[host.as_str()])
+        }
+        _ => model::edit::with_successor(&file.text, host.as_str(), name.as_str(), *address),
+    })?;
+    if let Some(address) = next.cluster.host(name).and_then(|successor| successor.external_address) {
+        session.report(Level::Notice, Note::new("node-successor-reached").with("host", name).with("address", address));
+    }
+    let request = RemovalRequest { session, saved: file, next, options };
+    check_new_hosts(&request, std::slice::from_ref(name), request.options.run.engines.is_some()).await?;
+    remove_named(request, hosts).await
+}
+
+async fn remove_named(request: RemovalRequest<'_>, hosts: &[HostName]) -> Result<Removed, Failure> {
+    let saved = request.saved;
+    let (applied, fleet) = request.connect(saved).await?;
+    let addresses: Vec<_> = hosts.iter().filter_map(|name| Some(saved.cluster.host(name)?.address)).collect();
+    let is_named = |host: &model::Host| hosts.contains(&host.name) || addresses.contains(&host.address);
+    if addresses.len() == hosts.len() && !applied.cluster.hosts.iter().any(is_named) {
+        saved.replace_with(&request.next, "nothing")?;
+        request.session.report(Level::Info, Note::new("node-never-applied").with("hosts", comma_separated(hosts)));
+        return Ok(Removed { hosts: hosts.to_vec(), report: None, ca_rotated: false });
+    }
+    applied.require_hosts(hosts)?;
+    let mut others = dropped(&applied.cluster, &request.next.cluster);
+    others.retain(|host| !hosts.contains(&host.name));
+    if let Some(refusal) = others.iter().copied().find_map(unfinished_replacement) {
+        return Err(refusal);
+    }
+    if !others.is_empty() {
+        let others = names_of(others);
+        let note = Note::new("node-also-left").with("hosts", comma_separated(&others));
+        return Err(Failure::input(note.with("all", as_argument(hosts.iter().chain(&others)))));
+    }
+    check_new_hosts(&request, &names_of(added(&applied.cluster, &saved.cluster)), false).await?;
+    removal::run(Removal::check(request, applied, fleet, hosts.to_vec()).await?).await
+}
+
+/// Whether a file was refused only because it no longer names some hosts.
+pub fn only_drops_hosts(refusal: &Failure) -> bool {
+    let Reason::Findings(findings) = &refusal.reason else { return false };
+    findings.iter().all(|finding| [NOT_IN_FILE, NOT_ENDED].contains(&finding.note.code.as_str()))
+}
+
+/// The preview of applying such a file; see [`check_dropped`] for `None`.
+pub async fn preview_dropped(
+    session: &Session,
+    file: &ClusterFile,
+    run: RunOptions,
+) -> Result<Option<Preview>, Failure> {
+    let Some(removal) = check_dropped(session, file, RemoveOptions { run, ..Default::default() }).await? else {
+        return Ok(None);
+    };
+    preview::build(&removal).await.map(Some)
+}
+
+pub(crate) async fn remove_dropped(
+    session: &Session,
+    file: &ClusterFile,
+    options: RemoveOptions,
+) -> Result<Option<Removed>, Failure> {
+    let Some(removal) = check_dropped(session, file, options).await? else { return Ok(None) };
+    removal::run(removal).await.map(Some)
+}
+
+/// `None`: the members that the file lacks were never in one, and only their engine knows them.
+async fn check_dropped<'a>(
+    session: &'a Session,
+    file: &'a ClusterFile,
+    options: RemoveOptions,
+) -> Result<Option<Removal<'a>>, Failure> {
+    let request = RemovalRequest { session, saved: file, next: file.clone(), options };
+    let (applied, fleet) = request.connect(file).await?;
+    let hosts = names_of(dropped(&applied.cluster, &file.cluster));
+    if hosts.is_empty() {
+        return Ok(None);
+    }
+    check_new_hosts(&request, &names_of(added(&applied.cluster, &file.cluster)), true).await?;
+    Removal::check(request, applied, fleet, hosts).await.map(Some)
+}
+
+/// No host leaves unless these hosts of the next file are reachable and pass preflight.
+async fn check_new_hosts(
+    request: &RemovalRequest<'_>,
+    hosts: &[HostName],
+    resolve_engines: bool,
+) -> Result<(), Failure> {
+    if hosts.is_empty() {
+        return Ok(());
+    }
+    let RemovalRequest { session, next, options, .. } = request;
+    let mut cluster = next.cluster.clone();
+    if resolve_engines {
+        engines::source(session, options.run.engines.as_deref(), &next.path, &mut cluster)?;
+    }
+    let mut fleet = session.connect(next).await?;
+    if let Some(host) = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| cluster.host(host))
+    {
+        let note = Note::new("node-successor-silent").with("host", &host.name).with("address", host.address);
+        return Err(Failure::failed(fleet.explain(note)));
+    }
+    match runner::keeps_out(&cluster, &mut fleet, hosts).await {
+        none if none.is_empty() => Ok(()),
+        findings => Err(Failure::failed(Reason::Findings(findings))),
+    }
+}
+
+fn unfinished_replacement(successor: &model::Host) -> Option<Failure> {
+    let note = Note::new("node-other-successor").with("host", successor.replaces.as_ref()?);
+    Some(Failure::input(note.with("successor", &successor.name)))
+}
+
+fn names_of(hosts: Vec<&model::Host>) -> Vec<HostName> {
+    hosts.into_iter().map(|host| host.name.clone()).collect()
+}

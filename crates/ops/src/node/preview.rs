@@ -1,0 +1,108 @@
+//! The preview of a removal.
+
+use planner::leave::{groups, joining, lacking};
+use runner::outside;
+use wire::Note;
+
+use super::forecast;
+use super::request::{Removal, RemovalRequest};
+use crate::cluster_file::comma_separated;
+use crate::failure::Failure;
+use crate::preview::{Level, Preview, Section, Tolerance};
+use crate::{rotate, run};
+
+/// Checks every phase, and describes them in their order.
+pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
+    let Removal { request: RemovalRequest { session, saved, next, options }, hosts, .. } = removal;
+    let (before, after) = (&removal.applied.cluster, &next.cluster);
+    let last_run = forecast::check(removal).await?;
+    let (mut preview, mut warnings) = (Preview::default(), Vec::new());
+    if let Some(transition) = &removal.transition {
+        let plan = run::plan(session, transition, &options.run).await?.plan;
+        for (former, new) in hosts.iter().filter_map(|former| Some((former, transition.cluster.successor(former)?))) {
+            let note = Note::new("node-successor-first").with("host", &new.name).with("address", new.address);
+            preview.add(Level::Info, note.with("former", former));
+        }
+        warnings.clone_from(&plan.remarks);
+        preview.add_plan(&transition.cluster, plan);
+        preview.add(Level::Paragraph, Note::new("node-after-that"));
+    }
+    describe_membership(removal, &mut preview);
+    let resolvers = components::registry::name_servers_change(before, after);
+    let present = removal.cluster_before_removal();
+    preview.add_cautions(removal.backups_move(present).into_iter().chain(resolvers.clone()));
+    warnings.extend(planner::backups_move(present, after).into_iter().chain(resolvers));
+    if let Some(mut plan) = last_run {
+        plan.remarks.retain(|note| !warnings.contains(note));
+        if removal.transition.is_some() && saved.cluster == *before {
+            // Its steps would repeat those with which the successors join.
+            preview.add_cautions(plan.remarks);
+        } else {
+            preview.add(Level::Paragraph, Note::new("node-plan-apply"));
+            preview.add_plan(after, plan);
+            preview.sections.push(Section::Separator);
+        }
+    }
+    if !options.keep_authorities {
+        describe_rotation(removal, &mut preview);
+    }
+    preview.sections.push(Section::Tolerance(Box::new(Tolerance::calculate(Some(before), after)?)));
+    Ok(preview)
+}
+
+fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
+    let Removal { request, hosts, fleet, .. } = removal;
+    let (before, after) = (&removal.applied.cluster, &request.next.cluster);
+    let transition = removal.transition.as_ref().map(|file| &file.cluster);
+    let note = if request.options.lost { Note::new("node-remove-lost") } else { Note::new("node-remove") };
+    preview.add(Level::Info, note.with("hosts", comma_separated(hosts)));
+    for host in hosts.iter().filter_map(|host| before.host(host)) {
+        let ids: Vec<_> = groups(before, host).map(|component| component.id()).collect();
+        if !ids.is_empty() {
+            preview.add(
+                Level::Info,
+                Note::new("node-leaves").with("host", &host.name).with("componentList", ids.join(", ")),
+            );
+        }
+    }
+    for host in joining(removal.cluster_before_removal(), after) {
+        preview.add(Level::Info, Note::new("node-successor").with("host", &host.name).with("address", host.address));
+    }
+    if let Some(both) = transition {
+        for new in hosts.iter().filter(|host| !lacking(both, host).is_empty()).filter_map(|host| both.successor(host)) {
+            preview.add(Level::Info, Note::new("node-successor-copies").with("host", &new.name));
+        }
+    }
+    if !joining(before, after).is_empty() {
+        let absent: Vec<_> = fleet.absent.keys().collect();
+        preview.add_cautions(planner::tolerance::of_replacement(before, transition, after, hosts, &absent));
+    }
+}
+
+fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
+    let Removal { request, applied, hosts, facts, fleet, .. } = removal;
+    let (before, lost) = (&applied.cluster, request.options.lost);
+    let state = facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.version());
+    preview.add(Level::Info, Note::new("node-then-authorities"));
+    let absent = comma_separated(fleet.absent.keys().filter(|host| !hosts.contains(host)));
+    if !absent.is_empty() {
+        preview.add(Level::Caution, Note::new("node-rotation-postponed").with("hosts", absent));
+    }
+    let (mut missing_key, mut external_root_stays) = (None, false);
+    if let Some(mut state) = state.cloned() {
+        outside::shut_out(&mut state, before, hosts, lost);
+        missing_key = outside::lacks_key(&state.secrets, &applied.directory);
+        external_root_stays = outside::stays_in_what_is_due(&state) == Some(true) && missing_key.is_none();
+    }
+    rotate::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), external_root_stays);
+    let had_keys = comma_separated(outside::trusted_with_keys(before, hosts));
+    if external_root_stays && !had_keys.is_empty() {
+        preview.add(Level::Caution, Note::new("node-had-outside-key").with("hosts", &had_keys));
+    }
+    if lost && !had_keys.is_empty() {
+        preview.add(Level::Caution, Note::new("node-had-passwords").with("hosts", &had_keys));
+    }
+    let exposed = state.iter().flat_map(|state| &state.secrets.exposed).map(String::as_str);
+    let known = components::kubernetes::authorities::replace::known_to(before, hosts);
+    rotate::describe_kubernetes_impact(preview, before, &exposed.chain(known.iter().copied()).collect::<Vec<_>>());
+}

@@ -1,0 +1,116 @@
+//! A removal of hosts before and after its first checks.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, HostName};
+use planner::leave::{covers, lacking, with_successors};
+use runner::Fleet;
+use wire::{Facts, Note, code};
+
+use crate::cluster_file::ClusterFile;
+use crate::connect::{Required, with_logins_of};
+use crate::failure::Failure;
+use crate::run::RunOptions;
+use crate::session::Session;
+
+#[derive(Clone, Debug, Default)]
+pub struct RemoveOptions {
+    /// The hosts that do not respond are gone for good.
+    pub lost: bool,
+    /// Delete etcd's data on the removed hosts.
+    pub delete_data: bool,
+    /// Skip the CA rotation.
+    pub keep_authorities: bool,
+    /// No operator is present to distribute a new root certificate to external clients.
+    pub unattended: bool,
+    /// For the runs that add the successors and reconfigure the remaining hosts.
+    pub run: RunOptions,
+}
+
+pub(super) struct RemovalRequest<'a> {
+    pub session: &'a Session,
+    pub saved: &'a ClusterFile,
+    /// The file without the hosts, and with their successors.
+    pub next: ClusterFile,
+    pub options: RemoveOptions,
+}
+
+impl RemovalRequest<'_> {
+    pub async fn connect(&self, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
+        // Another machine may answer at the address of a lost host. Nothing is sent to it.
+        let required = if self.options.lost { Required::AnyHost } else { Required::AllHosts };
+        self.session.connect_applied_quietly(file, required).await
+    }
+
+    pub fn for_runner<'a>(&'a self, applied: &'a ClusterFile, hosts: &'a [HostName]) -> runner::remove::Removal<'a> {
+        let RemoveOptions { lost, delete_data, keep_authorities, .. } = self.options;
+        let (before, after) = (&applied.cluster, &self.next.cluster);
+        runner::remove::Removal { before, after, hosts, lost, distrusted: !keep_authorities, delete_data }
+    }
+
+    /// The file with both the hosts and their successors. That of an interrupted replacement is applied again.
+    fn transition(&self, applied: &ClusterFile, hosts: &[HostName]) -> Option<ClusterFile> {
+        let next = &self.next.cluster;
+        let begun = |host| applied.cluster.successor(host).is_some_and(|new| next.host(&new.name).is_some());
+        let (text, cluster) = match hosts.iter().any(begun) {
+            true => (applied.text.clone(), applied.cluster.clone()),
+            false => with_successors(&applied.text, &self.next.text)?,
+        };
+        // The SSH settings and the path of the image are specific to this machine.
+        Some(applied.version(Cluster { engines: next.engines.clone(), ..with_logins_of(cluster, next) }, text))
+    }
+}
+
+/// A removal that the running cluster allows.
+pub(super) struct Removal<'a> {
+    pub request: RemovalRequest<'a>,
+    pub applied: ClusterFile,
+    pub fleet: Fleet,
+    pub hosts: Vec<HostName>,
+    pub facts: BTreeMap<HostName, Facts>,
+    /// The file with which successors join before the hosts leave.
+    pub transition: Option<ClusterFile>,
+}
+
+impl<'a> Removal<'a> {
+    pub async fn check(
+        mut request: RemovalRequest<'a>,
+        applied: ClusterFile,
+        mut fleet: Fleet,
+        hosts: Vec<HostName>,
+    ) -> Result<Self, Failure> {
+        let refuses = |(host, note): &(&HostName, &Note)| note.code == code::HOST_REFUSES && !hosts.contains(host);
+        if let Some((_, note)) = fleet.absent.iter().find(refuses) {
+            return Err(Failure::failed(note.clone()));
+        }
+        let facts = runner::remove::possible(&request.for_runner(&applied, &hosts), &mut fleet).await?;
+        let (saved, generation) = (request.saved, &mut request.options.run.from_generation);
+        *generation = runner::based_on((&saved.cluster, &saved.text), &saved.directory, &facts, *generation)
+            .map_err(|error| saved.failure(error))?;
+        let begun =
+            facts.values().filter_map(|f| f.state.as_ref()).any(|s| !s.leaving.is_empty() || !s.left.is_empty());
+        let transition = if request.options.lost || begun { None } else { request.transition(&applied, &hosts) };
+        // If successors take over everything, that can be checked only after they have joined.
+        let fully_succeeded = transition.as_ref().is_some_and(|ClusterFile { cluster, .. }| {
+            covers(cluster, &request.next.cluster) && hosts.iter().all(|host| lacking(cluster, host).is_empty())
+        });
+        if !fully_succeeded {
+            runner::remove::harmless(&request.for_runner(&applied, &hosts), &mut fleet).await?;
+        }
+        Ok(Self { request, applied, fleet, hosts, facts, transition })
+    }
+
+    /// The cluster at the time when the hosts leave.
+    pub fn cluster_before_removal(&self) -> &Cluster {
+        &self.transition.as_ref().unwrap_or(&self.applied).cluster
+    }
+
+    /// The warning that the backup target changes from that of `before`. Backups cannot be copied from a lost host, so
+    /// the advice differs for one.
+    pub fn backups_move(&self, before: &Cluster) -> Option<Note> {
+        let moved = planner::backups_move(before, &self.request.next.cluster)?;
+        let is_lost_source =
+            |host: &HostName| self.fleet.absent.contains_key(host) && moved.args.get("from") == Some(&host.0);
+        Some(if self.hosts.iter().any(is_lost_source) { moved.with("stays", "lost") } else { moved })
+    }
+}

@@ -1,0 +1,117 @@
+//! What a workflow is about to do, as a document that any front end can render.
+
+use drill::{NotTested, Prediction};
+use model::{Cluster, HostName};
+use planner::Plan;
+use serde::Serialize;
+use survival::survey::{Survey, survey};
+use wire::Note;
+
+use crate::failure::Failure;
+
+/// How prominently a message is shown. The CLI prints the first three to standard output.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Level {
+    /// Part of a preview or a result.
+    Info,
+    /// The same, as the start of a new paragraph.
+    Paragraph,
+    /// A consequence that the operator must weigh.
+    Caution,
+    /// What is happening now, or advice.
+    Progress,
+    /// A circumstance that changes the meaning of the result.
+    Notice,
+    /// A problem that does not stop the workflow.
+    Warning,
+}
+
+/// A note for the operator; the `messages` crate translates it.
+#[derive(Clone, Debug, Serialize)]
+pub struct Message {
+    pub level: Level,
+    pub note: Note,
+}
+
+/// The failure tolerance of a cluster file, and that of the file which it replaces.
+#[derive(Debug, Serialize)]
+pub struct Tolerance {
+    pub before: Option<Survey>,
+    pub after: Survey,
+}
+
+impl Tolerance {
+    pub fn calculate(before: Option<&Cluster>, after: &Cluster) -> Result<Self, Failure> {
+        let of = |cluster| survey(cluster, &Default::default()).map_err(|error| Failure::failed(error.to_string()));
+        Ok(Self { after: of(after)?, before: before.map(of).transpose()? })
+    }
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Section {
+    Title(Note),
+    Message(Message),
+    /// Ends a group of sections.
+    Separator,
+    /// `hosts` is the size of the cluster.
+    Plan {
+        plan: Box<Plan>,
+        hosts: usize,
+    },
+    Tolerance(Box<Tolerance>),
+    /// How a bundle differs from the one that the bootstrap pair serves.
+    Content(bundle::Difference),
+    Trials {
+        predictions: Vec<Prediction>,
+        not_tested: Vec<NotTested>,
+    },
+}
+
+/// The sections in the order in which they are to be read.
+#[derive(Debug, Default, Serialize)]
+pub struct Preview {
+    pub sections: Vec<Section>,
+}
+
+impl Preview {
+    /// A preview that consists of one message.
+    pub(crate) fn of(level: Level, note: Note) -> Self {
+        Self { sections: vec![Section::Message(Message { level, note })] }
+    }
+
+    pub(crate) fn add(&mut self, level: Level, note: Note) {
+        self.sections.push(Section::Message(Message { level, note }));
+    }
+
+    pub(crate) fn add_cautions(&mut self, notes: impl IntoIterator<Item = Note>) {
+        notes.into_iter().for_each(|note| self.add(Level::Caution, note));
+    }
+
+    pub(crate) fn add_plan(&mut self, cluster: &Cluster, plan: Plan) {
+        self.sections.push(Section::Plan { plan: Box::new(plan), hosts: cluster.hosts.len() });
+    }
+}
+
+/// The decision that a workflow waits for.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Question {
+    /// Execute the plan in the preview. The run lock is held meanwhile.
+    ExecutePlan,
+    /// Start a workflow with several phases.
+    Proceed,
+    Reboot(Vec<HostName>),
+    /// Force a failover, or discard a replica's data.
+    ChangeDatabase,
+    /// Load a backup into the live database.
+    LoadBackup,
+    /// Push a bundle that lacks images or files which are served now.
+    RemoveContent,
+    InjectFaults,
+    /// Whether external clients trust the new root CA. Never asked in an unattended workflow.
+    RootDistributed,
+    /// Whether these keys are authentic. Asked only with [`crate::UnknownHostKeys::Ask`].
+    TrustHostKeys(Vec<ssh::HostKey>),
+}

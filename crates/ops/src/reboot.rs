@@ -1,0 +1,138 @@
+//! Reboots hosts one at a time.
+
+use std::time::{Duration, Instant};
+
+use model::HostName;
+use planner::health::{Health, State};
+use tokio::time::sleep;
+use wire::Note;
+
+use crate::cluster_file::{ClusterFile, as_argument};
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::frontend::Phase;
+use crate::maintenance::{self, Purpose};
+use crate::preview::{Level, Preview, Question};
+use crate::session::Session;
+use crate::status;
+
+const REPLY_LIMIT: Duration = Duration::from_secs(600);
+/// For a host to come back; a server with much memory tests it first.
+const BOOT_LIMIT: Duration = Duration::from_secs(1200);
+const RECOVERY_LIMIT: Duration = Duration::from_secs(600);
+/// For how long SSH errors count as part of the reboot: sshd resets connections while it stops and starts.
+const SSH_GRACE: Duration = Duration::from_secs(60);
+const PAUSE: Duration = Duration::from_secs(2);
+
+/// Returns the cluster's health after the last host.
+pub async fn reboot(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Health, Failure> {
+    let preview = check(session, file, hosts).await?;
+    session.confirm(&preview, Question::Reboot(hosts.to_vec()), Note::new("reboot-declined")).await?;
+    session.phase(Phase::Reboot, one_at_a_time(session, file, hosts)).await
+}
+
+/// Fails unless each of these hosts can be rebooted in its turn.
+pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Preview, Failure> {
+    let (applied, mut fleet) = maintenance::connect(session, file).await?;
+    applied.require_hosts(hosts)?;
+    if let Some(off) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
+        return Err(Failure::failed(fleet.explain(Note::new("stop-is-off").with("host", off))));
+    }
+    if hosts.len() > 1 && !fleet.absent.is_empty() {
+        return Err(fleet.explain(Note::new("reboot-needs-all")).into());
+    }
+    let listed = runner::maintenance::listed(&mut fleet).await;
+    let mut stoppable: Vec<_> = listed.iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect();
+    for host in hosts {
+        // A reboot ends the maintenance of its host.
+        stoppable.retain(|other| other != host);
+        let host = std::slice::from_ref(host);
+        runner::maintenance::spare_with(&applied.cluster, host, stoppable.clone(), &mut fleet).await?;
+    }
+    let ending = listed.iter().filter(|entry| hosts.iter().any(|host| host.0 == entry.host));
+    let mut preview = Preview::default();
+    preview.add_cautions(ending.map(|entry| Note::new("reboot-ends-maintenance").with("host", &entry.host)));
+    Ok(preview)
+}
+
+pub(crate) async fn one_at_a_time(
+    session: &Session,
+    file: &ClusterFile,
+    hosts: &[HostName],
+) -> Result<Health, Failure> {
+    let mut health = status::health(session, file).await?;
+    for (done, host) in hosts.iter().enumerate() {
+        if session.is_cancelled() {
+            return Err(Failure::cancelled(
+                Note::new("reboot-stopped").with("hosts", as_argument(hosts.iter().skip(done))),
+            ));
+        }
+        maintenance::enter(session, file, std::slice::from_ref(host), Purpose::Stop).await?;
+        restart(session, file, host).await?;
+        maintenance::exit(session, file, std::slice::from_ref(host)).await?;
+        health = await_recovery(session, file, &health, host).await?;
+        let note =
+            if health.state == State::Healthy { Note::new("reboot-done") } else { Note::new("reboot-done-degraded") };
+        session.report(Level::Info, note.with("host", host));
+    }
+    Ok(health)
+}
+
+/// Orders the reboot, and waits until the host has a new boot ID.
+async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Result<(), Failure> {
+    let (mut former_boot, mut failing_since) = (None, None);
+    let begun = Instant::now();
+    loop {
+        let (applied, mut fleet) = match session.connect_applied(file, Required::AllHosts, status::LIMITS).await {
+            Ok(connected) => connected,
+            Err(_) if former_boot.is_some() && failing_since.get_or_insert_with(Instant::now).elapsed() < SSH_GRACE => {
+                sleep(PAUSE).await;
+                continue;
+            }
+            Err(failure) => {
+                session.report(Level::Warning, Note::new("reboot-stays-in-maintenance").with("host", host));
+                return Err(failure);
+            }
+        };
+        failing_since = None;
+        let mut seen = runner::observe::facts(&applied.cluster, &mut fleet, REPLY_LIMIT, |_| vec![]).await.facts;
+        match (&former_boot, seen.remove(host).map(|facts| facts.boot_id).zip(fleet.links.get(host))) {
+            (None, Some((boot, link))) => {
+                link.call(runner::call::reboot(), REPLY_LIMIT).await.map_err(Failure::failed)?;
+                former_boot = Some(boot);
+                session.report(Level::Info, Note::new("reboot-begun").with("host", host));
+            }
+            (None, None) => return Err(Failure::failed(Note::new("host-absent").with("host", host))),
+            (Some(former), Some((boot, _))) if boot != *former => return Ok(()),
+            _ if begun.elapsed() > BOOT_LIMIT => {
+                return Err(Failure::failed(Note::new("reboot-no-return").with("host", host)));
+            }
+            _ => {}
+        }
+        drop(fleet);
+        sleep(PAUSE).await;
+    }
+}
+
+/// Waits until the cluster is no worse than `before` the reboot of `host`, and returns its health.
+async fn await_recovery(
+    session: &Session,
+    file: &ClusterFile,
+    before: &Health,
+    host: &HostName,
+) -> Result<Health, Failure> {
+    let begun = Instant::now();
+    loop {
+        let now = status::health(session, file).await?;
+        let worse = planner::regression::after_reboot(before, &now, host);
+        if worse.is_empty() {
+            return Ok(now);
+        }
+        if begun.elapsed() > RECOVERY_LIMIT {
+            return Err(Failure::failed(
+                Note::new("reboot-not-well").with("host", host).with("worse", worse.join(", ")),
+            ));
+        }
+        sleep(PAUSE).await;
+    }
+}

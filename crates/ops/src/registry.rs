@@ -1,0 +1,139 @@
+//! Pushes bundles to the bootstrap pair, rolls them back, and switches its endpoint.
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use bundle::Bundle;
+use model::Cluster;
+use runner::Fleet;
+use runner::registry::{self as pair, Prepared, Step, Survey, Wish};
+use ssh::Limits;
+use wire::Note;
+use wire::registry::{ENGINES, some_of};
+
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::frontend::{Event, Phase};
+use crate::preview::{Level, Preview, Question, Section};
+use crate::session::Session;
+
+#[derive(Clone, Debug)]
+pub struct PushOptions {
+    pub bundle: PathBuf,
+    /// Update only this host; the other one stops serving until it has synced.
+    pub only: Option<String>,
+    pub allow_older: bool,
+}
+
+/// Uploads a bundle to both hosts, and activates it when both copies are complete.
+pub async fn push(session: &Session, file: &ClusterFile, options: &PushOptions) -> Result<Survey, Failure> {
+    let bundle = open_bundle(file, &options.bundle)?;
+    activate(session, file, Wish::Bundle { bundle: &bundle, older: options.allow_older }, options.only.as_deref()).await
+}
+
+/// Activates the previous bundle again.
+pub async fn roll_back(session: &Session, file: &ClusterFile, only: Option<&str>) -> Result<Survey, Failure> {
+    activate(session, file, Wish::Back, only).await
+}
+
+/// Moves the endpoint to the standby, or back to the primary.
+pub async fn switch(session: &Session, file: &ClusterFile, to_standby: bool) -> Result<Survey, Failure> {
+    let (cluster, mut fleet) = connect(session, file, Limits::default()).await?;
+    let to = pair::pair(&cluster)?.get(usize::from(to_standby)).copied();
+    let to = to.ok_or_else(|| Failure::input(Note::new("bootstrap-no-standby")))?;
+    session.report(Level::Progress, Note::new("bootstrap-checking").with("host", &to.name));
+    Ok(pair::switch(&cluster, &mut fleet, to).await?)
+}
+
+/// Connects to the cluster as it was applied last. Fails unless the file has a bootstrap pair.
+pub async fn connect(session: &Session, file: &ClusterFile, limits: Limits) -> Result<(Cluster, Fleet), Failure> {
+    pair::pair(&file.cluster).map_err(Failure::input)?;
+    let (applied, fleet) = session.connect_applied(file, Required::AnyHost, limits).await?;
+    Ok((applied.cluster, fleet))
+}
+
+/// Opens a bundle, and verifies that the file's signer has signed it.
+pub(crate) fn open_bundle(file: &ClusterFile, path: &Path) -> Result<Bundle, Failure> {
+    pair::pair(&file.cluster).and_then(|_| Bundle::open(path, signer(&file.cluster))).map_err(Failure::input)
+}
+
+fn signer(cluster: &Cluster) -> Option<&str> {
+    cluster.bootstrap.as_ref().map(|pair| pair.signer.as_str())
+}
+
+pub(crate) async fn activate(
+    session: &Session,
+    file: &ClusterFile,
+    content: Wish<'_, Bundle>,
+    only: Option<&str>,
+) -> Result<Survey, Failure> {
+    let (cluster, fleet) = connect(session, file, Limits::default()).await?;
+    // The hosts' apt trusts the signer that was applied.
+    if signer(&cluster) != signer(&file.cluster) {
+        return Err(Failure::input(Note::new("bootstrap-not-applied")));
+    }
+    let prepared = pair::prepare(&cluster, &fleet, content, only).await?;
+    match prepared.difference.removed.as_slice() {
+        [] => session.emit(Event::Preview(&preview(&prepared))),
+        removed => {
+            let declined = Note::new("bootstrap-declined").with("names", some_of(removed));
+            session.confirm(&preview(&prepared), Question::RemoveContent, declined).await?;
+        }
+    }
+    let activated = AtomicBool::new(false);
+    let progress = |step: Step<'_>| {
+        activated.fetch_or(matches!(step, Step::Flipped), Ordering::SeqCst);
+        session.emit(Event::PushProgress(step));
+    };
+    let push = session.cancellation.run_until_cancelled(pair::carry_out(&cluster, &fleet, &prepared, &progress));
+    let outcome = session.phase(Phase::Push, push).await;
+    let state =
+        if activated.into_inner() { Note::new("bootstrap-half-flipped") } else { Note::new("bootstrap-push-stopped") };
+    match outcome {
+        Some(Ok(survey)) => {
+            session.emit(Event::Pushed(&survey));
+            Ok(survey)
+        }
+        Some(Err(error)) => Err(Failure::failed(state).after(error.into())),
+        None => Err(Failure::cancelled(state)),
+    }
+}
+
+fn preview(push: &Prepared<'_>) -> Preview {
+    let note = if push.is_new { Note::new("bootstrap-pushing") } else { Note::new("bootstrap-again") };
+    let note = note.with("number", push.generation.number).with("bundle", &push.generation.content.bundle);
+    let mut preview = Preview::of(Level::Info, note);
+    preview.sections.extend(push.is_new.then(|| Section::Content(push.difference.clone())));
+    if !push.hides.is_empty() {
+        preview.add(Level::Caution, Note::new("bootstrap-hides").with("names", some_of(&push.hides)));
+    }
+    preview.add_cautions(
+        push.without_uploads.iter().map(|host| Note::new("bootstrap-without-uploads").with("host", host)),
+    );
+    preview
+}
+
+/// Copies the bundle's engine image, if it has one, to a file of its own, and verifies it.
+pub(crate) fn extract_engines(
+    bundle: &Bundle,
+    ClusterFile { directory, .. }: &ClusterFile,
+) -> Result<Option<PathBuf>, Failure> {
+    let Some((digest, mut blob)) = bundle.catalogue.files.get(ENGINES).and_then(|d| Some((d, bundle.blob(d)?))) else {
+        return Ok(None);
+    };
+    let path = directory.join(ENGINES.rsplit('/').next().unwrap_or_default());
+    let made =
+        std::os::unix::fs::DirBuilderExt::mode(std::fs::DirBuilder::new().recursive(true), 0o700).create(directory);
+    let copied = made
+        .and_then(|()| File::create(&path))
+        .and_then(|mut file| net::hash::through(&mut blob, &mut |piece| std::io::Write::write_all(&mut file, piece)));
+    let (found, _) =
+        copied.map_err(|error| Note::new("engines-failed").with("error", format!("{}: {error}", path.display())))?;
+    if found != *digest {
+        let _ = std::fs::remove_file(&path);
+        bundle.damaged(&[digest.clone()].into()).map_err(Failure::input)?;
+    }
+    Ok(Some(path))
+}

@@ -1,0 +1,208 @@
+//! CA rotation in three runs: trust the new root, replace the certificates, distrust the old root.
+
+use std::path::{Path, PathBuf};
+
+use components::kubernetes::authorities::replace;
+use model::Cluster;
+use runner::keyring::{self, ROOT_CERTIFICATE};
+use runner::outside;
+use runner::renew::{Phase, Renew};
+use wire::Note;
+use wire::kubernetes::{CA, ETCD_CA};
+
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::frontend::Event;
+use crate::preview::{Level, Preview, Question, Section};
+use crate::run::{self, Mode, RunOptions};
+use crate::session::Session;
+use crate::status;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Cause {
+    /// Hosts were removed. CAs whose keys they never had can stay.
+    Removal,
+    Request {
+        keep_outside: bool,
+    },
+}
+
+/// A rotation that is about to start, or to resume where it was interrupted.
+pub(crate) struct CaRotation<'a> {
+    session: &'a Session,
+    file: &'a ClusterFile,
+    cause: Cause,
+    /// `None`: the last run has begun.
+    phase: Option<Phase>,
+    /// Whether the servers for external clients keep their root.
+    external_root_stays: bool,
+    external_root: String,
+    /// The key with which they could keep it, if this machine lacks it.
+    pub missing_key: Option<PathBuf>,
+    /// Where the new root certificate is, if external clients need it.
+    root_to_distribute: Option<PathBuf>,
+    /// Hosts that were removed since the rotation began, and therefore know the new CAs too.
+    exposed_to: Vec<String>,
+    /// The CAs of Kubernetes that are rotated as well.
+    kubernetes_cas: Vec<&'static str>,
+}
+
+impl<'a> CaRotation<'a> {
+    /// A pending rotation keeps the scope with which it was announced.
+    pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: Cause) -> Result<Self, Failure> {
+        let keep_outside = cause == Cause::Request { keep_outside: true };
+        let state = runner::status::kept_state(&mut session.connect(file).await?).await?;
+        let phase = Some(Phase::of(&state.secrets)).filter(|_| !(state.secrets.forgetting && state.lost.is_empty()));
+        let (due, trusted) = (outside::stays_in_what_is_due(&state), file.cluster.is_trusted_outside());
+        if keep_outside && trusted && due == Some(false) {
+            return Err(Failure::input(Note::new("authority-outside-due")));
+        }
+        let begins = phase == Some(Phase::Settled);
+        if let Some(path) =
+            outside::missing_key(&state.secrets, &file.directory).filter(|_| keep_outside && trusted && begins)
+        {
+            return Err(Failure::input(Note::new("authority-outside-needs-key").with("path", path.display())));
+        }
+        let missing_key = outside::lacks_key(&state.secrets, &file.directory).filter(|_| begins);
+        let stays = match begins {
+            true => due.unwrap_or(keep_outside) && missing_key.is_none(),
+            false => state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends),
+        };
+        Ok(Self {
+            session,
+            file,
+            cause,
+            phase,
+            external_root_stays: trusted && stays,
+            external_root: outside::root(&state.secrets).to_owned(),
+            missing_key,
+            root_to_distribute: (trusted && !stays).then(|| file.directory.join(ROOT_CERTIFICATE)),
+            kubernetes_cas: replace::due(&state.secrets, begins && cause != Cause::Removal),
+            exposed_to: if begins { vec![] } else { state.lost },
+        })
+    }
+
+    pub fn describe(&self, preview: &mut Preview) {
+        describe_impact(preview, &self.file.cluster, self.missing_key.as_deref(), self.external_root_stays);
+        describe_kubernetes_impact(preview, &self.file.cluster, &self.kubernetes_cas);
+    }
+
+    fn next_phase(&self) -> Renew {
+        Renew::Authorities { outside: !self.external_root_stays, of_engines: self.cause != Cause::Removal }
+    }
+
+    /// The first run that is left. The later ones restart the same servers.
+    pub fn first_run(&self) -> Renew {
+        if self.phase == Some(Phase::Settled) { self.next_phase() } else { Renew::AsBegun }
+    }
+
+    /// Runs the confirmed rotation. `unattended`: no operator is there to distribute the new root certificate.
+    pub async fn run(mut self, unattended: bool) -> Result<(), Failure> {
+        let (session, file) = (self.session, self.file);
+        self.remaining_runs(unattended).await?;
+        while !self.exposed_to.is_empty() {
+            session
+                .report(Level::Paragraph, Note::new("authority-once-more").with("hosts", self.exposed_to.join(", ")));
+            self = Self::inspect(session, file, Cause::Removal).await?;
+            let mut preview = Preview::default();
+            self.describe(&mut preview);
+            session.emit(Event::Preview(&preview));
+            self.remaining_runs(unattended).await?;
+        }
+        let key = keyring::root_key_file(&file.directory, &self.external_root);
+        let done = match self.external_root_stays {
+            true => Note::new("authority-replaced-inside").with("path", key.display()),
+            false => Note::new("authority-replaced"),
+        };
+        session.report(Level::Paragraph, done);
+        if let Some(path) = &self.root_to_distribute {
+            session.report(Level::Caution, Note::new("authority-handed-out").with("path", path.display()));
+        }
+        if file.cluster.kubernetes.is_some() && !self.kubernetes_cas.is_empty() {
+            session.report(Level::Caution, Note::new("kubernetes-kubeconfigs-ended"));
+        }
+        Ok(())
+    }
+
+    async fn remaining_runs(&self, unattended: bool) -> Result<(), Failure> {
+        let (session, file) = (self.session, self.file);
+        let titles = [Note::new("authority-announce"), Note::new("authority-replace"), Note::new("authority-forget")];
+        // A run that has begun is repeated until it has reached all hosts.
+        let first = match self.phase {
+            Some(Phase::Settled | Phase::Announced) => 0,
+            Some(Phase::Replaced) => 1,
+            None => 2,
+        };
+        let unfinished = |cancelled| Failure::incomplete(cancelled, Note::new("authority-unfinished"));
+        for (number, title) in titles.into_iter().enumerate().skip(first) {
+            if session.is_cancelled() {
+                return Err(unfinished(true));
+            }
+            refuse_foreign_members(session, file).await?;
+            session.report(Level::Paragraph, title);
+            let renew = if number == first { self.first_run() } else { self.next_phase() };
+            let report = run::run(session, file, &RunOptions::default(), Mode::confirmed(renew)).await?;
+            if !report.as_ref().is_some_and(run::reached_all_hosts) {
+                return Err(unfinished(report.is_none_or(|report| report.stopped)));
+            }
+            if let Some(path) = self.root_to_distribute.as_ref().filter(|_| number == 0) {
+                self.await_distribution(path, unattended).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// External clients must trust the new root before any server presents it.
+    async fn await_distribution(&self, root: &Path, unattended: bool) -> Result<(), Failure> {
+        let mut preview = Preview { sections: vec![Section::Separator] };
+        preview.add(Level::Caution, Note::new("authority-hand-out").with("path", root.display()));
+        if unattended {
+            self.session.emit(Event::Preview(&preview));
+            return Ok(());
+        }
+        let paused = Note::new("authority-paused").with("path", root.display());
+        self.session.confirm(&preview, Question::RootDistributed, paused).await
+    }
+}
+
+/// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.
+pub(super) async fn refuse_foreign_members(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+    let health = status::health(session, file).await?;
+    let notes = || health.components.iter().flat_map(|component| &component.notes).map(|(_, note)| note);
+    let reported = |(code, argument): (&str, &str)| notes().find(|note| note.code == code)?.args.get(argument);
+    match [(wire::STRANGER, "address"), (wire::FOREIGN_MEMBER, "addresses")].into_iter().find_map(reported) {
+        Some(addresses) => Err(Failure::failed(Note::new("authority-foreign-member").with("addresses", addresses))),
+        None => Ok(()),
+    }
+}
+
+/// The effects of a new root that clients notice.
+pub(crate) fn describe_impact(
+    preview: &mut Preview,
+    cluster: &Cluster,
+    missing_key: Option<&Path>,
+    external_root_stays: bool,
+) {
+    preview.add_cautions(missing_key.map(|path| Note::new("authority-outside-no-key").with("path", path.display())));
+    let has_single_member = cluster.database_members().len() == 1 || cluster.etcd_members().len() == 1;
+    let effects = [
+        has_single_member.then(|| Note::new("authority-pauses")),
+        cluster.glusterfs().filter(|volume| volume.tls).map(|_| Note::new("authority-locks")),
+        (cluster.is_trusted_outside() && !external_root_stays).then(|| Note::new("authority-outside")),
+    ];
+    preview.add_cautions(effects.into_iter().flatten());
+    if external_root_stays {
+        preview.add(Level::Info, Note::new("authority-outside-stays"));
+    }
+}
+
+/// The effects of rotating these CAs of Kubernetes.
+pub(crate) fn describe_kubernetes_impact(preview: &mut Preview, cluster: &Cluster, rotated: &[&str]) {
+    let effects = [
+        (!rotated.is_empty()).then(|| Note::new("kubernetes-authorities-go")),
+        rotated.contains(&CA).then(|| Note::new("kubernetes-tokens-go")),
+        (rotated.contains(&ETCD_CA) && components::wants_etcd_secret(cluster))
+            .then(|| Note::new("kubernetes-etcd-secret-goes")),
+    ];
+    preview.add_cautions(effects.into_iter().flatten().filter(|_| cluster.kubernetes.is_some()));
+}

@@ -1,0 +1,115 @@
+//! Rotates generated passwords, the backup key and the CAs.
+
+mod ca;
+
+use runner::renew::Renew;
+use serde::Serialize;
+use wire::Note;
+
+pub(crate) use self::ca::{CaRotation, Cause, describe_impact, describe_kubernetes_impact};
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::frontend::{Event, Phase};
+use crate::preview::{Level, Preview, Section};
+use crate::run::{self, Mode, RunOptions};
+use crate::secrets;
+use crate::session::Session;
+
+#[derive(Clone, Debug, Default)]
+pub struct RotateOptions {
+    /// Every generated password, the backup key if there is one, and all CAs.
+    pub all: bool,
+    pub accounts: Vec<String>,
+    pub backup_key: bool,
+    pub authorities: bool,
+    /// Keep the root CA that external clients trust.
+    pub keep_outside: bool,
+    /// No operator is present to distribute a new root certificate to external clients.
+    pub unattended: bool,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Rotated {
+    pub accounts: Vec<String>,
+    pub backup_key: bool,
+    pub authorities: bool,
+}
+
+pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptions) -> Result<Rotated, Failure> {
+    let supplied = secrets::names(&file.cluster);
+    if let Some(account) = options.accounts.iter().find(|account| supplied.contains(*account)) {
+        return Err(Failure::input(Note::new("secret-given").with("name", account)));
+    }
+    let all = options.all;
+    let scope = Rotated {
+        accounts: if all { runner::renew::generated(&file.cluster, &supplied) } else { options.accounts.clone() },
+        backup_key: options.backup_key || (all && file.cluster.backups_to().is_some()),
+        authorities: all || options.authorities,
+    };
+    let mut rotation = None;
+    if scope.authorities {
+        let cause = Cause::Request { keep_outside: options.keep_outside && !all };
+        rotation = Some(CaRotation::inspect(session, file, cause).await?);
+        ca::refuse_foreign_members(session, file).await?;
+    }
+    confirm(session, file, &scope, rotation.as_ref()).await?;
+
+    if !scope.accounts.is_empty() {
+        let passwords = Renew::Passwords(scope.accounts.clone());
+        session.phase(Phase::RotatePasswords, renew_everywhere(session, file, passwords)).await?;
+        session.report(Level::Info, Note::new("secret-rotated").with("accounts", scope.accounts.join(", ")));
+    }
+    if scope.backup_key {
+        session.phase(Phase::RotateBackupKey, renew_everywhere(session, file, Renew::BackupKey)).await?;
+        session.report(Level::Info, Note::new("secret-backup-key-rotated"));
+    }
+    if let Some(rotation) = rotation {
+        session.phase(Phase::RotateCa, rotation.run(options.unattended)).await?;
+    }
+    Ok(scope)
+}
+
+/// Checks all runs, and has their plans confirmed together.
+async fn confirm(
+    session: &Session,
+    file: &ClusterFile,
+    scope: &Rotated,
+    rotation: Option<&CaRotation<'_>>,
+) -> Result<(), Failure> {
+    let mut runs = Vec::new();
+    if !scope.accounts.is_empty() {
+        let title = Note::new("rotate-plan-passwords").with("accounts", scope.accounts.join(", "));
+        runs.push((title, Renew::Passwords(scope.accounts.clone())));
+    }
+    runs.extend(scope.backup_key.then(|| (Note::new("rotate-plan-backup-key"), Renew::BackupKey)));
+    runs.extend(rotation.map(|rotation| (Note::new("rotate-plan-authorities"), rotation.first_run())));
+    let (mut preview, mut has_steps, several) = (Preview::default(), false, runs.len() > 1);
+    for (title, renew) in runs {
+        let (inputs, mut fleet) = run::connect(session, file, &RunOptions::default(), &Mode::confirmed(renew)).await?;
+        // Each run must reach every host before the next one starts.
+        if several && !fleet.absent.is_empty() {
+            return Err(fleet.explain(Note::new("rotate-needs-all")).into());
+        }
+        let plan = runner::forecast::complete_run(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
+        has_steps |= !plan.is_empty();
+        preview.sections.push(Section::Title(title));
+        preview.add_plan(&file.cluster, plan);
+        preview.sections.push(Section::Separator);
+    }
+    rotation.iter().for_each(|rotation| rotation.describe(&mut preview));
+    if has_steps || rotation.is_some() {
+        return session.confirm_workflow(&preview).await;
+    }
+    session.emit(Event::Preview(&preview));
+    Ok(())
+}
+
+/// Renews secrets that a single run distributes to all hosts.
+async fn renew_everywhere(session: &Session, file: &ClusterFile, renew: Renew) -> Result<(), Failure> {
+    match run::run(session, file, &RunOptions::default(), Mode::confirmed(renew)).await? {
+        None => Err(Failure::cancelled(Note::new("secret-as-before"))),
+        Some(report) if run::reached_all_hosts(&report) => Ok(()),
+        Some(_) => Err(Failure::failed(Note::new("secret-not-everywhere"))),
+    }
+}

@@ -1,0 +1,324 @@
+//! One run of a plan, or its dry run. Every workflow that changes the hosts' configuration goes through here.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use components::kubernetes::authorities::Authorities;
+use model::{Cluster, HostName};
+use planner::Plan;
+use planner::select::{Selection, parse_numbers};
+use runner::apply::Planned;
+use runner::execute::HoldAt;
+use runner::renew::Renew;
+use runner::{ApplyOptions, Fleet, Report};
+use ssh::Limits;
+use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+use wire::{Note, code};
+
+use crate::cluster_file::{ClusterFile, comma_separated};
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::frontend::{Event, Phase};
+use crate::preview::{Level, Preview, Question};
+use crate::secrets::LocalSecrets;
+use crate::session::Session;
+use crate::{backup, engines};
+
+/// The steps to include. The default is all of them.
+#[derive(Clone, Debug, Default)]
+pub struct StepFilter {
+    /// Components, hosts, `COMPONENT/HOST` or step identifiers.
+    pub only: Vec<String>,
+    pub except: Vec<String>,
+    /// Component numbers, such as `1,3-5`.
+    pub numbers: Option<String>,
+}
+
+impl StepFilter {
+    fn validate(&self, cluster: &Cluster) -> Result<Selection, Failure> {
+        let unknown = |name: &str| {
+            let components: Vec<_> = components::all().iter().map(|c| c.id()).collect();
+            let hosts: Vec<_> = cluster.hosts.iter().map(|h| h.name.as_str()).collect();
+            let note = Note::new("selection-unknown").with("name", name).with("components", components.join(", "));
+            Failure::input(note.with("hosts", hosts.join(", ")))
+        };
+        let is_host = |name: &str| cluster.hosts.iter().any(|h| h.name.as_str() == name);
+        for name in self.only.iter().chain(&self.except) {
+            let known = match name.split('/').collect::<Vec<_>>().as_slice() {
+                [name] => components::by_id(name).is_some() || is_host(name),
+                [component, host] => components::by_id(component).is_some() && is_host(host),
+                [component, host, "configure" | "run" | "once"] => {
+                    components::by_id(component).is_some() && is_host(host)
+                }
+                _ => false,
+            };
+            if !known {
+                return Err(unknown(name));
+            }
+        }
+        let numbers = match self.numbers.as_deref() {
+            Some(text) => parse_numbers(text).map_err(|e| Failure::input(e.to_string()))?,
+            None => vec![],
+        };
+        if let Some((from, _)) = numbers.iter().find(|(from, _)| *from > components::all().len()) {
+            return Err(unknown(&from.to_string()));
+        }
+        Ok(Selection { only: self.only.clone(), except: self.except.clone(), numbers })
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct RunOptions {
+    pub steps: StepFilter,
+    /// Run only if the plan still has these steps.
+    pub saved_plan: Option<Plan>,
+    /// The generation on which the file is based, if this machine did not apply it.
+    pub from_generation: Option<u64>,
+    /// The database member whose data wins after a full outage.
+    pub recover_with: Option<HostName>,
+    /// An engine image or `packages`, instead of the file's setting.
+    pub engines: Option<PathBuf>,
+    /// Omit the etcd snapshot before a minor version upgrade of Kubernetes.
+    pub no_backup: bool,
+    /// Where to pause, for tests that kill the process.
+    pub hold: Option<HoldAt>,
+}
+
+/// Whether a run's plan needs confirmation.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Approval {
+    #[default]
+    Ask,
+    /// The workflow was confirmed, but its preview did not contain this plan.
+    ShowOnly,
+    Given,
+}
+
+/// The role of a run in its workflow.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Mode {
+    pub approval: Approval,
+    /// Install the newest packages.
+    pub upgrade: bool,
+    pub renew: Renew,
+    /// The CAs of a snapshot, which replace those of Kubernetes.
+    pub authorities: Option<Authorities>,
+    /// Kubernetes is deployed by a second run, so its absence is not reported.
+    pub first_part: bool,
+    /// The workflow pushes a bundle if this run completes.
+    pub push_follows: bool,
+    /// The workflow rotates the CAs after this run, or explains why it cannot.
+    pub rotation_follows: bool,
+}
+
+impl Mode {
+    /// A run whose plan was part of the confirmed preview.
+    pub fn confirmed(renew: Renew) -> Self {
+        Self { approval: Approval::Given, renew, ..Self::default() }
+    }
+}
+
+/// Applies `file`. Returns `None` if the workflow was cancelled before this run changed anything.
+pub(crate) async fn run(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RunOptions,
+    mode: Mode,
+) -> Result<Option<Report>, Failure> {
+    if let Some(note) = undeployable(&file.cluster) {
+        return Err(Failure::failed(note));
+    }
+    let (mut inputs, fleet) = connect(session, file, options, &mode).await?;
+    let (sender, receiver) = unbounded_channel();
+    inputs.events = sender;
+    let mut announced = Vec::new();
+    let locked = async {
+        // A slow front end must not delay the steps or the renewal of the lock.
+        let forwarding = tokio::spawn(forward(session.clone(), receiver, mode.rotation_follows));
+        let report = run_locked(session, file, (inputs, fleet), (options, &mode), &mut announced).await;
+        let _ = tokio::time::timeout(Duration::from_secs(1), forwarding).await;
+        report
+    };
+    let mut report = session.phase(Phase::Run, locked).await?;
+    let explains_resumption = mode.renew.is_of_authorities();
+    if report.declined && session.is_cancelled() {
+        if !explains_resumption {
+            session.report(Level::Progress, Note::new("apply-stopped-before"));
+        }
+        return Ok(None);
+    }
+    if report.declined {
+        return Err(Failure::input(Note::new(code::APPLY_DECLINED)));
+    }
+    if mode.first_part && report.complete() {
+        return Ok(Some(report));
+    }
+    fail_back_registry(session, file, &mut report).await;
+    if mode.push_follows && report.complete() {
+        report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_EMPTY);
+    }
+    let deferred = if mode.first_part { components::after_the_push(&file.cluster) } else { vec![] };
+    session.emit(Event::RunEnded { report: &report, announced: &announced, deferred: &deferred, explains_resumption });
+    Ok(Some(report))
+}
+
+/// The phases that hold the run lock: plan, confirm, take the safety snapshot, execute.
+async fn run_locked(
+    session: &Session,
+    file: &ClusterFile,
+    (inputs, fleet): (ApplyOptions, Fleet),
+    (options, mode): (&RunOptions, &Mode),
+    announced: &mut Vec<HostName>,
+) -> Result<Report, Failure> {
+    let failure = |error| file.failure(error);
+    let prepared = runner::apply::prepare(inputs, fleet).await.map_err(failure)?;
+    let plan = prepared.plan();
+    if plan.is_empty() {
+        return prepared.execute().await.map_err(failure);
+    }
+    announced.extend(plan.absent.keys().cloned());
+    let approved = approve(session, file, plan, mode).await && !session.is_cancelled();
+    if approved && !options.no_backup && needs_snapshot(&file.cluster, plan) {
+        match session.phase(Phase::SafetyBackup, backup::request_snapshots(session, file)).await {
+            Ok(()) => session.report(Level::Progress, Note::new("snapshot-before-upgrade")),
+            Err(_) if session.is_cancelled() => {}
+            Err(why) => {
+                prepared.decline().await.map_err(failure)?;
+                return Err(Failure::failed(Note::new("apply-no-snapshot")).after(why));
+            }
+        }
+    }
+    if !approved || session.is_cancelled() {
+        return prepared.decline().await.map_err(failure);
+    }
+    session.phase(Phase::Execute { steps: plan.steps.len() }, prepared.execute()).await.map_err(failure)
+}
+
+async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, mode: &Mode) -> bool {
+    if mode.approval == Approval::Given {
+        return true;
+    }
+    let mut preview = Preview::default();
+    preview.add_plan(&file.cluster, plan.clone());
+    if mode.first_part {
+        preview.add(Level::Info, Note::new("apply-first-part"));
+    }
+    if mode.approval == Approval::ShowOnly {
+        session.emit(Event::Preview(&preview));
+        return true;
+    }
+    session.frontend.confirm(&preview, &Question::ExecutePlan).await
+}
+
+/// A snapshot is the only way back from a new minor version of Kubernetes. It needs a backup target.
+fn needs_snapshot(cluster: &Cluster, plan: &Plan) -> bool {
+    let raises_minor = |note: &Note| {
+        let [from, to] =
+            ["from", "to"].map(|key| note.args.get(key).and_then(|version| wire::kubernetes::minor(version)));
+        note.code == code::PLAN_KUBERNETES_VERSION && from < to
+    };
+    plan.remarks.iter().any(raises_minor)
+        && plan.steps.iter().any(|step| step.component == components::kubernetes::ID)
+        && !components::backup_masters(cluster).is_empty()
+}
+
+async fn forward(session: Session, mut events: UnboundedReceiver<runner::Event>, rotation_follows: bool) {
+    while let Some(event) = events.recv().await {
+        match event {
+            runner::Event::Noted { note } if rotation_follows && note.code == code::AUTHORITY_OWED => {}
+            event => session.emit(Event::Step(event)),
+        }
+    }
+}
+
+/// Either host of the bootstrap pair may take its address first, or keep it through the other's restart. A run ends with
+/// the primary active (DCE-1).
+async fn fail_back_registry(session: &Session, file: &ClusterFile, report: &mut Report) {
+    let run_s = report.elapsed_ms.div_ceil(1000);
+    let moved_in_run = |note: &Note| {
+        let seconds = note.args.get("seconds").and_then(|seconds| seconds.parse::<u64>().ok());
+        note.code == code::BOOTSTRAP_ON_STANDBY && seconds.unwrap_or(0) <= run_s
+    };
+    if report.complete()
+        && !report.outcomes.is_empty()
+        && report.health.remarks.iter().any(moved_in_run)
+        && let Ok(mut fleet) = session.connect_with(file, Required::AnyHost, Limits::default()).await
+        && runner::registry::bring_back(&file.cluster, &mut fleet).await
+    {
+        report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_ON_STANDBY);
+        // Before the first push, the move is part of the deployment and affects no client.
+        if !report.health.remarks.iter().any(|note| note.code == code::BOOTSTRAP_EMPTY) {
+            session.report(Level::Progress, Note::new("bootstrap-brought-back"));
+        }
+    }
+}
+
+/// Whether every step of a run was done on every host.
+pub(crate) fn reached_all_hosts(report: &Report) -> bool {
+    report.complete() && !report.cut_short && report.absent.is_empty()
+}
+
+/// What the file requires and this version cannot deploy. Half a cluster would be of no use.
+pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
+    if let Some(why) = &cluster.kubernetes_lacks {
+        return Some(Note::new("kubernetes-lacks").with("why", why));
+    }
+    let placements: Vec<_> = components::later(cluster)
+        .iter()
+        .map(|(component, hosts)| format!("{} ({})", component.id(), comma_separated(hosts.iter().map(|h| &h.name))))
+        .collect();
+    (!placements.is_empty()).then(|| Note::new("not-deployable-yet").with("placements", placements.join("; ")))
+}
+
+/// The plan as of now. Changes nothing.
+pub(crate) async fn plan(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Planned, Failure> {
+    let (inputs, mut fleet) = connect(session, file, options, &Mode::default()).await?;
+    runner::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
+}
+
+/// The inputs of a run or a dry run, including the secrets that the file refers to, and the connected hosts.
+pub(crate) async fn connect(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RunOptions,
+    mode: &Mode,
+) -> Result<(ApplyOptions, Fleet), Failure> {
+    let mut inputs = inputs(session, file, options, mode)?;
+    let secrets = LocalSecrets::read(session, &file.cluster)?;
+    let mut fleet = session.connect(file).await?;
+    inputs.passwords.extend(secrets.complete(&mut fleet).await?);
+    Ok((inputs, fleet))
+}
+
+/// The validated inputs of a run, without the secrets that the file refers to.
+pub(crate) fn inputs(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RunOptions,
+    mode: &Mode,
+) -> Result<ApplyOptions, Failure> {
+    if let Some(host) = &options.recover_with
+        && !components::hosts_with_data(&file.cluster).any(|member| member.name == *host)
+    {
+        return Err(Failure::input(Note::new("galera-recover-with-unfit").with("host", host)));
+    }
+    let mut cluster = file.cluster.clone();
+    let engines = engines::source(session, options.engines.as_deref(), &file.path, &mut cluster)?;
+    Ok(ApplyOptions {
+        cluster,
+        text: file.text.clone(),
+        directory: file.directory.clone(),
+        selection: options.steps.validate(&file.cluster)?,
+        saved: options.saved_plan.clone(),
+        from_generation: options.from_generation,
+        recover_with: options.recover_with.clone(),
+        engines,
+        upgrade: mode.upgrade,
+        renew: mode.renew.clone(),
+        passwords: mode.authorities.iter().flat_map(Authorities::given).collect(),
+        holder: session.settings.lock_holder(),
+        hold: options.hold.clone(),
+        events: unbounded_channel().0,
+        stop: session.cancellation.clone(),
+    })
+}

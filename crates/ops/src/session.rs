@@ -1,0 +1,156 @@
+//! The state that the phases of one workflow share: settings, the front end, cancellation and cached secrets.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use model::SecretSource;
+use secret::Secret;
+use tokio_util::sync::CancellationToken;
+use wire::Note;
+
+use crate::failure::Failure;
+use crate::frontend::{Event, Frontend, Phase};
+use crate::preview::{Level, Message, Preview, Question};
+
+/// The policy for a host whose SSH key is not pinned yet. A changed key is always refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UnknownHostKeys {
+    Refuse,
+    Ask,
+    Accept,
+}
+
+/// The operator and their machine.
+#[derive(Clone)]
+pub struct Settings {
+    /// Such as `root@laptop`; shown to others who find the run lock taken.
+    pub operator: String,
+    /// The meaning of `~` in cluster files.
+    pub home: PathBuf,
+    /// Contains a directory for each cluster, with its pinned keys, root CA and journals.
+    pub state_directory: PathBuf,
+    pub ssh_agent: Option<PathBuf>,
+    pub unknown_host_keys: UnknownHostKeys,
+    /// The `quorate` binary to send to hosts, if it is not the running executable.
+    pub binary: Option<ssh::Program>,
+}
+
+impl Settings {
+    pub fn from_environment() -> Self {
+        let path = |name| std::env::var_os(name).map(PathBuf::from);
+        let user = std::env::var("USER").or_else(|_| std::env::var("LOGNAME")).unwrap_or_else(|_| "root".to_owned());
+        let machine = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+        let home = path("HOME").unwrap_or_else(|| "/root".into());
+        let state = path("XDG_STATE_HOME").filter(|path| path.is_absolute());
+        Self {
+            operator: format!("{user}@{}", machine.trim()),
+            state_directory: state.unwrap_or_else(|| home.join(".local/state")).join("quorate"),
+            home,
+            ssh_agent: path("SSH_AUTH_SOCK").filter(|socket| !socket.as_os_str().is_empty()),
+            unknown_host_keys: UnknownHostKeys::Refuse,
+            binary: None,
+        }
+    }
+
+    /// The name under which this process holds the run lock.
+    pub fn lock_holder(&self) -> String {
+        format!("{} (pid {})", self.operator, std::process::id())
+    }
+}
+
+/// A secret by its key in the cluster file and its source, with the outcome of reading it.
+type CachedSecret = ((String, SecretSource), Result<Secret, Note>);
+
+/// The context of one workflow. Clones share their state.
+#[derive(Clone)]
+pub struct Session {
+    pub settings: Arc<Settings>,
+    pub(crate) frontend: Arc<dyn Frontend>,
+    pub(crate) cancellation: CancellationToken,
+    pub(crate) secrets: Arc<Mutex<Vec<CachedSecret>>>,
+    warnings: Arc<Mutex<BTreeSet<Note>>>,
+}
+
+impl Session {
+    /// Cancelling the token has the same effect as [`Self::cancel`].
+    pub fn new(settings: Settings, frontend: Arc<dyn Frontend>, cancellation: CancellationToken) -> Self {
+        // For probes from this machine. It is no error if the front end has installed a provider already.
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        Self { settings: Arc::new(settings), frontend, cancellation, secrets: Arc::default(), warnings: Arc::default() }
+    }
+
+    /// Stops the workflow at its next safe point; see [`Phase`].
+    pub fn cancel(&self) {
+        self.cancellation.cancel();
+    }
+
+    pub fn is_cancelled(&self) -> bool {
+        self.cancellation.is_cancelled()
+    }
+
+    pub(crate) fn emit(&self, event: Event<'_>) {
+        self.frontend.event(event);
+    }
+
+    pub(crate) fn report(&self, level: Level, note: Note) {
+        self.emit(Event::Message(&Message { level, note }));
+    }
+
+    /// For checks that each phase repeats.
+    pub(crate) fn warn_once(&self, note: Note) {
+        if self.warnings.lock().unwrap_or_else(PoisonError::into_inner).insert(note.clone()) {
+            self.report(Level::Warning, note);
+        }
+    }
+
+    /// Runs `work` as a named phase. Boxing keeps the futures of nested workflows small.
+    pub(crate) fn phase<F: Future>(&self, phase: Phase, work: F) -> impl Future<Output = F::Output> {
+        let work = Box::pin(work);
+        async move {
+            self.emit(Event::PhaseStarted(&phase));
+            let outcome = work.await;
+            self.emit(Event::PhaseEnded(&phase));
+            outcome
+        }
+    }
+
+    /// Fails with `declined` unless the front end confirms.
+    pub(crate) async fn confirm(&self, preview: &Preview, question: Question, declined: Note) -> Result<(), Failure> {
+        match !self.is_cancelled() && self.frontend.confirm(preview, &question).await {
+            true => Ok(()),
+            false if self.is_cancelled() => Err(Failure::cancelled(declined)),
+            false => Err(Failure::input(declined)),
+        }
+    }
+
+    /// The one confirmation of a workflow with several phases.
+    pub(crate) async fn confirm_workflow(&self, preview: &Preview) -> Result<(), Failure> {
+        self.confirm(preview, Question::Proceed, Note::new(wire::code::APPLY_DECLINED)).await
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+    use crate::frontend::{Answer, SecretPrompt};
+
+    struct Absent;
+
+    impl Frontend for Absent {
+        fn event(&self, _: Event<'_>) {}
+
+        fn confirm<'a>(&'a self, _: &'a Preview, _: &'a Question) -> Answer<'a> {
+            Box::pin(async { false })
+        }
+
+        fn secret(&self, _: SecretPrompt<'_>) -> std::io::Result<Secret> {
+            Err(std::io::ErrorKind::NotFound.into())
+        }
+    }
+
+    /// A session in which no question is answered.
+    pub fn unattended() -> Session {
+        Session::new(Settings::from_environment(), Arc::new(Absent), CancellationToken::new())
+    }
+}

@@ -1,0 +1,35 @@
+//! Selects the etcd that a snapshot belongs to.
+
+use model::Cluster;
+use runner::snapshot::Which;
+use wire::Note;
+use wire::etcd::snapshot::Of;
+
+use crate::failure::Failure;
+
+#[derive(Clone, Copy)]
+pub(super) struct Etcd {
+    pub of: Of,
+    /// Kubernetes stores its data there: in its own etcd, or in the cluster's if they share one.
+    pub has_kubernetes: bool,
+}
+
+impl Etcd {
+    pub fn select(cluster: &Cluster, kubernetes: bool) -> Result<Self, Failure> {
+        if kubernetes && cluster.kubernetes.is_none() {
+            return Err(Failure::input(Note::new("kubernetes-none")));
+        }
+        if cluster.etcd_members().is_empty() {
+            return Err(Failure::input(Note::new("etcd-theirs")));
+        }
+        let shared = cluster.shares_etcd();
+        Ok(Self {
+            of: if kubernetes && !shared { Of::Kubernetes } else { Of::Cluster },
+            has_kubernetes: kubernetes || shared,
+        })
+    }
+
+    pub fn component(self) -> Which {
+        (self.of == Of::Kubernetes).then_some(components::kubernetes::ETCD)
+    }
+}

@@ -1,0 +1,122 @@
+//! Restores a snapshot on one etcd member, and has the others join it.
+
+use std::path::PathBuf;
+
+use components::kubernetes::authorities::unenrol;
+use runner::Report;
+use runner::snapshot::{self, Members};
+use wire::Note;
+use wire::etcd::snapshot::Of;
+
+use super::checksum::is_whole;
+use super::etcd::Etcd;
+use super::kubernetes;
+use crate::cluster_file::{ClusterFile, comma_separated};
+use crate::failure::Failure;
+use crate::frontend::Phase;
+use crate::preview::{Level, Preview};
+use crate::run::{self, Approval, Mode, RunOptions};
+use crate::session::Session;
+
+#[derive(Clone, Debug)]
+pub struct RestoreOptions {
+    pub snapshot: PathBuf,
+    pub kubernetes: bool,
+    /// Proceed even if members have, or may have, data.
+    pub replace: bool,
+}
+
+/// Returns the run in which the other members join, or `None` if it was cancelled.
+pub async fn restore(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RestoreOptions,
+) -> Result<Option<Report>, Failure> {
+    let (cluster, from) = (&file.cluster, options.snapshot.as_path());
+    let etcd = check_snapshot(file, options)?;
+    session.require_applied(file).await?;
+    let mut fleet = session.connect(file).await?;
+    let members = snapshot::members(etcd.component(), cluster, &mut fleet).await?;
+    runner::lock::obtainable(cluster, &fleet)?;
+    if members.facts.values().all(|facts| facts.state.is_none()) {
+        return Err(Failure::input(Note::new("snapshot-nothing-there")));
+    }
+    let (authorities, ca_warning) = match etcd.has_kubernetes {
+        true => kubernetes::to_take(from, &kubernetes::present(&mut fleet).await?)?,
+        false => (None, None),
+    };
+    let with_data = comma_separated(members.with_data.iter().chain(&members.absent));
+    if !with_data.is_empty() && !options.replace {
+        let note = if members.works { Note::new("snapshot-etcd-works") } else { Note::new("snapshot-etcd-has-data") };
+        return Err(Failure::input(fleet.explain(note.with("hosts", with_data))));
+    }
+    let replaces_cas = authorities.is_some();
+    let mode = Mode { approval: Approval::ShowOnly, authorities, ..Mode::default() };
+    check_rejoin(session, file, &mode).await?;
+    session.confirm_workflow(&preview(file, options, etcd, &members, ca_warning)).await?;
+
+    let (then, holder) = (if replaces_cas { unenrol(cluster) } else { vec![] }, session.settings.lock_holder());
+    let restore = snapshot::restore(etcd.component(), cluster, &mut fleet, &members.facts, (from, then), holder);
+    let recover_with = session.phase(Phase::RestoreEtcd, restore).await?;
+    drop(fleet);
+    if session.is_cancelled() {
+        let flag = recover_with.map(|host| format!(" --recover-with {host}")).unwrap_or_default();
+        let apply = Note::new("snapshot-then-apply").with("word", flag);
+        return Err(Failure::cancelled(if replaces_cas { Note::new("kubernetes-restore-again") } else { apply }));
+    }
+    session.report(Level::Info, Note::new("snapshot-restored"));
+    let report = run::run(session, file, &RunOptions { recover_with, ..RunOptions::default() }, mode).await?;
+    if let Some(note) = database_waits(&members) {
+        session.report(Level::Notice, note);
+    }
+    Ok(report)
+}
+
+fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, Failure> {
+    let from = &options.snapshot;
+    if !is_whole(from)? {
+        return Err(Failure::input(Note::new("snapshot-damaged").with("path", from.display())));
+    }
+    let etcd = Etcd::select(&file.cluster, options.kubernetes)?;
+    if file.cluster.kubernetes.is_some() && kubernetes::is_of_one(from).is_ok_and(|has| has != etcd.has_kubernetes) {
+        let note = Note::new("kubernetes-other-snapshot").with("path", from.display());
+        return Err(Failure::input(note.with("of", if etcd.has_kubernetes { "other" } else { "kubernetes" })));
+    }
+    Ok(etcd)
+}
+
+/// No data is replaced unless the run that follows is possible.
+async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Result<(), Failure> {
+    let (inputs, mut fleet) = run::connect(session, file, &RunOptions::default(), mode).await?;
+    runner::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
+}
+
+fn preview(
+    file: &ClusterFile,
+    options: &RestoreOptions,
+    etcd: Etcd,
+    members: &Members,
+    ca_warning: Option<Note>,
+) -> Preview {
+    let (mut preview, from) = (Preview::default(), &options.snapshot);
+    if etcd.of == Of::Cluster {
+        preview.add(Level::Info, Note::new("snapshot-restore").with("path", from.display()));
+    }
+    if etcd.has_kubernetes {
+        preview.add(Level::Info, Note::new("snapshot-restore-kubernetes").with("path", from.display()));
+        preview.add_cautions(
+            file.cluster.kubernetes.as_ref().and_then(|runs| kubernetes::of_another_minor(from, runs.minor)),
+        );
+    }
+    preview.add_cautions(ca_warning);
+    if !members.absent.is_empty() {
+        preview.add(Level::Info, Note::new("snapshot-absent").with("hosts", comma_separated(&members.absent)));
+    }
+    preview.add_cautions(database_waits(members));
+    preview
+}
+
+fn database_waits(members: &Members) -> Option<Note> {
+    let hosts = comma_separated(&members.unheard);
+    (!hosts.is_empty()).then(|| Note::new("snapshot-database-waits").with("hosts", hosts))
+}

@@ -1,0 +1,140 @@
+//! Downloads a snapshot, from a running etcd or from the backup target.
+
+use std::fs::{File, OpenOptions};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+
+use runner::backup::For;
+use runner::link::Link;
+use runner::snapshot::{self, Download};
+use secret::Secret;
+use serde::Serialize;
+use ssh::Limits;
+use wire::Note;
+use wire::backup::ListedSnapshot;
+use wire::etcd::snapshot::{Of, SnapshotRequest};
+
+use super::checksum::{is_whole, unwritable};
+use super::etcd::Etcd;
+use super::kubernetes;
+use crate::backup::Client;
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::frontend::Event;
+use crate::preview::Level;
+use crate::session::Session;
+
+#[derive(Debug, Serialize)]
+pub struct Saved {
+    pub bytes: u64,
+    /// The file with the CAs of Kubernetes, next to the snapshot.
+    pub authorities: Option<PathBuf>,
+    pub warning: Option<Note>,
+}
+
+/// The snapshots at the backup target, oldest first.
+pub async fn list(session: &Session, file: &ClusterFile, kubernetes: bool) -> Result<Vec<ListedSnapshot>, Failure> {
+    let etcd = Etcd::select(&file.cluster, kubernetes)?;
+    listed(&mut Client::for_snapshots(session, file).await?, etcd.of).await
+}
+
+async fn listed(client: &mut Client<'_>, of: Of) -> Result<Vec<ListedSnapshot>, Failure> {
+    let listing = client.list().await?;
+    match (of, components::kubernetes_unsaved(&client.file.cluster)) {
+        (Of::Cluster, _) => Ok(listing.snapshots),
+        (Of::Kubernetes, Some(note)) if listing.kubernetes_snapshots.is_empty() => Err(Failure::input(note)),
+        (Of::Kubernetes, _) => Ok(listing.kubernetes_snapshots),
+    }
+}
+
+/// Saves a new snapshot to the file `to`.
+pub async fn save(session: &Session, file: &ClusterFile, kubernetes: bool, to: &Path) -> Result<Saved, Failure> {
+    let etcd = Etcd::select(&file.cluster, kubernetes)?;
+    let partial = PartialFile::create(to, etcd)?;
+    let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
+    let authorities = if etcd.has_kubernetes { Some(kubernetes::present(&mut fleet).await?.0.text()) } else { None };
+    let link = snapshot::member(etcd.component(), &applied.cluster, &fleet)?;
+    partial.download(&link, SnapshotRequest::Take(etcd.of), authorities).await
+}
+
+/// Decrypts the snapshot `name`, or `latest`, from the backup target to the file `to`.
+pub async fn fetch(
+    session: &Session,
+    file: &ClusterFile,
+    kubernetes: bool,
+    name: &str,
+    key_file: Option<&Path>,
+    to: &Path,
+) -> Result<Saved, Failure> {
+    let etcd = Etcd::select(&file.cluster, kubernetes)?;
+    let partial = PartialFile::create(to, etcd)?;
+    let mut client = Client::for_snapshots(session, file).await?;
+    let identity = client.keys(key_file).await?;
+    let snapshots = listed(&mut client, etcd.of).await?;
+    let latest = snapshots.iter().rfind(|it| !it.of_another).or(snapshots.last()).filter(|_| name == "latest");
+    let name = latest.map_or(name, |latest| &latest.name).to_owned();
+    if let Some(snapshot) = snapshots.iter().find(|it| it.name == name) {
+        session.emit(Event::SnapshotSelected(snapshot));
+    }
+    // After a total loss the latest is that of the new, empty cluster.
+    if let Some(other) = snapshots.iter().rfind(|it| it.of_another).filter(|_| latest.is_some_and(|it| !it.of_another))
+    {
+        session.report(Level::Warning, Note::new("snapshot-of-another").with("name", &other.name));
+    }
+    let (link, mut authorities) = (client.host_for(For::Reading).await?, None);
+    if etcd.has_kubernetes {
+        authorities = snapshot::authorities(&link, name.clone(), identity.clone()).await?;
+        if authorities.is_none() {
+            session.report(Level::Warning, Note::new("snapshot-without-authorities"));
+        }
+    }
+    partial.download(&link, SnapshotRequest::Open { of: etcd.of, name, identity }, authorities).await
+}
+
+/// A file that gets its final name only when it is complete and verified.
+struct PartialFile<'p> {
+    to: &'p Path,
+    part: PathBuf,
+    file: File,
+}
+
+impl<'p> PartialFile<'p> {
+    fn create(to: &'p Path, etcd: Etcd) -> Result<Self, Failure> {
+        let beside = etcd.has_kubernetes.then(|| kubernetes::beside(to));
+        if let Some(path) = [Some(to), beside.as_deref()].into_iter().flatten().find(|path| path.exists()) {
+            return Err(Failure::input(Note::new("snapshot-exists").with("path", path.display())));
+        }
+        let mut part = to.as_os_str().to_owned();
+        part.push(".part");
+        let part = PathBuf::from(part);
+        // One that was left behind may be open to others, and this may hold the secrets of whole platforms.
+        let _ = std::fs::remove_file(&part);
+        let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&part);
+        let file = file.map_err(|error| unwritable(&part, &error))?;
+        Ok(Self { to, part, file })
+    }
+
+    async fn download(
+        mut self,
+        link: &Link,
+        request: SnapshotRequest,
+        authorities: Option<Secret>,
+    ) -> Result<Saved, Failure> {
+        let Download { bytes, warning } = snapshot::save(link, request, &mut self.file, self.to).await?;
+        self.file.sync_all().map_err(|error| unwritable(self.to, &error))?;
+        if !is_whole(&self.part)? {
+            return Err(Failure::failed(Note::new("snapshot-not-whole")));
+        }
+        let authorities = authorities.map(|text| kubernetes::keep(self.to, &text)).transpose()?;
+        std::fs::rename(&self.part, self.to).map_err(|error| unwritable(self.to, &error))?;
+        Ok(Saved { bytes, authorities, warning })
+    }
+}
+
+impl Drop for PartialFile<'_> {
+    fn drop(&mut self) {
+        // It no longer exists after the rename.
+        let _ = std::fs::remove_file(&self.part);
+    }
+}

@@ -1,0 +1,43 @@
+//! The health of the cluster as it was applied last.
+
+use std::time::Duration;
+
+use planner::health::Health;
+use runner::Fleet;
+use ssh::Limits;
+
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::session::Session;
+
+/// A dead host must not delay the answer about the others: a host on the same network connects in milliseconds.
+pub const LIMITS: Limits = Limits {
+    connect: Duration::from_millis(1000),
+    // A host that has accepted the connection is running, however long its sshd and its PAM take.
+    exchange: Duration::from_secs(4),
+    login: Duration::from_secs(5),
+    start: Duration::from_secs(5),
+    keepalive: Duration::from_secs(5),
+    keepalive_max: 2,
+};
+/// Probes limit themselves to about a second.
+pub const PROBES: Duration = Duration::from_millis(3000);
+
+/// Connects to those hosts of the applied cluster that respond quickly.
+pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
+    session.connect_applied(file, Required::AnyHost, LIMITS).await
+}
+
+/// The health of everything that Quorate deploys.
+pub async fn health(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
+    let (applied, mut fleet) = connect(session, file).await?;
+    Ok(runner::status::status(&applied.cluster, &mut fleet, PROBES).await)
+}
+
+/// The same, with the slower checks of an installed platform.
+pub async fn health_with_platform(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
+    let (applied, mut fleet) = connect(session, file).await?;
+    let health = runner::status::status(&applied.cluster, &mut fleet, PROBES).await;
+    Ok(health.with_platform(runner::platform::checks(&applied.cluster, &mut fleet).await))
+}

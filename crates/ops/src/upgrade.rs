@@ -1,0 +1,263 @@
+//! Upgrades the engines from the hosts' package sources or from an image, and reboots the hosts that need it.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use model::HostName;
+use runner::Report;
+use runner::engines::Source;
+use serde::Serialize;
+use wire::Note;
+use wire::query::{self, Output};
+
+use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
+use crate::failure::{Failure, Kind};
+use crate::frontend::{Event, Phase};
+use crate::preview::{Level, Preview};
+use crate::run::{self, Approval, Mode, RunOptions, StepFilter};
+use crate::session::Session;
+use crate::{backup, engines, reboot};
+
+/// For the package lists of all hosts.
+const LISTS_LIMIT: Duration = Duration::from_secs(600);
+
+#[derive(Clone, Debug, Default)]
+pub struct UpgradeOptions {
+    /// Engines, components or steps; empty for all.
+    pub only: Vec<String>,
+    /// `None` for all hosts.
+    pub hosts: Option<Vec<HostName>>,
+    /// The new engine image.
+    pub engines: Option<PathBuf>,
+    /// Reboot the hosts that run an outdated kernel or library.
+    pub reboot: bool,
+    /// Omit the safety backup.
+    pub no_backup: bool,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Upgraded {
+    /// `None` if the engines were up to date.
+    pub report: Option<Report>,
+    /// The hosts that needed a reboot before the upgrade. With [`UpgradeOptions::reboot`], they have had it.
+    pub outdated_hosts: Vec<HostName>,
+}
+
+pub async fn upgrade(session: &Session, file: &ClusterFile, options: &UpgradeOptions) -> Result<Upgraded, Failure> {
+    let Checked { preview, run, outdated_hosts, unchecked } = check(session, file, options).await?;
+    let reboots = options.reboot && !outdated_hosts.is_empty();
+    if run.is_some() || reboots {
+        session.confirm_workflow(&preview).await?;
+    } else {
+        session.emit(Event::Preview(&preview));
+    }
+
+    let mut report = None;
+    if let Some((run, mode)) = run {
+        if takes_backup(file, options) {
+            session.report(Level::Info, Note::new("upgrade-backup"));
+            session.phase(Phase::SafetyBackup, backup::database_and_etcd(session, file)).await?;
+        }
+        let ended = session.phase(Phase::UpgradeEngines, run::run(session, file, &run, mode)).await?;
+        report = Some(ended.filter(Report::complete).ok_or_else(|| Note::new("upgrade-unfinished"))?);
+    }
+    if reboots {
+        session.phase(Phase::Reboot, reboot::one_at_a_time(session, file, &outdated_hosts)).await?;
+    } else if !outdated_hosts.is_empty() {
+        session.report(Level::Info, Note::new("upgrade-then-reboot").with("hosts", as_argument(&outdated_hosts)));
+    } else if unchecked.is_none() {
+        session.report(Level::Info, Note::new("upgrade-no-reboot"));
+    }
+    unchecked.map_or(Ok(Upgraded { report, outdated_hosts }), |note| Err(Failure::new(Kind::Degraded, note)))
+}
+
+fn takes_backup(file: &ClusterFile, options: &UpgradeOptions) -> bool {
+    !options.no_backup && !components::backup_keepers(&file.cluster).is_empty()
+}
+
+/// An upgrade whose phases have all been checked.
+struct Checked {
+    preview: Preview,
+    /// `None` if the engines are up to date.
+    run: Option<(RunOptions, Mode)>,
+    outdated_hosts: Vec<HostName>,
+    /// Set if some of the selected hosts are unreachable.
+    unchecked: Option<Note>,
+}
+
+async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) -> Result<Checked, Failure> {
+    file.require_hosts(options.hosts.as_deref().unwrap_or_default())?;
+    let is_excluded = |name: &&HostName| options.hosts.as_ref().is_some_and(|hosts| !hosts.contains(name));
+    let excluded: Vec<_> = file.cluster.hosts.iter().map(|host| &host.name).filter(is_excluded).cloned().collect();
+    session.require_applied_except_engines(file).await?;
+    let image_named = options.engines.is_some() || matches!(file.cluster.engines, Some(model::Engines::Image { .. }));
+    let Survey { from_image, outdated, unchecked } = survey(session, file, image_named, &excluded).await?;
+    if from_image && !image_named && !options.reboot {
+        return Err(Failure::input(Note::new("upgrade-of-image")));
+    }
+    let partial = !(options.only.is_empty() && excluded.is_empty());
+    if image_named && partial && (options.engines.is_some() || !options.reboot) {
+        return Err(Failure::input(Note::new("upgrade-image-whole")));
+    }
+    if image_named
+        && !options.reboot
+        && options.engines.is_none()
+        && let Some(Source::Elsewhere(note)) = engines::source(session, None, &file.path, &mut file.cluster.clone())?
+    {
+        return Err(note.into());
+    }
+    let outdated_hosts: Vec<_> = outdated.iter().map(|(host, _)| host.clone()).collect();
+    let reboots = options.reboot && !outdated_hosts.is_empty();
+    let mut preview = match &unchecked {
+        Some(note) if reboots => return Err(note.clone().into()),
+        None if reboots => reboot::check(session, file, &outdated_hosts).await?,
+        _ => Preview::default(),
+    };
+    let mut run = None;
+    if !from_image || (image_named && !partial) {
+        let only = resolve_engine_names(&file.cluster, &options.only)?;
+        let steps = StepFilter { only, except: excluded.into_iter().map(|host| host.0).collect(), numbers: None };
+        let engines = RunOptions { steps, engines: options.engines.clone(), ..RunOptions::default() };
+        let mode = Mode { upgrade: !image_named, approval: Approval::Given, ..Mode::default() };
+        let has_steps = plan_engines(session, file, options, (&engines, &mode), &mut preview).await?;
+        run = has_steps.then_some((engines, mode));
+    }
+    for (host, why) in outdated {
+        preview.add(Level::Info, Note::new("upgrade-wants-reboot").with("host", host).with("why", why));
+    }
+    if reboots {
+        preview.add(Level::Info, Note::new("upgrade-plan-reboots").with("hosts", comma_separated(&outdated_hosts)));
+    }
+    Ok(Checked { preview, run, outdated_hosts, unchecked })
+}
+
+struct Survey {
+    /// Whether the engines come from an image.
+    from_image: bool,
+    /// The hosts that need a reboot, with the reason.
+    outdated: Vec<(HostName, String)>,
+    unchecked: Option<Note>,
+}
+
+/// Refreshes the package lists, unless the engines come from an image, and finds the hosts that need a reboot.
+async fn survey(
+    session: &Session,
+    file: &ClusterFile,
+    image_named: bool,
+    excluded: &[HostName],
+) -> Result<Survey, Failure> {
+    let mut fleet = session.connect(file).await?;
+    let state = runner::status::kept(&mut fleet, LISTS_LIMIT).await.0.ok_or_else(|| fleet.no_state())?;
+    fleet.links.retain(|host, _| !excluded.contains(host));
+    fleet.absent.retain(|host, _| !excluded.contains(host));
+    let from_image = image_named || state.engines.is_some();
+    let mut queries = vec![query::reboot().into()];
+    if !from_image {
+        session.report(Level::Progress, Note::new("upgrade-looking"));
+        queries.insert(0, query::package_lists().into());
+    }
+    let seen = runner::observe::facts(&file.cluster, &mut fleet, LISTS_LIMIT, |_| queries.clone()).await.facts;
+    let mut outdated = Vec::new();
+    for host in fleet.links.keys() {
+        let answer = |query| seen.get(host)?.get(&query);
+        if !from_image {
+            output(host, answer(query::package_lists()), Note::new("upgrade-no-source"))?;
+        }
+        let why = output(host, answer(query::reboot()), Note::new("upgrade-reboot-unknown"))?;
+        outdated.extend((!why.is_empty()).then(|| (host.clone(), why.to_owned())));
+    }
+    let unchecked = (!fleet.absent.is_empty()).then(|| fleet.explain(Note::new("upgrade-hosts-unchecked")));
+    Ok(Survey { from_image, outdated, unchecked })
+}
+
+/// A missing answer is an error, not empty output.
+fn output<'f>(host: &HostName, answer: Option<&'f Output>, failed: Note) -> Result<&'f str, Note> {
+    let answer = answer.ok_or_else(|| Note::new("host-answer").with("host", host))?;
+    answer.as_deref().map_err(|error| failed.with("host", host).with("error", error))
+}
+
+/// Checks the upgrade of the engines and adds it to the preview. Returns whether it has any steps.
+async fn plan_engines(
+    session: &Session,
+    file: &ClusterFile,
+    options: &UpgradeOptions,
+    (run, mode): (&RunOptions, &Mode),
+    preview: &mut Preview,
+) -> Result<bool, Failure> {
+    let (inputs, mut fleet) = run::connect(session, file, run, mode).await?;
+    let plan = runner::forecast::complete_run(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
+    if plan.is_empty() {
+        preview
+            .add(Level::Info, if mode.upgrade { Note::new("upgrade-newest") } else { Note::new("upgrade-image-same") });
+        return Ok(false);
+    }
+    let warnings = planner::preflight::upgrades(&file.cluster, &plan);
+    let mut warnings = warnings.map_err(|(host, note)| runner::Error::AtHost { host, note })?;
+    warnings.retain(|note| !plan.remarks.contains(note));
+    preview.add_plan(&file.cluster, plan);
+    preview.add_cautions(warnings);
+    if takes_backup(file, options) {
+        preview.add(Level::Info, Note::new("upgrade-plan-backup"));
+    } else if !options.no_backup {
+        preview.add(Level::Caution, Note::new("upgrade-unsaved"));
+    }
+    Ok(true)
+}
+
+/// Operators call engines by their own names: `mariadb` is whichever component runs it here. Hosts and steps stay as they are.
+fn resolve_engine_names(cluster: &model::Cluster, words: &[String]) -> Result<Vec<String>, Failure> {
+    let here: Vec<_> = components::all().iter().filter(|c| !c.hosts(cluster).is_empty()).collect();
+    let name = |package: &'static str| package.trim_end_matches("-server");
+    let mut meant = Vec::new();
+    for word in words {
+        let called = |package: &'static str| [package, name(package)].contains(&word.to_lowercase().as_str());
+        let runs_it = here.iter().filter(|c| c.descriptor().engine.is_some_and(|engine| called(engine.package)));
+        let runs_it: Vec<_> = runs_it.map(|c| c.id().to_owned()).collect();
+        if !runs_it.is_empty() {
+            meant.extend(runs_it);
+        } else if components::by_id(word).is_some_and(|c| c.hosts(cluster).is_empty()) {
+            let known: BTreeSet<_> =
+                here.iter().filter_map(|c| c.descriptor().engine).map(|engine| name(engine.package)).collect();
+            let note = Note::new("upgrade-no-such-engine")
+                .with("engine", word)
+                .with("known", Vec::from_iter(known).join(", "));
+            return Err(Failure::input(note));
+        } else {
+            meant.push(word.clone());
+        }
+    }
+    Ok(meant)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_engine_is_known_by_its_own_name() {
+        let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
+        let of = |word: &str| resolve_engine_names(&cluster, &[word.to_owned()]).ok().map(|meant| meant.join(" "));
+        let words = ["MariaDB", "mariadb-server", "replication", "keepalived", "node2", "galera"].map(of);
+        let expected =
+            [Some("replication"), Some("replication"), Some("replication"), Some("vip"), Some("node2"), None];
+        assert_eq!(words.each_ref().map(Option::as_deref), expected);
+    }
+
+    #[test]
+    fn only_an_empty_answer_means_that_no_reboot_is_needed() {
+        let read = |answer: Option<wire::Fact>| {
+            let answers = answer.map(|fact| (wire::FactQuery::Reboot.key(), fact)).into_iter().collect();
+            let facts = wire::Facts { answers, ..Default::default() };
+            output(&"node1".into(), facts.get(&query::reboot()), Note::new("failed"))
+                .map(str::len)
+                .map_err(|note| note.code)
+        };
+        assert_eq!(read(Some(wire::Fact::Printed(Ok(String::new())))), Ok(0));
+        assert_eq!(read(Some(wire::Fact::Printed(Err("I/O error".into())))), Err("failed".into()));
+        for unexpected in [None, Some(wire::Fact::Exists(false))] {
+            assert_eq!(read(unexpected), Err("host-answer".into()));
+        }
+    }
+}

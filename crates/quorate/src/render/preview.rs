@@ -1,0 +1,41 @@
+//! The preview of a workflow, and its messages.
+
+use messages::Texts;
+use ops::{Level, Message, Preview, Section, Tolerance};
+
+use super::{BOLD, WARN, drill, plan, registry, survive};
+
+/// With `json`, standard output is reserved for the result. Returns `false` if the details of a plan were left out.
+pub fn show(preview: &Preview, json: bool, details: bool, texts: &Texts) -> bool {
+    let mut complete = true;
+    for section in &preview.sections {
+        match section {
+            Section::Message(it) => message(it, json, texts),
+            _ if json => {}
+            Section::Title(note) => println!("{BOLD}{}{BOLD:#}", texts.note(note)),
+            Section::Separator => println!(),
+            Section::Plan { plan, hosts } => complete &= plan::show(*hosts, plan, details, texts),
+            Section::Tolerance(it) => tolerance(it, texts),
+            Section::Content(difference) => registry::difference(difference, 10, texts),
+            Section::Trials { predictions, not_tested } => drill::planned(predictions, not_tested, texts),
+        }
+    }
+    complete
+}
+
+pub fn message(Message { level, note }: &Message, json: bool, texts: &Texts) {
+    let line = match level {
+        Level::Info | Level::Progress => texts.note(note),
+        Level::Paragraph => format!("\n{}", texts.note(note)),
+        Level::Caution | Level::Notice => format!("{WARN}!{WARN:#} {}", texts.note(note)),
+        Level::Warning => return super::warning(note, texts),
+    };
+    if json || matches!(level, Level::Progress | Level::Notice) { eprintln!("{line}") } else { println!("{line}") }
+}
+
+/// What a file survives, in short, and how that changes.
+pub fn tolerance(Tolerance { before, after }: &Tolerance, texts: &Texts) {
+    println!("\n{}", texts.plain("plan-survives"));
+    survive::capabilities(after, texts);
+    before.iter().for_each(|before| survive::change(before, after, texts));
+}

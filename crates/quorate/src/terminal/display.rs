@@ -1,0 +1,160 @@
+//! Shows the events of a workflow, with a progress indicator for the current phase.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use indicatif::{ProgressBar, ProgressStyle};
+use messages::Texts;
+use ops::{Event, Phase};
+use runner::registry::Step;
+
+use crate::render::progress::Progress;
+use crate::render::report::{Told, read_as_one};
+use crate::render::{self, BackupProgress};
+
+pub struct Display {
+    pub texts: Texts,
+    pub json: bool,
+    pub details: bool,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    /// Outermost first.
+    phases: Vec<Phase>,
+    steps: Option<Progress>,
+    backup: Option<BackupProgress>,
+    push: Option<ProgressBar>,
+}
+
+/// Whether Ctrl-C must not simply kill the process in this phase.
+pub fn handles_ctrl_c(phase: &Phase) -> bool {
+    matches!(phase, Phase::Run | Phase::Push) || stop_message(phase).is_some()
+}
+
+/// The message that says what follows a cancellation in this phase.
+fn stop_message(phase: &Phase) -> Option<(&'static str, String)> {
+    Some(match phase {
+        Phase::Reboot => ("reboot-stopping", String::new()),
+        Phase::RemoveHosts => ("node-remove-stopping", String::new()),
+        Phase::RotateCa => ("authority-stopping", String::new()),
+        Phase::RestoreEtcd => ("snapshot-finishing", String::new()),
+        Phase::Drill => ("drill-stopping", String::new()),
+        Phase::Backup { host } => ("backup-goes-on", host.to_string()),
+        Phase::RestoreAsPrimary { host } => ("restore-needs-lead", host.to_string()),
+        _ => return None,
+    })
+}
+
+impl Display {
+    pub fn new(texts: Texts, json: bool, details: bool) -> Self {
+        Self { texts, json, details, state: Mutex::default() }
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn show(&self, event: Event<'_>) {
+        let (texts, mut state) = (&self.texts, self.state());
+        match event {
+            Event::PhaseStarted(phase) => state.start(phase, self.json),
+            Event::PhaseEnded(phase) => state.end(phase),
+            Event::Message(message) => render::preview::message(message, self.json, texts),
+            Event::Preview(preview) => drop(render::preview::show(preview, self.json, self.details, texts)),
+            Event::Step(step) => state.steps.iter_mut().for_each(|steps| steps.show(&step, texts)),
+            Event::RunEnded { report, .. } if self.json => render::json(report),
+            Event::RunEnded { report, announced, deferred, explains_resumption } => {
+                let (absent, follow) = (announced.iter().cloned().collect(), deferred.to_vec());
+                let told = Told { absent, follow, failures: read_as_one(), part_of_more: explains_resumption };
+                render::report::show(report, &told, texts);
+            }
+            Event::BackupProgress { host, stage, bytes, total } => {
+                state.backup.iter_mut().for_each(|backup| backup.show(host, stage, (bytes, total), texts));
+            }
+            Event::DatabaseBackedUp { backup, removed } if self.json => {
+                render::json(&serde_json::json!({ "backup": backup, "removed": removed }));
+            }
+            Event::DatabaseBackedUp { backup, removed } => render::backup::taken(backup, removed, texts),
+            Event::FilesBackedUp(backups) if self.json => render::json(&serde_json::json!({ "backups": backups })),
+            Event::FilesBackedUp(backups) => render::backup::files(backups, render::now_s(), texts),
+            Event::SnapshotSelected(snapshot) => {
+                render::backup::every_snapshot(std::slice::from_ref(snapshot), render::now_s(), texts);
+            }
+            Event::PushProgress(step) => state.push.iter().for_each(|bar| show_push(bar, step, texts)),
+            Event::Pushed(survey) => render::registry::survey(survey, texts),
+            Event::Drill(_) if self.json => {}
+            Event::Drill(moment) => render::drill::moment(moment, texts),
+        }
+    }
+
+    /// Says what the workflow does after a cancellation.
+    pub fn announce_stop(&self) {
+        let state = self.state();
+        for (id, host) in state.phases.iter().filter_map(stop_message) {
+            let print = || eprintln!("{}", self.texts.get(id, &[("host", host)]));
+            match (&state.backup, &state.steps) {
+                (Some(backup), _) => backup.suspend(print),
+                (None, Some(steps)) => steps.suspend(print),
+                (None, None) => print(),
+            }
+        }
+        match &state.steps {
+            Some(steps) => steps.stopping(&self.texts),
+            None if !state.phases.iter().any(handles_ctrl_c) => Progress::new(!self.json).stopping(&self.texts),
+            None => {}
+        }
+    }
+
+    pub fn after_ctrl_c(&self) {
+        self.state().steps.iter().for_each(Progress::after_ctrl_c);
+    }
+
+    /// Removes all progress indicators.
+    pub fn clear(&self) {
+        let mut state = self.state();
+        while let Some(phase) = state.phases.last().cloned() {
+            state.end(&phase);
+        }
+    }
+}
+
+impl State {
+    fn start(&mut self, phase: &Phase, json: bool) {
+        self.phases.push(phase.clone());
+        match phase {
+            Phase::Run => self.steps = Some(Progress::new(!json)),
+            Phase::Execute { steps } => self.steps.iter().for_each(|progress| progress.begin(*steps)),
+            Phase::ListBackups | Phase::Backup { .. } | Phase::RestoreAsPrimary { .. } => {
+                self.backup = Some(BackupProgress::new());
+            }
+            Phase::Push => {
+                let style =
+                    ProgressStyle::with_template("{bar:30} {binary_bytes}/{binary_total_bytes} {binary_bytes_per_sec}");
+                self.push =
+                    Some(ProgressBar::new(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar())));
+            }
+            _ => {}
+        }
+    }
+
+    fn end(&mut self, phase: &Phase) {
+        self.phases.pop();
+        // The phases of these two contain no others.
+        self.backup.take().iter().for_each(BackupProgress::end);
+        self.push.take().iter().for_each(ProgressBar::finish_and_clear);
+        self.steps.take_if(|_| *phase == Phase::Run).iter().for_each(Progress::end);
+    }
+}
+
+fn show_push(bar: &ProgressBar, step: Step<'_>, texts: &Texts) {
+    match step {
+        Step::Lacks { host, bytes } => {
+            let arguments = [("host", host.to_owned()), ("size", render::backup::size(bytes))];
+            bar.suspend(|| println!("{}", texts.get("bootstrap-lacks", &arguments)));
+            bar.inc_length(bytes);
+        }
+        Step::Sent(bytes) => bar.inc(bytes),
+        Step::Flipped => {}
+    }
+}

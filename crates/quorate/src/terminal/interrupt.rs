@@ -1,0 +1,79 @@
+//! Ctrl-C during a workflow. At a question it is a no. Otherwise the first one cancels the workflow, and the second one
+//! exits at once; the next run then resumes. The pager handles its own.
+
+use std::sync::{Arc, Mutex, Once, PoisonError, mpsc};
+use std::time::{Duration, Instant};
+
+use tokio::signal::unix::{Signal, SignalKind, signal};
+use tokio_util::sync::CancellationToken;
+
+use super::display::Display;
+use super::prompt;
+use crate::exit;
+use crate::render::pager;
+
+/// One Ctrl-C may arrive twice, from the terminal and from a parent process. Signals within this time count as one.
+const ECHO: Duration = Duration::from_millis(500);
+
+/// Receives the answer to a question, or `None` for Ctrl-C.
+type Asker = mpsc::Sender<Option<String>>;
+
+pub struct Interrupt {
+    pub cancellation: CancellationToken,
+    asker: Mutex<Option<Asker>>,
+    listening: Once,
+}
+
+impl Default for Interrupt {
+    fn default() -> Self {
+        Self { cancellation: CancellationToken::new(), asker: Mutex::default(), listening: Once::new() }
+    }
+}
+
+impl Interrupt {
+    fn swap_asker(&self, asker: Option<Asker>) -> Option<Asker> {
+        std::mem::replace(&mut *self.asker.lock().unwrap_or_else(PoisonError::into_inner), asker)
+    }
+
+    /// Asks for a line; `None` for Ctrl-C.
+    pub fn ask(&self, question: String) -> Option<String> {
+        let (sender, answer) = mpsc::channel();
+        self.swap_asker(Some(sender.clone()));
+        // Nothing wakes a thread that reads from a terminal: after Ctrl-C it is left there until the process ends.
+        std::thread::spawn(move || sender.send(Some(prompt::ask(&question))));
+        let answer = answer.recv().ok().flatten();
+        self.swap_asker(None);
+        answer
+    }
+
+    /// Handles Ctrl-C from now on. Until then it kills the process, which has changed nothing that needs an orderly end.
+    pub fn listen(self: &Arc<Self>, display: &Arc<Display>) {
+        self.listening.call_once(|| {
+            if let Ok(signals) = signal(SignalKind::interrupt()) {
+                tokio::spawn(Arc::clone(self).handle(signals, Arc::clone(display)));
+            }
+        });
+    }
+
+    async fn handle(self: Arc<Self>, mut signals: Signal, display: Arc<Display>) {
+        let mut last = None;
+        while signals.recv().await.is_some() {
+            if pager::is_open() || last.replace(Instant::now()).is_some_and(|last| last.elapsed() < ECHO) {
+                continue;
+            }
+            display.after_ctrl_c();
+            if self.cancellation.is_cancelled() {
+                display.clear();
+                std::process::exit(i32::from(exit::INTERRUPTED));
+            }
+            let asker = self.swap_asker(None);
+            match asker {
+                Some(_) => eprintln!(),
+                None => display.announce_stop(),
+            }
+            // Before the answer, so that the workflow sees a cancellation rather than a refusal.
+            self.cancellation.cancel();
+            let _ = asker.map(|asker| asker.send(None));
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! The terminal as the front end of the workflows in `ops`.
+
+mod display;
+mod interrupt;
+pub mod prompt;
+
+use std::io::IsTerminal;
+use std::path::Path;
+use std::sync::Arc;
+
+use messages::Texts;
+use ops::{
+    Answer, ClusterFile, Event, Failure, Frontend, Preview, Question, SecretPrompt, Section, Session, Settings,
+    UnknownHostKeys, comma_separated,
+};
+use secret::Secret;
+
+use self::display::Display;
+use self::interrupt::Interrupt;
+use crate::args::FileArgs;
+use crate::render;
+
+/// The options of a command that affect only its presentation.
+#[derive(Clone, Copy, Default)]
+pub struct View {
+    /// Confirm without asking. This never extends to SSH host keys.
+    pub yes: bool,
+    pub json: bool,
+    /// Show every change of a plan, in the pager.
+    pub details: bool,
+}
+
+impl View {
+    pub fn yes(yes: bool) -> Self {
+        Self { yes, ..Self::default() }
+    }
+
+    pub fn json(json: bool) -> Self {
+        Self { json, ..Self::default() }
+    }
+}
+
+/// Runs a command that connects to hosts. Other commands, and the daemons, start no runtime.
+pub fn block_on<T>(command: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    tokio::runtime::Runtime::new().map_err(|error| Failure::failed(error.to_string()))?.block_on(Box::pin(command))
+}
+
+/// Reads a cluster file, and prints its warnings.
+pub fn load(path: &Path, texts: &Texts) -> Result<ClusterFile, Failure> {
+    let file = ClusterFile::load(path, &Settings::from_environment())?;
+    render::file::warn(&file.cluster, texts);
+    texts.name_services_of(&file.cluster);
+    Ok(file)
+}
+
+/// The same, with a session for a workflow.
+pub fn open(args: &FileArgs, view: View, texts: &Texts) -> Result<(Session, ClusterFile), Failure> {
+    let unknown_host_keys = match (args.accept_new_host_keys, std::io::stdin().is_terminal()) {
+        (true, _) => UnknownHostKeys::Accept,
+        (false, true) => UnknownHostKeys::Ask,
+        (false, false) => UnknownHostKeys::Refuse,
+    };
+    let interrupt = Arc::<Interrupt>::default();
+    let cancellation = interrupt.cancellation.clone();
+    let terminal =
+        Terminal { display: Arc::new(Display::new(texts.clone(), view.json, view.details)), interrupt, yes: view.yes };
+    let settings = Settings { unknown_host_keys, ..Settings::from_environment() };
+    Ok((Session::new(settings, Arc::new(terminal), cancellation), load(&args.file, texts)?))
+}
+
+struct Terminal {
+    display: Arc<Display>,
+    interrupt: Arc<Interrupt>,
+    yes: bool,
+}
+
+impl Terminal {
+    /// Blocks the workflow, which runs on the main thread. The runtime's workers keep renewing its lock.
+    fn ask(&self, preview: &Preview, question: &Question) -> bool {
+        let texts = &self.display.texts;
+        let complete = render::preview::show(preview, self.display.json, self.display.details, texts);
+        let text = match question {
+            Question::TrustHostKeys(keys) => {
+                eprintln!("{}", texts.plain("host-keys-new"));
+                for key in keys {
+                    eprintln!("  {:<16} {} {} {}", key.host, key.location(), key.algorithm, key.fingerprint);
+                }
+                texts.plain("host-keys-question")
+            }
+            _ if self.yes || !std::io::stdin().is_terminal() => return self.yes,
+            Question::ExecutePlan if !complete => texts.plain("apply-question-details"),
+            Question::ExecutePlan | Question::Proceed => texts.plain("apply-question"),
+            Question::Reboot(hosts) => texts.get("reboot-question", &[("hosts", comma_separated(hosts))]),
+            Question::ChangeDatabase => texts.plain("db-go-on"),
+            Question::LoadBackup => texts.plain("restore-question"),
+            Question::RemoveContent => texts.plain("bootstrap-question"),
+            Question::InjectFaults => texts.plain("drill-question"),
+            Question::RootDistributed => texts.plain("authority-hand-out-question"),
+        };
+        while let Some(answer) = self.interrupt.ask(text.clone()) {
+            match (question, preview.sections.first()) {
+                (Question::ExecutePlan, Some(Section::Plan { plan, .. }))
+                    if answer.trim().eq_ignore_ascii_case("d") =>
+                {
+                    render::pager::show(&render::plan::detailed(plan, true, texts));
+                }
+                _ => return prompt::is_yes(&answer),
+            }
+        }
+        false
+    }
+}
+
+impl Frontend for Terminal {
+    fn event(&self, event: Event<'_>) {
+        let listens = matches!(event, Event::PhaseStarted(phase) if display::handles_ctrl_c(phase));
+        self.display.show(event);
+        if listens {
+            self.interrupt.listen(&self.display);
+        }
+    }
+
+    fn confirm<'a>(&'a self, preview: &'a Preview, question: &'a Question) -> Answer<'a> {
+        Box::pin(async move { self.ask(preview, question) })
+    }
+
+    fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret> {
+        let question = match prompt {
+            SecretPrompt::Question(question) => question.to_owned(),
+            SecretPrompt::Passphrase { key, retry } => {
+                let id = if retry { "passphrase-again" } else { "passphrase-question" };
+                self.display.texts.get(id, &[("path", key.display().to_string())])
+            }
+        };
+        rpassword::prompt_password(format!("{question}: ")).map(Secret::new)
+    }
+}
