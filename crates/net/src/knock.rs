@@ -27,11 +27,16 @@ fn await_handshakes(open: &mut BTreeMap<SocketAddr, bool>, deadline: Instant) ->
     let (mut poll, mut events, mut waiting) = (Poll::new()?, Events::with_capacity(64), BTreeMap::new());
     for (index, door) in open.keys().enumerate() {
         let Ok(mut socket) = begin(*door) else { continue };
-        poll.registry().register(&mut socket, Token(index), Interest::WRITABLE)?;
-        waiting.insert(Token(index), (*door, socket));
+        if poll.registry().register(&mut socket, Token(index), Interest::WRITABLE).is_ok() {
+            waiting.insert(Token(index), (*door, socket));
+        }
     }
     while let Some(left) = deadline.checked_duration_since(Instant::now()).filter(|_| !waiting.is_empty()) {
-        poll.poll(&mut events, Some(left))?;
+        match poll.poll(&mut events, Some(left)) {
+            // A process that was paused and resumed must not conclude that its peers are down.
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+            other => other?,
+        }
         for (door, socket) in events.iter().filter_map(|event| waiting.remove(&event.token())) {
             open.insert(door, matches!(socket.take_error(), Ok(None)));
         }

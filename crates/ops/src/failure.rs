@@ -4,10 +4,12 @@ use std::path::PathBuf;
 
 use model::{HostName, Problems};
 use planner::preflight::Finding;
+use serde::Serialize;
 use wire::{Note, code};
 
 /// The class of a failure. The CLI maps it to an exit code.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub enum Kind {
     Failed,
     /// The options or the cluster file are wrong, or the operator declined.
@@ -19,15 +21,16 @@ pub enum Kind {
     Cancelled,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Serialize)]
 pub struct Failure {
     pub kind: Kind,
     pub reason: Reason,
-    /// An earlier failure that led to this one, or occurred in the same workflow.
+    /// An earlier failure that led to this one.
     pub cause: Option<Box<Failure>>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub enum Reason {
     Note(Note),
     /// An error that has no translation.
@@ -45,10 +48,13 @@ pub enum Reason {
 }
 
 /// A cluster file that failed validation.
-#[derive(Debug)]
+#[derive(Debug, Serialize)]
 pub struct InvalidFile {
     pub path: PathBuf,
+    /// Not serialized, because it may contain secrets; see [`model::mask_secrets`].
+    #[serde(skip)]
     pub text: String,
+    #[serde(skip)]
     pub problems: Problems,
     /// The text is the result of an edit by the workflow, and was not saved.
     pub edited: bool,
@@ -88,13 +94,8 @@ impl Failure {
         Self::new(if cancelled { Kind::Cancelled } else { Kind::Failed }, note)
     }
 
-    /// Appends `earlier` to the chain of causes.
-    pub(crate) fn after(mut self, earlier: Self) -> Self {
-        self.cause = Some(Box::new(match self.cause {
-            Some(cause) => cause.after(earlier),
-            None => earlier,
-        }));
-        self
+    pub(crate) fn after(self, cause: Self) -> Self {
+        Self { cause: Some(Box::new(cause)), ..self }
     }
 
     /// The reason, if it is a single note.

@@ -9,6 +9,7 @@ use secret::Secret;
 use serde::Serialize;
 use wire::backup::{ListedBackup, ListedFiles, ListedSnapshot};
 
+use crate::failure::Failure;
 use crate::preview::{Message, Preview, Question};
 
 /// The pending answer to a [`Question`].
@@ -86,6 +87,8 @@ pub enum Event<'a> {
     Message(&'a Message),
     /// A preview that needs no confirmation.
     Preview(&'a Preview),
+    /// A phase has failed, and the workflow continues.
+    Failed(&'a Failure),
     Step(runner::Event),
     RunEnded {
         report: &'a Report,

@@ -89,6 +89,11 @@ impl Session {
         self.cancellation.is_cancelled()
     }
 
+    /// Fails after a cancellation. For places from which the same workflow can simply be started again.
+    pub(crate) fn checkpoint(&self) -> Result<(), Failure> {
+        if self.is_cancelled() { Err(Failure::cancelled(Note::new("workflow-stopped"))) } else { Ok(()) }
+    }
+
     pub(crate) fn emit(&self, event: Event<'_>) {
         self.frontend.event(event);
     }
@@ -117,11 +122,10 @@ impl Session {
 
     /// Fails with `declined` unless the front end confirms.
     pub(crate) async fn confirm(&self, preview: &Preview, question: Question, declined: Note) -> Result<(), Failure> {
-        match !self.is_cancelled() && self.frontend.confirm(preview, &question).await {
-            true => Ok(()),
-            false if self.is_cancelled() => Err(Failure::cancelled(declined)),
-            false => Err(Failure::input(declined)),
-        }
+        self.checkpoint()?;
+        let confirmed = self.frontend.confirm(preview, &question).await;
+        self.checkpoint()?;
+        if confirmed { Ok(()) } else { Err(Failure::input(declined)) }
     }
 
     /// The one confirmation of a workflow with several phases.

@@ -60,6 +60,7 @@ pub async fn upgrade(session: &Session, file: &ClusterFile, options: &UpgradeOpt
             session.report(Level::Info, Note::new("upgrade-backup"));
             session.phase(Phase::SafetyBackup, backup::database_and_etcd(session, file)).await?;
         }
+        session.checkpoint()?;
         let ended = session.phase(Phase::UpgradeEngines, run::run(session, file, &run, mode)).await?;
         report = Some(ended.filter(Report::complete).ok_or_else(|| Note::new("upgrade-unfinished"))?);
     }

@@ -31,6 +31,8 @@ impl<R> Reader<R> {
     pub(crate) fn read(self, host: &HostName, reply: Reply) -> Result<R, Note> {
         match reply {
             Reply::Database(replication::Told::Refused(note)) => Err(note),
+            // The agent is updated by `apply`, whereas the helper is always this binary.
+            Reply::Database(_) => self.0(reply).ok_or_else(|| Note::new("host-odd-answer").with("host", host)),
             reply => self.0(reply).ok_or_else(|| Note::new("host-answer").with("host", host)),
         }
     }

@@ -25,7 +25,7 @@ pub struct Package {
     pub settings: &'static [(&'static str, &'static str)],
     /// For units that cannot have a root of their own: all their settings, by the image's digest.
     pub in_hosts_root: Option<fn(&str) -> String>,
-    /// A script that fits its files to an image, run in the image's `/usr`; see `engines/src/tree.sh`.
+    /// A script that fits its files to an image, run in the image's `/usr`; see `builder/src/engines/tree.sh`.
     pub fit: &'static str,
     /// If few clusters need it: which do. Other images leave it out, and their hosts have it from their own packages.
     pub only_for: Option<fn(&Cluster) -> bool>,

@@ -186,7 +186,9 @@ async fn ask(target: &Ingress, patience: Duration) -> Result<Option<String>, Str
         Ok(response) => response,
         // That is no refusal: `each` reaches the same deadline, and records the outcome as unknown.
         Err(error) if error.kind() == ErrorKind::TimedOut => return std::future::pending().await,
-        Err(error) if error.kind() == ErrorKind::InvalidData => return Err("answered with no status".to_owned()),
+        Err(error) if error.kind() == ErrorKind::InvalidData => {
+            return Err(format!("answered with invalid HTTP: {error}"));
+        }
         Err(error) => return Err(error.to_string()),
     };
     if target.expected.is_empty() && (200..400).contains(&status) {

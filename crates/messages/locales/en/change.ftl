@@ -130,6 +130,7 @@ note-node-never-applied = { $hosts } was never deployed, so only the cluster fil
 note-node-not-added = { $path } is unchanged.
 node-file-then = { $path }, after the change
 node-remove-stopping = Finishing the removal of the current host. Press Ctrl-C again to exit immediately
+note-workflow-stopped = interrupted. Rerun this command to continue
 note-remove-stopped = interrupted between two hosts. Resume with `quorate node remove { $hosts }`
 note-plan-removal-undone = applying this file cancels the incomplete removal of { $hosts }. To finish the removal instead, rerun the same `quorate node remove` or `quorate node replace`
 note-removal-not-ended = the removal of { $hosts } is incomplete. Rerun the same `quorate node remove` or `quorate node replace` to finish it; `quorate apply` would cancel it

@@ -234,3 +234,4 @@ note-restore-declined = loading into the live database requires confirmation: an
 note-block-without-end = cannot update { $path }: the end marker of Quorate's block is missing. Restore `{ $line }` above any lines of your own
 note-db-fate-loses-etcd = etcd loses quorum, and writes stop until it recovers
 note-db-fate-no-etcd = etcd is not responding: automatic failover is unavailable until it regains quorum
+note-host-odd-answer = unexpected response from { $host }: its agent is a different version. Run `quorate apply`

@@ -127,6 +127,7 @@ note-node-never-applied = 含有 { $hosts } 的文件从未应用过，因此只
 note-node-not-added = { $path } 已恢复原样。
 node-file-then = { $path }（改动之后）
 node-remove-stopping = 正在完成当前主机的移出；再次按 Ctrl-C 立即退出
+note-workflow-stopped = 已中断。重新运行此命令即可继续
 note-remove-stopped = 已在两台主机之间停止；`quorate node remove { $hosts }` 会从那里继续
 note-plan-removal-undone = 移出 { $hosts } 的操作已经开始，而这份文件会让它重新加入。若要完成移出，请再次运行同一条 `quorate node remove` 或 `quorate node replace`
 note-removal-not-ended = 移出 { $hosts } 的操作已开始但未完成：请再次运行同一条 `quorate node remove` 或 `quorate node replace`；`quorate apply` 则会撤销移出

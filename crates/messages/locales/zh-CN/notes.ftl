@@ -234,3 +234,4 @@ note-restore-declined = 导入线上数据库需要确认，或加 --yes
 note-block-without-end = { $path } 中 Quorate 的区块缺少结束行，因此没有改动该文件：请把 `{ $line }` 放回去，位置在您自己添加的行之前
 note-db-fate-loses-etcd = etcd 将失去多数派，恢复之前没有主机接受写入
 note-db-fate-no-etcd = etcd 无响应：恢复多数派之前没有主机能够接管
+note-host-odd-answer = { $host } 的响应不符合预期：其 agent 版本不同；请运行 `quorate apply`

@@ -77,6 +77,7 @@ pub(crate) async fn database_and_etcd(session: &Session, file: &ClusterFile) -> 
         take_snapshots(session, file).await?;
     }
     if file.cluster.database.as_ref().is_some_and(|database| database.backup.is_some()) {
+        session.checkpoint()?;
         take(session, file, BackupOptions { no_verify: false, etcd: !by_control_plane }).await?;
     }
     Ok(())

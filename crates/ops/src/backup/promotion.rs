@@ -58,15 +58,18 @@ pub(super) async fn restore_as_primary(
         asked.wait_for(|asked| *asked).await.ok()?;
         Some(switch_to(client, host).await)
     };
-    let phase = Phase::RestoreAsPrimary { host: host.clone() };
-    let (answer, promotion) = client.session.phase(phase, async { tokio::join!(restore, promote) }).await;
-    match promotion {
-        Some(Ok(former)) => switch_back(client, host, &former).await,
-        // Why the promotion failed says more than that the host is not the primary.
-        Some(Err(why)) if answer.is_err() => return Err(cannot_promote(client, why)),
-        _ => {}
-    }
-    Ok(answer?)
+    let phase = async {
+        match tokio::join!(restore, promote) {
+            (answer, Some(Ok(former))) => {
+                switch_back(client, host, &former).await;
+                Ok(answer?)
+            }
+            // Why the promotion failed says more than that the host is not the primary.
+            (Err(_), Some(Err(why))) => Err(cannot_promote(client, why)),
+            (answer, _) => Ok(answer?),
+        }
+    };
+    client.session.phase(Phase::RestoreAsPrimary { host: host.clone() }, phase).await
 }
 
 /// Returns the former primary.

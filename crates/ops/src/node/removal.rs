@@ -11,7 +11,7 @@ use super::request::{Removal, RemovalRequest};
 use super::{forecast, preview};
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::failure::{Failure, Kind};
-use crate::frontend::Phase;
+use crate::frontend::{Event, Phase};
 use crate::preview::Level;
 use crate::rotate::{CaRotation, Cause};
 use crate::run::{self, Approval, Mode, RunOptions};
@@ -42,6 +42,7 @@ pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
     if let Some(transition) = removal.transition.take() {
         session.phase(Phase::JoinSuccessors, join(&mut removal, &transition, checked_ahead)).await?;
     }
+    session.checkpoint()?;
     session.phase(Phase::RemoveHosts, remove_hosts(&mut removal)).await?;
     let Removal { request, hosts, fleet, .. } = removal;
     drop(fleet);
@@ -56,16 +57,14 @@ pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
             // The run ended degraded, because the new target had no backup.
             Ok(()) => report.health = status::health(session, &request.next).await?,
             Err(why) => {
-                let note = Note { args: moved.args, ..Note::new("node-no-backup") };
-                no_backup = Some(Failure::new(Kind::Degraded, note).after(why));
+                session.emit(Event::Failed(&why));
+                no_backup =
+                    Some(Failure::new(Kind::Degraded, Note { args: moved.args, ..Note::new("node-no-backup") }));
             }
         }
     }
-    match (rotate_ca(&request, &hosts, &report).await, no_backup) {
-        (Ok(ca_rotated), None) => Ok(Removed { hosts, report: Some(report), ca_rotated }),
-        (Err(failure), Some(no_backup)) => Err(failure.after(no_backup)),
-        (Err(failure), None) | (Ok(_), Some(failure)) => Err(failure),
-    }
+    let ca_rotated = rotate_ca(&request, &hosts, &report).await?;
+    no_backup.map_or(Ok(Removed { hosts, report: Some(report), ca_rotated }), Err)
 }
 
 /// Hosts that join only after the removal get the engine image before it. Successors get it when they join.
@@ -127,6 +126,7 @@ async fn back_up(RemovalRequest { session, next, .. }: &RemovalRequest<'_>) -> R
     session.report(Level::Paragraph, Note::new("node-backup"));
     backup::database_and_etcd(session, next).await?;
     if !next.cluster.files_makers().is_empty() {
+        session.checkpoint()?;
         backup::files::take(session, next).await?;
     }
     Ok(())

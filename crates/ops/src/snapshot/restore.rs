@@ -26,12 +26,8 @@ pub struct RestoreOptions {
     pub replace: bool,
 }
 
-/// Returns the run in which the other members join, or `None` if it was cancelled.
-pub async fn restore(
-    session: &Session,
-    file: &ClusterFile,
-    options: &RestoreOptions,
-) -> Result<Option<Report>, Failure> {
+/// Returns the run in which the other members join.
+pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Report, Failure> {
     let (cluster, from) = (&file.cluster, options.snapshot.as_path());
     let etcd = check_snapshot(file, options)?;
     session.require_applied(file).await?;
@@ -59,17 +55,18 @@ pub async fn restore(
     let restore = snapshot::restore(etcd.component(), cluster, &mut fleet, &members.facts, (from, then), holder);
     let recover_with = session.phase(Phase::RestoreEtcd, restore).await?;
     drop(fleet);
+    let flag = recover_with.as_ref().map(|host| format!(" --recover-with {host}")).unwrap_or_default();
+    let apply = Note::new("snapshot-then-apply").with("word", flag);
+    let cancelled = Failure::cancelled(if replaces_cas { Note::new("kubernetes-restore-again") } else { apply });
     if session.is_cancelled() {
-        let flag = recover_with.map(|host| format!(" --recover-with {host}")).unwrap_or_default();
-        let apply = Note::new("snapshot-then-apply").with("word", flag);
-        return Err(Failure::cancelled(if replaces_cas { Note::new("kubernetes-restore-again") } else { apply }));
+        return Err(cancelled);
     }
     session.report(Level::Info, Note::new("snapshot-restored"));
     let report = run::run(session, file, &RunOptions { recover_with, ..RunOptions::default() }, mode).await?;
     if let Some(note) = database_waits(&members) {
         session.report(Level::Notice, note);
     }
-    Ok(report)
+    report.ok_or(cancelled)
 }
 
 fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, Failure> {

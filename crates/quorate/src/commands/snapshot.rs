@@ -43,7 +43,7 @@ pub async fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Fail
             let report =
                 ops::snapshot::restore(&session, &file, &RestoreOptions { snapshot: from, kubernetes, replace })
                     .await?;
-            return Ok(report.as_ref().map_or(ExitCode::from(exit::INTERRUPTED), exit::of_run));
+            return Ok(exit::of_run(&report));
         }
     }
     Ok(ExitCode::SUCCESS)

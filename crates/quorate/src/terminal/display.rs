@@ -60,8 +60,12 @@ impl Display {
         match event {
             Event::PhaseStarted(phase) => state.start(phase, self.json),
             Event::PhaseEnded(phase) => state.end(phase),
-            Event::Message(message) => render::preview::message(message, self.json, texts),
+            Event::Message(message) => match &state.backup {
+                Some(backup) => backup.suspend(|| render::preview::message(message, self.json, texts)),
+                None => render::preview::message(message, self.json, texts),
+            },
             Event::Preview(preview) => drop(render::preview::show(preview, self.json, self.details, texts)),
+            Event::Failed(failure) => render::failure::show(failure, texts),
             Event::Step(step) => state.steps.iter_mut().for_each(|steps| steps.show(&step, texts)),
             Event::RunEnded { report, .. } if self.json => render::json(report),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {

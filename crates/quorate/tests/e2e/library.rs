@@ -89,6 +89,11 @@ fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
     assert_eq!((declined.unwrap_err().kind, phases, previews.len()), (Kind::Input, vec![], 1));
     assert!(previews[0].contains("galera/node4/run") && !has_database("node4"), "{previews:?}");
 
+    // Cancelled after the join, no host leaves, and the same request resumes the replacement.
+    let cancels = Recorder { cancels_after: Some(Phase::JoinSuccessors), ..Recorder::default() };
+    assert_eq!(spawn(site, cancels, replace).0.unwrap_err().kind, Kind::Cancelled);
+    assert_eq!(["node3", "node4"].map(has_database), [true, true]);
+
     let (replaced, phases, previews) = spawn(site, Recorder::default(), replace);
     assert!(replaced.unwrap().report.unwrap().complete() && previews.len() == 1);
     assert_eq!(phases, [Phase::CopyImage, Phase::JoinSuccessors, Phase::RemoveHosts, Phase::Reconfigure]);
@@ -104,7 +109,7 @@ fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
     assert!(list().backups.is_empty());
     // Cancelled between the two phases, the backup exists and no package has changed.
     let cancels = Recorder { cancels_after: Some(Phase::SafetyBackup), ..Recorder::default() };
-    spawn(site, cancels, upgrade).0.unwrap_err();
+    assert_eq!(spawn(site, cancels, upgrade).0.unwrap_err().kind, Kind::Cancelled);
     let stored = list();
     assert!(matches!(&stored.backups[..], [backup] if backup.verified.is_some()) && !stored.snapshots.is_empty());
     assert_eq!(upgraded(), [false; 3]);
