@@ -25,7 +25,7 @@ use crate::shared::{Catalog, directory, placement, plain_file, probe, render, se
 use crate::{notify, watchdog};
 
 pub struct Agent(pub Catalog);
-crate::declare_component!(Agent, DESCRIPTOR, [Membership, Disruption, FailureModel, Monitoring]);
+declare_component!(Agent, DESCRIPTOR, [Membership, Disruption, FailureModel, Monitoring]);
 
 /// What it is told.
 pub const CONFIGURATION: &str = "/etc/quorate/agent.json";

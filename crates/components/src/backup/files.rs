@@ -11,7 +11,7 @@ use crate::component::*;
 use crate::shared::ids::{self, FILES_BACKUP as ID};
 
 pub struct Files;
-crate::declare_component!(Files, DESCRIPTOR, [Monitoring]);
+declare_component!(Files, DESCRIPTOR, [Monitoring]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     order: Order { after: &[ids::NAMES, ids::IDENTITY, ids::AGENT], ..Order::ANY },

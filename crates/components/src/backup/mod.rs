@@ -20,7 +20,7 @@ use jobs::{FILES, SHIP, TAKE, Work, every, folder, none_yet, queries, timer_prob
 use placement::{database_hosts, kept_in, settings};
 
 pub struct Backup;
-crate::declare_component!(Backup, DESCRIPTOR, [Monitoring]);
+declare_component!(Backup, DESCRIPTOR, [Monitoring]);
 
 /// The reading that lists empty staging schemas left by interrupted restores.
 pub const RESTORE_ORPHANS: &str = "restoreOrphans";

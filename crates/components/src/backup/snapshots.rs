@@ -9,7 +9,7 @@ use crate::component::*;
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
 
 pub struct Snapshots;
-crate::declare_component!(Snapshots, DESCRIPTOR, [Monitoring]);
+declare_component!(Snapshots, DESCRIPTOR, [Monitoring]);
 
 /// How often a master looks whether it is its turn.
 const MINUTES: u32 = 5;

@@ -56,3 +56,5 @@ macro_rules! declare_component {
         $(impl $crate::component::markers::$name for $type {})*
     };
 }
+
+pub use declare_component;

@@ -75,7 +75,7 @@ use wire::{FactQuery, Facts, Resource};
 
 pub use agreement::Agreement;
 pub use authorities::OwnAuthorities;
-pub use declaration::Declaration;
+pub use declaration::{Declaration, declare_component};
 pub use descriptor::{Descriptor, Engine, Messages, Order, Rollout, UpgradePath};
 pub use disruption::{Disruption, VipRoles};
 pub use facts::{At, ClusterFacts};

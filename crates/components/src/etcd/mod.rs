@@ -26,7 +26,7 @@ pub struct EtcdCluster {
     pub etcd: Etcd,
     pub catalog: Catalog,
 }
-crate::declare_component!(
+declare_component!(
     EtcdCluster,
     |it| if it.etcd.is_own() { &DESCRIPTOR } else { &KUBERNETES_DESCRIPTOR },
     [Preflight, Membership, FailureModel, Monitoring]

@@ -12,7 +12,7 @@ use crate::shared::Catalog;
 use crate::shared::ids::FIREWALL as ID;
 
 pub struct Firewall(pub Catalog);
-crate::declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
+declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// What must get through to a host.
 pub fn openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {

@@ -15,7 +15,7 @@ use crate::shared::{Catalog, probe, services, units};
 use placement::{hosts, left_to_platform};
 
 pub struct Gateway(pub Catalog);
-crate::declare_component!(Gateway, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
+declare_component!(Gateway, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
 
 /// The unit that serves, and the other one.
 fn units(cluster: &Cluster) -> [&'static str; 2] {

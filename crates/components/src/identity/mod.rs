@@ -9,7 +9,7 @@ use crate::shared::ids::IDENTITY as ID;
 use crate::shared::{credentials, directory};
 
 pub struct Identity;
-crate::declare_component!(Identity, DESCRIPTOR, [Monitoring]);
+declare_component!(Identity, DESCRIPTOR, [Monitoring]);
 
 /// Where the host's certificate lies; root only.
 pub const DIR: &str = "/etc/quorate/pki";

@@ -8,7 +8,7 @@ use crate::shared::ids::KERNEL as ID;
 use crate::shared::kernel_settings;
 
 pub struct Kernel;
-crate::declare_component!(Kernel, DESCRIPTOR, [Disruption]);
+declare_component!(Kernel, DESCRIPTOR, [Disruption]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },

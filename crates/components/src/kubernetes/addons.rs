@@ -15,7 +15,7 @@ use crate::shared::ids::{self, KUBE_ADDONS as ID};
 use crate::shared::{Catalog, probe};
 
 pub struct Addons(pub Catalog);
-crate::declare_component!(Addons, DESCRIPTOR, [Preflight, Membership, Monitoring]);
+declare_component!(Addons, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     order: Order { after_everywhere: &[ids::KUBERNETES, ids::KUBELET, ids::VIP], needs_bundle: true, ..Order::ANY },

@@ -16,7 +16,7 @@ use crate::shared::units::KUBE_BALANCER as UNIT;
 use crate::shared::{directory, packages, plain_file, probe, render, running, touch};
 
 pub struct Balancer;
-crate::declare_component!(Balancer, DESCRIPTOR, [Monitoring]);
+declare_component!(Balancer, DESCRIPTOR, [Monitoring]);
 
 /// Where every node reaches the API servers that are ready.
 pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), KUBE_BALANCER_PORT);

@@ -16,7 +16,7 @@ use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 use crate::shared::{credentials, directory, placement, plain_file, probe, render, running, touch};
 
 pub struct GrpcProxy;
-crate::declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
+declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
 const PACKAGED: &str = instance::UNITS[0];

@@ -20,7 +20,7 @@ use crate::shared::ids::{self, KUBELET as ID};
 use crate::shared::{directory, images, plain_file, probe, render, running, touch};
 
 pub struct Kubelet;
-crate::declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
+declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
 const HEALTH: u16 = model::places::KUBELET_HEALTH_PORT;

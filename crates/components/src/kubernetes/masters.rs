@@ -20,7 +20,7 @@ use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};
 use crate::shared::{directory, probe, running};
 
 pub struct Masters;
-crate::declare_component!(Masters, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
+declare_component!(Masters, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 const HELPERS: [(&str, u16); 2] = [
     ("kube-controller-manager", model::Kubernetes::CONTROLLERS_PORT),

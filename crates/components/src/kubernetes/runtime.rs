@@ -19,7 +19,7 @@ use crate::shared::{
 };
 
 pub struct Runtime;
-crate::declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
+declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;

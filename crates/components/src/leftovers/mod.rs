@@ -7,7 +7,7 @@ use crate::component::*;
 use crate::shared::ids::LEFTOVERS as ID;
 
 pub struct Leftovers;
-crate::declare_component!(Leftovers, DESCRIPTOR, []);
+declare_component!(Leftovers, DESCRIPTOR, []);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },

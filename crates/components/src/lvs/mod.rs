@@ -14,7 +14,7 @@ use crate::shared::ids::{self, LVS as ID};
 use crate::shared::{Catalog, own_unit, placement};
 
 pub struct Lvs(pub Catalog);
-crate::declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);
+declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);
 
 const DIRECTOR: &str = "quorate-director.service";
 /// At which the kernel of a director hears of the other's connections.

@@ -10,7 +10,7 @@ use crate::shared::ids::NAMES as ID;
 use crate::shared::render;
 
 pub struct Names;
-crate::declare_component!(Names, DESCRIPTOR, [Disruption, Monitoring]);
+declare_component!(Names, DESCRIPTOR, [Disruption, Monitoring]);
 
 fn full_name(cluster: &Cluster, host: &Host) -> String {
     format!("{}.{}", host.name, cluster.name)

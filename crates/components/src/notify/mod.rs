@@ -13,7 +13,7 @@ use crate::shared::ids::NOTIFY as ID;
 use crate::shared::{agent_config, directory, plain_file, probe, render, secret_resource};
 
 pub struct Notify;
-crate::declare_component!(Notify, DESCRIPTOR, [Monitoring]);
+declare_component!(Notify, DESCRIPTOR, [Monitoring]);
 
 const UNIT: &str = "quorate-notify.service";
 /// Not the agent's: it alone reads the secrets.

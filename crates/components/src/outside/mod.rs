@@ -10,7 +10,7 @@ use crate::shared::Catalog;
 use crate::shared::ids::OUTSIDE as ID;
 
 pub struct Outside(pub Catalog);
-crate::declare_component!(Outside, DESCRIPTOR, [FailureModel]);
+declare_component!(Outside, DESCRIPTOR, [FailureModel]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },

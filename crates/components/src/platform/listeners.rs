@@ -13,7 +13,7 @@ use crate::shared::Catalog;
 use crate::shared::ids::{ENDPOINT, LISTENERS as ID};
 
 pub struct Listeners(pub Catalog);
-crate::declare_component!(Listeners, DESCRIPTOR, [FailureModel, Monitoring]);
+declare_component!(Listeners, DESCRIPTOR, [FailureModel, Monitoring]);
 
 /// The name of the probe for one port of an endpoint.
 pub fn listener(endpoint: &Endpoint, port: u16) -> String {

@@ -36,9 +36,9 @@ use crate::shared::Catalog;
 use crate::shared::ids::{COMPUTE, PLATFORM as ID};
 
 pub struct Platform(pub Catalog);
-crate::declare_component!(Platform, DESCRIPTOR, [Preflight, FailureModel]);
+declare_component!(Platform, DESCRIPTOR, [Preflight, FailureModel]);
 pub struct Compute(pub Catalog);
-crate::declare_component!(Compute, COMPUTE_DESCRIPTOR, [Preflight, FailureModel]);
+declare_component!(Compute, COMPUTE_DESCRIPTOR, [Preflight, FailureModel]);
 
 /// The database account that is made for the platform's installer.
 pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {

@@ -25,7 +25,7 @@ pub use pair::{folder, service};
 pub use sources::{Sources, asked, by_name};
 
 pub(crate) struct Pair(pub Catalog);
-crate::declare_component!(Pair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
+declare_component!(Pair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 const STANDBY: Metric = Metric {
     name: "quorate_bootstrap_standby_seconds",

@@ -16,7 +16,7 @@ use crate::shared::ids::{self, SOURCES as ID};
 use crate::shared::{directory, plain_file, render};
 
 pub struct Sources;
-crate::declare_component!(Sources, DESCRIPTOR, [Preflight, Monitoring]);
+declare_component!(Sources, DESCRIPTOR, [Preflight, Monitoring]);
 
 const KEYRING: &str = "/etc/quorate/bootstrap.asc";
 

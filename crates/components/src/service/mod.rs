@@ -32,7 +32,7 @@ use values::Values;
 pub use image::own_packages;
 
 pub struct Services(pub Catalog);
-crate::declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
+declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 /// The unit that a run starts and restarts for a leaf, if that is a service's.
 pub fn unit(cluster: &Cluster, part: &str) -> Option<String> {

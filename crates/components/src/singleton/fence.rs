@@ -13,7 +13,7 @@ use crate::shared::ids::{self, FENCE as ID};
 use crate::shared::{packages, placement, plain_file, render};
 
 pub struct Fence;
-crate::declare_component!(Fence, DESCRIPTOR, [Monitoring]);
+declare_component!(Fence, DESCRIPTOR, [Monitoring]);
 
 fn nft() -> Query<bool> {
     query::exists("/usr/sbin/nft")

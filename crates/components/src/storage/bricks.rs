@@ -18,7 +18,7 @@ use crate::shared::ids::{self, GLUSTERFS as ID, MOUNT};
 use crate::shared::{placement, plain_file, probe, render, room};
 
 pub struct Bricks;
-crate::declare_component!(Bricks, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
+declare_component!(Bricks, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 const METRICS: &[Metric] = &[
     Metric {

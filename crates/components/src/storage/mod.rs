@@ -19,7 +19,7 @@ use crate::component::*;
 use crate::shared::ids::NFS;
 
 pub struct Nfs;
-crate::declare_component!(Nfs, DESCRIPTOR, [FailureModel]);
+declare_component!(Nfs, DESCRIPTOR, [FailureModel]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     order: Order { needs_bundle: true, ..Order::ANY },

@@ -15,7 +15,7 @@ use crate::shared::{placement, plain_file, render, room, touch};
 use crate::singleton::site;
 
 pub struct Mounts;
-crate::declare_component!(Mounts, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
+declare_component!(Mounts, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 /// Whether a shared file can be written on a host.
 pub const VERDICT: HealthCheck = "storage";

@@ -16,7 +16,7 @@ use crate::shared::units::TIME as UNIT;
 use crate::shared::{directory, images, plain_file, render, secret_resource};
 
 pub struct Time;
-crate::declare_component!(Time, DESCRIPTOR, [Preflight, Membership, Monitoring]);
+declare_component!(Time, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const PORT: u16 = 123;
 /// AppArmor lets chronyd read nothing elsewhere.

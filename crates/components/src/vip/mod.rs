@@ -19,7 +19,7 @@ use crate::shared::ids::{self, ENDPOINT, VIP as ID};
 use crate::shared::{Catalog, directory, plain_file, probe, render};
 
 pub struct Vip(pub Catalog);
-crate::declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monitoring]);
+declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monitoring]);
 
 pub const UNIT: &str = "keepalived.service";
 pub const DROP_IN: &str = "/etc/systemd/system/keepalived.service.d/quorate.conf";

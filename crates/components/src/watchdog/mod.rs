@@ -18,7 +18,7 @@ use crate::shared::{agent_config, plain_file, render, units};
 use crate::{kubernetes, vip};
 
 pub struct Watchdog;
-crate::declare_component!(Watchdog, DESCRIPTOR, [Monitoring]);
+declare_component!(Watchdog, DESCRIPTOR, [Monitoring]);
 
 const UNIT: &str = "quorate-watchdog.service";
 

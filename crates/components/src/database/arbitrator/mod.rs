@@ -19,7 +19,7 @@ use crate::shared::ids::{self, ARBITRATOR as ID};
 use crate::shared::{credentials, directory, plain_file, probe, render};
 
 pub struct Arbitrator;
-crate::declare_component!(Arbitrator, DESCRIPTOR, [FailureModel, Monitoring]);
+declare_component!(Arbitrator, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "quorate-arbitrator.service";
 /// Ends a group that only the arbitrator is left in.

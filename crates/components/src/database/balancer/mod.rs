@@ -16,7 +16,7 @@ use crate::shared::units::BALANCER as UNIT;
 use crate::shared::{credentials, packages, plain_file, probe, render};
 
 pub struct Balancer;
-crate::declare_component!(Balancer, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
+declare_component!(Balancer, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
 
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate.sock";
 

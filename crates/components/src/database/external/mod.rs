@@ -17,7 +17,7 @@ use crate::shared::ids::{self, EXTERNAL as ID};
 use crate::shared::secret_resource;
 
 pub struct External;
-crate::declare_component!(External, DESCRIPTOR, [Monitoring]);
+declare_component!(External, DESCRIPTOR, [Monitoring]);
 
 /// Read by the probe, as root and as the agent.
 const PASSWORD_FILE: &str = "/etc/quorate/external-database.password";

@@ -29,7 +29,7 @@ use group::{FLAG, LEAD, settings_path};
 use watching::MEMBER;
 
 pub struct Galera;
-crate::declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
+declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 /// In which the members agree on one writer.
 const WRITER_TABLE: &str = "writer";

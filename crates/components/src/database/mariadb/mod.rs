@@ -12,7 +12,7 @@ use crate::shared::ids::{self, MARIADB as ID};
 use crate::shared::{directory, plain_file, render, room};
 
 pub struct Mariadb;
-crate::declare_component!(Mariadb, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
+declare_component!(Mariadb, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },

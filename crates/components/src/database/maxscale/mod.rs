@@ -17,7 +17,7 @@ use crate::shared::ids::{self, MAXSCALE as ID};
 use crate::shared::{probe, render};
 
 pub struct Maxscale;
-crate::declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
+declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "maxscale.service";
 /// The operating system's account, made by the package.

@@ -28,7 +28,7 @@ use crate::shared::{agent_config, directory, plain_file, probe, render, room};
 use watching::MEMBER;
 
 pub struct Replication;
-crate::declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
+declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 const EMPTIED: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
 /// Where the agents give copies of the data to each other.
