@@ -14,7 +14,7 @@ use host_database::galera::writer::{self, Writer};
 use host_database::galera::{Divergence, Membership, Status};
 use host_database::mariadb::{Session, Trouble};
 use net::probes::ProbeResult;
-use wire::{Note, Probe, ProbeKind, ProbeReport};
+use wire::{Note, Probe, ProbeKind};
 
 use crate::board::{Answer, Board, DATABASE, GaleraState, UNCONFIRMED};
 use crate::election::{Action, Decision, Election, Fitness, Group, MemberState, Outcome, Reason, Row};
@@ -61,7 +61,7 @@ fn alone(
         loop {
             let since = Instant::now();
             let seen = line.with(&look).unwrap_or_else(|trouble| ProbeResult::bad(trouble.note()));
-            board.publish(DATABASE, checks::judge(DATABASE, vec![report(&probe, seen, since.elapsed())]));
+            board.publish(DATABASE, checks::judge(DATABASE, vec![seen.into_report(&probe, since.elapsed())]));
             std::thread::sleep(EACH.saturating_sub(since.elapsed()));
         }
     })
@@ -128,7 +128,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             answer.gauges.insert("quorate_galera_diverged", u64::from(diverged));
             answer.gauges.insert("quorate_galera_avoided", u64::from(doubtful));
             answer.note = yields.or(answer.note);
-            answer.reports = vec![report(&probe, seen, since.elapsed())];
+            answer.reports = vec![seen.into_report(&probe, since.elapsed())];
             board.publish_at(DATABASE, answer, now);
             let read_only = reading.is_ok() && line.with(Session::writable) == Ok(false);
             board.set_galera(GaleraState { doubtful, read_only });
@@ -275,17 +275,6 @@ impl Canary {
     /// In milliseconds; grows from the agent's start where nothing was ever read.
     fn age(&self, now: Duration) -> u64 {
         u64::try_from(now.saturating_sub(self.at).as_millis()).unwrap_or(u64::MAX)
-    }
-}
-
-fn report(probe: &Probe, seen: ProbeResult, took: Duration) -> ProbeReport {
-    ProbeReport {
-        component: probe.component.clone(),
-        name: probe.name.clone(),
-        ok: seen.ok,
-        note: seen.note,
-        readings: seen.readings,
-        took_ms: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
     }
 }
 

@@ -8,7 +8,7 @@ use components::agent_config::Metric;
 use wire::maintenance::Maintained;
 use wire::{AWAITED, ProbeReport};
 
-use crate::board::{Answer, Board, Verdict};
+use crate::board::{Answer, Board};
 
 /// What was seen longer ago than this, in milliseconds, says nothing any more: several times what the slowest look takes.
 const STALE_MS: u64 = 10_000;
@@ -19,6 +19,9 @@ const LONGEST_MS: i64 = 24 * 3600 * 1000;
 /// Everything on the board.
 pub fn render(board: &Board) -> String {
     let all = board.all();
+    let fresh: Vec<&Answer> =
+        all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS).map(|(_, _, answer)| answer).collect();
+    let reports: Vec<&ProbeReport> = fresh.iter().flat_map(|answer| &answer.reports).collect();
     let mut text = String::new();
     head(&mut text, "quorate_agent_info", "Host name and version of the agent.", "gauge");
     let labels = [("host", board.host()), ("version", env!("CARGO_PKG_VERSION"))];
@@ -71,15 +74,14 @@ pub fn render(board: &Board) -> String {
         sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
     }
     for &Gauge { name: metric, help, kind } in components::all().iter().flat_map(|c| c.descriptor().gauges) {
-        let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
-        let Some(value) = fresh.clone().find_map(|(_, _, answer)| answer.gauges.get(metric)) else { continue };
+        let Some(value) = fresh.iter().find_map(|answer| answer.gauges.get(metric)) else { continue };
         head(&mut text, metric, help, kind);
         sample(&mut text, metric, &[], *value);
     }
-    conditions(&mut text, &all);
-    groups(&mut text, &all);
-    virtual_ips(&mut text, &all);
-    read(&mut text, &all, board.metrics());
+    conditions(&mut text, &reports);
+    groups(&mut text, &reports);
+    virtual_ips(&mut text, &reports);
+    read(&mut text, &reports, board.metrics());
     of_cluster(&text, board.cluster())
 }
 
@@ -108,9 +110,7 @@ const OF_ALL: [(&str, &str, &str); 4] = [
 ];
 
 /// What probes have read: what the engines have left on this host, and what components want to have shown.
-fn read(text: &mut String, all: &[(&'static str, Verdict, Answer)], own: &[Metric]) {
-    let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
-    let reports: Vec<&ProbeReport> = fresh.flat_map(|(_, _, answer)| &answer.reports).collect();
+fn read(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
     let of_all = OF_ALL.iter().map(|(metric, help, reading)| (None, *metric, *help, *reading));
     let own = own.iter().map(|m| (Some(&m.component), m.name.as_str(), m.help.as_str(), m.reading.as_str()));
     for (component, metric, help, reading) in of_all.chain(own) {
@@ -133,9 +133,8 @@ fn read(text: &mut String, all: &[(&'static str, Verdict, Answer)], own: &[Metri
 }
 
 /// Conditions that `status` reports although the probes pass.
-fn conditions(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
-    let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
-    let passed = fresh.flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.ok && r.component != "endpoint");
+fn conditions(text: &mut String, reports: &[&ProbeReport]) {
+    let passed = reports.iter().filter(|r| r.ok && r.component != "endpoint");
     let metric = "quorate_probe_warning";
     head(text, metric, "A probe passes, but reports a problem that degrades the cluster.", "gauge");
     for (report, note) in passed.clone().filter_map(|r| Some((r, r.note.as_ref()?))) {
@@ -152,10 +151,9 @@ fn conditions(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
 }
 
 /// To which group a member belongs: a label, so that two of them in one cluster can be counted.
-fn groups(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
-    let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
+fn groups(text: &mut String, reports: &[&ProbeReport]) {
     let uuid = |report: &ProbeReport| report.readings.get("uuid").cloned();
-    if let Some(uuid) = fresh.flat_map(|(_, _, answer)| &answer.reports).find_map(uuid) {
+    if let Some(uuid) = reports.iter().copied().find_map(uuid) {
         let metric = "quorate_galera_group";
         head(text, metric, "The Galera group that this member belongs to.", "gauge");
         sample(text, metric, &[("uuid", &uuid)], 1);
@@ -163,9 +161,8 @@ fn groups(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
 }
 
 /// Labelled by address, not by endpoint: while an endpoint moves, hosts disagree about which address it has.
-fn virtual_ips(text: &mut String, all: &[(&'static str, Verdict, Answer)]) {
-    let fresh = all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS);
-    let reports = fresh.flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.name.starts_with("holds-"));
+fn virtual_ips(text: &mut String, reports: &[&ProbeReport]) {
+    let reports = reports.iter().filter(|r| r.name.starts_with("holds-"));
     let held: BTreeMap<_, _> =
         reports.filter_map(|r| Some((r.readings.get("address")?, r.readings.get("holds")? == "yes"))).collect();
     let metric = "quorate_vip_held";

@@ -79,8 +79,7 @@ pub(super) fn forget(node: &str) -> Result<(), Error> {
         address.is_ok_and(|address| std::net::TcpStream::connect_timeout(&address, Duration::from_secs(3)).is_ok())
     };
     // Kubernetes calls a node ready for most of a minute after it is lost.
-    let mut addresses =
-        seen["status"]["addresses"].as_array().into_iter().flatten().filter_map(|it| it["address"].as_str());
+    let mut addresses = items(&seen["status"]["addresses"]).filter_map(|it| it["address"].as_str());
     if is_ready(node, Some(&seen)).is_ok() && addresses.any(answers) {
         let alone = |pod: &&Value| pod["metadata"]["ownerReferences"].is_null() && pod["status"]["phase"] == "Running";
         let lost: Vec<_> =

@@ -2,7 +2,6 @@
 //! themselves, but for tokens in Secrets; and a pod reads them once.
 
 use std::collections::BTreeSet;
-use std::fmt::Write as _;
 use std::time::Duration;
 
 use base64::Engine;
@@ -64,10 +63,7 @@ fn is_signed_by(token: &str, keys: &str) -> bool {
     let named = || {
         let head: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(token.split('.').next()?).ok()?).ok()?;
         let id = URL_SAFE_NO_PAD.decode(head["kid"].as_str()?).ok()?;
-        Some(id.iter().fold(String::new(), |mut hex, byte| {
-            let _ = write!(hex, "{byte:02x}");
-            hex
-        }))
+        Some(host_system::store::hex(&id))
     };
     let key = STANDARD.decode(keys.lines().skip(1).take_while(|line| !line.starts_with('-')).collect::<String>());
     key.is_ok_and(|key| named().as_deref() == Some(hash::of(&key).hex()))

@@ -7,6 +7,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 use failover::Lease;
+use host_system::json_file::read;
 use serde::{Deserialize, Serialize};
 
 /// Not kept beyond a boot, by whose clock it ends.
@@ -21,7 +22,7 @@ pub struct Held {
 
 /// What an earlier process kept.
 pub fn kept() -> Option<Held> {
-    read(Path::new(FILE))
+    read(FILE)
 }
 
 /// Keeps the lease, or forgets it.
@@ -36,10 +37,6 @@ pub fn keep(held: Option<Held>) {
         // An older one would say less than is so.
         let _ = fs::remove_file(path);
     }
-}
-
-fn read(path: &Path) -> Option<Held> {
-    serde_json::from_slice(&fs::read(path).ok()?).ok()
 }
 
 fn write(path: &Path, held: &Held) -> io::Result<()> {
@@ -67,7 +64,7 @@ mod tests {
         assert_eq!(read(&path), Some(held));
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         fs::write(&path, "{").unwrap();
-        assert_eq!(read(&path), None);
+        assert_eq!(read::<Held>(&path), None);
         fs::remove_file(&path).unwrap();
     }
 }

@@ -69,7 +69,7 @@ pub fn body(address: SocketAddr, path: &str) -> Option<String> {
 
 /// The first value that an agent exports for this metric.
 pub fn gauge(agent: SocketAddr, name: &str) -> Option<u64> {
-    let metrics = body(agent, "/metrics")?;
+    let metrics = metrics(agent)?;
     metrics.lines().find(|line| line.split(['{', ' ']).next() == Some(name))?.rsplit(' ').next()?.parse().ok()
 }
 

@@ -8,7 +8,7 @@ mod rounds;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use wire::{Note, ProbeKind, code};
+use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
 pub use rounds::{Prober, Rounds};
 
@@ -40,6 +40,17 @@ impl ProbeResult {
     pub fn reading(mut self, name: &str, value: impl ToString) -> Self {
         self.readings.insert(name.to_owned(), value.to_string());
         self
+    }
+
+    pub fn into_report(self, probe: &Probe, took: Duration) -> ProbeReport {
+        ProbeReport {
+            component: probe.component.clone(),
+            name: probe.name.clone(),
+            ok: self.ok,
+            note: self.note,
+            readings: self.readings,
+            took_ms: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
+        }
     }
 }
 

@@ -90,14 +90,7 @@ impl Lane {
         let answer = self.worker.as_ref().filter(|_| self.asked).and_then(|worker| worker.seen.recv_timeout(left).ok());
         self.owes &= answer.is_none();
         let (seen, took) = answer.unwrap_or_else(|| ((self.prober.timed_out)(&self.probe.kind), since.elapsed()));
-        ProbeReport {
-            component: self.probe.component.clone(),
-            name: self.probe.name.clone(),
-            ok: seen.ok,
-            note: seen.note,
-            readings: seen.readings,
-            took_ms: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
-        }
+        seen.into_report(&self.probe, took)
     }
 }
 
