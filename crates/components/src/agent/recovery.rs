@@ -9,7 +9,7 @@ use crate::component::At;
 use crate::database::galera::group;
 use crate::database::mode;
 use crate::shared::credentials::etcd_access;
-use crate::shared::{agent_config, plain_file, render};
+use crate::shared::{agent_config, own_unit, plain_file, render};
 
 pub const UNIT: &str = "quorate-galera-recover.service";
 
@@ -26,15 +26,10 @@ pub fn touch() -> Touch {
 
 /// The daemon with its configuration.
 pub fn desired(at: At<'_>) -> Vec<Resource> {
-    let file = |path: &str, content: String| plain_file(path, content, vec![touch()]);
-    vec![
-        file("/etc/quorate/galera-recover.json", configuration(at)),
-        file(
-            "/etc/systemd/system/quorate-galera-recover.service",
-            render(include_str!("quorate-galera-recover.service"), context! {}),
-        ),
-        Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
-    ]
+    let unit = render(include_str!("quorate-galera-recover.service"), context! {});
+    let mut resources = vec![plain_file("/etc/quorate/galera-recover.json", configuration(at), vec![touch()])];
+    resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
+    resources
 }
 
 fn configuration(at: At<'_>) -> String {

@@ -1,11 +1,10 @@
 //! IPVS directors in front of the gateways (RA16-16): they hold the virtual IP and spread connections over all gateways
 //! that answer, which reply to the clients directly. keepalived keeps their table, as a part of the virtual IP.
 
-use std::collections::BTreeSet;
 use std::net::SocketAddr;
 
 use minijinja::{Value, context};
-use model::{Cluster, Endpoint, Host, HostName, Role, Vip};
+use model::{Cluster, Endpoint, Host, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use crate::component::*;
@@ -58,9 +57,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
 
 impl Component for Lvs {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let directors: BTreeSet<&HostName> =
-            placement::lvs_endpoints(cluster).flat_map(|(_, vip, _)| &vip.candidates).collect();
-        cluster.hosts.iter().filter(|h| directors.contains(&h.name)).collect()
+        placement::named_hosts(cluster, placement::lvs_endpoints(cluster).flat_map(|(_, vip, _)| &vip.candidates))
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {

@@ -10,7 +10,7 @@ use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::*;
 use crate::shared::ids::NOTIFY as ID;
-use crate::shared::{agent_config, directory, plain_file, probe, render, secret_resource};
+use crate::shared::{agent_config, directory, own_unit, plain_file, probe, render, secret_resource};
 
 pub struct Notify;
 declare_component!(Notify, DESCRIPTOR, [Monitoring]);
@@ -92,15 +92,9 @@ pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
     );
     let mut resources = vec![Resource::User { name: ACCOUNT.to_owned() }, directory(SECRETS, "root", ACCOUNT, 0o750)];
     resources.extend(at.cluster.notify_secrets().into_iter().map(secret));
-    resources.extend([
-        plain_file(
-            CONFIGURATION,
-            agent_config::text(&Config { host: at.host.name.clone(), cluster }),
-            vec![touch.clone()],
-        ),
-        plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch.clone()]),
-        Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
-    ]);
+    let config = agent_config::text(&Config { host: at.host.name.clone(), cluster });
+    resources.push(plain_file(CONFIGURATION, config, vec![touch]));
+    resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
     resources
 }
 

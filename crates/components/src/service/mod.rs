@@ -23,6 +23,7 @@ use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, Probe
 use crate::component::*;
 use crate::gateway::proxy;
 use crate::shared::ids::{self, MOUNT, SERVICE as ID, service_leaf as leaf};
+use crate::shared::placement::named_hosts;
 use crate::shared::services::{self, checked};
 use crate::shared::{Catalog, cgroups, directory};
 use crate::singleton::keeper;
@@ -119,16 +120,12 @@ const DESCRIPTOR: Descriptor = Descriptor {
 
 impl Component for Services {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let named: BTreeSet<&HostName> = cluster.services.iter().flat_map(Service::hosts).collect();
-        cluster.hosts.iter().filter(|h| named.contains(&h.name)).collect()
+        named_hosts(cluster, cluster.services.iter().flat_map(Service::hosts))
     }
 
     fn parts<'c>(&self, cluster: &'c Cluster) -> Vec<(String, Vec<&'c Host>)> {
-        let hosts = |service: &Service| {
-            let named: BTreeSet<&HostName> = service.hosts().iter().collect();
-            cluster.hosts.iter().filter(|h| named.contains(&h.name)).collect()
-        };
-        cluster.services.iter().map(|service| (leaf(&service.name), hosts(service))).collect()
+        let part = |service: &'c Service| (leaf(&service.name), named_hosts(cluster, service.hosts().iter()));
+        cluster.services.iter().map(part).collect()
     }
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {

@@ -24,7 +24,7 @@ pub(crate) fn grpc_proxy_hosts(cluster: &Cluster) -> Vec<&Host> {
 }
 
 /// The hosts of these names, in the order of the file.
-fn named_hosts<'c>(cluster: &'c Cluster, names: impl Iterator<Item = &'c HostName>) -> Vec<&'c Host> {
+pub(crate) fn named_hosts<'c>(cluster: &'c Cluster, names: impl Iterator<Item = &'c HostName>) -> Vec<&'c Host> {
     let names: BTreeSet<_> = names.collect();
     cluster.hosts.iter().filter(|host| names.contains(&host.name)).collect()
 }

@@ -11,7 +11,7 @@ use super::{export, growth, watcher};
 use crate::component::*;
 use crate::shared::addresses::HOSTS_FILE;
 use crate::shared::ids::{self, MOUNT as ID};
-use crate::shared::{placement, plain_file, render, room, touch};
+use crate::shared::{placement, plain_file, render, room, running, touch};
 use crate::singleton::site;
 
 pub struct Mounts;
@@ -98,8 +98,7 @@ impl Component for Mounts {
             (Some(path), _, Some(export)) => export::desired(at, &export, path),
             _ => return vec![],
         };
-        let runs = |name: &str| Resource::Unit { name: name.to_owned(), enabled: true, active: true };
-        resources.extend([MOUNT_WATCH_UNIT, MOUNT_UNIT].map(runs));
+        resources.extend([MOUNT_WATCH_UNIT, MOUNT_UNIT].map(running));
         resources
     }
 

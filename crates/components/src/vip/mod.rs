@@ -16,7 +16,7 @@ use crate::lvs;
 use crate::reach::{Published, published};
 use crate::shared::addresses::candidates;
 use crate::shared::ids::{self, ENDPOINT, VIP as ID};
-use crate::shared::{Catalog, directory, plain_file, probe, render};
+use crate::shared::{Catalog, directory, placement, plain_file, probe, render};
 
 pub struct Vip(pub Catalog);
 declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monitoring]);
@@ -110,8 +110,7 @@ fn alone(address: IpAddr) -> String {
 }
 
 pub(crate) fn hosts(cluster: &Cluster) -> Vec<&Host> {
-    let candidates: BTreeSet<&HostName> = moved(cluster).flat_map(|(_, v)| &v.candidates).collect();
-    cluster.hosts.iter().filter(|h| candidates.contains(&h.name)).collect()
+    placement::named_hosts(cluster, moved(cluster).flat_map(|(_, v)| &v.candidates))
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {

@@ -1,11 +1,11 @@
 //! The watchdog, on hosts with a proxy or a virtual IP. It is separate from the agent because it needs root, and
 //! because it must work while the agent is down.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use minijinja::context;
-use model::{Cluster, Host, HostName, Owner, Vip};
+use model::{Cluster, Host, Owner, Service, Vip};
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 use wire::{NOT_INSTALLED, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
 
@@ -14,7 +14,8 @@ use crate::database::balancer;
 use crate::gateway::{page, placement, proxy};
 use crate::registry::pair;
 use crate::shared::ids::WATCHDOG as ID;
-use crate::shared::{agent_config, plain_file, render, units};
+use crate::shared::placement::named_hosts;
+use crate::shared::{agent_config, own_unit, plain_file, render, units};
 use crate::{kubernetes, vip};
 
 pub struct Watchdog;
@@ -57,11 +58,9 @@ pub(crate) fn touch() -> Touch {
 /// Deployed in the agent's steps, which install the binary that both run.
 pub(crate) fn desired(config: &Config) -> Vec<Resource> {
     let unit = render(include_str!("quorate-watchdog.service.j2"), context! { program => wire::PROGRAM });
-    vec![
-        plain_file(CONFIGURATION, agent_config::text(config), vec![]),
-        plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch()]),
-        Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
-    ]
+    let mut resources = vec![plain_file(CONFIGURATION, agent_config::text(config), vec![])];
+    resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
+    resources
 }
 
 fn probe(kind: ProbeKind) -> Probe {
@@ -77,12 +76,10 @@ const DESCRIPTOR: Descriptor = Descriptor {
 impl Component for Watchdog {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         let proxies = [balancer::Balancer.hosts(cluster), placement::hosts(cluster), cluster.pair(), cluster.nodes()];
-        let mut names: BTreeSet<HostName> = proxies.iter().flatten().map(|host| host.name.clone()).collect();
-        names.extend(endpoint_vips(cluster).flat_map(|vip| vip.candidates.iter().cloned()));
-        for service in cluster.services.iter().filter(|service| service.vip.is_some()) {
-            names.extend(service.hosts().iter().cloned());
-        }
-        cluster.hosts.iter().filter(|host| names.contains(&host.name)).collect()
+        let names = proxies.into_iter().flatten().map(|host| &host.name);
+        let of_endpoints = endpoint_vips(cluster).flat_map(|vip| &vip.candidates);
+        let of_services = cluster.services.iter().filter(|service| service.vip.is_some()).flat_map(Service::hosts);
+        named_hosts(cluster, names.chain(of_endpoints).chain(of_services))
     }
 }
 
