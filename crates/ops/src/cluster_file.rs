@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use model::{Cluster, HostName};
+pub use runner::fleet::comma_separated;
 use wire::{Note, code};
 
 use crate::failure::{Failure, InvalidFile, Reason};
@@ -74,11 +75,6 @@ fn parse(path: &Path, text: &str, edited: bool) -> Result<Cluster, Failure> {
         let file = InvalidFile { path: path.to_owned(), text: text.to_owned(), problems, edited };
         Failure::input(Reason::InvalidFile(Box::new(file)))
     })
-}
-
-/// Host names for a sentence.
-pub fn comma_separated<'a>(hosts: impl IntoIterator<Item = &'a HostName>) -> String {
-    hosts.into_iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
 }
 
 /// Host names for a suggested command.

@@ -25,6 +25,5 @@ pub async fn plan(session: &Session, file: &ClusterFile, options: &RunOptions) -
         session.report(Level::Notice, note);
     }
     let planned = run::plan(session, file, options).await?;
-    let state = planned.facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.version());
-    Ok(Planned { applied: state.and_then(|state| model::parse(&state.file).ok()), plan: planned.plan })
+    Ok(Planned { applied: planner::preflight::applied(planned.facts.values()), plan: planned.plan })
 }

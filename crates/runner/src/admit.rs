@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use wire::{FactQuery, Facts, Note, query};
 
 use crate::engines::Source;
-use crate::fleet::Fleet;
+use crate::fleet::{Fleet, comma_separated};
 use crate::link::Link;
 use crate::observe::{Answers, FACTS_LIMIT};
 use crate::options::ApplyOptions;
@@ -65,7 +65,7 @@ pub async fn other_source(
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<BTreeSet<Note>, Error> {
     let cluster = &options.cluster;
-    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version());
+    let newest = crate::state::newest(facts);
     let (image, leaves) = match (&options.engines, newest.map(|state| &state.engines)) {
         (Some(Source::Packages), Some(Some(image))) => (image, true),
         (Some(Source::Image(carried)), Some(None)) => (&carried.image, false),
@@ -134,7 +134,7 @@ fn about(hosts: &[HostName], view: ClusterFacts<'_>, clocks: &observe::FleetFact
 /// report the consequences instead, and advise recovery.
 pub fn reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
     if matches!(options.renew, crate::renew::Renew::Authorities { .. }) && !fleet.absent.is_empty() {
-        let hosts = fleet.absent.keys().map(HostName::as_str).collect::<Vec<_>>().join(", ");
+        let hosts = comma_separated(fleet.absent.keys());
         return Err(fleet.explain(Note::new("authority-needs-all").with("hosts", hosts)));
     }
     // An unreachable new host has an error of its own: its address is probably mistyped.

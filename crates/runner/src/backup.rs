@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use wire::backup::{BackupReply, BackupRequest};
 use wire::{Note, code};
 
-use crate::fleet::Fleet;
+use crate::fleet::{Fleet, comma_separated};
 use crate::link::Link;
 use crate::{Error, call};
 
@@ -60,7 +60,7 @@ pub enum For {
 pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result<Link, Error> {
     if work == For::Files {
         let makers = makers_of_files(cluster)?;
-        let hosts = makers.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
+        let hosts = comma_separated(makers.iter());
         let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
         return reached
             .cloned()
@@ -108,12 +108,11 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
 /// Why none of these hosts can do anything with backups: which are down, and what that means.
 fn why_nobody(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
     let down: Vec<_> = makers.iter().filter_map(|m| Some((m, fleet.absent.get(m)?))).collect();
-    let names = |hosts: &mut dyn Iterator<Item = &HostName>| hosts.map(|h| h.as_str()).collect::<Vec<_>>().join(", ");
     let Some((_, error)) = down.first().filter(|_| down.len() == makers.len()) else {
-        let silent = names(&mut makers.iter().filter(|m| !fleet.absent.contains_key(*m)));
+        let silent = comma_separated(makers.iter().filter(|m| !fleet.absent.contains_key(*m)));
         return Note::new("backup-none-serves").with("hosts", silent);
     };
-    let hosts = names(&mut down.iter().map(|(h, _)| *h));
+    let hosts = comma_separated(down.iter().map(|(h, _)| *h));
     components::backup_keepers_down(cluster, &hosts).with_note("error", error)
 }
 

@@ -25,6 +25,11 @@ pub struct Fleet {
     pub absent: BTreeMap<HostName, Note>,
 }
 
+/// Host names for a sentence.
+pub fn comma_separated<'a>(hosts: impl IntoIterator<Item = &'a HostName>) -> String {
+    hosts.into_iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
+}
+
 /// How connecting to all hosts ended.
 pub enum Connected {
     Fleet(Fleet),

@@ -101,5 +101,5 @@ impl ImageCopy {
 }
 
 fn names(links: &[Link]) -> String {
-    links.iter().map(|link| link.host.as_str()).collect::<Vec<_>>().join(", ")
+    fleet::comma_separated(links.iter().map(|link| &link.host))
 }

@@ -10,7 +10,7 @@ use wire::lock::LOCK_TTL_MS;
 use wire::{Facts, LockGrant, LockRequest, Note, code};
 
 use crate::call;
-use crate::fleet::{ask, successes};
+use crate::fleet::{ask, comma_separated, successes};
 use crate::link::Link;
 use crate::observe::now_ms;
 
@@ -37,7 +37,7 @@ pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> 
             Note::new("lock-no-majority")
                 .with("granted", yes)
                 .with("keepers", keepers.len())
-                .with("missing", missing.map(HostName::as_str).collect::<Vec<_>>().join(", "))
+                .with("missing", comma_separated(missing))
         }
     })
 }

@@ -12,7 +12,7 @@ use wire::database::replication::RELIEF;
 use wire::maintenance::{Maintained, Maintenance};
 use wire::{Facts, Note, ProbeKind, RELIEVABLE};
 
-use crate::fleet::{Fleet, successes};
+use crate::fleet::{Fleet, comma_separated, successes};
 use crate::maintenance_list::{ANSWER, latest};
 use crate::{Error, call, database, remove};
 
@@ -37,8 +37,7 @@ pub async fn spare_with(
     others.retain(|other| !hosts.contains(other) && cluster.host(other).is_some());
     match remove::spare(cluster, &[hosts, &others].concat(), fleet).await {
         Err(Error::Noted(why)) if !others.is_empty() => {
-            let names = others.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ");
-            Err(Note::new("stop-loses-beside").with("others", names).with_note("why", &why).into())
+            Err(Note::new("stop-loses-beside").with("others", comma_separated(&others)).with_note("why", &why).into())
         }
         done => done,
     }

@@ -13,10 +13,10 @@ use tokio_util::sync::CancellationToken;
 use wire::database::replication::Ask;
 use wire::{Facts, Note, ProbeReport, Resource};
 
-use crate::fleet::{Fleet, successes};
+use crate::fleet::{Fleet, comma_separated, successes};
 use crate::lock::Held;
 use crate::observe::FACTS_LIMIT;
-use crate::state::keepers;
+use crate::state::{keepers, newest};
 use crate::{Error, call, database, maintenance_list, observe, outside};
 
 /// For the lead of a database to pass on.
@@ -54,8 +54,7 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
     match silent.first() {
         Some(host) if !lost => return Err(fleet.explain(Note::new("remove-host-silent").with("host", host)).into()),
         None if *lost => {
-            let names: Vec<_> = hosts.iter().map(HostName::as_str).collect();
-            return Err(Note::new("remove-host-answers").with("host", names.join(", ")).into());
+            return Err(Note::new("remove-host-answers").with("host", comma_separated(hosts.iter())).into());
         }
         _ => {}
     }
@@ -184,8 +183,7 @@ async fn all(
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
     let stay = keepers(removal.after);
-    let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version());
-    let Some(mut state) = newest.cloned() else { return Err(fleet.no_state().into()) };
+    let Some(mut state) = newest(facts).cloned() else { return Err(fleet.no_state().into()) };
     let names = || removal.hosts.iter().map(HostName::to_string);
     state.leaving = names().collect();
     observe::store(fleet, &stay, token, &state).await?;
@@ -251,7 +249,7 @@ async fn remove_member(
 ) -> Result<(), Error> {
     let members = components::by_id(component).map(|c| c.hosts(removal.before)).unwrap_or_default();
     let others: Vec<_> = members.iter().map(|h| &h.name).filter(|name| !removal.hosts.contains(name)).collect();
-    let names = || others.iter().map(|h| h.as_str()).collect::<Vec<_>>().join(", ");
+    let names = || comma_separated(others.iter().copied());
     let link = others.iter().find_map(|h| fleet.links.get(*h));
     let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
     let limit = if resources.iter().any(Resource::takes_long) { DRAIN } else { MEMBER_REMOVAL };

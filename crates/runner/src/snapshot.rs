@@ -14,7 +14,7 @@ use secret::Secret;
 use wire::{Facts, Note, Resource, SnapshotRequest};
 
 use crate::call::{self, Call};
-use crate::fleet::Fleet;
+use crate::fleet::{Fleet, comma_separated};
 use crate::link::Link;
 use crate::lock::Held;
 use crate::observe::FACTS_LIMIT;
@@ -49,7 +49,7 @@ fn group(which: Which) -> Result<(&'static dyn Component, Snapshots), Note> {
 pub fn member(which: Which, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
     let members = group(which)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
-    let names = || members.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
+    let names = || comma_separated(members.iter().map(|host| &host.name));
     reached.ok_or_else(|| fleet.explain(Note::new("snapshot-no-member").with("hosts", names())).into())
 }
 

@@ -74,6 +74,11 @@ pub fn is_equivalent(one: &str, other: &str) -> bool {
     one == other
 }
 
+/// The state with the highest version. Among equal versions, it is that of the last host by name.
+pub fn newest(facts: &BTreeMap<HostName, Facts>) -> Option<&ClusterState> {
+    facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version())
+}
+
 /// The newest state; among several of one generation the one that most hosts keep.
 pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
     let states: Vec<&ClusterState> = facts.values().filter_map(|f| f.state.as_ref()).collect();

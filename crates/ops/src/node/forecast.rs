@@ -56,8 +56,7 @@ async fn after_removal(request: &RemovalRequest<'_>, leaving: &[Host], renew: Re
 /// Checks the next file against the leaving hosts' state, as far as that is possible before their successors join.
 async fn before_join(removal: &Removal<'_>, leaving: &[Host]) -> Result<(), Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
-    let state = removal.facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.version());
-    let Some(state) = state else { return Ok(()) };
+    let Some(state) = runner::state::newest(&removal.facts) else { return Ok(()) };
     let mut inputs = run::inputs(session, next, &options.run, &Mode::default())?;
     inputs.passwords.extend(LocalSecrets::read(session, &next.cluster)?.complete_from(Some(state))?);
     let mut fleet = session.connect(next).await?;

@@ -82,7 +82,7 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
 fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     let Removal { request, applied, hosts, facts, fleet, .. } = removal;
     let (before, lost) = (&applied.cluster, request.options.lost);
-    let state = facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.version());
+    let state = runner::state::newest(facts);
     preview.add(Level::Info, Note::new("node-then-authorities"));
     let absent = comma_separated(fleet.absent.keys().filter(|host| !hosts.contains(host)));
     if !absent.is_empty() {

@@ -117,6 +117,6 @@ async fn status(args: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Res
     all["faults"] =
         seen.faults.iter().map(|(hosts, note)| serde_json::json!({ "hosts": hosts, "note": worded(note) })).collect();
     all["remarks"] = seen.remarks.iter().map(worded).collect();
-    println!("{}", serde_json::to_string_pretty(&all).unwrap_or_default());
+    render::json(&all);
     Ok(exit::of_registry(&seen))
 }

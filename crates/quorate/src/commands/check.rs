@@ -84,7 +84,7 @@ async fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         findings.push(preflight::Finding { severity, host: None, note });
     }
     findings.extend(room.into_iter().flat_map(|room| room.findings(&facts)));
-    let state = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
+    let state = runner::state::newest(&facts);
     runner::remember_if_current(&file.directory, &file.text, state);
     let remembered =
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
@@ -92,7 +92,7 @@ async fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     findings.sort_by_key(|f| f.severity);
     let worst = findings.iter().map(|f| f.severity).min();
     if args.json {
-        println!("{}", render::findings_json(&findings, texts));
+        render::findings_json(&findings, texts);
     } else {
         render::findings(cluster, &findings, texts);
         if worst != Some(Severity::Error) {

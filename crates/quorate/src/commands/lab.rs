@@ -12,6 +12,8 @@ use clap::{Args, Subcommand};
 use lab::{Cut, Error, Filesystem, Hosts, IpNet, Ipv4Net, Lab, Options, Release, Site};
 use model::{Cluster, EndpointKind, SshAuth, USUAL_KEY};
 
+use crate::render;
+
 /// What to do with a lab.
 #[derive(Debug, Args)]
 pub struct LabArgs {
@@ -148,7 +150,7 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
                 eprintln!("building the lab's root filesystem from Debian packages (about a minute, first use only)");
             }
             let lab = Lab::up(options)?;
-            if *json { print_json(&description(&lab)) } else { print_lab(&lab) }
+            if *json { render::json(&description(&lab)) } else { print_lab(&lab) }
         }
         Action::Exec { host, command } => {
             let argv: Vec<&str> = command.iter().map(String::as_str).collect();
@@ -244,7 +246,7 @@ fn print_lab(lab: &Lab) {
 fn print_status(lab: &Lab, json: bool) -> Result<(), Error> {
     let hosts = lab.status()?;
     if json {
-        print_json(&serde_json::json!({ "name": lab.name(), "subnet": lab.subnet(), "hosts": hosts }));
+        render::json(&serde_json::json!({ "name": lab.name(), "subnet": lab.subnet(), "hosts": hosts }));
         return Ok(());
     }
     for host in hosts {
@@ -258,8 +260,4 @@ fn print_status(lab: &Lab, json: bool) -> Result<(), Error> {
         println!("{}", line.trim_end());
     }
     Ok(())
-}
-
-fn print_json(value: &serde_json::Value) {
-    println!("{value:#}");
 }

@@ -37,7 +37,7 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             let (session, file) = terminal::open(&file, View::json(json), texts)?;
             let health = ops::status::health(&session, &file).await?;
             if json {
-                println!("{}", render::status::hosts_json(&health, texts));
+                render::status::json(&health.hosts, texts);
             } else {
                 render::status::hosts(&health, texts);
             }

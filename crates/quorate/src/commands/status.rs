@@ -17,7 +17,7 @@ pub async fn run(args: &StatusArgs, texts: &Texts) -> Result<ExitCode, Failure> 
         let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
         let health = ops::status::health_with_platform(&session, &file).await?;
         if args.json {
-            println!("{}", render::status::json(&health, texts));
+            render::status::json(&health, texts);
         } else {
             if args.watch {
                 // Home and clear: the next picture replaces the last.

@@ -86,7 +86,7 @@ pub fn findings(cluster: &Cluster, findings: &[Finding], texts: &Texts) {
     println!("{}", texts.get("preflight-summary", &arguments));
 }
 
-pub fn findings_json(findings: &[Finding], texts: &Texts) -> String {
+pub fn findings_json(findings: &[Finding], texts: &Texts) {
     let list: Vec<_> = findings
         .iter()
         .map(|f| {
@@ -96,7 +96,7 @@ pub fn findings_json(findings: &[Finding], texts: &Texts) -> String {
             })
         })
         .collect();
-    serde_json::to_string_pretty(&list).unwrap_or_default()
+    json(&list);
 }
 
 /// Prints a result for programs.

@@ -260,18 +260,11 @@ pub fn hosts(health: &Health, texts: &Texts) {
     }
 }
 
-/// The hosts for programs.
-pub fn hosts_json(health: &Health, texts: &Texts) -> String {
-    let mut value = serde_json::to_value(&health.hosts).unwrap_or_default();
-    add_messages(&mut value, texts);
-    serde_json::to_string_pretty(&value).unwrap_or_default()
-}
-
-/// The same for programs: the notes with their codes and their words.
-pub fn json(health: &Health, texts: &Texts) -> String {
+/// Prints the health, or a part of it, for programs: the notes with their codes and their words.
+pub fn json(health: &impl serde::Serialize, texts: &Texts) {
     let mut value = serde_json::to_value(health).unwrap_or_default();
     add_messages(&mut value, texts);
-    serde_json::to_string_pretty(&value).unwrap_or_default()
+    super::json(&value);
 }
 
 fn add_messages(value: &mut serde_json::Value, texts: &Texts) {

@@ -7,6 +7,7 @@ use wire::Note;
 use wire::registry::Uploads;
 
 use crate::call::{self, Call};
+use crate::fleet::comma_separated;
 use crate::link::Link;
 use crate::{Error, Fleet};
 
@@ -33,7 +34,7 @@ pub fn pair(cluster: &Cluster) -> Result<Vec<&Host>, Note> {
 /// Where it is none.
 pub fn member<'c>(cluster: &'c Cluster, name: &str) -> Result<&'c Host, Note> {
     let pair = pair(cluster)?;
-    let names = || pair.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
+    let names = || comma_separated(pair.iter().map(|host| &host.name));
     let unknown = || Note::new("bootstrap-no-member").with("host", name).with("hosts", names());
     pair.iter().find(|host| host.name.as_str() == name).copied().ok_or_else(unknown)
 }

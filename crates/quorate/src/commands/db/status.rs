@@ -101,11 +101,7 @@ pub async fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure
             println!("{}{text}", if number == 0 { "\n" } else { "" });
         }
     }
-    Ok(ExitCode::from(match state {
-        State::Healthy => exit::DONE,
-        State::Degraded => exit::DEGRADED,
-        State::Lost => exit::LOST,
-    }))
+    Ok(exit::of_state(state))
 }
 
 fn role(status: &Status, alone: &str, synchronous: bool, texts: &Texts) -> String {
