@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use host_system::{Error, store};
+use host_system::{Error, json_file, store};
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
 use wire::Note;
@@ -50,8 +50,7 @@ pub(super) fn noted<T>(
 
 /// Adds what was noted to what was seen of the database.
 pub(super) fn told(seen: ProbeResult) -> ProbeResult {
-    let noted = fs::read(file()).ok().and_then(|text| serde_json::from_slice::<Noted>(&text).ok());
-    match noted {
+    match json_file::read(file()) {
         Some(Noted { what, failed: Some(error), .. }) => {
             let note = Note::new("restore-failed").with("what", what).with_note("error", &error);
             seen.reading(RESTORE_FAILED, serde_json::to_string(&note).unwrap_or_default())

@@ -5,6 +5,7 @@ use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
 use components::agent_config::{Config, Replication, Writer};
+use host_system::json_file;
 use serde::Deserialize;
 use wire::database::replication::{AGENT_SOCKET, Ask, Status, Told};
 
@@ -22,13 +23,12 @@ pub fn replication() -> Option<Replication> {
     struct Part {
         replication: Option<Replication>,
     }
-    serde_json::from_slice::<Part>(&std::fs::read(components::AGENT_CONFIGURATION).ok()?).ok()?.replication
+    json_file::read::<Part>(components::AGENT_CONFIGURATION)?.replication
 }
 
 /// The Galera members in the cluster file's order, rotated so that this host is first. Empty on other hosts.
 pub(crate) fn galera_members() -> Vec<Writer> {
-    let text = std::fs::read(components::AGENT_CONFIGURATION).unwrap_or_default();
-    let Ok(Config { host, mut writers, .. }) = serde_json::from_slice(&text) else { return vec![] };
+    let Some(Config { host, mut writers, .. }) = json_file::read(components::AGENT_CONFIGURATION) else { return vec![] };
     let Some(own) = writers.iter().position(|member| member.name == host) else { return vec![] };
     writers.rotate_left(own);
     writers

@@ -3,8 +3,6 @@
 //!
 //! Each act may be begun again after it was cut off at any point: it looks first how far the last one came.
 
-use std::fs;
-use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::thread;
@@ -12,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use host_system::Error;
 use host_system::resources::{file, unit};
+use host_system::store::remove_if_present;
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
@@ -32,14 +31,7 @@ pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result
     change_in(&components::etcd_access(through), (components::ETCD_UNITS[0], super::data()), name, change)?;
     // With the data that it was kept from others for, the reason has gone.
     let opens = matches!(change, EtcdChange::Open | EtcdChange::Join { .. } | EtcdChange::SetAside { restored: false });
-    if opens { remove(Path::new(components::ETCD_LOCAL_ONLY)) } else { Ok(()) }
-}
-
-fn remove(path: &Path) -> Result<(), Error> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != ErrorKind::NotFound => Err(Error::file("cannot remove", path)(error)),
-        _ => Ok(()),
-    }
+    if opens { remove_if_present(Path::new(components::ETCD_LOCAL_ONLY)) } else { Ok(()) }
 }
 
 /// A new member tells systemd that it has started only when it has everything, which may take longer than any other start.
@@ -47,7 +39,7 @@ fn allow_for_catching_up(unit: &str, allowed: bool) -> Result<(), Error> {
     let path = Path::new("/run/systemd/system").join(format!("{unit}.d/zz-quorate-join.conf"));
     unit::note_change()?;
     let longer = format!("[Service]\nTimeoutStartSec={}\n", CATCH_UP.as_secs());
-    if allowed { file::write_flag(&path, &longer) } else { remove(&path) }
+    if allowed { file::write_flag(&path, &longer) } else { remove_if_present(&path) }
 }
 
 /// The same in Kubernetes' etcd.
@@ -85,7 +77,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
         EtcdChange::Forget { prefix } => repeat(name, PATIENCE, || client.delete_all(prefix, soon())),
         EtcdChange::Disarm => repeat(name, PATIENCE, || client.disarm_corrupt(soon())),
         EtcdChange::Open => Ok(()),
-        EtcdChange::AcceptDamaged => remove(&data.join(components::ETCD_DAMAGE_MARKER)),
+        EtcdChange::AcceptDamaged => remove_if_present(&data.join(components::ETCD_DAMAGE_MARKER)),
         EtcdChange::Leave { peer_url } => repeat(name, PATIENCE, || {
             let members = client.members(soon())?;
             let leaves = |m: &&EtcdMember| {

@@ -147,10 +147,8 @@ pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
 }
 
 pub fn drop_kept() -> Result<SnapshotReply, Error> {
-    match fs::remove_file(place()) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::file("cannot remove", place())(error)),
-        _ => Ok(SnapshotReply::Dropped),
-    }
+    host_system::store::remove_if_present(&place())?;
+    Ok(SnapshotReply::Dropped)
 }
 
 /// etcd may hold the secrets of whole platforms.

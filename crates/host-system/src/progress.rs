@@ -7,7 +7,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use wire::{ADDRESSES_FILE, Begun, GENERATION_FILE, Progress, STATE_DIR};
 
-use crate::store::{Store, replace};
+use crate::store::{Store, remove_if_present, replace};
 use crate::{Error, clock, journal, lock};
 
 const BEGUN: &str = "begun.json";
@@ -30,11 +30,7 @@ pub fn end(store: &Store, generation: Option<u64>) -> Result<(), Error> {
         // The agent has an account of its own.
         replace(&store.root().join(GENERATION_FILE), format!("{generation}\n").as_bytes(), 0o644)?;
     }
-    let path = store.root().join(BEGUN);
-    match fs::remove_file(&path) {
-        Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(Error::file("cannot remove", path)(e)),
-        _ => Ok(()),
-    }
+    remove_if_present(&store.root().join(BEGUN))
 }
 
 /// Notes that this host knows who holds which address by the file of this generation.

@@ -276,6 +276,14 @@ pub fn replace_with(
     Ok(())
 }
 
+/// Removes a file. A missing file is not an error.
+pub fn remove_if_present(path: &Path) -> Result<(), Error> {
+    match fs::remove_file(path) {
+        Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(Error::file("cannot remove", path)(e)),
+        _ => Ok(()),
+    }
+}
+
 /// Lower-case hexadecimal.
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|b| format!("{b:02x}")).collect()

@@ -2,10 +2,9 @@
 //! directory, so it survives restarts and disappears with a full state transfer.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use host_system::{Error, store};
+use host_system::{Error, json_file};
 use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::database::replication::{GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED};
@@ -48,7 +47,7 @@ pub struct Divergence {
 
 impl Divergence {
     pub fn read() -> Self {
-        serde_json::from_slice(&fs::read(path()).unwrap_or_default()).unwrap_or_default()
+        json_file::read(path()).unwrap_or_default()
     }
 
     /// Reads the record anew for each change: a state transfer or a concurrent comparison may have replaced it.
@@ -59,7 +58,7 @@ impl Divergence {
         if after == before {
             return Ok(());
         }
-        store::replace(&path(), &serde_json::to_vec(&after).unwrap_or_default(), 0o644)
+        json_file::publish(path(), &after)
     }
 
     /// Only agreement with a majority lifts a verdict. A peer that stops voting does not.

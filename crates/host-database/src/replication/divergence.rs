@@ -3,10 +3,9 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::ErrorKind;
 use std::path::Path;
 
-use host_system::{Error, store};
+use host_system::{Error, json_file, store};
 use wire::Note;
 use wire::database::replication::{ERRANT, ROWS_DIFFER};
 
@@ -31,21 +30,17 @@ pub(super) fn record_errant(data: &Path, gtid: &str) -> Result<(), Error> {
 
 /// The tables that are known to differ.
 pub(super) fn tables(data: &Path) -> BTreeSet<String> {
-    serde_json::from_slice(&fs::read(data.join(TABLES_MARKER)).unwrap_or_default()).unwrap_or_default()
+    json_file::read(data.join(TABLES_MARKER)).unwrap_or_default()
 }
 
 pub(super) fn record_tables(data: &Path, tables: &BTreeSet<String>) -> Result<(), Error> {
     let path = data.join(TABLES_MARKER);
-    if tables.is_empty() {
-        remove(&path)
-    } else {
-        store::replace(&path, &serde_json::to_vec(tables).unwrap_or_default(), 0o644)
-    }
+    if tables.is_empty() { store::remove_if_present(&path) } else { json_file::publish(&path, tables) }
 }
 
 /// A promoted replica's data is the new reference.
 pub(super) fn clear(data: &Path) -> Result<(), Error> {
-    [ERRANT_MARKER, TABLES_MARKER].iter().try_for_each(|marker| remove(&data.join(marker)))
+    [ERRANT_MARKER, TABLES_MARKER].iter().try_for_each(|marker| store::remove_if_present(&data.join(marker)))
 }
 
 pub(super) fn note(data: &Path, host: &str) -> Option<Note> {
@@ -54,11 +49,4 @@ pub(super) fn note(data: &Path, host: &str) -> Option<Note> {
     }
     let names = || net::tame(&Vec::from_iter(tables(data)).join(", "));
     rows_differ(data).then(|| Note::new(ROWS_DIFFER).with("host", host).with("tables", names()))
-}
-
-fn remove(path: &Path) -> Result<(), Error> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != ErrorKind::NotFound => Err(Error::file("cannot remove", path)(error)),
-        _ => Ok(()),
-    }
 }

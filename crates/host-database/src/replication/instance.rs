@@ -50,7 +50,7 @@ pub fn random() -> Result<String, Error> {
     let mut bytes = [0u8; 8];
     let read = rustix::rand::getrandom(&mut bytes, rustix::rand::GetRandomFlags::empty());
     read.map_err(|e| Error::file("reading random bytes for", FILE)(io::Error::from(e)))?;
-    Ok(bytes.iter().map(|b| format!("{b:02x}")).collect())
+    Ok(host_system::store::hex(&bytes))
 }
 
 #[cfg(test)]

@@ -70,10 +70,7 @@ pub fn disarm(id: &str) -> Result<(), Error> {
     }
     command::run("systemctl", &stop, SHORT)?;
     for path in [Path::new(AT_BOOT).join(&service), Path::new(UNITS).join(&service)] {
-        match fs::remove_file(&path) {
-            Err(e) if e.kind() != ErrorKind::NotFound => return Err(Error::file("cannot remove", &path)(e)),
-            _ => {}
-        }
+        store::remove_if_present(&path)?;
     }
     command::run("systemctl", &["reset-failed", "--", &timer, &service], SHORT)?;
     let left = |unit: &String| !(runs_here && *unit == service);
