@@ -28,7 +28,9 @@ pub fn replication() -> Option<Replication> {
 
 /// The Galera members in the cluster file's order, rotated so that this host is first. Empty on other hosts.
 pub(crate) fn galera_members() -> Vec<Writer> {
-    let Some(Config { host, mut writers, .. }) = json_file::read(components::AGENT_CONFIGURATION) else { return vec![] };
+    let Some(Config { host, mut writers, .. }) = json_file::read(components::AGENT_CONFIGURATION) else {
+        return vec![];
+    };
     let Some(own) = writers.iter().position(|member| member.name == host) else { return vec![] };
     writers.rotate_left(own);
     writers
