@@ -7,7 +7,7 @@ use std::time::Duration;
 use messages::Texts;
 use model::{Cluster, Host, HostName};
 use ops::secrets::{LocalSecrets, read_local};
-use ops::{Failure, Session};
+use ops::{ClusterFile, Failure, Session};
 use planner::preflight::{self, Room, Severity};
 use runner::Fleet;
 use runner::engines::Source;
@@ -21,8 +21,8 @@ use crate::{exit, render};
 /// Looks that listen to the segment take a good second.
 const LIMIT: Duration = Duration::from_secs(20);
 
-pub async fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let ended = check(args, texts).await;
+pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let ended = check(args, texts);
     if let Err(failure) = &ended
         && args.json
     {
@@ -31,42 +31,49 @@ pub async fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     ended
 }
 
-async fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, mut file) = terminal::open(&args.file, View::json(args.json), texts)?;
     // An image that the file names is read as well; where it is somewhere else, hosts may have it all the same.
     let source = ops::engines::source(&session, args.engines.as_deref(), &file.path, &mut file.cluster)?;
-    let (room, elsewhere) = match &source {
-        Some(Source::Image(carried)) => (Some(Room { digest: &carried.image.digest, bytes: carried.bytes }), None),
-        Some(Source::Elsewhere(note)) => (None, Some(note.clone())),
-        Some(Source::Packages) | None => (None, None),
-    };
-    if let Some(note) = elsewhere.as_ref().filter(|_| !args.hosts) {
+    if args.hosts {
+        return terminal::block_on(check_hosts(args, &session, file, source, texts));
+    }
+    if let Some(Source::Elsewhere(note)) = &source {
         render::warning(note, texts);
     }
     let image = if let Some(Source::Image(carried)) = &source { Some(&carried.image) } else { None };
-    if !args.hosts {
-        let (refused, mut foreseen) = foreseen(&session, &file.cluster, texts);
-        let left_out =
-            image.map(|image| components::installed::left_out(&file.cluster, image)).filter(|names| !names.is_empty());
-        foreseen.extend(left_out.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
-        if args.json {
-            let mut right = serde_json::json!({ "cluster": file.cluster.name, "hosts": file.cluster.hosts.len() });
-            let warnings = [render::file::warnings(&file.cluster, texts), foreseen].concat();
-            if !warnings.is_empty() {
-                right["warnings"] = warnings.into();
-            }
-            println!("{right}");
-        } else if refused {
-            render::file::show_warnings(&foreseen, texts);
-            println!("{}", texts.get("file-not-deployable", &[("cluster", file.cluster.name.clone())]));
-        } else {
-            render::file::show_warnings(&foreseen, texts);
-            render::file_is_right(&file.cluster, texts);
-            render::next::step("next-check", &args.file.file, texts);
+    let (refused, mut foreseen) = foreseen(&session, &file.cluster, texts);
+    let left_out =
+        image.map(|image| components::installed::left_out(&file.cluster, image)).filter(|names| !names.is_empty());
+    foreseen.extend(left_out.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
+    if args.json {
+        let mut right = serde_json::json!({ "cluster": file.cluster.name, "hosts": file.cluster.hosts.len() });
+        let warnings = [render::file::warnings(&file.cluster, texts), foreseen].concat();
+        if !warnings.is_empty() {
+            right["warnings"] = warnings.into();
         }
-        return Ok(ExitCode::SUCCESS);
+        println!("{right}");
+    } else if refused {
+        render::file::show_warnings(&foreseen, texts);
+        println!("{}", texts.get("file-not-deployable", &[("cluster", file.cluster.name.clone())]));
+    } else {
+        render::file::show_warnings(&foreseen, texts);
+        render::file_is_right(&file.cluster, texts);
+        render::next::step("next-check", &args.file.file, texts);
     }
-    let secrets = LocalSecrets::read(&session, &file.cluster)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn check_hosts(
+    args: &CheckArgs,
+    session: &Session,
+    mut file: ClusterFile,
+    source: Option<Source>,
+    texts: &Texts,
+) -> Result<ExitCode, Failure> {
+    let carried = if let Some(Source::Image(carried)) = &source { Some(carried) } else { None };
+    let room = carried.map(|carried| Room { digest: &carried.image.digest, bytes: carried.bytes });
+    let secrets = LocalSecrets::read(session, &file.cluster)?;
     let mut fleet = session.connect(&file).await?;
     let passwords = secrets.complete(&mut fleet).await?;
     if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
@@ -78,17 +85,18 @@ async fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let besides = |_: &_| room.into_iter().flat_map(Room::queries).collect();
     let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, besides).await;
     let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
-    if let Some(note) = elsewhere {
+    if let Some(Source::Elsewhere(note)) = &source {
         let held = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
         let severity = if held { Severity::Info } else { Severity::Error };
-        findings.push(preflight::Finding { severity, host: None, note });
+        findings.push(preflight::Finding { severity, host: None, note: note.clone() });
     }
     findings.extend(room.into_iter().flat_map(|room| room.findings(&facts)));
     let state = runner::state::newest(&facts);
     runner::remember_if_current(&file.directory, &file.text, state);
     let remembered =
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
-    findings.extend(image.or(remembered).into_iter().flat_map(|image| preflight::unsupplied(cluster, &facts, image)));
+    let image = carried.map(|carried| &carried.image).or(remembered);
+    findings.extend(image.into_iter().flat_map(|image| preflight::unsupplied(cluster, &facts, image)));
     findings.sort_by_key(|f| f.severity);
     let worst = findings.iter().map(|f| f.severity).min();
     if args.json {
