@@ -257,6 +257,11 @@ impl Texts {
             "watch" => return self.find(&format!("watch-{code}"), &[]),
             "capability" if services_only => return Some(self.capability(code)),
             "component" if code.starts_with("service/") => return Some(self.subject(code)),
+            // The operating system's own text is English. One with a prefix, such as a path, is left as it is.
+            "error" if code.ends_with(')') && !code.contains(':') => {
+                return self
+                    .find(&format!("os-error-{}", code.rsplit_once("(os error ")?.1.trim_end_matches(')')), &[]);
+            }
             "why" => "reason",
             "capability" | "component" | "error" | "verb" => argument,
             _ => return None,
@@ -373,6 +378,13 @@ mod tests {
                 assert_eq!(text.contains("apt-get"), packages, "{text}");
             }
         }
+    }
+
+    #[test]
+    fn common_errors_of_the_operating_system_are_translated() {
+        let note = Note::new("file-unreadable").with("path", "a").with("error", std::io::Error::from_raw_os_error(2));
+        assert!(Texts::choose(Some("en")).note(&note).contains("No such file"));
+        assert!(Texts::choose(Some("zh")).note(&note).contains("文件或目录不存在（os error 2）"));
     }
 
     #[test]

@@ -43,3 +43,10 @@ verb-reload-or-restart = 重新加载或重启
 
 error-no-answer-in-time = 请求超时
 error-no-connection-in-time = 连接超时
+
+os-error-2 = 文件或目录不存在（os error 2）
+os-error-13 = 权限不足（os error 13）
+os-error-20 = 不是目录（os error 20）
+os-error-21 = 是一个目录（os error 21）
+os-error-28 = 磁盘空间不足（os error 28）
+os-error-30 = 文件系统只读（os error 30）
