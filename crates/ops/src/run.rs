@@ -109,6 +109,8 @@ pub(crate) struct Mode {
     pub push_follows: bool,
     /// The workflow rotates the CAs after this run, or explains why it cannot.
     pub rotation_follows: bool,
+    /// A plain `apply` cannot resume this run, so the workflow gives its own advice.
+    pub explains_resumption: bool,
 }
 
 impl Mode {
@@ -140,7 +142,7 @@ pub(crate) async fn run(
         report
     };
     let mut report = session.phase(Phase::Run, locked).await?;
-    let explains_resumption = mode.renew.is_of_authorities();
+    let explains_resumption = mode.explains_resumption || mode.renew.is_of_authorities();
     if report.declined && session.is_cancelled() {
         if !explains_resumption {
             session.report(Level::Progress, Note::new("apply-stopped-before"));

@@ -49,7 +49,7 @@ note-restore-load-warning =
 note-restore-replace-warning =
     { $backup } will be restored into a scratch instance ({ $until }), and the live database will be backed up. The restored { $schema } then replaces the live { $under }, which is DROPPED.
     Applications see either the current or the restored { $under }, never a mixture. Stop them first: writes made in the meantime survive only in the new backup and the binary logs that follow it.
-restore-question = Continue? (yes/no)
+restore-question = Continue? [y/N]
 files-list-empty = There are no shared storage backups yet. Create one with `quorate storage backup`.
 files-verified = verified by reading it back; files and directories: { $entries }
 files-restored = { $backup } was restored to { $path } on { $host }. Other files were not modified. Move the files you need into place, and delete the rest

@@ -135,4 +135,4 @@ note-db-failover-warning =
     Promoting { $host } (log position { $log }) permanently discards every acknowledged write that it is missing. Unresponsive hosts: { $silent }.
     To avoid data loss, bring { $primary } or a synchronous replica online instead; the database then recovers automatically.
 note-db-reinit-warning = The data on { $host } will be replaced with a copy from the primary. The current data is kept as .quorate-old in the data directory until the next reinitialization.
-db-go-on = Continue? (yes/no)
+db-go-on = Continue? [y/N]

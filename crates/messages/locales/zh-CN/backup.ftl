@@ -49,7 +49,7 @@ note-restore-load-warning =
 note-restore-replace-warning =
     { $backup } 将恢复到临时实例（{ $until }），并对全部线上数据重新备份一次。随后，所恢复备份中的 { $schema } 取代线上的库 { $under }，后者被**删除**。
     在此之前应用看到的是原来的 { $under }，之后是恢复后的，绝不会混杂。其间写入的内容只留在那次新备份及其后的二进制日志中：请先停止应用。
-restore-question = 继续吗？（yes/no）
+restore-question = 继续吗？[y/N]
 files-list-empty = 还没有共享存储备份。`quorate storage backup` 可立即备份。
 files-verified = 已完整读回；文件和目录数：{ $entries }
 files-restored = { $backup } 已恢复到 { $path }（{ $host } 上的路径）。其他文件均未改动：请把需要的移回原处，再删除其余内容

@@ -132,4 +132,4 @@ note-db-failover-warning =
     把 { $host } 提升为主库（其日志止于 { $log }）会永久丢失它缺少的所有已确认写入。无响应的主机：{ $silent }。
     也可以恢复 { $primary } 或同步从库：这样不会丢失任何数据，数据库随后自动恢复。
 note-db-reinit-warning = { $host } 上的数据将被主库数据的副本替换。现有数据会保留在数据目录的 .quorate-old 中，直到下一次替换。
-db-go-on = 继续吗？（是/否，yes/no）
+db-go-on = 继续吗？[y/N]

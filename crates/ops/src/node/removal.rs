@@ -3,7 +3,6 @@
 use model::HostName;
 use planner::leave::{NOT_JOINED, joining};
 use runner::Report;
-use runner::renew::Renew;
 use serde::Serialize;
 use wire::{Note, code};
 
@@ -84,7 +83,8 @@ async fn copy_image(removal: &Removal<'_>) -> Result<(), Failure> {
 async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead: bool) -> Result<(), Failure> {
     let options = &mut removal.request.options.run;
     let options = RunOptions { from_generation: options.from_generation.take(), ..options.clone() };
-    let report = run::run(removal.request.session, transition, &options, Mode::confirmed(Renew::Nothing)).await?;
+    let mode = Mode { approval: Approval::Given, explains_resumption: true, ..Mode::default() };
+    let report = run::run(removal.request.session, transition, &options, mode).await?;
     let cancelled = report.as_ref().is_none_or(|report| report.stopped);
     if cancelled || report.is_none_or(|report| !report.complete()) {
         let successors = removal.hosts.iter().filter_map(|host| Some(&transition.cluster.successor(host)?.name));

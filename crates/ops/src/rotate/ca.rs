@@ -135,10 +135,16 @@ impl<'a> CaRotation<'a> {
         };
         let unfinished = |cancelled| Failure::incomplete(cancelled, Note::new("authority-unfinished"));
         for (number, title) in titles.into_iter().enumerate().skip(first) {
+            if !session.is_cancelled() {
+                refuse_foreign_members(session, file).await?;
+            }
+            // Nothing is pending yet, unless a removal has made the rotation necessary.
+            if number == 0 && self.phase == Some(Phase::Settled) && self.cause != Cause::Removal {
+                session.checkpoint()?;
+            }
             if session.is_cancelled() {
                 return Err(unfinished(true));
             }
-            refuse_foreign_members(session, file).await?;
             session.report(Level::Paragraph, title);
             let renew = if number == first { self.first_run() } else { self.next_phase() };
             let report = run::run(session, file, &RunOptions::default(), Mode::confirmed(renew)).await?;

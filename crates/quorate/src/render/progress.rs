@@ -44,13 +44,8 @@ impl Progress {
         self.total.finish_and_clear();
     }
 
-    /// The terminal writes `^C` behind the last line, which is full, and so moves all lines up by one: back again, before
-    /// anything else is drawn.
-    pub fn after_ctrl_c(&self) {
-        let drawn = self.shown && self.terminal && self.total.length().is_some_and(|steps| steps > 0);
-        if drawn && std::io::IsTerminal::is_terminal(&std::io::stdin()) {
-            eprint!("\r\x1b[K\x1b[A");
-        }
+    pub fn is_drawn(&self) -> bool {
+        self.shown && self.total.length().is_some_and(|steps| steps > 0)
     }
 
     /// The operator wants to stop: says what happens now.

@@ -1,5 +1,6 @@
 //! Shows the events of a workflow, with a progress indicator for the current phase.
 
+use std::io::IsTerminal;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use indicatif::{ProgressBar, ProgressStyle};
@@ -22,6 +23,8 @@ pub struct Display {
 struct State {
     /// Outermost first.
     phases: Vec<Phase>,
+    /// Whether any phase that [handles Ctrl-C](handles_ctrl_c) has begun.
+    needs_orderly_end: bool,
     steps: Option<Progress>,
     backup: Option<BackupProgress>,
     push: Option<ProgressBar>,
@@ -110,8 +113,18 @@ impl Display {
         }
     }
 
+    pub fn needs_orderly_end(&self) -> bool {
+        self.state().needs_orderly_end
+    }
+
+    /// The terminal echoes `^C` behind the last line of an indicator, which is full, and so moves all lines up by one. This
+    /// moves the cursor back before anything else is drawn.
     pub fn after_ctrl_c(&self) {
-        self.state().steps.iter().for_each(Progress::after_ctrl_c);
+        let state = self.state();
+        let drawn = state.backup.is_some() || state.steps.as_ref().is_some_and(Progress::is_drawn);
+        if drawn && std::io::stdin().is_terminal() && std::io::stderr().is_terminal() {
+            eprint!("\r\x1b[K\x1b[A");
+        }
     }
 
     /// Removes all progress indicators.
@@ -126,6 +139,7 @@ impl Display {
 impl State {
     fn start(&mut self, phase: &Phase, json: bool) {
         self.phases.push(phase.clone());
+        self.needs_orderly_end |= handles_ctrl_c(phase);
         match phase {
             Phase::Run => self.steps = Some(Progress::new(!json)),
             Phase::Execute { steps } => self.steps.iter().for_each(|progress| progress.begin(*steps)),

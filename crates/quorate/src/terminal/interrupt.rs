@@ -1,5 +1,5 @@
-//! Ctrl-C during a workflow. At a question it is a no. Otherwise the first one cancels the workflow, and the second one
-//! exits at once; the next run then resumes. The pager handles its own.
+//! Ctrl-C during a workflow. At a question it cancels the workflow. So does the first one after a phase that needs an
+//! orderly end has begun. Any other exits at once; the next run then resumes. The pager handles its own.
 
 use std::sync::{Arc, Mutex, Once, PoisonError, mpsc};
 use std::time::{Duration, Instant};
@@ -46,7 +46,7 @@ impl Interrupt {
         answer
     }
 
-    /// Handles Ctrl-C from now on. Until then it kills the process, which has changed nothing that needs an orderly end.
+    /// Handles Ctrl-C from now on.
     pub fn listen(self: &Arc<Self>, display: &Arc<Display>) {
         self.listening.call_once(|| {
             if let Ok(signals) = signal(SignalKind::interrupt()) {
@@ -62,11 +62,11 @@ impl Interrupt {
                 continue;
             }
             display.after_ctrl_c();
-            if self.cancellation.is_cancelled() {
+            let asker = self.swap_asker(None);
+            if self.cancellation.is_cancelled() || (asker.is_none() && !display.needs_orderly_end()) {
                 display.clear();
                 std::process::exit(i32::from(exit::INTERRUPTED));
             }
-            let asker = self.swap_asker(None);
             match asker {
                 Some(_) => eprintln!(),
                 None => display.announce_stop(),

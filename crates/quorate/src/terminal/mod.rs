@@ -97,6 +97,7 @@ impl Terminal {
             Question::InjectFaults => texts.plain("drill-question"),
             Question::RootDistributed => texts.plain("authority-hand-out-question"),
         };
+        self.interrupt.listen(&self.display);
         while let Some(answer) = self.interrupt.ask(text.clone()) {
             match (question, preview.sections.first()) {
                 (Question::ExecutePlan, Some(Section::Plan { plan, .. }))
