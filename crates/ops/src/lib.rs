@@ -6,8 +6,9 @@
 //! upgrade, are phases of the workflow, so no front end can omit them by accident.
 //!
 //! This crate never prints, prompts, handles signals or builds a runtime. It needs a multi-threaded Tokio runtime.
-//! To stop a workflow, call [`Session::cancel`] and keep awaiting it: it ends at the next safe point, and its failure
-//! says how to resume. Dropping its future is like killing the CLI: the hosts finish their steps and release the lock.
+//! To stop a workflow, cancel the token given to [`Session::new`] and keep awaiting it: it ends at the next safe point,
+//! and its failure says how to resume. Workflows without phases, such as a switchover or entering maintenance, run to
+//! their end once started. Dropping a future is like killing the CLI: the hosts finish their steps and release the lock.
 
 pub mod apply;
 pub mod backup;

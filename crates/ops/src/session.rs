@@ -73,16 +73,11 @@ pub struct Session {
 }
 
 impl Session {
-    /// Cancelling the token has the same effect as [`Self::cancel`].
+    /// Cancelling the token stops the workflow at its next safe point; see [`Phase`].
     pub fn new(settings: Settings, frontend: Arc<dyn Frontend>, cancellation: CancellationToken) -> Self {
         // For probes from this machine. It is no error if the front end has installed a provider already.
         let _ = rustls::crypto::ring::default_provider().install_default();
         Self { settings: Arc::new(settings), frontend, cancellation, secrets: Arc::default(), warnings: Arc::default() }
-    }
-
-    /// Stops the workflow at its next safe point; see [`Phase`].
-    pub fn cancel(&self) {
-        self.cancellation.cancel();
     }
 
     pub fn is_cancelled(&self) -> bool {
