@@ -30,6 +30,7 @@ pub mod service;
 pub mod singleton;
 pub mod state;
 pub mod storage;
+pub mod text;
 pub mod watchdog;
 
 pub use backup::{BackupReply, BackupRequest};
