@@ -3,7 +3,7 @@
 //!
 //! Background threads look (`database`, `checks`) and put what they saw on the [`board`]; the [`server`] only reads
 //! the board, and an answer that has grown old is a "no". [`election`] decides, without I/O, which database may be
-//! written. [`ask`] is the other end, for keepalived's scripts.
+//! written. [`ask`] is the other end, for keepalived's scripts. `history` records what happens, and nothing else depends on it.
 
 mod ask;
 mod board;
@@ -14,6 +14,7 @@ mod config;
 mod database;
 pub mod election;
 mod grants;
+mod history;
 mod metrics;
 mod port;
 mod reach;
@@ -29,11 +30,10 @@ mod worker;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use host_system::clock;
-
 pub use ask::ask;
 pub use board::{Answer, Board, Verdict};
 pub use components::agent_config::Config;
+use host_system::clock;
 pub use routes::router;
 
 /// Where a host's agent finds its configuration.
@@ -67,12 +67,13 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     checks::start("others", &config.others, checks::METRIC, &board)?;
     reach::start(&config, &board)?;
     witness::start(&config)?;
+    let history = history::start(&config.host, &board);
     // Its answers come from memory: one thread is enough, and nothing that could hang runs on it.
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(|source| Error::Start { what: "its server", source })?;
-    let served = runtime.block_on(server::serve(config.listen, kept, router(board)));
+    let served = runtime.block_on(server::serve(config.listen, kept, router(board), history));
     // What still hangs in a call must not keep the process.
     runtime.shutdown_background();
     served.map_err(|source| Error::Start { what: "its signal handlers", source })

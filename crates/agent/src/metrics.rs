@@ -11,7 +11,7 @@ use wire::{AWAITED, ProbeReport};
 use crate::board::{Answer, Board};
 
 /// What was seen longer ago than this, in milliseconds, says nothing any more: several times what the slowest look takes.
-const STALE_MS: u64 = 10_000;
+pub const STALE_MS: u64 = 10_000;
 
 /// Maintenance that nobody ended holds no alert for longer.
 const LONGEST_MS: i64 = 24 * 3600 * 1000;

@@ -18,6 +18,11 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 
+/// Takes the TLS connections, with which agents exchange the history. Sharing the port spares sites a firewall change.
+pub type Handoff = tokio::sync::mpsc::Sender<std::net::TcpStream>;
+
+/// The first byte of a TLS connection, which no HTTP request begins with.
+const TLS_HANDSHAKE: u8 = 0x16;
 const CONNECTIONS: u32 = 512;
 /// For a request's head to arrive.
 const HEAD: Duration = Duration::from_secs(1);
@@ -29,7 +34,12 @@ const AGAIN: Duration = Duration::from_millis(200);
 const LAST_WORDS: Duration = Duration::from_millis(500);
 
 /// Serves on `listen` and on the loopback address until SIGTERM or SIGINT. `kept` listens on the first already.
-pub async fn serve(listen: SocketAddr, mut kept: Option<std::net::TcpListener>, router: Router) -> io::Result<()> {
+pub async fn serve(
+    listen: SocketAddr,
+    mut kept: Option<std::net::TcpListener>,
+    router: Router,
+    tls: Handoff,
+) -> io::Result<()> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut addresses = vec![listen];
@@ -51,7 +61,7 @@ pub async fn serve(listen: SocketAddr, mut kept: Option<std::net::TcpListener>, 
                 }
                 listener
             };
-            (tokio::spawn(door(listener, router.clone(), Arc::clone(&places))), places)
+            (tokio::spawn(door(listener, router.clone(), tls.clone(), Arc::clone(&places))), places)
         })
         .collect();
     tokio::select! {
@@ -72,16 +82,16 @@ pub async fn serve(listen: SocketAddr, mut kept: Option<std::net::TcpListener>, 
 }
 
 /// Accepts on one address, for ever.
-async fn door(listener: impl Future<Output = TcpListener>, router: Router, places: Arc<Semaphore>) {
+async fn door(listener: impl Future<Output = TcpListener>, router: Router, tls: Handoff, places: Arc<Semaphore>) {
     let listener = listener.await;
     loop {
         // The place comes first: without one, clients wait in the kernel's queue.
         let Ok(place) = Arc::clone(&places).acquire_owned().await else { return };
         match listener.accept().await {
             Ok((stream, _)) => {
-                let router = router.clone();
+                let (router, tls) = (router.clone(), tls.clone());
                 tokio::spawn(async move {
-                    let _ = timeout(WHOLE, answer(stream, router)).await;
+                    let _ = timeout(WHOLE, answer(stream, router, tls)).await;
                     drop(place);
                 });
             }
@@ -110,8 +120,17 @@ async fn bind(address: SocketAddr) -> TcpListener {
     }
 }
 
-async fn answer(stream: TcpStream, router: Router) -> Result<(), hyper::Error> {
+async fn answer(stream: TcpStream, router: Router, tls: Handoff) -> Result<(), hyper::Error> {
     let _ = stream.set_nodelay(true);
+    let mut first = [0];
+    if !matches!(timeout(HEAD, stream.peek(&mut first)).await, Ok(Ok(1))) {
+        return Ok(());
+    }
+    if first == [TLS_HANDSHAKE] {
+        // Never waits: if the receiver is busy or gone, the connection is closed.
+        let _ = stream.into_std().map(|stream| tls.try_send(stream));
+        return Ok(());
+    }
     http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(HEAD)

@@ -12,7 +12,12 @@ use crate::router;
 fn server(board: &Arc<Board>, places: usize) -> (tokio::runtime::Runtime, SocketAddr) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    runtime.spawn(door(bind(free), router(Arc::clone(board)), Arc::new(Semaphore::new(places))));
+    runtime.spawn(door(
+        bind(free),
+        router(Arc::clone(board)),
+        tokio::sync::mpsc::channel(1).0,
+        Arc::new(Semaphore::new(places)),
+    ));
     let deadline = Instant::now() + Duration::from_secs(5);
     while Client::connect(free).is_err() && Instant::now() < deadline {
         std::thread::sleep(Duration::from_millis(5));

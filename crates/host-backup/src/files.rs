@@ -111,6 +111,7 @@ pub(super) fn take(
     if let Some(verified) = &verified {
         target.put(&object(&new, VERIFIED), &serde_json::to_vec(verified).unwrap_or_default())?;
     }
+    super::record(Note::new("history-files-backup").with("name", new.name()));
     progress::stage("remove");
     for old in self::present(context)?.outdated(context.config.keep, own(context), now_s()) {
         [VERIFIED, ARCHIVE].iter().try_for_each(|kind| target.remove(&object(&old, kind)))?;

@@ -38,19 +38,17 @@ mod target;
 mod timers;
 mod whose;
 
-use host_system::Error;
-use wire::backup::{BackupReply, BackupRequest};
-use wire::etcd::snapshot::Of;
-
 pub(crate) use catch_up::is_diverged;
+use context::Context;
 pub use files::StalenessCheck;
+use host_system::Error;
 pub use snapshots::{open as open_snapshot, open_authorities};
 pub use staged::{seen as loads_cut_off, under_way as load_under_way};
 pub(crate) use status::inherit as inherit_status;
 pub(crate) use target::absent;
 pub use timers::{files_here, ship_here, snapshots_here, take_here};
-
-use context::Context;
+use wire::backup::{BackupReply, BackupRequest};
+use wire::etcd::snapshot::Of;
 
 /// Does what the operator's program asks; `alone` tells whether that has gone meanwhile.
 pub fn answer(
@@ -123,6 +121,11 @@ pub fn answer(
         // Answered above, before anything is read.
         BackupRequest::Progress => progress::read(),
     })
+}
+
+/// Adds a completed backup to the history. Failures get there through the probe.
+fn record(note: wire::Note) {
+    host_system::history::notice(wire::history::Topic::Backup, Some("backup"), note);
 }
 
 fn now_s() -> i64 {

@@ -82,6 +82,7 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     if has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_bootstrapped()) {
         sealing::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
     }
+    super::record(Note::new("history-snapshot").with("name", new.name()));
     for old in outdated(config.keep, &present, cluster, now_s) {
         if has_kubernetes && has_authorities(context, old)? {
             context.target.remove(&old.authorities())?;

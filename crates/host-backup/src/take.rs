@@ -1,9 +1,8 @@
 //! Making a backup: mariabackup's stream, compressed and encrypted on its way, straight to the target.
 
-use std::fs;
-use std::io;
 use std::path::Path;
 use std::process::Stdio;
+use std::{fs, io};
 
 use backup::BackupName;
 use backup::seal::Sealer;
@@ -34,6 +33,7 @@ pub(super) fn take(
         listed.verified = Some(verify(context, &name.to_string(), identity)?);
         whose::adopt(context, identity)?;
     }
+    super::record(Note::new("history-database-backup").with("name", &name));
     progress::stage("remove");
     Ok((listed, tidy(context, identity.is_some())?))
 }

@@ -9,6 +9,7 @@ mod difference;
 pub mod disk;
 mod error;
 pub mod firewall;
+pub mod history;
 pub mod image;
 pub mod journal;
 pub mod json_file;

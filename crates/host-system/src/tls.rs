@@ -1,14 +1,17 @@
 //! Mutual TLS between agents. Each side presents a certificate of the cluster that contains its own address.
 
 use std::net::IpAddr;
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use rustls::client::verify_server_name;
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
+use rustls::time_provider::TimeProvider;
 use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig, ServerConnection};
 
 use crate::Error;
@@ -49,6 +52,25 @@ impl Trust {
         ClientConnection::new(Arc::new(config), ServerName::from(from)).map_err(damaged)
     }
 
+    /// The server side of connections that must also work on a host whose clock is wrong.
+    pub fn server_despite_clock(&self) -> Result<ServerConfig, Error> {
+        let (provider, (chain, key)) = (Arc::new(default_provider()), self.own()?);
+        let roots = Arc::new(self.roots().map_err(damaged)?);
+        let verifier = WebPkiClientVerifier::builder_with_provider(roots, Arc::clone(&provider)).build();
+        let builder = ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain)?);
+        let builder = builder.with_safe_default_protocol_versions().map_err(damaged)?;
+        builder.with_client_cert_verifier(verifier.map_err(damaged)?).with_single_cert(chain, key).map_err(damaged)
+    }
+
+    /// The client side of the same.
+    pub fn client_despite_clock(&self) -> Result<ClientConfig, Error> {
+        let (chain, key) = self.own()?;
+        ClientConfig::builder_with_details(Arc::new(default_provider()), PlausibleTime::of(&chain)?)
+            .with_safe_default_protocol_versions()
+            .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
+            .map_err(damaged)
+    }
+
     pub(crate) fn roots(&self) -> Result<RootCertStore, rustls::Error> {
         let mut roots = RootCertStore::empty();
         let general = |e| rustls::Error::General(format!("{}: {e}", self.ca.display()));
@@ -61,6 +83,26 @@ impl Trust {
     pub(crate) fn own(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), Error> {
         let chain = CertificateDer::pem_file_iter(&self.certificate).and_then(Iterator::collect).map_err(damaged)?;
         Ok((chain, PrivateKeyDer::from_pem_file(&self.key).map_err(damaged)?))
+    }
+}
+
+/// This host's clock, unless its own certificate proves it wrong: then the middle of that certificate's validity.
+#[derive(Debug)]
+struct PlausibleTime(RangeInclusive<u64>);
+
+impl PlausibleTime {
+    fn of(chain: &[CertificateDer<'_>]) -> Result<Arc<Self>, Error> {
+        let leaf = chain.first().ok_or_else(|| damaged("the certificate file is empty"))?;
+        let (_, fields) = x509_parser::parse_x509_certificate(leaf).map_err(damaged)?;
+        let [from, until] = [fields.validity().not_before, fields.validity().not_after];
+        Ok(Arc::new(Self(from.timestamp().unsigned_abs()..=until.timestamp().unsigned_abs())))
+    }
+}
+
+impl TimeProvider for PlausibleTime {
+    fn current_time(&self) -> Option<UnixTime> {
+        let now = Some(UnixTime::now().as_secs()).filter(|now| self.0.contains(now));
+        Some(UnixTime::since_unix_epoch(Duration::from_secs(now.unwrap_or(self.0.start().midpoint(*self.0.end())))))
     }
 }
 

@@ -6,20 +6,20 @@
 //! dies visibly thus stands in nobody's way; one that falls silent loses the lock by expiry.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::io::{self, BufRead, Read, Write};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, mpsc};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{fs, thread};
 
 use host_database::agent;
 use host_system::store::Store;
-use host_system::{Error, image, journal, lock, progress, reboot};
+use host_system::{Error, history, image, journal, lock, progress, reboot};
 use nix::fcntl::{FcntlArg, fcntl};
 use wire::database::replication::{Ask, Told};
 use wire::etcd::snapshot::{Of, SnapshotReply, SnapshotRequest};
+use wire::history::Topic;
 use wire::message::Hold;
 use wire::{
     Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource,
@@ -226,6 +226,8 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         Request::Act(act) => Reply::Acted(act_within_limit(store, act, connection)),
         Request::Inject(injection) => {
             lock::admit(store, injection.token)?;
+            // First: after a reset, nothing more is written.
+            history::notice(Topic::Fault, None, injection.fault.note());
             faults::inject(store, &injection)?;
             Reply::Injected
         }
@@ -260,6 +262,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Engines { bytes, whole }
         }
         Request::Bootstrap(ask) => Reply::Bootstrap(host_registry::answer(ask)?),
+        Request::History(request) => history::answer(request)?.map_or(Reply::Noted, Reply::History),
         Request::Residue => Reply::Residue(faults::residue(store)?),
         Request::HangUp { token, address } => {
             lock::admit(store, token)?;

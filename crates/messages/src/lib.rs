@@ -16,10 +16,10 @@ macro_rules! catalogue {
     };
 }
 
-const OF_ENGLISH: [(&str, &str); 19] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "counted" "drill" "engines"
-    "firewall" "keep" "login" "notes" "page" "problems" "reach" "restore" "survive" "terminal" "typed");
-const OF_CHINESE: [(&str, &str); 19] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "drill" "engines"
-    "firewall" "help" "keep" "login" "notes" "page" "problems" "reach" "restore" "survive" "terminal" "typed");
+const OF_ENGLISH: [(&str, &str); 20] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "counted" "drill" "engines"
+    "firewall" "history" "keep" "login" "notes" "page" "problems" "reach" "restore" "survive" "terminal" "typed");
+const OF_CHINESE: [(&str, &str); 20] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "drill" "engines"
+    "firewall" "help" "history" "keep" "login" "notes" "page" "problems" "reach" "restore" "survive" "terminal" "typed");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Language {

@@ -12,6 +12,7 @@ use wire::{ClusterState, Note};
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
+use crate::history::Route;
 use crate::preview::{Level, Preview, Question};
 use crate::secrets;
 use crate::session::{Session, UnknownHostKeys};
@@ -52,7 +53,15 @@ impl Session {
         loop {
             let trust = Arc::new(Trust::open(file.directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
             trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
-            match runner::fleet::connect(targets.clone(), Arc::clone(&trust), limits, &program).await {
+            let connected = runner::fleet::connect(targets.clone(), Arc::clone(&trust), limits, &program).await;
+            if let (Some(action), Connected::Fleet(fleet) | Connected::Refused(fleet, _)) = (&self.action, &connected) {
+                action.attach(
+                    &file.cluster,
+                    fleet,
+                    Route { targets: targets.clone(), trust: Arc::clone(&trust), program: program.clone() },
+                );
+            }
+            match connected {
                 Connected::Fleet(fleet) => return Ok(fleet),
                 Connected::Refused(fleet, _) if required == Required::AnyHost && !fleet.links.is_empty() => {
                     return Ok(fleet);
@@ -96,7 +105,7 @@ impl Session {
         self.find_applied(file, required, Limits::default(), false).await
     }
 
-    async fn find_applied(
+    pub(crate) async fn find_applied(
         &self,
         file: &ClusterFile,
         required: Required,

@@ -21,6 +21,7 @@ pub mod engines;
 mod failure;
 pub mod files;
 mod frontend;
+pub mod history;
 pub mod maintenance;
 pub mod node;
 pub mod plan;

@@ -11,6 +11,7 @@ use wire::Note;
 
 use crate::failure::Failure;
 use crate::frontend::{Event, Frontend, Phase};
+use crate::history::Action;
 use crate::preview::{Level, Message, Preview, Question};
 
 /// The policy for a host whose SSH key is not pinned yet. A changed key is always refused.
@@ -69,6 +70,7 @@ pub struct Session {
     pub(crate) frontend: Arc<dyn Frontend>,
     pub(crate) cancellation: CancellationToken,
     pub(crate) secrets: Arc<Mutex<Vec<CachedSecret>>>,
+    pub(crate) action: Option<Action>,
     warnings: Arc<Mutex<BTreeSet<Note>>>,
 }
 
@@ -77,7 +79,20 @@ impl Session {
     pub fn new(settings: Settings, frontend: Arc<dyn Frontend>, cancellation: CancellationToken) -> Self {
         // For probes from this machine. It is no error if the front end has installed a provider already.
         let _ = rustls::crypto::ring::default_provider().install_default();
-        Self { settings: Arc::new(settings), frontend, cancellation, secrets: Arc::default(), warnings: Arc::default() }
+        Self {
+            settings: Arc::new(settings),
+            frontend,
+            cancellation,
+            secrets: Arc::default(),
+            action: None,
+            warnings: Arc::default(),
+        }
+    }
+
+    /// Records this session's changes in the cluster's history. Call [`Action::finish`] when the workflow has ended.
+    #[must_use]
+    pub fn recording(self, action: Action) -> Self {
+        Self { action: Some(action), ..self }
     }
 
     pub fn is_cancelled(&self) -> bool {

@@ -29,6 +29,11 @@ pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFi
     session.connect_applied(file, Required::AnyHost, LIMITS).await
 }
 
+/// The same, without a remark if the file differs.
+pub(crate) async fn connect_quietly(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
+    session.find_applied(file, Required::AnyHost, LIMITS, false).await
+}
+
 /// The health of everything that Quorate deploys.
 pub async fn health(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;

@@ -42,6 +42,10 @@ fn main() -> ExitCode {
     };
     let texts = usage::suggested::naming(texts, file.as_deref());
     let changes_cluster = changes_cluster(&cli.command);
+    // After `destroy` there is no history, and connecting again would leave files on the hosts.
+    if !matches!(cli.command, Command::Destroy(_)) {
+        terminal::audit::begin(&words);
+    }
     let code = match run(cli, &texts) {
         Ok(code) => code,
         Err(failure) => {
@@ -52,6 +56,7 @@ fn main() -> ExitCode {
             exit::of_failure(failure.kind)
         }
     };
+    terminal::audit::finish(code);
     match output::mishap() {
         Some(error) => {
             let note = Note::new("output-incomplete").with("error", error);
@@ -87,6 +92,8 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Plan(args) => block_on(commands::plan::run(args, texts)),
         Command::Apply(args) => block_on(commands::apply::run(args, texts)),
         Command::Status(args) => block_on(commands::status::run(&args, texts)),
+        Command::History(args) => block_on(commands::history::run(&args, texts)),
+        Command::RecordExec { operator, program } => commands::exec::record_here(operator, program),
         Command::Drill(args) => block_on(commands::drill::run(&args, texts)),
         Command::Survive(args) => commands::survive::run(&args, texts),
         Command::Exec(args) => block_on(commands::exec::run(&args, texts)),

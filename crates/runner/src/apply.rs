@@ -15,6 +15,7 @@ use time::OffsetDateTime;
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Facts, LockRequest, Note, code};
 
+pub use crate::admit::checked;
 use crate::admit::{ask_ahead, possible, reachable, ready, rollout_warnings};
 use crate::commit::{Intended, commit, intended};
 use crate::engines::{Source, ahead_of, at_hand, bring};
@@ -25,6 +26,7 @@ use crate::journal::Journal;
 use crate::lock::{Renewer, explain, fence, give_back, granted, next_token, release};
 use crate::moving::under_way;
 use crate::observe::FACTS_LIMIT;
+pub use crate::options::{ApplyOptions, tell};
 use crate::passes::{Passes, selected};
 use crate::progress::{Noted, addressed, ends, take_untouched};
 use crate::renew::{Phase, owed};
@@ -32,9 +34,6 @@ use crate::settle::{Settle, settle};
 use crate::state::keepers;
 use crate::status::status;
 use crate::{Error, maintenance, observe, secrets};
-
-pub use crate::admit::checked;
-pub use crate::options::{ApplyOptions, tell};
 
 /// How long the cluster may take to settle after the last step.
 const SETTLE: Duration = Duration::from_secs(45);
@@ -365,6 +364,9 @@ async fn run_locked(
         }
         // The file may have changed in a way that no host has to change for.
         commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
+        if !unchanged {
+            tell(options, crate::history::configure(&options.cluster, &state, fleet).await);
+        }
     }
     let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };
     if !unchanged && !declined {

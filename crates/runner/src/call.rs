@@ -9,6 +9,7 @@ use model::HostName;
 use secret::Secret;
 use wire::database::external::{Rows, Statement};
 use wire::database::replication::{self, Status, Verification};
+use wire::history::{Event, HistoryReply, HistoryRequest, Index};
 use wire::maintenance::Maintenance;
 use wire::registry::{Ask, Catalogue, Digest, Generation, Told, Uploads};
 use wire::{
@@ -92,6 +93,13 @@ calls! {
     pub inject(injection: Injection): Inject[injection] => Injected;
     pub undo(id: String): Undo { id } => Undone;
     pub residue(): Residue => Residue(notes) -> Vec<Note> = notes;
+
+    pub history_index(first_day: i64): History[HistoryRequest::Index { first_day }]
+        => History(HistoryReply::Index(index)) -> Index = index;
+    pub history_read(days: Vec<i64>): History[HistoryRequest::Read { days }]
+        => History(HistoryReply::Days(days)) -> Vec<String> = days;
+    pub history_append(event: Event): History[HistoryRequest::Append(event)] => Noted;
+    pub history_configure(configuration: Option<String>): History[HistoryRequest::Configure(configuration)] => Noted;
 
     pub database_status(): Database[replication::Ask::Status {}]
         => Database(replication::Told::Status(status)) -> Status = *status;

@@ -21,7 +21,7 @@ pub fn attempted() -> bool {
     CHANGED.load(Ordering::SeqCst)
 }
 
-/// The run lock, caches, temporary files and routine log shipping do not count as changes.
+/// The run lock, the history, caches, temporary files and routine log shipping do not count as changes.
 pub(crate) fn is_read_only(request: &Request) -> bool {
     use registry::Ask::{Catalogue, Look, Uploads};
     match request {
@@ -32,6 +32,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::Lock(_)
         | Request::Finish { generation: None, .. }
         | Request::Kept
+        | Request::History(_)
         | Request::Residue
         | Request::Ping
         | Request::Snapshot(_)

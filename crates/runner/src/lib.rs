@@ -18,6 +18,7 @@ pub mod execute;
 pub mod fleet;
 pub mod forecast;
 mod here;
+pub mod history;
 mod image_copy;
 mod image_upload;
 pub mod journal;

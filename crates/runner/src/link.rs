@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use std::time::Duration;
 
 use model::{Cluster, HostName};
@@ -11,6 +11,7 @@ use tokio::sync::oneshot;
 use wire::{Act, Envelope, Note, Reply, Request, Resource, code, frame};
 
 use crate::call::{self, Call};
+use crate::history::Audit;
 use crate::{Error, changes};
 
 /// For the answer to come back once the host's own limit is over.
@@ -23,7 +24,20 @@ pub struct Link {
     inner: Arc<Inner>,
 }
 
+/// Does not keep the connection, and with it the run lock, alive.
+pub(crate) struct WeakLink {
+    pub host: HostName,
+    inner: Weak<Inner>,
+}
+
+impl WeakLink {
+    pub fn upgrade(&self) -> Option<Link> {
+        Some(Link { host: self.host.clone(), inner: self.inner.upgrade()? })
+    }
+}
+
 struct Inner {
+    audit: OnceLock<Arc<Audit>>,
     sender: tokio::sync::Mutex<HelperSender>,
     waiting: Arc<Mutex<Waiting>>,
     next: AtomicU64,
@@ -77,6 +91,7 @@ impl Link {
             waiting.replies.clear();
         });
         let inner = Inner {
+            audit: OnceLock::new(),
             sender: tokio::sync::Mutex::new(sender),
             waiting,
             next: AtomicU64::new(1),
@@ -107,7 +122,23 @@ impl Link {
     pub async fn request(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
         if !changes::is_read_only(&request) {
             changes::record();
+            if let Some(audit) = self.inner.audit.get() {
+                Box::pin(audit.before_change(&self.host, &request)).await;
+            }
         }
+        self.send(request, limit).await
+    }
+
+    /// Changes over this link are recorded in the history from now on.
+    pub(crate) fn audit(&self, audit: &Arc<Audit>) {
+        let _ = self.inner.audit.set(Arc::clone(audit));
+    }
+
+    pub(crate) fn downgrade(&self) -> WeakLink {
+        WeakLink { host: self.host.clone(), inner: Arc::downgrade(&self.inner) }
+    }
+
+    pub(crate) async fn send(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
         let id = self.inner.next.fetch_add(1, Ordering::Relaxed);
         let lost = |why: &Note| Note::new(code::HOST_LOST).with("host", &self.host).with_note("error", why);
         let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&said(e)))?;

@@ -123,7 +123,7 @@ fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Surv
 /// How many hosts a margin is looked for; more than this is "many".
 const MARGIN: usize = 4;
 /// About 120 MB for a tree, and an end after seconds where one would take minutes; a thousand hosts need a hundredth.
-const MOST_NODES: usize = 4_000_000;
+pub const MOST_NODES: usize = 4_000_000;
 /// How many events are named by importance.
 const MOST_IMPORTANT: usize = 10;
 

@@ -8,6 +8,8 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::Note;
+
 /// Something that goes wrong on one host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
@@ -24,6 +26,20 @@ pub enum Fault {
     Cut(Cut),
     /// The host is reset at once, as if its power had failed: nothing is written out, nobody is told.
     Reset,
+}
+
+impl Fault {
+    /// Its description in the history.
+    pub fn note(&self) -> Note {
+        match self {
+            Self::Kill { unit } => Note::new("history-drill-kill").with("unit", unit),
+            Self::Freeze { unit } => Note::new("history-drill-freeze").with("unit", unit),
+            Self::Stop { unit } => Note::new("history-drill-stop").with("unit", unit),
+            Self::Fill { directory } => Note::new("history-drill-fill").with("path", directory.display()),
+            Self::Cut(_) => Note::new("history-drill-cut"),
+            Self::Reset => Note::new("history-drill-reset"),
+        }
+    }
 }
 
 /// Which packets are dropped.

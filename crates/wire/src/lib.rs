@@ -15,6 +15,7 @@ pub mod facts;
 pub mod fault;
 pub mod firewall;
 pub mod frame;
+pub mod history;
 pub mod kubernetes;
 pub mod lock;
 pub mod maintenance;

@@ -9,6 +9,7 @@ use crate::database::replication::{Ask, Told, Verification};
 use crate::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use crate::facts::{FactQuery, Facts};
 use crate::fault::Injection;
+use crate::history::{HistoryReply, HistoryRequest};
 use crate::lock::{LockGrant, LockRequest};
 use crate::maintenance::Maintenance;
 use crate::note::Note;
@@ -142,6 +143,8 @@ pub enum Request {
     Reboot,
     /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
     Drain,
+    /// Read the history that this host stores, or add to it.
+    History(HistoryRequest),
     /// Answers at once: keeps the connection known to be alive.
     Ping,
 }
@@ -219,6 +222,7 @@ pub enum Reply {
     Bootstrap(crate::registry::Told),
     /// `None`: there is no such table.
     Rows(Option<crate::database::external::Rows>),
+    History(HistoryReply),
     Pong,
     /// The request was not carried out.
     Refused(Note),

@@ -13,7 +13,7 @@ const LAYERS: &[&[&str]] = &[
     &["bundle", "components"],
     &["host-system", "lab", "messages", "survival"],
     &["builder", "host-database", "host-etcd", "host-kubernetes", "host-registry", "notify", "planner"],
-    &["host-backup", "host-service", "host-storage", "runner"],
+    &["history", "host-backup", "host-service", "host-storage", "runner"],
     &["drill", "host"],
     &["agent", "report"],
     &["ops"],

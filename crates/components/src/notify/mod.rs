@@ -40,9 +40,16 @@ pub struct Config {
 
 /// The notifiers in the order in which they stand in for each other, each with where it answers.
 pub fn notifiers(cluster: &Cluster) -> Vec<(&Host, SocketAddr)> {
-    let mut hosts: Vec<_> = cluster.hosts.iter().filter(|_| cluster.notify.is_some()).collect();
+    let hosts = observers(cluster).into_iter().filter(|_| cluster.notify.is_some());
+    hosts.map(|host| (host, SocketAddr::new(host.address, PORT))).collect()
+}
+
+/// The few hosts that query all agents, control hosts first.
+pub(crate) fn observers(cluster: &Cluster) -> Vec<&Host> {
+    let mut hosts: Vec<_> = cluster.hosts.iter().collect();
     hosts.sort_by_key(|host| !host.roles.contains(&Role::Control));
-    hosts.into_iter().take(MOST).map(|host| (host, SocketAddr::new(host.address, PORT))).collect()
+    hosts.truncate(MOST);
+    hosts
 }
 
 /// The file with the secret of this name.

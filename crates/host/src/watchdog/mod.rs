@@ -17,8 +17,10 @@ use host_system::addresses::{self, Assignment};
 use host_system::command::{self, SHORT};
 use host_system::resources::unit;
 use host_system::store::Store;
-use host_system::{Error, processes, systemd};
+use host_system::{Error, history, processes, systemd};
 use sd_notify::NotifyState;
+use wire::Note;
+use wire::history::Topic;
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 
 use self::hang::{HangDetector, Thread};
@@ -156,6 +158,7 @@ fn restart(name: &str) -> Result<(), Error> {
         return Ok(());
     }
     tracing::warn!(unit = name, "restarting a hung unit");
+    history::notice(Topic::Repair, None, Note::new("history-hung-unit").with("unit", name));
     // A hung process ignores SIGTERM, and systemd refuses to restart a frozen cgroup.
     command::run("systemctl", &["thaw", name], SHORT)?;
     command::run("systemctl", &["kill", "--signal=KILL", name], SHORT)?;

@@ -97,6 +97,21 @@ help-status-after =
       # 持续观察故障切换
       quorate status --watch
 help-status--watch = 每两秒刷新一次
+help-history = 显示运维操作和集群事件的历史，以及实测可用性
+help-history-after =
+    示例：
+      # 昨晚发生了什么
+      quorate history --since yesterday
+      # 最近 90 天的停机时间，与预测值对比
+      quorate history --availability --since 90d
+help-history--since = 起始时间，例如 2h、yesterday 或 "2026-11-20 03:00"
+help-history--until = 结束时间
+help-history--host = 只显示此主机的事件；可重复指定
+help-history--component = 只显示此组件、能力或服务的事件；可重复指定
+help-history--lines = 显示最近 N 条事件；默认 100 条，指定 --since 时默认全部
+help-history--follow = 持续输出新事件
+help-history--availability = 对比实测停机时间与 `survive` 的预测值；默认最近 30 天
+help-history--json = 输出 JSON；指定 --follow 时每行一条事件
 help-drill = 向运行中的集群注入故障，测试故障切换
 help-drill-after =
     示例：

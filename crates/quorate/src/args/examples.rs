@@ -44,6 +44,12 @@ pub const STATUS: &str = "Examples:
   # Follow a failover
   quorate status --watch";
 
+pub const HISTORY: &str = "Examples:
+  # What happened last night
+  quorate history --since yesterday
+  # Downtime of the last 90 days, compared with the prediction
+  quorate history --availability --since 90d";
+
 pub const DRILL: &str = "Examples:
   # Test one fault and write a report
   quorate drill --fault 'stop etcd node1' --html drill.html";

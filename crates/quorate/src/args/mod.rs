@@ -4,19 +4,19 @@ mod deploy;
 mod examples;
 mod keep;
 mod prove;
+pub mod time;
 
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
+pub use deploy::*;
+pub use keep::*;
+pub use prove::*;
 
 use crate::commands::db::DbArgs;
 use crate::commands::export::Export;
 use crate::commands::lab::LabArgs;
 use crate::commands::service::Hook;
-
-pub use deploy::*;
-pub use keep::*;
-pub use prove::*;
 
 /// Plans, deploys, tests and operates a highly available cluster from one file
 #[derive(Debug, Parser)]
@@ -60,6 +60,9 @@ pub enum Command {
     /// Show health, remaining failure tolerance and problems
     #[command(after_help = examples::STATUS)]
     Status(StatusArgs),
+    /// Show what operators and the cluster did, and the observed availability
+    #[command(after_help = examples::HISTORY)]
+    History(crate::commands::history::HistoryArgs),
     /// Generate configuration and commands for a platform's installer
     Handover(HandoverArgs),
     /// Test failover by injecting faults into the running cluster
@@ -159,6 +162,9 @@ pub enum Command {
     /// Take a server out of the gateways, or into them: what a service's unit runs
     #[command(hide = true, subcommand)]
     Service(Hook),
+    /// Add a run of `quorate exec` to this host's history
+    #[command(hide = true)]
+    RecordExec { operator: String, program: String },
     /// Ask the agent for a verdict
     #[command(hide = true)]
     Verdict { name: String },

@@ -12,6 +12,7 @@ use ssh::{Connector, Exec, Exit, Limits, OnUnknownKey, Sudo, Trust};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
+use wire::history::{Action, Event};
 use wire::{Note, code};
 
 use crate::args::{ExecArgs, FileArgs};
@@ -29,6 +30,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let target = ops::secrets::ssh_targets(&operator, &alone).await?.pop();
     let target = target.ok_or_else(|| Failure::input(Note::new("host-absent").with("host", &name)))?;
     let trust = Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse).map_err(runner::Error::from)?;
+    let name_of_operator = &operator.settings.operator;
     let ended = async {
         let session = Connector::new(Arc::new(trust), Limits::default()).connect(&target).await?;
         let terminal = Terminal::open();
@@ -36,10 +38,14 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             Some(_) => {
                 let kind = std::env::var("TERM").unwrap_or_else(|_| "xterm".to_owned());
                 session
-                    .exec_at_terminal(&command(&file.cluster, target.sudo.as_ref(), &args.command), &kind, size())
+                    .exec_at_terminal(
+                        &command(&file.cluster, target.sudo.as_ref(), name_of_operator, &args.command),
+                        &kind,
+                        size(),
+                    )
                     .await?
             }
-            None => session.exec_as_root(&command(&file.cluster, None, &args.command)).await?,
+            None => session.exec_as_root(&command(&file.cluster, None, name_of_operator, &args.command)).await?,
         };
         // When nobody reads any more, as behind `head`, the command is left, which ends it.
         let ended = if pass_on(&mut exec).await { exec.wait().await } else { Exit::Status(0) };
@@ -58,8 +64,15 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 }
 
 /// The command as root's shell gets it: its words as they are, and the engines' programs among those that are found.
-fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, words: &[String]) -> String {
+fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, words: &[String]) -> String {
     let quoted = |word: &str| format!("'{}'", word.replace('\'', r"'\''"));
+    // The binary is missing before the first deployment, and that of an earlier release rejects the command.
+    let record = format!(
+        "timeout 2 {} record-exec -- {} {} </dev/null >/dev/null 2>&1",
+        wire::PROGRAM,
+        quoted(operator),
+        quoted(program_name(words))
+    );
     let shell = ["${SHELL:-sh}".to_owned()];
     let words: Vec<_> = match words {
         [] => shell.to_vec(),
@@ -71,9 +84,23 @@ fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, words: &[String]) -> S
         components::etcdctl_environment(cluster).into_iter().map(|(name, value)| format!("{name}={value}")).collect();
     let path = format!("PATH=\"{}:$PATH:/usr/sbin:/sbin\"", wire::engines::PROGRAMS);
     // Clients of the database take what is typed for what the locale says.
-    let inner = format!("export {path} LANG=\"${{LANG:-C.UTF-8}}\" {}; exec {}", settings.join(" "), words.join(" "));
+    let inner =
+        format!("{record}; export {path} LANG=\"${{LANG:-C.UTF-8}}\" {}; exec {}", settings.join(" "), words.join(" "));
     // A sudo that wants a password asks for it at the terminal.
     format!("{}sh -c {}", if sudo.is_some() { "sudo " } else { "" }, quoted(&inner))
+}
+
+/// All that the history shows of a command, because arguments and variable assignments can contain secrets.
+fn program_name(words: &[String]) -> &str {
+    let first = words.first().and_then(|word| word.split_whitespace().next());
+    first.filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || "/._+-".contains(c))).unwrap_or("sh")
+}
+
+/// Runs on the host.
+pub fn record_here(operator: String, program: String) -> Result<ExitCode, Failure> {
+    let action = Action { id: String::new(), operator, address: None, command: program };
+    host_system::history::append(Event::Exec(action)).map_err(|error| Failure::failed(error.to_string()))?;
+    Ok(ExitCode::SUCCESS)
 }
 
 /// What is typed goes there, and what is printed there comes here, until the command has ended; `false` if nobody reads it.
@@ -161,9 +188,17 @@ mod tests {
         let cluster = model::parse(model::preset(model::Preset::Single)).unwrap();
         let words = ["mariadb", "-e", "SELECT 'a b'; $(reboot)"].map(str::to_owned);
         let inner = |command: String| command.strip_prefix("sh -c '").unwrap().replace(r"'\''", "'");
-        let typed = inner(command(&cluster, None, &words));
+        let typed = inner(command(&cluster, None, "ann@desk", &words));
         assert!(typed.ends_with(r"exec 'mariadb' '-e' 'SELECT '\''a b'\''; $(reboot)''"), "{typed}");
-        assert!(command(&cluster, Some(&Sudo::NoPassword), &words).starts_with("sudo sh -c 'export PATH="));
-        assert!(command(&cluster, None, &[]).ends_with("exec ${SHELL:-sh}'"));
+        assert!(command(&cluster, Some(&Sudo::NoPassword), "ann@desk", &words).starts_with("sudo sh -c '"));
+        assert!(command(&cluster, None, "ann@desk", &[]).ends_with("exec ${SHELL:-sh}'"));
+    }
+
+    #[test]
+    fn only_the_name_of_the_program_is_recorded() {
+        for (line, name) in [("mariadb -phunter2", "mariadb"), ("PASSWORD=hunter2 ./run", "sh"), ("/bin/ls", "/bin/ls")]
+        {
+            assert_eq!(program_name(&[line.to_owned()]), name);
+        }
     }
 }

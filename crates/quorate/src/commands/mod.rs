@@ -12,6 +12,7 @@ pub mod engines;
 pub mod exec;
 pub mod export;
 pub mod handover;
+pub mod history;
 mod hosts;
 pub mod init;
 pub mod kubeconfig;

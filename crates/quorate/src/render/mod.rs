@@ -1,9 +1,11 @@
 //! How things look on a terminal. Colour only where the terminal takes it; every word comes from the catalogue.
 
+pub mod availability;
 pub mod backup;
 pub mod drill;
 pub mod failure;
 pub mod file;
+pub mod history;
 pub mod next;
 pub mod pager;
 pub mod plan;
@@ -13,6 +15,7 @@ pub mod registry;
 pub mod report;
 pub mod status;
 pub mod survive;
+pub mod time;
 
 use anstyle::{AnsiColor, Style};
 pub use backup::BackupProgress;
@@ -106,7 +109,7 @@ pub fn json(value: &impl serde::Serialize) {
 
 /// Seconds since 1970.
 pub fn now_s() -> i64 {
-    time::OffsetDateTime::now_utc().unix_timestamp()
+    ::time::OffsetDateTime::now_utc().unix_timestamp()
 }
 
 /// Columns as wide as their widest cell; `widths` counts what the terminal shows, not bytes.

@@ -1,5 +1,6 @@
 //! The terminal as the front end of the workflows in `ops`.
 
+pub mod audit;
 mod display;
 mod interrupt;
 pub mod prompt;
@@ -65,7 +66,7 @@ pub fn open(args: &FileArgs, view: View, texts: &Texts) -> Result<(Session, Clus
     let terminal =
         Terminal { display: Arc::new(Display::new(texts.clone(), view.json, view.details)), interrupt, yes: view.yes };
     let settings = Settings { unknown_host_keys, ..Settings::from_environment() };
-    Ok((Session::new(settings, Arc::new(terminal), cancellation), load(&args.file, texts)?))
+    Ok((audit::attach(Session::new(settings, Arc::new(terminal), cancellation)), load(&args.file, texts)?))
 }
 
 struct Terminal {

@@ -6,7 +6,7 @@ use messages::Texts;
 /// Catalogue key, English heading and commands. A command that is in no group is listed last.
 const GROUPS: [(&str, &str, &[&str]); 6] = [
     ("deploy", "Plan and deploy", &["init", "check", "survive", "plan", "apply", "destroy"]),
-    ("monitor", "Monitor and test", &["status", "alerts", "watch", "drill", "lab"]),
+    ("monitor", "Monitor and test", &["status", "history", "alerts", "watch", "drill", "lab"]),
     ("operate", "Operate", &["node", "maintenance", "upgrade", "secret", "exec"]),
     ("data", "Database, backup and restore", &["db", "snapshot", "storage"]),
     ("integrate", "Platforms and integrations", &["handover", "kubeconfig", "export"]),

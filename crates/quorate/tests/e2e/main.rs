@@ -46,6 +46,7 @@ mod faults;
 mod files_backup;
 mod firewall;
 mod health;
+mod history;
 mod installers;
 mod integrity;
 mod kill_walk;

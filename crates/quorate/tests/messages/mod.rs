@@ -20,7 +20,7 @@ macro_rules! sources {
 }
 
 static CATALOGUE: LazyLock<BTreeMap<&str, Pattern<&str>>> = LazyLock::new(|| {
-    let own = sources!("backup" "bundle" "change" "cli" "codes" "counted" "drill" "engines" "firewall" "keep" "login"
+    let own = sources!("backup" "bundle" "change" "cli" "codes" "counted" "drill" "engines" "firewall" "history" "keep" "login"
         "notes" "page" "problems" "reach" "restore" "survive" "terminal" "typed");
     let sources = own.into_iter().chain(components::words().map(|words| words.english));
     sources

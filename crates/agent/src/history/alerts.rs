@@ -1,0 +1,75 @@
+//! Copies the events that this host's notifier has added to its ledger, which keeps only the latest hundred.
+
+use std::collections::BTreeSet;
+use std::time::SystemTime;
+
+use components::notify::LEDGER;
+use serde::Deserialize;
+use wire::Note;
+use wire::history::{Event, Topic};
+
+#[derive(Default, Deserialize)]
+struct Ledger {
+    events: Vec<Notification>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Notification {
+    number: u64,
+    seen_from: String,
+    at_s: i64,
+    alerts: BTreeSet<String>,
+}
+
+pub struct Alerts {
+    /// The time and number of the latest event that was copied.
+    pub last: (i64, u64),
+    modified: Option<SystemTime>,
+}
+
+impl Alerts {
+    pub fn after(last: (i64, u64)) -> Self {
+        Self { last, modified: None }
+    }
+
+    pub fn poll(&mut self, host: &str, correction_ms: i64) -> Vec<(i64, Event)> {
+        let modified = std::fs::metadata(LEDGER).and_then(|file| file.modified()).ok();
+        if std::mem::replace(&mut self.modified, modified) == modified {
+            return vec![];
+        }
+        self.take_new(host_system::json_file::read(LEDGER).unwrap_or_default(), host, correction_ms)
+    }
+
+    fn take_new(&mut self, ledger: Ledger, host: &str, correction_ms: i64) -> Vec<(i64, Event)> {
+        let (last_s, last_number) = self.last;
+        // Either alone can go back: the number with a lost ledger, the time with a corrected clock.
+        let is_new =
+            |event: &Notification| event.seen_from == host && (event.at_s > last_s || event.number > last_number);
+        let mut events = Vec::new();
+        for event in ledger.events.into_iter().filter(is_new) {
+            self.last = (self.last.0.max(event.at_s), self.last.1.max(event.number));
+            let note = match event.alerts.is_empty() {
+                true => Note::new("history-alerts-cleared"),
+                false => Note::new("history-alerts").with("alerts", Vec::from_iter(event.alerts).join(", ")),
+            };
+            let at_ms = event.at_s.saturating_mul(1000).saturating_add(correction_ms);
+            events.push((at_ms, Event::Notice { topic: Topic::Alert, component: None, note }));
+        }
+        events
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_host_that_raised_an_alert_copies_it_and_only_once() {
+        let text = r#"{"events":[{"number":1,"seenFrom":"a","atS":5,"alerts":["X"]},{"number":2,"seenFrom":"b","atS":9,"alerts":[]}]}"#;
+        let mut alerts = Alerts::after((0, 0));
+        let mut times =
+            || Vec::from_iter(alerts.take_new(serde_json::from_str(text).unwrap(), "a", 7).iter().map(|it| it.0));
+        assert_eq!((times(), times()), (vec![5007], vec![]));
+    }
+}

@@ -1,0 +1,51 @@
+//! What the agent knows about its own host.
+
+use std::fs;
+
+use history::record::Snapshot;
+
+use crate::board::{Board, DATABASE};
+use crate::metrics::STALE_MS;
+
+/// A restarted agent needs this long to find its roles again.
+const WARM_UP_MS: i64 = 3000;
+
+/// `None` while the agent is starting.
+pub fn snapshot(board: &Board, running_ms: i64) -> Option<Snapshot> {
+    let all = board.all();
+    if running_ms < WARM_UP_MS || all.iter().all(|(name, ..)| *name != "others") {
+        return None;
+    }
+    let mut snapshot = Snapshot::default();
+    for (name, verdict, answer) in all {
+        snapshot.writer |= name == DATABASE && verdict.ok;
+        for mut report in answer.reports {
+            report.ok &= verdict.age_ms <= STALE_MS;
+            // The probe runs too seldom to time the move of a virtual IP.
+            let address = report.readings.get("address").filter(|_| report.name.starts_with("holds-"));
+            if let Some(address) = address.and_then(|address| address.parse().ok()) {
+                report.readings = host_system::probes::holds::address(address).readings;
+            }
+            snapshot.reports.push(report);
+        }
+    }
+    Some(snapshot)
+}
+
+pub struct Boot {
+    pub id: String,
+    /// The uptime at which the init process started, which is not zero in a container.
+    pub at_ms: i64,
+}
+
+impl Boot {
+    pub fn read() -> Self {
+        /// `starttime`, counted from the field after the command's name; in hundredths of a second.
+        const FIELD: usize = 19;
+        let kernel = fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
+        let init = fs::read_to_string("/proc/1/stat").unwrap_or_default();
+        let started = init.rsplit(')').next().and_then(|fields| fields.split_whitespace().nth(FIELD)?.parse().ok());
+        let at_ms = started.map_or(0, |hundredths: i64| hundredths * 10);
+        Self { id: format!("{}+{at_ms}", kernel.trim()), at_ms }
+    }
+}

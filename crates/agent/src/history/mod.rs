@@ -1,0 +1,130 @@
+//! Records the history, and exchanges it with the other agents. The `history` crate decides what is recorded.
+//!
+//! Failover must never depend on this module. It only reads the board, runs on threads of its own, and is restarted after
+//! a panic, which would end the process in any other thread. All disk access for records is on the [`store`]'s thread.
+
+mod alerts;
+mod local;
+mod peers;
+mod protocol;
+mod recorder;
+mod server;
+mod shared;
+mod store;
+mod sync;
+
+use std::net::TcpStream;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use history::record::{LocalMemory, LocalTracker, Observer, ObserverMemory};
+use host_system::history::position;
+use host_system::{clock, json_file};
+use serde::{Deserialize, Serialize};
+use tokio::sync::mpsc::{Receiver, channel};
+use tokio::time::MissedTickBehavior;
+use wire::history::{DIRECTORY, Event, INBOX, Position, Record};
+
+use self::alerts::Alerts;
+use self::recorder::Recorder;
+use self::shared::{Shared, uptime_ms};
+use self::store::{Store, StoreHandle};
+use crate::board::Board;
+use crate::server::Handoff;
+
+const TICK: Duration = Duration::from_millis(500);
+const RESTART_DELAY: Duration = Duration::from_secs(30);
+const MEMORY: &str = "memory.json";
+/// For client probes that wait for a timeout.
+const PROBE_THREADS: usize = 8;
+/// Records that wait for a hung disk.
+const MAX_WAITING: usize = 1000;
+
+/// What outlasts a restart. If it is lost, the current state is taken as known.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Memory {
+    local: LocalMemory,
+    observer: ObserverMemory,
+    last_alert: (i64, u64),
+}
+
+pub fn start(host: &str, board: &Arc<Board>) -> Handoff {
+    let (handoff, mut connections) = channel(16);
+    let (host, board) = (host.to_owned(), Arc::clone(board));
+    let supervise = move || {
+        loop {
+            let attempt = || {
+                let mut builder = tokio::runtime::Builder::new_current_thread();
+                let runtime = builder.enable_all().max_blocking_threads(PROBE_THREADS).build()?;
+                runtime.block_on(run(&host, &board, &mut connections))
+            };
+            let error = catch_unwind(AssertUnwindSafe(attempt)).ok().and_then(Result::err);
+            tracing::error!(?error, "history recording has failed and will be restarted");
+            std::thread::sleep(RESTART_DELAY);
+        }
+    };
+    if let Err(error) = std::thread::Builder::new().name("history".to_owned()).spawn(supervise) {
+        tracing::error!(%error, "cannot start history recording");
+    }
+    handoff
+}
+
+async fn run(host: &str, board: &Board, connections: &mut Receiver<TcpStream>) -> std::io::Result<()> {
+    let directory = Path::new(DIRECTORY);
+    let position = position::read(directory);
+    let mut saved: Memory = json_file::read(directory.join(MEMORY)).unwrap_or_default();
+    let store = StoreHandle::start(|| Store::open(DIRECTORY, INBOX))?;
+    let shared = Shared::new(position.map(|position| position.correction_ms));
+    let mut tracker = LocalTracker::new(saved.local.clone());
+    let mut observer = Observer::new(saved.observer.clone(), position.and_then(|position| position.observed_until_ms));
+    let (mut recorder, mut alerts) = (Recorder::new(host, &shared, &store), Alerts::after(saved.last_alert));
+    let (started_ms, mut boot) = (uptime_ms(), Some(local::Boot::read()));
+    let mut waiting: Vec<String> = Vec::new();
+    let mut ticks = tokio::time::interval(TICK);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let server = server::Server::new(&shared, &store);
+    while store.is_running() {
+        tokio::select! {
+            Some(connection) = connections.recv() => {
+                server.accept(connection);
+                continue;
+            }
+            _ = ticks.tick() => {}
+        }
+        recorder.update();
+        let uptime_ms = uptime_ms();
+        let Some(snapshot) = local::snapshot(board, uptime_ms - started_ms) else { continue };
+        let snapshot = shared.lock().publish(snapshot);
+        let Some(now_ms) = shared.lock().time_at(uptime_ms) else { continue };
+        let correction_ms = now_ms - clock::now_ms();
+
+        let booted = boot.take().filter(|boot| tracker.note_boot(&boot.id));
+        let mut events: Vec<_> =
+            booted.map(|boot| (now_ms - uptime_ms + boot.at_ms, Event::Booted)).into_iter().collect();
+        events.extend(tracker.observe(&snapshot, now_ms));
+        events.extend(alerts.poll(host, correction_ms));
+        events.extend(recorder.observe(&mut observer, uptime_ms));
+        waiting.extend(
+            events.into_iter().filter_map(|(at_ms, event)| Record { at_ms, host: host.to_owned(), event }.to_line()),
+        );
+        waiting.drain(..waiting.len().saturating_sub(MAX_WAITING));
+
+        let memory =
+            Memory { local: tracker.memory.clone(), observer: observer.memory.clone(), last_alert: alerts.last };
+        let changed = (memory != saved).then(|| serde_json::to_vec(&memory).unwrap_or_default());
+        let (lines, position) = (waiting.join("\n"), Position { observed_until_ms: observer.until_ms, correction_ms });
+        let accepted = store.submit(move |store| {
+            store.add(&lines);
+            // The log reports an unwritable directory.
+            let _ = changed.map(|memory| host_system::store::replace(&directory.join(MEMORY), &memory, 0o600));
+            let _ = position::write(directory, &position);
+        });
+        if accepted {
+            (waiting, saved) = (vec![], memory);
+        }
+    }
+    Err(std::io::Error::other("the thread that writes the history has ended"))
+}

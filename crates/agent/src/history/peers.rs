@@ -1,0 +1,127 @@
+//! A recorder's polling of the other agents and of the endpoints. Each has its own task, so a dead host delays no other.
+
+use std::io::{self, ErrorKind};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::net::TcpStream;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio_rustls::client::TlsStream;
+use wire::Probe;
+
+use super::protocol::{Request, Status, call, handshake};
+use super::shared::{Connection, Shared, uptime_ms};
+
+const LIMIT: Duration = Duration::from_secs(1);
+const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
+/// The clock in a slower reply is too imprecise to count.
+const MAX_ROUND_TRIP_MS: i64 = 200;
+/// Endpoints are probed only for this long after a change, or while they fail: each connection fills a server's log.
+const ATTENTION_MS: i64 = 10_000;
+const PROBE_INTERVAL: Duration = Duration::from_millis(400);
+const SLOW_PROBE_INTERVAL: Duration = Duration::from_secs(1);
+
+pub async fn poll_agent(shared: Shared, name: String, address: SocketAddr, interval: Duration) {
+    let mut poller = Poller { shared, name, address };
+    let mut stream = None;
+    loop {
+        let (next, begun_ms) = (Instant::now() + interval, uptime_ms());
+        let connection = poller.attempt(&mut stream).await;
+        poller.note(connection, begun_ms);
+        sleep_until(next).await;
+    }
+}
+
+struct Poller {
+    shared: Shared,
+    name: String,
+    address: SocketAddr,
+}
+
+impl Poller {
+    async fn attempt(&mut self, kept: &mut Option<TlsStream<TcpStream>>) -> Connection {
+        let begun_ms = uptime_ms();
+        if let Some(mut stream) = kept.take() {
+            match timeout(LIMIT, self.exchange(&mut stream)).await {
+                Ok(Ok(connection)) => {
+                    *kept = Some(stream);
+                    return connection;
+                }
+                Ok(Err(_)) => {}
+                Err(_) => return Connection::Unreachable,
+            }
+        }
+        let stream = match timeout(LIMIT, TcpStream::connect(self.address)).await {
+            Ok(Ok(stream)) => stream,
+            Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => return Connection::NoAgent,
+            _ => return Connection::Unreachable,
+        };
+        if self.shared.lock().peers.get(&self.name).is_some_and(|peer| peer.connection == Some(Connection::Unreachable))
+        {
+            self.note(Connection::NoAgent, begun_ms);
+        }
+        let establish = async {
+            let mut stream = handshake(stream, self.address).await?;
+            let connection = self.exchange(&mut stream).await?;
+            *kept = Some(stream);
+            Ok::<_, io::Error>(connection)
+        };
+        match timeout(HANDSHAKE_LIMIT, establish).await {
+            Ok(Ok(connection)) => connection,
+            Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => Connection::Incompatible,
+            _ => Connection::NoAgent,
+        }
+    }
+
+    async fn exchange(&self, stream: &mut TlsStream<TcpStream>) -> io::Result<Connection> {
+        let sent_ms = uptime_ms();
+        let request = {
+            let state = self.shared.lock();
+            let known = state.peers.get(&self.name).and_then(|peer| Some(peer.snapshot.as_ref()?.0));
+            Request::Status { time_ms: state.time_at(sent_ms), known }
+        };
+        let status: Status = call(stream, &request).await?;
+        let (mut state, received_ms) = (self.shared.lock(), uptime_ms());
+        let (middle_ms, precise) = (sent_ms.midpoint(received_ms), received_ms - sent_ms <= MAX_ROUND_TRIP_MS);
+        let peer = state.peers.entry(self.name.clone()).or_default();
+        let counts = precise || peer.time.is_none();
+        peer.log = status.log;
+        peer.time = Some((status.time_ms, middle_ms)).filter(|_| counts).or(peer.time);
+        if let Some(snapshot) = status.fingerprint.zip(status.snapshot.map(Arc::new)) {
+            peer.snapshot = Some(snapshot);
+            state.changed_ms = received_ms;
+        }
+        if counts {
+            state.clock.vote(&self.name, status.clock_ms, middle_ms);
+        }
+        Ok(if status.fingerprint.is_some() { Connection::Established } else { Connection::NoAgent })
+    }
+
+    fn note(&self, connection: Connection, begun_ms: i64) {
+        let mut state = self.shared.lock();
+        let peer = state.peers.entry(self.name.clone()).or_default();
+        peer.silent_since_ms =
+            (connection != Connection::Established).then(|| peer.silent_since_ms.unwrap_or(begun_ms));
+        if peer.connection.replace(connection) != Some(connection) {
+            state.changed_ms = uptime_ms();
+        }
+    }
+}
+
+pub async fn probe_endpoint(shared: Shared, probe: Probe) {
+    loop {
+        let (failing, recent) = {
+            let state = shared.lock();
+            let failing = state.as_client.get(&probe.name).is_none_or(|report| !report.ok);
+            (failing, uptime_ms() - state.changed_ms <= ATTENTION_MS)
+        };
+        let pause = sleep(if failing && !recent { SLOW_PROBE_INTERVAL } else { PROBE_INTERVAL });
+        if failing || recent {
+            let probes = [probe.clone()];
+            let reports = tokio::task::spawn_blocking(move || host::probes::run_all(&probes)).await.unwrap_or_default();
+            shared.lock().as_client.extend(reports.into_iter().map(|report| (report.name.clone(), report)));
+        }
+        pause.await;
+    }
+}

@@ -1,0 +1,124 @@
+//! The additional work of an agent that is a recorder: it turns what it polls into a view of the cluster.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use components::history::{Config, recorders};
+use history::record::{Assessment, Contact, Evidence, Observer, Round, assess, client_probes};
+use host_system::{clock, json_file, progress};
+use model::HostName;
+use tokio::task::JoinSet;
+use wire::AGENT_PORT;
+use wire::history::{Event, HostState, RECORDER_CONFIGURATION};
+
+use super::shared::{Connection, Peer, Shared, uptime_ms};
+use super::store::StoreHandle;
+use super::{TICK, peers, sync};
+
+/// For this long, the last snapshot stands in for an agent that is restarting.
+const RESTART_GRACE_MS: i64 = 10_000;
+/// A recorder polls at most about a hundred hosts per second.
+const INTERVAL_PER_HOST: Duration = Duration::from_millis(10);
+const MAX_INTERVAL: Duration = Duration::from_secs(20);
+
+pub struct Recorder<'a> {
+    host: &'a str,
+    shared: &'a Shared,
+    store: &'a StoreHandle,
+    /// `None` on a host that is no recorder.
+    config: Option<Config>,
+    modified: Option<SystemTime>,
+    tasks: JoinSet<()>,
+    /// The latest assessment with its inputs. Evaluating the rules costs more than everything else here.
+    assessed: Option<(Inputs, Assessment)>,
+}
+
+/// The snapshots' fingerprints, the client probes' results, and whether a change is being applied.
+type Inputs = (BTreeMap<String, u64>, Vec<bool>, bool);
+
+impl<'a> Recorder<'a> {
+    pub fn new(host: &'a str, shared: &'a Shared, store: &'a StoreHandle) -> Self {
+        Self { host, shared, store, config: None, modified: None, tasks: JoinSet::new(), assessed: None }
+    }
+
+    /// Loads a new configuration, and moves the clock to the median.
+    pub fn update(&mut self) {
+        let modified = std::fs::metadata(RECORDER_CONFIGURATION).and_then(|file| file.modified()).ok();
+        if std::mem::replace(&mut self.modified, modified) != modified {
+            self.configure(json_file::read(RECORDER_CONFIGURATION));
+        }
+        let Some(Config { cluster, .. }) = &self.config else { return };
+        let mut state = self.shared.lock();
+        state.clock.vote(self.host, clock::now_ms(), uptime_ms());
+        let earlier = recorders(cluster).into_iter().take_while(|host| host.name.as_str() != self.host);
+        let arbiter = earlier.filter_map(|host| state.peers.get(host.name.as_str())?.time).next();
+        let hosts: Vec<&str> = cluster.hosts.iter().map(|host| host.name.as_str()).collect();
+        let settled = state.clock.settle(&hosts, arbiter);
+        state.clock_checked |= settled;
+    }
+
+    fn configure(&mut self, config: Option<Config>) {
+        (self.config, self.tasks, self.assessed) = (config, JoinSet::new(), None);
+        let mut state = self.shared.lock();
+        state.is_recorder = self.config.is_some();
+        let Some(Config { cluster, .. }) = &self.config else { return state.peers.clear() };
+        let others = cluster.hosts.iter().filter(|host| host.name.as_str() != self.host);
+        let others: Vec<_> =
+            others.map(|host| (host.name.to_string(), SocketAddr::new(host.address, AGENT_PORT))).collect();
+        let interval = (INTERVAL_PER_HOST * u32::try_from(others.len()).unwrap_or(u32::MAX)).clamp(TICK, MAX_INTERVAL);
+        let mut before = std::mem::take(&mut state.peers);
+        for (name, address) in &others {
+            state.peers.insert(name.clone(), before.remove(name).unwrap_or_default());
+            self.tasks.spawn(peers::poll_agent(self.shared.clone(), name.clone(), *address, interval));
+        }
+        let probes = client_probes(cluster, self.host);
+        state.as_client.retain(|name, _| probes.iter().any(|probe| probe.name == *name));
+        for probe in probes {
+            self.tasks.spawn(peers::probe_endpoint(self.shared.clone(), probe));
+        }
+        self.tasks.spawn(sync::run(self.shared.clone(), self.store.clone(), others));
+    }
+
+    /// Returns nothing, so that the time counts as unobserved, while this recorder knows too little.
+    pub fn observe(&mut self, observer: &mut Observer, uptime_ms: i64) -> Vec<(i64, Event)> {
+        let Some(config) = &self.config else { return vec![] };
+        let changing = progress::generation() < Some(config.generation) || progress::unfinished_run_age().is_some();
+        let state = self.shared.lock();
+        let own = Contact { state: HostState::Reachable, silent_since_ms: None };
+        let mut contacts = BTreeMap::from([(self.host.to_owned(), own)]);
+        let mut current: BTreeMap<&str, _> = state.own.iter().map(|own| (self.host, own)).collect();
+        for (name, peer) in &state.peers {
+            let Some(host_state) = classify(peer, uptime_ms, changing) else { return vec![] };
+            let silent_since_ms = peer.silent_since_ms.map(|since_ms| state.clock.at(since_ms));
+            contacts.insert(name.clone(), Contact { state: host_state, silent_since_ms });
+            current.extend(
+                peer.snapshot.as_ref().filter(|_| host_state == HostState::Reachable).map(|it| (name.as_str(), it)),
+            );
+        }
+        let fingerprints = current.iter().map(|(name, (fingerprint, _))| ((*name).to_owned(), *fingerprint)).collect();
+        let inputs: Inputs = (fingerprints, state.as_client.values().map(|report| report.ok).collect(), changing);
+        self.assessed.take_if(|(before, _)| *before != inputs);
+        let (_, assessment) = self.assessed.get_or_insert_with(|| {
+            let snapshots = current.iter().map(|(name, (_, snapshot))| (HostName::from(*name), Arc::clone(snapshot)));
+            let as_client: Vec<_> = state.as_client.values().cloned().collect();
+            let evidence = Evidence { snapshots: &snapshots.collect(), as_client: &as_client };
+            (inputs, assess(&config.cluster, config.previous.as_ref().filter(|_| changing), evidence))
+        });
+        let round = Round { now_ms: state.clock.at(uptime_ms), contacts: &contacts, assessment, changing };
+        observer.observe(&round).into_iter().map(|(at_ms, view)| (at_ms, Event::View(Box::new(view)))).collect()
+    }
+}
+
+/// `None` if the host may well be working, but there is no snapshot of it.
+fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
+    let restarting = peer.silent_since_ms.is_some_and(|since_ms| uptime_ms - since_ms < RESTART_GRACE_MS);
+    match peer.connection? {
+        Connection::Established => Some(HostState::Reachable),
+        Connection::Unreachable => Some(HostState::Unreachable),
+        Connection::Incompatible if changing => None,
+        _ if restarting => peer.snapshot.as_ref().map(|_| HostState::Reachable),
+        _ => Some(HostState::Unresponsive),
+    }
+}

@@ -1,0 +1,86 @@
+//! The state that the tasks of the history thread share.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use history::record::{ClusterClock, Snapshot};
+use host_system::clock;
+use wire::ProbeReport;
+use wire::history::Digest;
+
+pub fn uptime_ms() -> i64 {
+    i64::try_from(clock::now().as_millis()).unwrap_or(i64::MAX)
+}
+
+#[derive(Clone)]
+pub struct Shared(Arc<Mutex<State>>);
+
+/// All times are uptimes, unless they are named otherwise.
+pub struct State {
+    pub clock: ClusterClock,
+    /// Whether the clock has ever been compared with others. Until then nothing is recorded.
+    pub clock_checked: bool,
+    pub is_recorder: bool,
+    /// With its fingerprint; `None` while the agent is starting.
+    pub own: Option<(u64, Arc<Snapshot>)>,
+    pub peers: BTreeMap<String, Peer>,
+    /// The latest results of the client probes, by name.
+    pub as_client: BTreeMap<String, ProbeReport>,
+    /// When a snapshot or the reachability of a host last changed.
+    pub changed_ms: i64,
+}
+
+/// Another agent, as a recorder has last seen it.
+#[derive(Default)]
+pub struct Peer {
+    pub snapshot: Option<(u64, Arc<Snapshot>)>,
+    /// `None` until the first attempt has ended.
+    pub connection: Option<Connection>,
+    pub silent_since_ms: Option<i64>,
+    /// Its cluster time, and the uptime at which it was read.
+    pub time: Option<(i64, i64)>,
+    pub log: Digest,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Connection {
+    Established,
+    /// The host accepts or refuses connections, but its agent has no snapshot to offer.
+    NoAgent,
+    /// The handshake fails, as it does with an agent of an earlier release.
+    Incompatible,
+    Unreachable,
+}
+
+impl Shared {
+    pub fn new(saved_correction_ms: Option<i64>) -> Self {
+        let clock = ClusterClock::new(clock::now_ms().saturating_add(saved_correction_ms.unwrap_or(0)), uptime_ms());
+        Self(Arc::new(Mutex::new(State {
+            clock,
+            clock_checked: saved_correction_ms.is_some(),
+            is_recorder: false,
+            own: None,
+            peers: BTreeMap::new(),
+            as_client: BTreeMap::new(),
+            changed_ms: uptime_ms(),
+        })))
+    }
+
+    pub fn lock(&self) -> MutexGuard<'_, State> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl State {
+    pub fn time_at(&self, uptime_ms: i64) -> Option<i64> {
+        self.clock_checked.then(|| self.clock.at(uptime_ms))
+    }
+
+    pub fn publish(&mut self, snapshot: Snapshot) -> Arc<Snapshot> {
+        let (fingerprint, snapshot) = (snapshot.fingerprint(), Arc::new(snapshot));
+        if self.own.replace((fingerprint, Arc::clone(&snapshot))).is_none_or(|(before, _)| before != fingerprint) {
+            self.changed_ms = uptime_ms();
+        }
+        snapshot
+    }
+}

@@ -1,0 +1,123 @@
+//! A recorder copies what it lacks from every other agent. Digests narrow that down to days, hours and single lines.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpStream;
+use tokio::time::{sleep, timeout};
+use wire::history::Digest;
+
+use super::protocol::{Digests, Request, call, handshake};
+use super::shared::{Connection, Shared};
+use super::store::StoreHandle;
+
+const INTERVAL: Duration = Duration::from_secs(1);
+/// A longer transfer continues in the next round, after the other hosts have had their turn.
+const LIMIT: Duration = Duration::from_secs(5);
+
+/// Our digest and a peer's at a time when we had all its lines. They stay different if it has fewer.
+type Compared = (Digest, Digest);
+
+pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketAddr)>) {
+    let mut known: Vec<(Option<Compared>, BTreeMap<i64, Compared>)> = vec![Default::default(); peers.len()];
+    loop {
+        for ((name, address), (whole, days)) in peers.iter().zip(&mut known) {
+            let connected = |peer: &&super::shared::Peer| peer.connection == Some(Connection::Established);
+            let Some(theirs) = shared.lock().peers.get(name).filter(connected).map(|peer| peer.log) else { continue };
+            let compared = (store.digest(), theirs);
+            if compared.0 == theirs || *whole == Some(compared) {
+                continue;
+            }
+            let transfer = async {
+                let mut stream = handshake(TcpStream::connect(address).await?, *address).await?;
+                pull(&mut stream, &store, days).await
+            };
+            *whole = matches!(timeout(LIMIT, transfer).await, Ok(Ok(()))).then_some(compared);
+        }
+        sleep(INTERVAL).await;
+    }
+}
+
+async fn pull(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    store: &StoreHandle,
+    known: &mut BTreeMap<i64, Compared>,
+) -> io::Result<()> {
+    let theirs: Digests = call(stream, &Request::Days).await?;
+    let ours = store.run(|store| store.days()).await?;
+    known.retain(|day, _| theirs.contains_key(day));
+    for (day, digest) in theirs.into_iter().rev() {
+        let compared = (ours.get(&day).copied().unwrap_or_default(), digest);
+        if compared.0 == digest || known.get(&day) == Some(&compared) {
+            continue;
+        }
+        let Some(our_hours) = store.run(move |store| store.accepts(day).then(|| store.hours(day))).await? else {
+            continue;
+        };
+        let (their_hours, mut added): (Digests, usize) = (call(stream, &Request::Hours { day }).await?, 0);
+        for (hour, _) in their_hours.into_iter().filter(|(hour, digest)| our_hours.get(hour) != Some(digest)) {
+            while let Some(except) = store.run(move |store| store.accepts(day).then(|| store.ids(hour))).await? {
+                let lines: String = call(stream, &Request::Lines { hour, except }).await?;
+                match store.run(move |store| store.add(&lines)).await? {
+                    0 => break,
+                    count => added += count,
+                }
+            }
+        }
+        if added == 0 {
+            known.insert(day, compared);
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::history::DAY_MS;
+
+    use super::super::server::Server;
+    use super::super::store::Store;
+    use super::super::store::tests::lines;
+    use super::*;
+
+    fn open(directory: &tempfile::TempDir) -> StoreHandle {
+        let path = directory.path().to_owned();
+        StoreHandle::start(move || Store::open(&path, path.join("inbox"))).unwrap()
+    }
+
+    async fn copy(from: &StoreHandle, to: &StoreHandle) {
+        let (mut client, stream) = tokio::io::duplex(4096);
+        let server = Server::new(&Shared::new(None), from);
+        tokio::spawn(async move { server.serve(stream).await });
+        pull(&mut client, to, &mut BTreeMap::new()).await.unwrap();
+    }
+
+    async fn digest(store: &StoreHandle) -> Digest {
+        store.run(|store| store.digest()).await.unwrap()
+    }
+
+    #[tokio::test]
+    async fn copies_merge_after_a_partition_and_repair_each_other() {
+        let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        let [a, b] = [open(&directories[0]), open(&directories[1])];
+        // More lines in one hour than fit in a reply.
+        a.run(|store| store.add(&lines((0..4000).chain([DAY_MS])))).await.unwrap();
+        b.run(|store| store.add(&lines([3999, 5000, 3 * DAY_MS]))).await.unwrap();
+        copy(&a, &b).await;
+        copy(&b, &a).await;
+        let merged = digest(&a).await;
+        assert_eq!((merged.count, digest(&b).await), (4003, merged));
+
+        let path = directories[1].path().join("1970-01-01.jsonl");
+        let mut content = std::fs::read(&path).unwrap();
+        content[1000..2000].fill(0);
+        std::fs::write(&path, content).unwrap();
+        let damaged = open(&directories[1]);
+        assert_ne!(digest(&damaged).await, merged);
+        copy(&a, &damaged).await;
+        assert_eq!(digest(&damaged).await, merged);
+    }
+}

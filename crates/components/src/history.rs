@@ -1,0 +1,25 @@
+//! The recorders: the agents that observe the whole cluster and keep a full copy of its history.
+
+use model::{Cluster, Host};
+use serde::{Deserialize, Serialize};
+
+use crate::notify;
+
+/// It follows from the stored cluster state and restarts nothing, so it is sent with that state and is no step of a plan.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Config {
+    pub generation: u64,
+    pub cluster: Cluster,
+    /// The revision before, which serves clients until a change is complete.
+    pub previous: Option<Cluster>,
+}
+
+impl Config {
+    pub fn new(generation: u64, cluster: &Cluster, previous: Option<&Cluster>) -> Self {
+        Self { generation, cluster: notify::redacted(cluster), previous: previous.map(notify::redacted) }
+    }
+}
+
+pub fn recorders(cluster: &Cluster) -> Vec<&Host> {
+    notify::observers(cluster)
+}

@@ -1,0 +1,10 @@
+//! The cluster's history. No I/O.
+//!
+//! [`record`] runs in the agents and decides what to write. [`read`] runs on the operator's machine and derives one
+//! timeline from the records of all hosts. The design is described in `docs/design/history.md`.
+
+pub mod read;
+pub mod record;
+
+/// The role of the host whose database accepts writes.
+pub const WRITER: &str = "writer";

@@ -1,0 +1,73 @@
+//! Observed downtime, compared with the prediction of `survive`.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use components::{Losses, Rule};
+use model::Cluster;
+use serde::Serialize;
+use survival::diagram::{Analysis, Limits};
+use survival::{Grain, capability_tree};
+
+use super::Records;
+use super::consensus::{spans, sweep};
+
+/// The three times add up to the period.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Availability {
+    /// The capability, or the one that the service belongs to.
+    pub capability: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub service: Option<String>,
+    pub up_ms: i64,
+    pub down_ms: i64,
+    /// No host was recording, or it was not deployed.
+    pub unknown_ms: i64,
+    pub outages: usize,
+    /// The share of the observed time in which it was up.
+    pub observed: Option<f64>,
+    /// For the current cluster file.
+    pub predicted: Option<f64>,
+}
+
+/// For each capability and service of the cluster.
+pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>) -> Vec<Availability> {
+    let mut observed: BTreeMap<&str, (Availability, bool)> = BTreeMap::new();
+    sweep(&spans(records), |from_ms, until_ms, views| {
+        let overlap_ms = until_ms.min(period.end) - from_ms.max(period.start);
+        for (subject, works) in views.subjects().into_iter().filter(|_| overlap_ms > 0) {
+            let (row, was_down) = observed.entry(subject).or_default();
+            *(if works { &mut row.up_ms } else { &mut row.down_ms }) += overlap_ms;
+            row.outages += usize::from(!std::mem::replace(was_down, !works) && !works);
+        }
+    });
+    let scopes = components::scopes(cluster);
+    let mut rows = Vec::new();
+    for (capability, rule) in components::capabilities(cluster) {
+        let id = capability.id();
+        let own = scopes.iter().filter(|scope| scope.subject.capability == capability);
+        let services = own.filter_map(|scope| Some((Some(scope.subject.service.clone()?), &scope.rule)));
+        for (service, rule) in [(None, &rule)].into_iter().chain(services) {
+            let subject = service.as_ref().map_or(id.to_owned(), |name| format!("{id}/{name}"));
+            let row = observed.remove(subject.as_str()).unwrap_or_default().0;
+            let known_ms = row.up_ms + row.down_ms;
+            rows.push(Availability {
+                capability: id.to_owned(),
+                service,
+                unknown_ms: (period.end - period.start - known_ms).max(0),
+                observed: (known_ms > 0).then(|| row.up_ms as f64 / known_ms as f64),
+                predicted: predict(cluster, id, rule),
+                ..row
+            });
+        }
+    }
+    rows
+}
+
+/// `None` if the fault tree is too large to be calculated.
+fn predict(cluster: &Cluster, name: &str, rule: &Rule) -> Option<f64> {
+    let tree = capability_tree(cluster, name, rule, &[], Losses::AtOnce, Grain::Everything).ok()?.tree;
+    let limits = Limits { nodes: survival::survey::MOST_NODES, ..Limits::default() };
+    Some(1.0 - Analysis::new(&tree, limits).ok()?.probability().ok()?)
+}

@@ -1,0 +1,124 @@
+//! One line of the timeline, and the selection of lines.
+
+use std::collections::BTreeSet;
+
+use model::Cluster;
+use serde::Serialize;
+use wire::Note;
+
+/// Entries of the same millisecond are listed in this order, in which causes come before their effects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Kind {
+    ActionStarted,
+    Exec,
+    Fault,
+    NotRecorded,
+    HostBooted,
+    HostUnreachable,
+    MemberFailed,
+    AgentUnresponsive,
+    RoleReleased,
+    OutageStarted,
+    HostReachable,
+    HostRemoved,
+    Repair,
+    HealingStarted,
+    HealingEnded,
+    MemberRecovered,
+    Failover,
+    RoleAcquired,
+    OutageEnded,
+    Alert,
+    Backup,
+    ActionEnded,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Entry {
+    pub at_ms: i64,
+    pub kind: Kind,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// A component, a capability or `service/NAME`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub component: Option<String>,
+    /// Of the condition that this entry ends; for a failover, of the database's outage.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub duration_ms: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub incident: Option<i64>,
+    #[serde(flatten)]
+    pub note: Note,
+}
+
+impl Entry {
+    pub(super) fn new(at_ms: i64, kind: Kind, note: Note) -> Self {
+        Self { at_ms, kind, host: None, component: None, duration_ms: None, incident: None, note }
+    }
+
+    pub(super) fn on(self, host: &str) -> Self {
+        Self { host: Some(host.to_owned()), ..self }
+    }
+
+    pub(super) fn of(self, component: &str) -> Self {
+        Self { component: Some(component.to_owned()), ..self }
+    }
+
+    pub(super) fn lasting(self, duration_ms: Option<i64>) -> Self {
+        Self { duration_ms, ..self }
+    }
+
+    pub(super) fn argument(&self, name: &str) -> Option<&str> {
+        self.note.args.get(name).map(String::as_str)
+    }
+}
+
+/// Such as `4.2s`, `3m05s` or `2d04h`.
+pub fn duration_text(ms: i64) -> String {
+    match ms.max(0) / 1000 {
+        s @ ..60 => format!("{s}.{}s", ms.max(0) % 1000 / 100),
+        s @ ..3600 => format!("{}m{:02}s", s / 60, s % 60),
+        s @ ..86_400 => format!("{}h{:02}m", s / 3600, s % 3600 / 60),
+        s => format!("{}d{:02}h", s / 86_400, s % 86_400 / 3600),
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Filter {
+    pub since_ms: Option<i64>,
+    pub until_ms: Option<i64>,
+    /// Empty selects all.
+    pub hosts: BTreeSet<String>,
+    pub components: BTreeSet<String>,
+    /// Only the latest entries.
+    pub limit: Option<usize>,
+}
+
+impl Filter {
+    /// Lets a capability select its own components, and a bare name select that service.
+    #[must_use]
+    pub fn expanded(mut self, cluster: &Cluster) -> Self {
+        let named = self.components.clone();
+        self.components.extend(named.iter().map(|name| components::service_leaf(name)));
+        let requirements = components::requirements(cluster);
+        for requirement in requirements.iter().filter(|r| named.contains(r.subject.capability.id())) {
+            self.components.extend(requirement.rule.leaves().into_iter().map(|(leaf, _)| leaf.to_owned()));
+        }
+        self
+    }
+
+    /// Does not consider the limit.
+    pub fn matches(&self, entry: &Entry) -> bool {
+        let among = |wanted: &BTreeSet<String>, value: Option<&str>| value.is_some_and(|value| wanted.contains(value));
+        let component = entry.component.as_deref();
+        let family = component.and_then(|leaf| leaf.split('/').next());
+        self.since_ms.is_none_or(|since_ms| entry.at_ms >= since_ms)
+            && self.until_ms.is_none_or(|until_ms| entry.at_ms <= until_ms)
+            && (self.hosts.is_empty()
+                || among(&self.hosts, entry.host.as_deref())
+                || among(&self.hosts, entry.argument("from")))
+            && (self.components.is_empty() || among(&self.components, component) || among(&self.components, family))
+    }
+}

@@ -1,0 +1,43 @@
+//! From the records of all hosts to one timeline, its incidents and the observed availability.
+
+mod availability;
+mod consensus;
+mod entry;
+mod follow;
+mod incidents;
+#[cfg(test)]
+mod tests;
+mod timeline;
+
+use std::collections::BTreeMap;
+
+pub use availability::{Availability, availability};
+pub use entry::{Entry, Filter, Kind, duration_text};
+pub use follow::Follower;
+pub use incidents::{Incident, Outage};
+pub use timeline::{Timeline, timeline};
+use wire::history::{Line, Record};
+
+/// The union of the hosts' records.
+#[derive(Clone, Debug, Default)]
+pub struct Records<'a> {
+    /// Each once, by time.
+    sorted: Vec<&'a Record>,
+    /// For the recorders that answered: until when their latest view holds.
+    observed_until_ms: BTreeMap<String, i64>,
+}
+
+impl<'a> Records<'a> {
+    pub fn new(all: impl IntoIterator<Item = &'a (u64, Record)>, observed_until_ms: BTreeMap<String, i64>) -> Self {
+        let mut all: Vec<_> = all.into_iter().collect();
+        all.sort_by_key(|(id, record)| (record.at_ms, *id));
+        all.dedup_by_key(|(id, _)| *id);
+        Self { sorted: all.into_iter().map(|(_, record)| record).collect(), observed_until_ms }
+    }
+}
+
+/// The records in a text with their identifiers. Those of a kind that this release does not know are skipped.
+pub fn parse(text: &str) -> Vec<(u64, Record)> {
+    let lines = text.lines().filter_map(Line::parse);
+    lines.filter_map(|line| Some((line.id, serde_json::from_str(line.text).ok()?))).collect()
+}

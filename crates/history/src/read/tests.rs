@@ -1,0 +1,247 @@
+//! Simulated recorders write the records that these tests read.
+
+use std::collections::BTreeMap;
+
+use proptest::prelude::*;
+use wire::history::{Action, DAY_MS, Event, HostState, Outcome, Record};
+
+use super::*;
+use crate::record::{Assessment, Contact, Observer, ObserverMemory, Round};
+
+const HOSTS: [&str; 3] = ["a", "b", "c"];
+const TICK_MS: i64 = 250;
+
+/// Hosts with the same side reach each other. The database works on the side `serving`.
+#[derive(Clone, Copy, Debug)]
+struct World {
+    /// `None`: powered off.
+    sides: [Option<u8>; 3],
+    serving: Option<u8>,
+}
+
+const HEALTHY: World = World { sides: [Some(0); 3], serving: Some(0) };
+
+struct Simulation {
+    now_ms: i64,
+    configured: Vec<&'static str>,
+    observers: [Observer; 3],
+    silent_since: BTreeMap<(usize, &'static str), i64>,
+    records: Vec<(u64, Record)>,
+}
+
+impl Simulation {
+    fn at(now_ms: i64) -> Self {
+        let observers = [(); 3].map(|()| Observer::new(ObserverMemory::default(), None));
+        Self { now_ms, configured: HOSTS.to_vec(), observers, silent_since: BTreeMap::new(), records: vec![] }
+    }
+
+    fn record(&mut self, at_ms: i64, host: &str, event: Event) {
+        self.records.extend(parse(&Record { at_ms, host: host.to_owned(), event }.to_line().unwrap()));
+    }
+
+    fn run(&mut self, seconds: i64, world: World) {
+        for _ in 0..seconds * 1000 / TICK_MS {
+            for (me, side) in world.sides.into_iter().enumerate().filter(|(_, side)| side.is_some()) {
+                // The recorders' ticks are not simultaneous.
+                let now_ms = self.now_ms + 70 * me as i64;
+                let mut contacts = BTreeMap::new();
+                for (host, other) in HOSTS.into_iter().zip(world.sides).filter(|(h, _)| self.configured.contains(h)) {
+                    let silent_since_ms =
+                        (other != side).then(|| *self.silent_since.entry((me, host)).or_insert(now_ms));
+                    self.silent_since.retain(|key, _| *key != (me, host) || other != side);
+                    let state = if other == side { HostState::Reachable } else { HostState::Unreachable };
+                    contacts.insert(host.to_owned(), Contact { state, silent_since_ms });
+                }
+                let subjects = [("database".to_owned(), world.serving == side)].into();
+                let assessment = Assessment { subjects, ..Assessment::default() };
+                let round = Round { now_ms, contacts: &contacts, assessment: &assessment, changing: false };
+                for (at_ms, view) in self.observers[me].observe(&round) {
+                    self.record(at_ms, HOSTS[me], Event::View(Box::new(view)));
+                }
+            }
+            self.now_ms += TICK_MS;
+        }
+    }
+
+    /// As read from these hosts, each of which has a full copy.
+    fn read(&self, hosts: &[usize]) -> Records<'_> {
+        let until = hosts.iter().filter_map(|me| Some((HOSTS[*me].to_owned(), self.observers[*me].until_ms?)));
+        Records::new(hosts.iter().flat_map(|_| &self.records), until.collect())
+    }
+
+    fn lines(&self, hosts: &[usize]) -> Vec<String> {
+        timeline(&self.read(hosts), &Filter::default()).events.iter().map(line).collect()
+    }
+
+    /// Up, down and unknown, in seconds.
+    fn database(&self, hosts: &[usize], from_ms: i64) -> [i64; 3] {
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let rows = availability(&self.read(hosts), &cluster, from_ms..self.now_ms);
+        let row = rows.iter().find(|row| row.capability == "database").unwrap();
+        [row.up_ms, row.down_ms, row.unknown_ms].map(|ms| (ms + 500) / 1000)
+    }
+}
+
+fn line(entry: &Entry) -> String {
+    let subject = entry.host.as_ref().or(entry.component.as_ref()).cloned().unwrap_or_default();
+    let duration = entry.duration_ms.map(|ms| format!(" {}s", (ms + 500) / 1000)).unwrap_or_default();
+    format!("{} {} {subject}{duration}", entry.at_ms / 1000 % 86_400, entry.note.code.trim_start_matches("history-"))
+}
+
+fn lost_primary_then_partition() -> Simulation {
+    let mut cluster = Simulation::at(0);
+    cluster.record(0, "a", Event::RoleHeld("writer".into()));
+    cluster.run(100, HEALTHY);
+    cluster.run(8, World { sides: [None, Some(0), Some(0)], serving: None });
+    cluster.record(107_900, "b", Event::RoleAcquired("writer".into()));
+    cluster.run(92, World { sides: [None, Some(0), Some(0)], serving: Some(0) });
+    cluster.run(20, World { sides: [None, Some(0), Some(1)], serving: None });
+    cluster.run(80, World { sides: [None, Some(0), Some(0)], serving: Some(0) });
+    cluster.configured.remove(0);
+    cluster.run(20, World { sides: [None, Some(0), Some(0)], serving: Some(0) });
+    cluster
+}
+
+#[test]
+fn each_event_appears_once_and_in_causal_order() {
+    let cluster = lost_primary_then_partition();
+    let expected = [
+        "100 host-unreachable a",
+        "100 outage-started database",
+        "107 failover b 8s",
+        "108 outage-ended database 8s",
+        "200 host-partitioned c",
+        "200 host-partitioned b",
+        "200 outage-started database",
+        "220 host-reachable c 20s",
+        "220 outage-ended database 20s",
+        "220 host-reachable b 20s",
+        "300 host-removed a",
+    ];
+    assert_eq!(cluster.lines(&[1, 2]), expected);
+    assert_eq!(cluster.database(&[1, 2], 0), [292, 28, 0]);
+
+    let Timeline { events, incidents, .. } = timeline(&cluster.read(&[1, 2]), &Filter::default());
+    assert_eq!(events[2].note.inner("cause"), Some(events[0].note.clone()));
+    let summary = |it: &Incident| (line(&it.cause), it.outages.len(), it.ended_ms.map(|ms| ms / 1000));
+    assert_eq!(
+        incidents.iter().map(summary).collect::<Vec<_>>(),
+        [(expected[0].to_owned(), 1, Some(300)), (expected[4].to_owned(), 1, Some(220))]
+    );
+    assert_eq!(events[10].incident, events[0].incident);
+}
+
+#[test]
+fn an_isolated_recorder_causes_no_outage() {
+    let mut cluster = Simulation::at(0);
+    cluster.run(10, HEALTHY);
+    cluster.run(30, World { sides: [Some(0), Some(0), Some(1)], ..HEALTHY });
+    assert_eq!(cluster.lines(&[0, 1, 2]), ["10 host-partitioned c"], "its position is the latest");
+    cluster.run(10, HEALTHY);
+    assert_eq!(cluster.lines(&[0, 1, 2]), ["10 host-partitioned c", "40 host-reachable c 30s"]);
+    assert_eq!(cluster.database(&[0, 1, 2], 0), [50, 0, 0]);
+}
+
+#[test]
+fn time_without_a_recorder_is_unknown() {
+    let mut cluster = Simulation::at(60_000);
+    cluster.run(40, HEALTHY);
+    cluster.run(100, World { sides: [None; 3], serving: None });
+    cluster.run(10, World { serving: None, ..HEALTHY });
+    cluster.run(50, HEALTHY);
+    assert_eq!(cluster.database(&[0, 1, 2], 0), [90, 10, 160]);
+    assert_eq!(
+        cluster.lines(&[0, 1, 2]),
+        ["99 not-recorded ", "200 outage-started database", "210 outage-ended database 10s"]
+    );
+}
+
+#[test]
+fn a_day_can_be_read_without_the_days_before() {
+    let mut cluster = Simulation::at(DAY_MS - 20_000);
+    cluster.run(10, HEALTHY);
+    cluster.run(30, World { serving: None, ..HEALTHY });
+    cluster.run(10, HEALTHY);
+    cluster.records.retain(|(_, record)| record.at_ms >= DAY_MS);
+    assert_eq!(cluster.lines(&[0, 1, 2]), ["20 outage-ended database"]);
+    assert_eq!(cluster.database(&[0, 1, 2], DAY_MS), [10, 20, 0]);
+}
+
+#[test]
+fn a_command_appears_once_and_explains_what_happens_during_it() {
+    let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "db switchover".into() };
+    let mut cluster = Simulation::at(3_600_000);
+    cluster.record(3_600_000, "a", Event::RoleHeld("writer".into()));
+    for (host, at_ms) in [("a", 1000), ("b", 3_601_000), ("c", 3_601_001)] {
+        cluster.record(at_ms, host, Event::ActionStarted(action.clone()));
+    }
+    cluster.record(3_602_000, "a", Event::RoleReleased("writer".into()));
+    cluster.record(3_602_000, "a", Event::MemberFailed { component: "backup".into(), reason: None });
+    cluster.record(3_603_000, "b", Event::RoleAcquired("writer".into()));
+    cluster.record(3_604_000, "a", Event::MemberRecovered { component: "backup".into(), down_ms: 2000 });
+    cluster.record(3_605_000, "c", Event::ActionEnded { action, outcome: Outcome::Succeeded });
+    let expected = [
+        "3601 action-started ",
+        "3602 member-failed a",
+        "3603 failover b",
+        "3604 member-recovered a 2s",
+        "3605 action-succeeded  4s",
+    ];
+    assert_eq!(cluster.lines(&[0]), expected);
+    let Timeline { events, incidents, .. } = timeline(&cluster.read(&[0]), &Filter::default());
+    assert_eq!((events[2].note.inner("cause"), incidents), (Some(events[0].note.clone()), vec![]));
+}
+
+#[test]
+fn filters_select_by_time_host_and_component() {
+    let cluster = lost_primary_then_partition();
+    let seconds = |filter: Filter| {
+        let events = timeline(&cluster.read(&[1, 2]), &filter).events;
+        events.iter().map(|entry| entry.at_ms / 1000).collect::<Vec<_>>()
+    };
+    assert_eq!(seconds(Filter { hosts: ["a".into()].into(), ..Filter::default() }), [100, 107, 300]);
+    let database = Filter { components: ["database".into()].into(), ..Filter::default() };
+    assert_eq!(
+        seconds(Filter { since_ms: Some(105_000), until_ms: Some(210_000), ..database.clone() }),
+        [107, 108, 200]
+    );
+    assert_eq!(seconds(Filter { limit: Some(1), ..database }), [220]);
+}
+
+#[test]
+fn a_follower_gets_each_entry_once_although_times_shift() {
+    let (mut cluster, mut follower, mut seen) = (Simulation::at(0), Follower::new(0), Vec::new());
+    let down = World { serving: None, ..HEALTHY };
+    let without_first = World { sides: [None, Some(0), Some(0)], ..HEALTHY };
+    for (world, hosts) in [(HEALTHY, 0), (down, 0), (HEALTHY, 0), (without_first, 1)] {
+        for _ in 0..10 {
+            cluster.run(1, world);
+            let events = timeline(&cluster.read(&[0, 1, 2][hosts..]), &Filter::default()).events;
+            seen.extend(follower.advance(events, cluster.now_ms).iter().map(line));
+        }
+    }
+    assert_eq!(seen, ["10 outage-started database", "20 outage-ended database 10s", "30 host-unreachable a"]);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(24))]
+
+    /// Whatever fails, downtime is what a client on the serving side measures, and no condition begins twice.
+    #[test]
+    fn downtime_agrees_with_the_world(phases in prop::collection::vec((6..12i64, [0..3u8, 0..3, 0..3], any::<bool>()), 1..6)) {
+        let mut cluster = Simulation::at(0);
+        cluster.run(5, HEALTHY);
+        let mut expected = [10, 0, 0];
+        for &(seconds, sides, serves) in &phases {
+            let sides = sides.map(|side| (side < 2).then_some(side));
+            let serving = Some(0).filter(|side| serves && sides.contains(&Some(*side)));
+            expected[if sides == [None; 3] { 2 } else { usize::from(serving.is_none()) }] += seconds;
+            cluster.run(seconds, World { sides, serving });
+        }
+        cluster.run(5, HEALTHY);
+        let found = cluster.database(&[0, 1, 2], 0);
+        prop_assert!(found.iter().zip(expected).all(|(a, b)| (a - b).abs() <= 2), "{found:?} {expected:?}");
+        let events = timeline(&cluster.read(&[0, 1, 2]), &Filter { components: ["database".into()].into(), ..Filter::default() }).events;
+        prop_assert!(events.chunks(2).all(|pair| pair.iter().map(|entry| entry.kind).eq([Kind::OutageStarted, Kind::OutageEnded])));
+    }
+}

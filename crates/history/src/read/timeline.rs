@@ -1,0 +1,299 @@
+//! The entries that follow from the records, each once and in order.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use serde::Serialize;
+use wire::Note;
+use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
+
+use super::Records;
+use super::consensus::{Span, Views, spans, sweep};
+use super::entry::{Entry, Filter, Kind, duration_text};
+use super::incidents::{self, Incident};
+use crate::WRITER;
+
+/// A shorter gap in the observation, such as a restart of the only agent, gets no entry.
+const NOTABLE_GAP_MS: i64 = 30_000;
+/// A host that records for this long after it became unreachable is running.
+const STILL_RUNNING_MS: i64 = 2000;
+/// A release that an acquisition follows within this time is part of one move.
+const MOVE_MS: i64 = 30_000;
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Timeline {
+    pub events: Vec<Entry>,
+    /// Those that the events belong to.
+    pub incidents: Vec<Incident>,
+    /// Whether the limit has left out earlier events.
+    pub truncated: bool,
+}
+
+pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
+    let mut events = from_views(&spans(records));
+    events.extend(from_actions(records));
+    events.extend(from_roles(records));
+    events.extend(records.sorted.iter().filter_map(|record| from_record(record)));
+    events.sort_by_key(|entry| (entry.at_ms, entry.kind));
+    let mut incidents = incidents::group(&mut events);
+    events.retain(|entry| filter.matches(entry));
+    let excess = filter.limit.map_or(0, |limit| events.len().saturating_sub(limit));
+    events.drain(..excess);
+    let shown: BTreeSet<i64> = events.iter().filter_map(|entry| entry.incident).collect();
+    incidents.retain(|incident| shown.contains(&incident.id));
+    Timeline { events, incidents, truncated: excess > 0 }
+}
+
+fn from_record(record: &Record) -> Option<Entry> {
+    let entry = |kind, note| Entry::new(record.at_ms, kind, note).on(&record.host);
+    Some(match &record.event {
+        Event::Booted => entry(Kind::HostBooted, Note::new("history-booted")),
+        Event::MemberFailed { component, reason } => {
+            let note = match reason {
+                Some(reason) => Note::new("history-member-failed-because").with_note("reason", reason),
+                None => Note::new("history-member-failed"),
+            };
+            entry(Kind::MemberFailed, note.with("component", component)).of(component)
+        }
+        Event::MemberRecovered { component, down_ms } => {
+            let note = Note::new("history-member-recovered").with("component", component);
+            entry(Kind::MemberRecovered, note).of(component).lasting(Some(*down_ms))
+        }
+        Event::Exec(action) => entry(Kind::Exec, describe(Note::new("history-exec"), action)),
+        Event::Notice { topic, component, note } => {
+            let kind = match topic {
+                Topic::Backup => Kind::Backup,
+                Topic::Alert => Kind::Alert,
+                Topic::Fault => Kind::Fault,
+                Topic::Repair => Kind::Repair,
+            };
+            Entry { component: component.clone(), ..entry(kind, note.clone()) }
+        }
+        _ => return None,
+    })
+}
+
+fn describe(note: Note, action: &Action) -> Note {
+    note.with("action", &action.id)
+        .with("operator", &action.operator)
+        .with("address", action.address.as_deref().unwrap_or("-"))
+        .with("command", &action.command)
+}
+
+fn from_actions(records: &Records<'_>) -> Vec<Entry> {
+    let mut starts: HashMap<&str, (&Action, Vec<i64>)> = HashMap::new();
+    let mut ends: HashMap<&str, (&Action, i64, Outcome)> = HashMap::new();
+    for record in &records.sorted {
+        match &record.event {
+            Event::ActionStarted(action) => starts.entry(&action.id).or_insert((action, vec![])).1.push(record.at_ms),
+            Event::ActionEnded { action, outcome } => drop(ends.insert(&action.id, (action, record.at_ms, *outcome))),
+            _ => {}
+        }
+    }
+    // Several hosts record the start, possibly before any agent has corrected their clocks.
+    let started_ms = |id: &str| starts.get(id).map(|(_, times)| times[(times.len() - 1) / 2]);
+    let started = starts.values().filter_map(|(action, _)| {
+        let note = describe(Note::new("history-action-started"), action);
+        Some(Entry::new(started_ms(&action.id)?, Kind::ActionStarted, note))
+    });
+    let ended = ends.values().map(|&(action, at_ms, outcome)| {
+        let note = match outcome {
+            Outcome::Succeeded => Note::new("history-action-succeeded"),
+            Outcome::Degraded => Note::new("history-action-degraded"),
+            Outcome::Down => Note::new("history-action-down"),
+            Outcome::Failed => Note::new("history-action-failed"),
+            Outcome::Interrupted => Note::new("history-action-interrupted"),
+        };
+        let start_ms = started_ms(&action.id);
+        let at_ms = at_ms.max(start_ms.unwrap_or(at_ms));
+        Entry::new(at_ms, Kind::ActionEnded, describe(note, action)).lasting(start_ms.map(|start_ms| at_ms - start_ms))
+    });
+    started.chain(ended).collect()
+}
+
+fn from_roles(records: &Records<'_>) -> Vec<Entry> {
+    let mut entries: Vec<Option<Entry>> = Vec::new();
+    let mut holders: HashMap<&str, &str> = HashMap::new();
+    let mut releases: HashMap<&str, usize> = HashMap::new();
+    for &Record { at_ms, host, event } in &records.sorted {
+        let entry = |kind, note: Note, role: &str| {
+            let note = match role.strip_prefix("vip-") {
+                Some(endpoint) => note.with("type", "address").with("name", endpoint),
+                None if role == WRITER => note.with("type", WRITER),
+                None => note.with("type", "other").with("component", role_component(role)),
+            };
+            Some(Entry::new(*at_ms, kind, note.with("role", role)).on(host).of(&role_component(role)))
+        };
+        match event {
+            Event::RoleHeld(role) => drop(holders.insert(role, host)),
+            Event::RoleAcquired(role) => {
+                if let Some(place) = releases.remove(role.as_str()) {
+                    entries[place].take_if(|release| at_ms - release.at_ms <= MOVE_MS);
+                }
+                entries.push(match holders.insert(role, host).filter(|previous| previous != host) {
+                    Some(previous) => {
+                        let kind = if role == WRITER { Kind::Failover } else { Kind::RoleAcquired };
+                        entry(kind, Note::new("history-role-moved").with("from", previous).with("to", host), role)
+                    }
+                    None => entry(Kind::RoleAcquired, Note::new("history-role-acquired").with("to", host), role),
+                });
+            }
+            // If another host has acquired the role already, that entry covers this.
+            Event::RoleReleased(role) if holders.get(role.as_str()).is_none_or(|holder| holder == host) => {
+                holders.insert(role, host);
+                releases.insert(role, entries.len());
+                entries.push(entry(Kind::RoleReleased, Note::new("history-role-released").with("from", host), role));
+            }
+            _ => {}
+        }
+    }
+    entries.into_iter().flatten().collect()
+}
+
+fn role_component(role: &str) -> String {
+    match role.split_once('-') {
+        Some(("vip", _)) => components::VIP.to_owned(),
+        Some(("service", name)) => components::service_leaf(name),
+        _ if role == WRITER => model::Capability::Database.id().to_owned(),
+        _ => role.to_owned(),
+    }
+}
+
+/// The conditions that are open, each with its beginning unless that precedes the records.
+struct Conditions<'s, 'a> {
+    spans: &'s [Span<'a>],
+    entries: Vec<Entry>,
+    now_ms: i64,
+    /// Whether what is found now has begun before the first record.
+    inherited: bool,
+    hosts: BTreeMap<&'a str, (HostState, Option<i64>)>,
+    /// With whether it has an entry of its own.
+    outages: BTreeMap<&'a str, (bool, Option<i64>)>,
+    healing: BTreeMap<&'a (String, String), Option<i64>>,
+}
+
+fn from_views(spans: &[Span<'_>]) -> Vec<Entry> {
+    let (hosts, outages, healing) = Default::default();
+    let mut open = Conditions { spans, entries: vec![], now_ms: 0, inherited: true, hosts, outages, healing };
+    // The recorders' daily views are not simultaneous, and the earliest alone must not decide.
+    let first = spans.first().filter(|span| span.view.origin == Origin::Daily);
+    let settled_ms = first.map_or(i64::MIN, |span| span.from_ms + STILL_RUNNING_MS);
+    sweep(spans, |from_ms, until_ms, views| {
+        (open.now_ms, open.inherited) = (from_ms, from_ms <= settled_ms);
+        if until_ms <= settled_ms {
+            return;
+        }
+        if !views.0.is_empty() {
+            open.update_hosts(views);
+            open.update_outages(views);
+            open.update_healing(views);
+        } else if until_ms - from_ms >= NOTABLE_GAP_MS {
+            let note = Note::new("history-not-recorded").with("duration", duration_text(until_ms - from_ms));
+            open.entries.push(Entry::new(from_ms, Kind::NotRecorded, note));
+        }
+    });
+    open.entries
+}
+
+impl<'a> Conditions<'_, 'a> {
+    /// Adds the entry that begins a condition, and returns its time.
+    fn begin(&mut self, entry: Entry) -> Option<i64> {
+        self.entries.extend((!self.inherited).then_some(entry));
+        (!self.inherited).then_some(self.now_ms)
+    }
+
+    fn end(&mut self, entry: Entry, since_ms: Option<i64>) {
+        self.entries.push(entry.lasting(since_ms.map(|since_ms| self.now_ms - since_ms)));
+    }
+
+    fn update_hosts(&mut self, views: &Views<'a>) {
+        let listed: BTreeSet<&str> = views.all().flat_map(|view| view.hosts.keys()).map(String::as_str).collect();
+        for host in listed.iter().chain(self.hosts.keys()).copied().collect::<BTreeSet<_>>() {
+            let Some(state) = views.host(host) else { continue };
+            let (before, since_ms) = self.hosts.get(host).copied().unwrap_or((HostState::Reachable, None));
+            let now_ms = self.now_ms;
+            let entry = |kind, note: Note| Entry::new(now_ms, kind, note.with("host", host)).on(host);
+            match (before, state) {
+                // The name is free again when the last recorder has the new configuration.
+                (HostState::Removed, _) if !listed.contains(host) => drop(self.hosts.remove(host)),
+                (HostState::Removed, _) => {}
+                (_, HostState::Removed) => {
+                    self.begin(entry(Kind::HostRemoved, Note::new("history-host-removed")));
+                    self.hosts.insert(host, (state, None));
+                }
+                (HostState::Unreachable | HostState::Unresponsive, HostState::Reachable) => {
+                    self.end(entry(Kind::HostReachable, Note::new("history-host-reachable")), since_ms);
+                    self.hosts.remove(host);
+                }
+                (HostState::Reachable, HostState::Unresponsive) => {
+                    let since_ms = self.begin(entry(Kind::AgentUnresponsive, Note::new("history-agent-unresponsive")));
+                    self.hosts.insert(host, (state, since_ms));
+                }
+                (HostState::Reachable | HostState::Unresponsive, HostState::Unreachable) => {
+                    let note = match self.kept_recording(views, host) {
+                        true => Note::new("history-host-partitioned"),
+                        false => Note::new("history-host-unreachable"),
+                    };
+                    let began_ms = self.begin(entry(Kind::HostUnreachable, note));
+                    self.hosts.insert(host, (state, since_ms.or(began_ms)));
+                }
+                // A host that boots is unresponsive for a moment before it is reachable.
+                _ => {}
+            }
+        }
+    }
+
+    fn kept_recording(&self, views: &Views<'a>, host: &str) -> bool {
+        let later_ms = self.now_ms + STILL_RUNNING_MS;
+        let following = &self.spans[self.spans.partition_point(|span| span.from_ms <= self.now_ms)..];
+        let mut own = views.0.get(host).into_iter().chain(following.iter().take_while(|span| span.from_ms <= later_ms));
+        own.any(|span| span.recorder == host && span.until_ms > later_ms)
+    }
+
+    fn update_outages(&mut self, views: &Views<'a>) {
+        let (subjects, now_ms) = (views.subjects(), self.now_ms);
+        for (&subject, &works) in &subjects {
+            let entry = |kind, note: Note| {
+                let id = subject.split_once('/').map_or(subject.to_owned(), |(_, name)| components::service_leaf(name));
+                Entry::new(now_ms, kind, note.with(components::AFFECTED, &id)).of(&id)
+            };
+            match (works, self.outages.get(subject).copied()) {
+                (false, None) => {
+                    // A capability is down whenever one of its services is, and that entry is more precise.
+                    let is_part = |other: &str| other.split_once('/').is_some_and(|(whole, _)| whole == subject);
+                    let listed = !subjects.iter().any(|(other, works)| !works && is_part(other));
+                    let started = entry(Kind::OutageStarted, Note::new("history-outage-started"));
+                    let since_ms = if listed { self.begin(started) } else { None };
+                    self.outages.insert(subject, (listed, since_ms));
+                }
+                (true, Some((listed, since_ms))) => {
+                    self.outages.remove(subject);
+                    if listed {
+                        self.end(entry(Kind::OutageEnded, Note::new("history-outage-ended")), since_ms);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn update_healing(&mut self, views: &Views<'a>) {
+        let listed = views.all().flat_map(|view| &view.healing);
+        for member in listed.chain(self.healing.keys().copied()).collect::<BTreeSet<_>>() {
+            let ((component, host), now_ms) = (member, self.now_ms);
+            let entry =
+                |kind, note: Note| Entry::new(now_ms, kind, note.with("component", component)).on(host).of(component);
+            match (views.is_healing(member), self.healing.get(member).copied()) {
+                (true, None) => {
+                    let since_ms = self.begin(entry(Kind::HealingStarted, Note::new("history-healing-started")));
+                    self.healing.insert(member, since_ms);
+                }
+                // Nothing is reported about a copy on an unreachable host, which is not the end of its healing.
+                (false, Some(since_ms)) if !self.hosts.contains_key(host.as_str()) => {
+                    self.healing.remove(member);
+                    self.end(entry(Kind::HealingEnded, Note::new("history-healing-ended")), since_ms);
+                }
+                _ => {}
+            }
+        }
+    }
+}

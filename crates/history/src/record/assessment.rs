@@ -1,0 +1,142 @@
+//! Which capabilities work, by the rules that `status` uses.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use components::Capability;
+use model::{Cluster, HostName};
+use planner::health::{ClusterReports, State, health_from, probes};
+use wire::{COPYING, HEALING, Probe, ProbeReport};
+
+use super::local::Snapshot;
+
+#[derive(Clone, Copy)]
+pub struct Evidence<'a> {
+    /// Of the hosts that the recorder reaches.
+    pub snapshots: &'a BTreeMap<HostName, Arc<Snapshot>>,
+    /// The results of the recorder's own [`client_probes`].
+    pub as_client: &'a [ProbeReport],
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Assessment {
+    /// Whether each capability works, and each service as `CAPABILITY/NAME`.
+    pub subjects: BTreeMap<String, bool>,
+    pub healing: BTreeSet<(String, String)>,
+}
+
+/// The probes by which a recorder connects to the endpoints like a client.
+pub fn client_probes(cluster: &Cluster, recorder: &str) -> Vec<Probe> {
+    let allowed = cluster.host(&recorder.into()).map(|host| probes(cluster, host)).unwrap_or_default();
+    components::published(cluster).into_iter().map(|port| port.probe).filter(|probe| allowed.contains(probe)).collect()
+}
+
+/// `previous` is the revision before an unfinished change. What still works by it is not down.
+pub fn assess(cluster: &Cluster, previous: Option<&Cluster>, evidence: Evidence<'_>) -> Assessment {
+    let mut assessment = assess_revision(cluster, evidence);
+    if let Some(previous) = previous.filter(|_| assessment.subjects.values().any(|works| !works)) {
+        let before = assess_revision(previous, evidence).subjects;
+        assessment.subjects.iter_mut().for_each(|(subject, works)| *works |= before.get(subject) == Some(&true));
+    }
+    assessment
+}
+
+fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
+    let complete = |host: &model::Host| {
+        let mut reports = evidence.snapshots.get(&host.name)?.reports.clone();
+        // An agent does not probe itself, or what only root can see. These must not count as failed.
+        let unprobed = |probe: &Probe| reports.iter().all(|report| report.component != probe.component);
+        let passed = |Probe { component, name, .. }| ProbeReport {
+            component,
+            name,
+            ok: true,
+            note: None,
+            readings: BTreeMap::new(),
+            took_ms: 0,
+        };
+        let assumed: Vec<_> = probes(cluster, host).into_iter().filter(unprobed).map(passed).collect();
+        reports.extend(assumed.into_iter().filter(|report| report.component != "endpoint" && !is_service(report)));
+        Some((host.name.clone(), reports))
+    };
+    let reports = cluster.hosts.iter().filter_map(complete).collect();
+    let seen = ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+    let health = health_from(seen, evidence.as_client);
+
+    let writable = accepts_writes(cluster, evidence);
+    let scopes = if writable == Some(false) { components::scopes(cluster) } else { vec![] };
+    let mut assessment = Assessment::default();
+    for whole in &health.capabilities {
+        let id = whole.capability.id();
+        let needs_writes = |foundation: &BTreeSet<Capability>| {
+            whole.capability != Capability::Reads && foundation.contains(&Capability::Database)
+        };
+        let works = match writable {
+            Some(writable) if whole.capability == Capability::Database => writable,
+            Some(false) if needs_writes(&components::foundation(cluster, whole.capability)) => false,
+            _ => whole.state != State::Lost,
+        };
+        assessment.subjects.insert(id.to_owned(), works);
+        for (service, part) in whole.parts.iter().filter_map(|part| Some((part.service.as_ref()?, part))) {
+            let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.foundation));
+            assessment.subjects.insert(format!("{id}/{service}"), part.state != State::Lost && !blocked);
+        }
+    }
+    for component in &health.components {
+        let healing = component.notes.iter().filter(|(_, note)| [HEALING, COPYING].contains(&note.code.as_str()));
+        assessment.healing.extend(healing.map(|(host, _)| (component.component.clone(), host.to_string())));
+    }
+    assessment
+}
+
+/// Agents probe every service, so one without a report is not deployed yet.
+fn is_service(report: &ProbeReport) -> bool {
+    components::is_part(&report.component, components::SERVICE)
+}
+
+/// `None` unless the cluster runs its own database.
+///
+/// The rule of `database` says whether there can be a writer, which is also true throughout a failover. An outage ends
+/// only when there is a writer and the endpoint leads to a server.
+fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>) -> Option<bool> {
+    let members = cluster.database_members();
+    let writes = |host: &&model::Host| evidence.snapshots.get(&host.name).is_some_and(|snapshot| snapshot.writer);
+    let ports = components::published(cluster).into_iter();
+    let results = ports
+        .filter(|port| components::behind(port.endpoint) == Capability::Database)
+        .filter_map(|port| evidence.as_client.iter().find(|report| report.name == port.probe.name));
+    let reachable = results.map(|report| report.ok).reduce(|a, b| a || b).unwrap_or(true);
+    (!members.is_empty()).then(|| members.iter().any(writes) && reachable)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// All probes pass on these hosts. The first holds the virtual IPs.
+    fn down(hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let report = |probe: Probe, ok: bool, holds: bool| {
+            let readings = [("holds".to_owned(), if holds { "yes" } else { "no" }.to_owned())].into();
+            ProbeReport { component: probe.component, name: probe.name, ok, note: None, readings, took_ms: 0 }
+        };
+        let snapshot = |name: &&str| {
+            let probes = probes(&cluster, cluster.host(&(*name).into()).unwrap()).into_iter();
+            let probes = probes.filter(|probe| probe.component != "agent" && !probe.name.starts_with("reach-"));
+            let reports = probes.map(|probe| report(probe, true, *name == hosts[0])).collect();
+            (HostName::from(*name), Arc::new(Snapshot { reports, writer: *name == writer }))
+        };
+        let as_client: Vec<_> =
+            client_probes(&cluster, hosts[0]).into_iter().map(|probe| report(probe, endpoints_answer, false)).collect();
+        let evidence = Evidence { snapshots: &hosts.iter().map(snapshot).collect(), as_client: &as_client };
+        assess(&cluster, None, evidence).subjects.into_iter().filter(|(_, works)| !works).map(|(id, _)| id).collect()
+    }
+
+    #[test]
+    fn the_database_is_down_during_a_failover_although_it_has_a_quorum() {
+        assert_eq!(down(&["node1", "node2", "node3"], "node1", true), [""; 0]);
+        assert_eq!(down(&["node2", "node3"], "node1", true), ["database"]);
+        assert_eq!(down(&["node2", "node3"], "node2", false), ["database", "ingress"]);
+        assert_eq!(down(&["node2", "node3"], "node2", true), [""; 0]);
+        assert_eq!(down(&["node2"], "node1", true), ["coordination", "database"]);
+    }
+}

@@ -1,0 +1,222 @@
+//! Changes on the agent's own host. Only this host records them, so each is recorded once.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use serde::{Deserialize, Serialize};
+use wire::history::{Event, day_of};
+use wire::{AWAITED, Note, ProbeReport};
+
+use super::debounce::Debounced;
+use crate::WRITER;
+
+/// Longer than two rounds of probes, so that one late probe is no event.
+const MEMBER_HOLD_MS: i64 = 3000;
+const ROLE_HOLD_MS: i64 = 1000;
+/// A member that fails again within this time is flapping. Each time, it must then work twice as long, up to this time,
+/// before its recovery is recorded. Otherwise it would push everything else out of the history.
+const FLAPPING_MS: i64 = 600_000;
+
+/// The latest results of an agent's probes.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Snapshot {
+    pub reports: Vec<ProbeReport>,
+    /// Whether this host's database accepts writes.
+    pub writer: bool,
+}
+
+impl Snapshot {
+    /// Changes with the state, but not with measurements such as free space.
+    pub fn fingerprint(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        self.writer.hash(&mut hasher);
+        for report in &self.reports {
+            (&report.component, &report.name, report.ok, report.note.as_ref().map(|note| &note.code)).hash(&mut hasher);
+            for (name, value) in &report.readings {
+                (name, Some(value).filter(|value| value.parse::<f64>().is_err())).hash(&mut hasher);
+            }
+        }
+        hasher.finish()
+    }
+
+    fn roles(&self) -> BTreeSet<String> {
+        let mut roles = planner::health::leads(&self.reports);
+        roles.extend(self.writer.then(|| WRITER.to_owned()));
+        roles
+    }
+
+    /// The first failed probe of each component, if any.
+    fn members(&self) -> BTreeMap<&str, Option<&ProbeReport>> {
+        let mut members = BTreeMap::new();
+        // Probes of endpoints and of reachability say nothing about a member on this host.
+        let is_local = |report: &&ProbeReport| {
+            report.component != "endpoint"
+                && !report.name.starts_with("reached-")
+                && !report.readings.contains_key(AWAITED)
+        };
+        for report in self.reports.iter().filter(is_local) {
+            let failed: &mut Option<_> = members.entry(report.component.as_str()).or_default();
+            *failed = failed.or((!report.ok).then_some(report));
+        }
+        members
+    }
+}
+
+/// What has been recorded, so that a restart of the agent neither repeats nor misses a change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LocalMemory {
+    boot: String,
+    /// The members that have ever worked, and since when each is failing.
+    members: BTreeMap<String, Option<i64>>,
+    roles: BTreeSet<String>,
+    day: i64,
+}
+
+struct Member {
+    works: Debounced<bool>,
+    /// From the first failed probe: later ones describe the restart.
+    reason: Option<Note>,
+    recovered_ms: Option<i64>,
+    recovery_hold_ms: i64,
+}
+
+pub struct LocalTracker {
+    pub memory: LocalMemory,
+    members: BTreeMap<String, Member>,
+    roles: BTreeMap<String, Debounced<bool>>,
+    previous_ms: Option<i64>,
+}
+
+impl LocalTracker {
+    pub fn new(memory: LocalMemory) -> Self {
+        Self { memory, members: BTreeMap::new(), roles: BTreeMap::new(), previous_ms: None }
+    }
+
+    /// Returns whether the host has booted since the previous call.
+    pub fn note_boot(&mut self, boot: &str) -> bool {
+        let previous = std::mem::replace(&mut self.memory.boot, boot.to_owned());
+        if previous != boot {
+            self.memory.roles.clear();
+        }
+        !previous.is_empty() && previous != boot
+    }
+
+    /// Returns the confirmed changes with their times.
+    pub fn observe(&mut self, snapshot: &Snapshot, now_ms: i64) -> Vec<(i64, Event)> {
+        let mut events = self.observe_members(snapshot, now_ms);
+        if std::mem::replace(&mut self.memory.day, day_of(now_ms)) != self.memory.day {
+            events.extend(self.memory.roles.iter().map(|role| (now_ms, Event::RoleHeld(role.clone()))));
+        }
+        let held = snapshot.roles();
+        let previous_ms = self.previous_ms.replace(now_ms).unwrap_or(now_ms).clamp(now_ms - ROLE_HOLD_MS, now_ms);
+        for role in held.iter().chain(&self.memory.roles) {
+            self.roles.entry(role.clone()).or_insert_with(|| Debounced::new(self.memory.roles.contains(role)));
+        }
+        for (role, state) in &mut self.roles {
+            // Other hosts can connect to a virtual IP before this host's next snapshot shows it.
+            let began_ms = if role.starts_with("vip-") && held.contains(role) { previous_ms } else { now_ms };
+            let Some(at_ms) = state.update(held.contains(role), began_ms, now_ms, ROLE_HOLD_MS) else { continue };
+            if state.confirmed {
+                self.memory.roles.insert(role.clone());
+                events.push((at_ms, Event::RoleAcquired(role.clone())));
+            } else {
+                self.memory.roles.remove(role);
+                events.push((at_ms, Event::RoleReleased(role.clone())));
+            }
+        }
+        events
+    }
+
+    fn observe_members(&mut self, snapshot: &Snapshot, now_ms: i64) -> Vec<(i64, Event)> {
+        let (current, mut events) = (snapshot.members(), Vec::new());
+        self.memory.members.retain(|component, _| current.contains_key(component.as_str()));
+        self.members.retain(|component, _| current.contains_key(component.as_str()));
+        for (name, failed) in current {
+            // One that has never worked is still being deployed.
+            if failed.is_some() && !self.memory.members.contains_key(name) {
+                continue;
+            }
+            let failed_ms = self.memory.members.entry(name.to_owned()).or_default();
+            let member = self.members.entry(name.to_owned()).or_insert_with(|| Member {
+                works: Debounced::new(failed_ms.is_none()),
+                reason: None,
+                recovered_ms: None,
+                recovery_hold_ms: MEMBER_HOLD_MS,
+            });
+            if !member.works.is_pending() {
+                // A service's health check can print anything, including its secrets.
+                let quotable = failed.filter(|_| !components::is_part(name, components::SERVICE));
+                member.reason = quotable.and_then(|report| report.note.clone());
+            }
+            let hold_ms = if failed.is_some() { MEMBER_HOLD_MS } else { member.recovery_hold_ms };
+            let Some(at_ms) = member.works.update(failed.is_none(), now_ms, now_ms, hold_ms) else { continue };
+            let component = name.to_owned();
+            events.push(match failed_ms.take() {
+                Some(since_ms) => {
+                    member.recovered_ms = Some(now_ms);
+                    (at_ms, Event::MemberRecovered { component, down_ms: (at_ms - since_ms).max(0) })
+                }
+                None => {
+                    let flapping = member.recovered_ms.is_some_and(|recovered_ms| at_ms - recovered_ms < FLAPPING_MS);
+                    member.recovery_hold_ms =
+                        if flapping { (2 * member.recovery_hold_ms).min(FLAPPING_MS) } else { MEMBER_HOLD_MS };
+                    *failed_ms = Some(at_ms);
+                    (at_ms, Event::MemberFailed { component, reason: member.reason.take() })
+                }
+            });
+        }
+        events
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn snapshot(component: &str, ok: bool, writer: bool) -> Snapshot {
+        let note = (!ok).then(|| Note::new("host-error").with("error", "hunter2"));
+        let (component, name) = (component.to_owned(), "member".to_owned());
+        Snapshot { reports: vec![ProbeReport { component, name, ok, note, readings: [].into(), took_ms: 0 }], writer }
+    }
+
+    fn run(tracker: &mut LocalTracker, seconds: std::ops::Range<i64>, snapshot: &Snapshot) -> Vec<(i64, Event)> {
+        seconds.flat_map(|second| tracker.observe(snapshot, second * 1000)).collect()
+    }
+
+    #[test]
+    fn a_lasting_failure_is_recorded_once_across_restarts_and_dated_to_its_start() {
+        let (up, down) = (snapshot("etcd", true, false), snapshot("etcd", false, false));
+        let mut tracker = LocalTracker::new(LocalMemory::default());
+        assert_eq!(run(&mut tracker, 0..10, &down), [], "it is being deployed");
+        assert_eq!([run(&mut tracker, 10..20, &up), run(&mut tracker, 20..22, &down)].concat(), []);
+        assert_eq!(run(&mut tracker, 22..30, &up), [], "a short failure is no event");
+        let failed = Event::MemberFailed { component: "etcd".into(), reason: down.reports[0].note.clone() };
+        assert_eq!(run(&mut tracker, 30..40, &down), [(30_000, failed)]);
+        let mut tracker = LocalTracker::new(tracker.memory);
+        assert_eq!(run(&mut tracker, 40..50, &down), []);
+        let recovered = Event::MemberRecovered { component: "etcd".into(), down_ms: 20_000 };
+        assert_eq!(run(&mut tracker, 50..60, &up), [(50_000, recovered)]);
+    }
+
+    #[test]
+    fn the_output_of_a_service_is_not_recorded_and_flapping_is_bounded() {
+        let mut tracker = LocalTracker::new(LocalMemory::default());
+        let flap = |second: i64| snapshot("service/web", second / 10 % 2 == 0, false);
+        let events: Vec<_> = (0..3600).flat_map(|second| tracker.observe(&flap(second), second * 1000)).collect();
+        assert!((2..10).contains(&events.len()), "{events:?}");
+        assert!(!format!("{events:?}").contains("hunter2"));
+    }
+
+    #[test]
+    fn roles_are_repeated_daily_and_lost_at_boot() {
+        let (writer, role) = (snapshot("etcd", true, true), || WRITER.to_owned());
+        let mut tracker = LocalTracker::new(LocalMemory::default());
+        assert!(!tracker.note_boot("one"));
+        assert_eq!(run(&mut tracker, 0..5, &writer), [(0, Event::RoleAcquired(role()))]);
+        assert_eq!(run(&mut tracker, 86_399..86_405, &writer), [(86_400_000, Event::RoleHeld(role()))]);
+        let mut tracker = LocalTracker::new(tracker.memory);
+        assert!(!tracker.note_boot("one") && tracker.note_boot("two"));
+        assert_eq!(run(&mut tracker, 86_500..86_505, &writer), [(86_500_000, Event::RoleAcquired(role()))]);
+    }
+}

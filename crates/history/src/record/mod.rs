@@ -1,0 +1,12 @@
+//! What an agent records: the changes on its own host and, if it is a recorder, its view of the whole cluster.
+
+mod assessment;
+mod clock;
+mod debounce;
+mod local;
+mod observer;
+
+pub use assessment::{Assessment, Evidence, assess, client_probes};
+pub use clock::ClusterClock;
+pub use local::{LocalMemory, LocalTracker, Snapshot};
+pub use observer::{Contact, Observer, ObserverMemory, Round};

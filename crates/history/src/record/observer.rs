@@ -1,0 +1,196 @@
+//! A recorder's view of the cluster over time.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use wire::history::{HostState, Origin, View, day_of};
+
+use super::assessment::Assessment;
+use super::debounce::Debounced;
+
+/// A shorter change is not recorded.
+const HOLD_MS: i64 = 1000;
+/// Writes in flight make a copy lag for a moment.
+const HEALING_HOLD_MS: i64 = 5000;
+/// An outage that is detected this soon after a host fell silent began with that: leases and timeouts hide it at first.
+const DETECTION_MS: i64 = 4000;
+/// Two rounds that are further apart mean that the recorder was suspended, or that cluster time was corrected.
+const MAX_STEP_MS: u64 = 5000;
+
+/// A recorder's contact with another host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Contact {
+    /// `Reachable`, `Unreachable` or `Unresponsive`.
+    pub state: HostState,
+    /// Since when it has not answered. An agent that is restarting is silent, but still counts as reachable.
+    pub silent_since_ms: Option<i64>,
+}
+
+pub struct Round<'a> {
+    pub now_ms: i64,
+    pub contacts: &'a BTreeMap<String, Contact>,
+    pub assessment: &'a Assessment,
+    /// Whether a change is being applied.
+    pub changing: bool,
+}
+
+/// What has ever worked. The rest is still being deployed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ObserverMemory {
+    subjects: BTreeSet<String>,
+    hosts: BTreeSet<String>,
+}
+
+enum Change {
+    Host(String, HostState),
+    /// `None`: it is no longer in the cluster file.
+    Subject(String, Option<bool>),
+    Healing((String, String), bool),
+}
+
+pub struct Observer {
+    pub memory: ObserverMemory,
+    /// The time of the latest round, which may be of an earlier process.
+    pub until_ms: Option<i64>,
+    /// The latest view with its time; `None` while not observing.
+    recorded: Option<(i64, View)>,
+    hosts: BTreeMap<String, Debounced<HostState>>,
+    subjects: BTreeMap<String, Debounced<bool>>,
+    healing: BTreeMap<(String, String), Debounced<bool>>,
+}
+
+impl Observer {
+    pub fn new(memory: ObserverMemory, until_ms: Option<i64>) -> Self {
+        let (hosts, subjects, healing) = Default::default();
+        Self { memory, until_ms, recorded: None, hosts, subjects, healing }
+    }
+
+    /// Returns the views to record, with their times.
+    pub fn observe(&mut self, round: &Round<'_>) -> Vec<(i64, View)> {
+        let now_ms = round.now_ms;
+        if self.until_ms.is_some_and(|until_ms| until_ms.abs_diff(now_ms) > MAX_STEP_MS) {
+            *self = Self::new(std::mem::take(&mut self.memory), self.until_ms);
+        }
+        let previous_until_ms = self.until_ms.replace(now_ms);
+        let mut changes = self.host_changes(round);
+        changes.extend(self.subject_changes(round));
+        changes.extend(self.healing_changes(round));
+        changes.sort_by_key(|(at_ms, _)| *at_ms);
+
+        let Some((mut last_ms, mut view)) = self.recorded.take() else {
+            let mut view = View { origin: Origin::Resumed { previous_until_ms }, ..View::default() };
+            changes.into_iter().for_each(|(_, change)| apply(&mut view, change));
+            self.recorded = Some((now_ms, view.clone()));
+            return vec![(now_ms, view)];
+        };
+        let mut views = Vec::new();
+        if day_of(now_ms) > day_of(last_ms) {
+            last_ms = now_ms;
+            views.push((now_ms, View { origin: Origin::Daily, ..view.clone() }));
+        }
+        view.origin = Origin::Change;
+        let mut changes = changes.into_iter().peekable();
+        while let Some((at_ms, change)) = changes.next() {
+            apply(&mut view, change);
+            if changes.peek().is_none_or(|(next_ms, _)| *next_ms != at_ms) {
+                last_ms = at_ms.max(last_ms + 1);
+                views.push((last_ms, view.clone()));
+                view.hosts.retain(|_, state| *state != HostState::Removed);
+            }
+        }
+        self.recorded = Some((last_ms, view));
+        views
+    }
+
+    fn host_changes(&mut self, round: &Round<'_>) -> Vec<(i64, Change)> {
+        let known = self.memory.hosts.iter().chain(self.hosts.keys());
+        let removed: BTreeSet<String> = known.filter(|host| !round.contacts.contains_key(*host)).cloned().collect();
+        let mut changes = Vec::new();
+        for host in removed {
+            self.memory.hosts.remove(&host);
+            self.hosts.remove(&host);
+            changes.push((round.now_ms, Change::Host(host, HostState::Removed)));
+        }
+        for (host, contact) in round.contacts {
+            if contact.silent_since_ms.is_none() && !self.memory.hosts.contains(host) {
+                self.memory.hosts.insert(host.clone());
+            }
+            let joining = round.changing && !self.memory.hosts.contains(host);
+            let state = if joining { HostState::Joining } else { contact.state };
+            let began_ms = contact.silent_since_ms.filter(|_| state != HostState::Reachable).unwrap_or(round.now_ms);
+            let at_ms = track(&mut self.hosts, host, state, began_ms, round.now_ms);
+            changes.extend(at_ms.map(|at_ms| (at_ms, Change::Host(host.clone(), state))));
+        }
+        changes
+    }
+
+    fn subject_changes(&mut self, round: &Round<'_>) -> Vec<(i64, Change)> {
+        let (now_ms, current) = (round.now_ms, &round.assessment.subjects);
+        let removed = self.subjects.keys().filter(|subject| !current.contains_key(*subject));
+        let mut changes: Vec<_> = removed.map(|subject| (now_ms, Change::Subject(subject.clone(), None))).collect();
+        self.subjects.retain(|subject, _| current.contains_key(subject));
+        self.memory.subjects.retain(|subject| current.contains_key(subject));
+        let silences = round.contacts.values().filter_map(|contact| contact.silent_since_ms);
+        let cause_ms = silences.filter(|since_ms| now_ms - since_ms <= DETECTION_MS).max();
+        for (subject, &works) in current {
+            if !self.memory.subjects.contains(subject) {
+                if !works {
+                    continue;
+                }
+                self.memory.subjects.insert(subject.clone());
+            }
+            let began_ms = cause_ms.filter(|_| !works).unwrap_or(now_ms);
+            let at_ms = track(&mut self.subjects, subject, works, began_ms, now_ms);
+            changes.extend(at_ms.map(|at_ms| (at_ms, Change::Subject(subject.clone(), Some(works)))));
+        }
+        changes
+    }
+
+    fn healing_changes(&mut self, round: &Round<'_>) -> Vec<(i64, Change)> {
+        let (now_ms, current) = (round.now_ms, &round.assessment.healing);
+        for member in current {
+            self.healing.entry(member.clone()).or_insert_with(|| Debounced::new(self.recorded.is_none()));
+        }
+        let mut changes = Vec::new();
+        for (member, state) in &mut self.healing {
+            let at_ms = state.update(current.contains(member), now_ms, now_ms, HEALING_HOLD_MS);
+            let at_ms = at_ms.or(self.recorded.is_none().then_some(now_ms));
+            changes.extend(at_ms.map(|at_ms| (at_ms, Change::Healing(member.clone(), state.confirmed))));
+        }
+        changes
+    }
+}
+
+/// Returns the time of a confirmed change. The first value of a key is confirmed at once.
+fn track<T: PartialEq>(
+    states: &mut BTreeMap<String, Debounced<T>>,
+    key: &str,
+    value: T,
+    began_ms: i64,
+    now_ms: i64,
+) -> Option<i64> {
+    match states.get_mut(key) {
+        Some(state) => state.update(value, began_ms, now_ms, HOLD_MS),
+        None => {
+            states.insert(key.to_owned(), Debounced::new(value));
+            Some(now_ms)
+        }
+    }
+}
+
+fn apply(view: &mut View, change: Change) {
+    match change {
+        Change::Host(host, HostState::Reachable) => drop(view.hosts.remove(&host)),
+        Change::Host(host, state) => drop(view.hosts.insert(host, state)),
+        Change::Subject(subject, works) => {
+            view.up.remove(&subject);
+            view.down.remove(&subject);
+            if let Some(works) = works {
+                if works { &mut view.up } else { &mut view.down }.insert(subject);
+            }
+        }
+        Change::Healing(member, true) => drop(view.healing.insert(member)),
+        Change::Healing(member, false) => drop(view.healing.remove(&member)),
+    }
+}

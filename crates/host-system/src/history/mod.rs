@@ -1,0 +1,126 @@
+//! The history on this host: root's additions to it, and the helper's replies to its readers.
+
+mod log;
+pub mod position;
+
+use std::collections::{BTreeSet, HashSet};
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+use std::path::Path;
+use std::{fs, io};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use wire::Note;
+use wire::history::{
+    DIRECTORY, Digest, Event, HistoryReply, HistoryRequest, INBOX, Index, Line, RECORDER_CONFIGURATION, Record, Topic,
+    day_of,
+};
+
+pub use self::log::{Log, MAX_DAY_BYTES, Stamp};
+use crate::{Error, clock, json_file, names, store};
+
+/// The inbox need only outlast a stopped agent.
+const INBOX_DAYS: usize = 31;
+
+/// Records something that a daemon or timer did. A failure must not affect that work, so it is only logged.
+pub fn notice(topic: Topic, component: Option<&str>, note: Note) {
+    if let Err(error) = append(Event::Notice { topic, component: component.map(str::to_owned), note }) {
+        tracing::warn!(%error, "cannot add an event to the history");
+    }
+}
+
+/// Adds an event at the current cluster time. Needs root.
+pub fn append(mut event: Event) -> io::Result<()> {
+    if let Event::ActionStarted(action) | Event::ActionEnded { action, .. } | Event::Exec(action) = &mut event {
+        action.address = ssh_client();
+    }
+    // Before the first deployment the host has no name yet, and only operators' actions are recorded, which need none.
+    let agent: serde_json::Value = json_file::read(components::AGENT_CONFIGURATION).unwrap_or_default();
+    let record = Record { at_ms: now_ms(), host: agent["host"].as_str().unwrap_or_default().to_owned(), event };
+    let line = record.to_line().ok_or(io::ErrorKind::FileTooLarge)?;
+    create_inbox()?;
+    let inbox = Log::new(INBOX);
+    inbox.append(day_of(record.at_ms), &(line + "\n"))?;
+    inbox.prune(INBOX_DAYS, MAX_DAY_BYTES);
+    Ok(())
+}
+
+fn now_ms() -> i64 {
+    clock::now_ms().saturating_add(position::read(Path::new(DIRECTORY)).map_or(0, |position| position.correction_ms))
+}
+
+fn create_inbox() -> io::Result<()> {
+    if !Path::new(INBOX).is_dir() {
+        // Not its parent: a host that was removed from the cluster stays clean.
+        let created = fs::DirBuilder::new().mode(0o750).create(INBOX);
+        created.or_else(|error| if error.kind() == io::ErrorKind::AlreadyExists { Ok(()) } else { Err(error) })?;
+    }
+    fs::set_permissions(INBOX, fs::Permissions::from_mode(0o750))?;
+    // The agent's account does not exist before the first deployment.
+    std::os::unix::fs::chown(INBOX, None, names::number(names::GROUPS, components::AGENT_ACCOUNT))
+}
+
+/// The address from which this process's SSH session was opened. sudo clears the variable, so parents are searched too.
+fn ssh_client() -> Option<String> {
+    let parent = |pid: &String| {
+        let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+        Some(status.lines().find_map(|line| line.strip_prefix("PPid:"))?.trim().to_owned())
+    };
+    std::iter::successors(Some("self".to_owned()), parent).take(8).find_map(|pid| {
+        let environment = fs::read(format!("/proc/{pid}/environ")).ok()?;
+        let value = environment.split(|byte| *byte == 0).find_map(|entry| entry.strip_prefix(b"SSH_CONNECTION="))?;
+        Some(std::str::from_utf8(value).ok()?.split(' ').next()?.to_owned())
+    })
+}
+
+/// `None` acknowledges a change.
+pub fn answer(request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
+    let logs = [Log::new(DIRECTORY), Log::new(INBOX)];
+    match request {
+        HistoryRequest::Index { first_day } => return Ok(Some(HistoryReply::Index(index(&logs, first_day)))),
+        HistoryRequest::Read { days } => {
+            let days: io::Result<_> = days.into_iter().map(|day| compressed(&logs, day)).collect();
+            return Ok(Some(HistoryReply::Days(days.map_err(Error::file("cannot read", DIRECTORY))?)));
+        }
+        HistoryRequest::Append(event) => append(event).map_err(Error::file("cannot write to", INBOX))?,
+        HistoryRequest::Configure(configuration) => {
+            let path = Path::new(RECORDER_CONFIGURATION);
+            match configuration {
+                Some(text) => store::replace(path, text.as_bytes(), 0o644)?,
+                None => store::remove_if_present(path)?,
+            }
+            create_inbox().map_err(Error::file("cannot create", INBOX))?;
+        }
+    }
+    Ok(None)
+}
+
+fn index(logs: &[Log], first_day: i64) -> Index {
+    // First, so that every view up to this time is among the lines.
+    let observed_until_ms = position::read(Path::new(DIRECTORY)).and_then(|position| position.observed_until_ms);
+    let mut index = Index { observed_until_ms, now_ms: now_ms(), ..Index::default() };
+    let days: BTreeSet<i64> = logs.iter().flat_map(|log| log.days().into_keys()).collect();
+    for &day in days.range(first_day..) {
+        let mut digest = Digest::default();
+        index.damaged_lines += scan_once(logs, day, |line| digest.add(line.id));
+        index.days.extend((digest.count > 0).then_some((day, digest)));
+    }
+    index
+}
+
+fn compressed(logs: &[Log], day: i64) -> io::Result<String> {
+    let mut text = String::new();
+    scan_once(logs, day, |line| text.extend([line.text, "\n"]));
+    Ok(STANDARD.encode(zstd::bulk::compress(text.as_bytes(), 1)?))
+}
+
+/// Visits each line once, although most of the inbox is also in the agent's log.
+fn scan_once(logs: &[Log], day: i64, mut visit: impl FnMut(Line<'_>)) -> u64 {
+    let mut seen = HashSet::new();
+    let mut visit_new = |line: Line<'_>| {
+        if seen.insert(line.id) {
+            visit(line);
+        }
+    };
+    logs.iter().map(|log| log.scan(day, &mut visit_new)).sum()
+}

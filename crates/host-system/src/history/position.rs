@@ -1,0 +1,27 @@
+//! The file in which the agent notes its [`Position`].
+
+use std::fs::OpenOptions;
+use std::io;
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+
+use wire::history::Position;
+
+use super::log::open;
+
+const NAME: &str = "position.json";
+/// Less than a sector, so a write is not torn by a power failure.
+const LENGTH: usize = 128;
+
+pub fn read(directory: &Path) -> Option<Position> {
+    let mut bytes = [0; LENGTH];
+    open(&directory.join(NAME), OpenOptions::new().read(true)).ok()?.read_exact_at(&mut bytes, 0).ok()?;
+    serde_json::from_slice(&bytes).ok()
+}
+
+/// In place and without a flush: this is cheap enough to do every second, and works on a full disk. After a power failure
+/// the file is up to half a minute old, and that time counts as unobserved.
+pub fn write(directory: &Path, position: &Position) -> io::Result<()> {
+    let text = format!("{:<LENGTH$}", serde_json::to_string(position)?);
+    open(&directory.join(NAME), OpenOptions::new().write(true).create(true))?.write_all_at(text.as_bytes(), 0)
+}

@@ -1,0 +1,80 @@
+## The events of the timeline. Each is one line.
+
+note-history-action-started = { $operator } ({ $address }) started `{ $command }`
+note-history-action-succeeded = `{ $command }` succeeded
+note-history-action-degraded = `{ $command }` completed, and the cluster is degraded
+note-history-action-down = `{ $command }` completed, and a capability is down
+note-history-action-failed = `{ $command }` failed
+note-history-action-interrupted = `{ $command }` was interrupted
+note-history-exec = { $operator } ({ $address }) ran `{ $command }` as root
+note-history-booted = the host booted
+note-history-host-unreachable = { $host } is unreachable
+note-history-host-partitioned = { $host } is running, but cut off by a network partition
+note-history-host-reachable = { $host } is reachable again
+note-history-host-removed = { $host } was removed from the cluster
+note-history-agent-unresponsive = the agent on { $host } is unresponsive
+note-history-member-failed = { $component } failed
+note-history-member-failed-because = { $component } failed: { $reason }
+note-history-member-recovered = { $component } recovered
+note-history-outage-started = outage: { $capability } is down
+note-history-outage-ended = outage ended: { $capability } is available again
+note-history-healing-started = { $component } is receiving data from another copy
+note-history-healing-ended = { $component } has caught up
+note-history-role-acquired = { $type ->
+        [writer] { $to } is the database primary
+        [address] { $to } holds the virtual IP of { $name }
+       *[other] { $to } leads { $component }
+    }
+note-history-role-moved = { $type ->
+        [writer] failover: the database primary moved from { $from } to { $to }
+        [address] the virtual IP of { $name } moved from { $from } to { $to }
+       *[other] leadership of { $component } moved from { $from } to { $to }
+    }
+note-history-role-released = { $type ->
+        [writer] { $from } is no longer the database primary
+        [address] { $from } released the virtual IP of { $name }
+       *[other] { $from } no longer leads { $component }
+    }
+note-history-failover = failover: the database primary moved from { $from } to { $to }; cause: { $cause }
+history-downtime = ; writes were unavailable for { $duration }
+note-history-not-recorded = no host was recording for { $duration }
+note-history-database-backup = created database backup { $name }
+note-history-files-backup = created storage backup { $name }
+note-history-snapshot = created etcd snapshot { $name }
+note-history-alerts = notification: { $alerts }
+note-history-alerts-cleared = notification: no alert is firing
+note-history-drill-kill = drill: killing { $unit }
+note-history-drill-freeze = drill: freezing { $unit }
+note-history-drill-stop = drill: stopping { $unit }
+note-history-drill-fill = drill: filling the disk of { $path }
+note-history-drill-cut = drill: dropping network traffic
+note-history-drill-reset = drill: resetting the host
+note-history-hung-unit = the watchdog is restarting { $unit }, which hung
+note-history-galera-recovered = bootstrapped Galera from this member after a full outage
+
+## Incidents and availability
+
+incident-title = Incident #{ $number } at { $time }, { $state }
+incident-resolved = resolved after { $duration }
+incident-open = not resolved
+incident-cause = Cause:  { $cause }
+incident-during = During: { $action }
+incident-outage = Outage: { $subject } for { $duration }
+incident-outage-open = Outage: { $subject }, not ended
+history-truncated = Showing the latest { $count } events. Use --since or --lines for earlier ones.
+history-empty = No events match.
+availability-title = { $cluster } from { $since } to { $until }
+availability-columns = CAPABILITY|OUTAGES|DOWNTIME|PREDICTED DOWNTIME|AVAILABILITY|PREDICTED|UNKNOWN
+availability-legend = Unknown time, in which no host was recording, counts as neither up nor down. Predictions are long-term averages for the current cluster file.
+
+## Errors and warnings
+
+note-history-host-not-read = cannot read the history on { $host }: { $error }
+note-history-no-host = cannot read the history: no host is reachable
+note-history-damaged = skipped damaged lines in the history on { $host }: { $count }. Its agent restores them from the other hosts
+note-history-clock-differs = this machine's clock differs from the cluster's, which shows { $at }. Relative times such as `--since 1h` use this machine's clock
+note-history-not-recording = no host has recorded any history. Run `quorate apply` to start recording
+note-history-not-configured = cannot configure history recording on { $host }: { $error }
+note-history-empty-period = the period is empty: `--since` must be earlier than `--until` and than the current time
+note-history-unknown-host = no events match, and { $host } is not a host of the cluster. Hosts: { $hosts }
+note-history-unknown-component = no events match, and the cluster has no component, capability or service named { $name }. Names: { $names }

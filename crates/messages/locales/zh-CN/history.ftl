@@ -1,0 +1,80 @@
+## 时间线中的事件，每条一行。
+
+note-history-action-started = { $operator }（{ $address }）开始执行 `{ $command }`
+note-history-action-succeeded = `{ $command }` 执行成功
+note-history-action-degraded = `{ $command }` 已完成，集群处于降级状态
+note-history-action-down = `{ $command }` 已完成，但有能力不可用
+note-history-action-failed = `{ $command }` 执行失败
+note-history-action-interrupted = `{ $command }` 被中断
+note-history-exec = { $operator }（{ $address }）以 root 身份运行了 `{ $command }`
+note-history-booted = 主机已启动
+note-history-host-unreachable = { $host } 不可达
+note-history-host-partitioned = { $host } 仍在运行，但被网络分区隔离
+note-history-host-reachable = { $host } 恢复可达
+note-history-host-removed = { $host } 已从集群中移除
+note-history-agent-unresponsive = { $host } 上的 agent 无响应
+note-history-member-failed = { $component } 发生故障
+note-history-member-failed-because = { $component } 发生故障：{ $reason }
+note-history-member-recovered = { $component } 已恢复
+note-history-outage-started = 服务中断：{ $capability } 不可用
+note-history-outage-ended = 中断结束：{ $capability } 恢复可用
+note-history-healing-started = { $component } 正在从其他副本同步数据
+note-history-healing-ended = { $component } 已完成同步
+note-history-role-acquired = { $type ->
+        [writer] { $to } 成为数据库主库
+        [address] { $to } 持有 { $name } 的虚拟 IP
+       *[other] { $to } 成为 { $component } 的 leader
+    }
+note-history-role-moved = { $type ->
+        [writer] 故障切换：数据库主库从 { $from } 切换到 { $to }
+        [address] { $name } 的虚拟 IP 从 { $from } 漂移到 { $to }
+       *[other] { $component } 的 leader 从 { $from } 切换到 { $to }
+    }
+note-history-role-released = { $type ->
+        [writer] { $from } 不再是数据库主库
+        [address] { $from } 释放了 { $name } 的虚拟 IP
+       *[other] { $from } 不再是 { $component } 的 leader
+    }
+note-history-failover = 故障切换：数据库主库从 { $from } 切换到 { $to }；原因：{ $cause }
+history-downtime = ；写入中断了 { $duration }
+note-history-not-recorded = 有 { $duration } 没有任何主机在记录
+note-history-database-backup = 已创建数据库备份 { $name }
+note-history-files-backup = 已创建存储备份 { $name }
+note-history-snapshot = 已创建 etcd 快照 { $name }
+note-history-alerts = 通知：{ $alerts }
+note-history-alerts-cleared = 通知：当前没有告警
+note-history-drill-kill = 演练：强制终止 { $unit }
+note-history-drill-freeze = 演练：冻结 { $unit }
+note-history-drill-stop = 演练：停止 { $unit }
+note-history-drill-fill = 演练：写满 { $path } 所在的磁盘
+note-history-drill-cut = 演练：丢弃网络流量
+note-history-drill-reset = 演练：重置主机
+note-history-hung-unit = watchdog 正在重启挂起的 { $unit }
+note-history-galera-recovered = 全部成员停机后，已从此成员重新引导 Galera
+
+## 事故与可用性
+
+incident-title = 事故 #{ $number }，发生于 { $time }，{ $state }
+incident-resolved = { $duration } 后恢复
+incident-open = 尚未恢复
+incident-cause = 原因：{ $cause }
+incident-during = 期间：{ $action }
+incident-outage = 中断：{ $subject }，持续 { $duration }
+incident-outage-open = 中断：{ $subject }，尚未结束
+history-truncated = 仅显示最近 { $count } 条事件。使用 --since 或 --lines 查看更早的事件。
+history-empty = 没有符合条件的事件。
+availability-title = { $cluster }：{ $since } 至 { $until }
+availability-columns = 能力|中断次数|停机时间|预测停机时间|可用性|预测可用性|未知
+availability-legend = 没有任何主机在记录的时间为未知，既不计为可用，也不计为停机。预测值是按当前集群文件计算的长期平均值。
+
+## 错误与警告
+
+note-history-host-not-read = 无法读取 { $host } 上的历史记录：{ $error }
+note-history-no-host = 无法读取历史记录：所有主机均不可达
+note-history-damaged = 已跳过 { $host } 上历史记录中损坏的 { $count } 行。该主机的 agent 会从其他主机恢复这些记录
+note-history-clock-differs = 本机时钟与集群时间（{ $at }）不一致。`--since 1h` 等相对时间以本机时钟为准
+note-history-not-recording = 所有主机上都没有历史记录。运行 `quorate apply` 开始记录
+note-history-not-configured = 无法在 { $host } 上配置历史记录：{ $error }
+note-history-empty-period = 时间范围为空：`--since` 必须早于 `--until` 和当前时间
+note-history-unknown-host = 没有符合条件的事件，且 { $host } 不是集群中的主机。现有主机：{ $hosts }
+note-history-unknown-component = 没有符合条件的事件，且集群中没有名为 { $name } 的组件、能力或服务。可用名称：{ $names }

@@ -1,0 +1,67 @@
+//! Records an operator's command and its result.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use model::Cluster;
+use runner::fleet::Connected;
+use runner::history::{Audit, LIMIT};
+use runner::{Fleet, call};
+use ssh::{Program, Target, Trust};
+use wire::history::{Event, Outcome};
+
+use crate::session::Settings;
+use crate::status::LIMITS;
+
+const MAX_COMMAND_CHARS: usize = 500;
+
+/// One command of an operator. It appears in the history if it changes anything. Clones share their state.
+#[derive(Clone)]
+pub struct Action {
+    audit: Arc<Audit>,
+    route: Arc<Mutex<Option<Route>>>,
+}
+
+/// How the workflow last connected. Its connections are closed when it ends, because that releases the run lock.
+pub(crate) struct Route {
+    pub targets: Vec<Target>,
+    pub trust: Arc<Trust>,
+    pub program: Program,
+}
+
+impl Action {
+    /// `command` is shown to everyone who reads the history.
+    pub fn new(settings: &Settings, command: &str) -> Self {
+        let action = wire::history::Action {
+            id: format!("{:016x}", rand::random::<u64>()),
+            operator: settings.operator.clone(),
+            address: None,
+            command: command.chars().take(MAX_COMMAND_CHARS).collect(),
+        };
+        Self { audit: Audit::new(action), route: Arc::default() }
+    }
+
+    pub(crate) fn attach(&self, cluster: &Cluster, fleet: &Fleet, route: Route) {
+        self.audit.attach(cluster, fleet);
+        *self.route.lock().unwrap_or_else(PoisonError::into_inner) = Some(route);
+    }
+
+    pub fn has_changed_cluster(&self) -> bool {
+        !self.audit.hosts_for_result().is_empty()
+    }
+
+    /// Records the result on the first host that accepts it. If none does, the history shows only the start.
+    pub async fn finish(&self, outcome: Outcome) {
+        let route = self.route.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let Some(Route { targets, trust, program }) = route else { return };
+        let event = Event::ActionEnded { action: self.audit.action.clone(), outcome };
+        for host in self.audit.hosts_for_result() {
+            let target = targets.iter().filter(|target| target.host == host.as_str()).cloned().collect();
+            if let Connected::Fleet(fleet) = runner::fleet::connect(target, Arc::clone(&trust), LIMITS, &program).await
+                && let Some(link) = fleet.links.get(&host)
+                && link.call(call::history_append(event.clone()), LIMIT).await.is_ok()
+            {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! Fetches the hosts' records. The copies of a day are compared by their digests, and each distinct one is fetched once.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Read;
+use std::time::Duration;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use futures_util::future::join_all;
+use history::read::{Records, parse};
+use model::{Cluster, HostName};
+use runner::{Fleet, call};
+use wire::Note;
+use wire::history::{Digest, Index, Record};
+
+use super::Report;
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::session::Session;
+
+const INDEX_LIMIT: Duration = Duration::from_secs(5);
+const READ_LIMIT: Duration = Duration::from_secs(20);
+/// Several requests keep the hosts and this machine busy at the same time, and each reply small.
+const RECORDS_PER_REQUEST: u64 = 5000;
+/// More than a host reads of one day.
+const MAX_DAY_BYTES: u64 = 40 << 20;
+const NOTABLE_SKEW_MS: u64 = 60_000;
+
+type Version = (i64, Digest);
+
+pub(super) struct Reader {
+    applied: ClusterFile,
+    fleet: Fleet,
+    indexes: BTreeMap<HostName, Index>,
+    loaded: BTreeMap<Version, Vec<(u64, Record)>>,
+    /// Cluster time at the latest index.
+    pub now_ms: i64,
+}
+
+impl Reader {
+    pub async fn connect(session: &Session, file: &ClusterFile) -> Result<Self, Failure> {
+        let (applied, fleet) = crate::status::connect_quietly(session, file).await?;
+        Ok(Self { applied, fleet, indexes: BTreeMap::new(), loaded: BTreeMap::new(), now_ms: 0 })
+    }
+
+    /// Keeps the current connections if it fails.
+    pub async fn reconnect(&mut self, session: &Session, file: &ClusterFile) {
+        if let Ok(connected) = crate::status::connect_quietly(session, file).await {
+            (self.applied, self.fleet) = connected;
+        }
+    }
+
+    pub fn cluster(&self) -> &Cluster {
+        &self.applied.cluster
+    }
+
+    pub fn unreachable(&self) -> BTreeMap<HostName, Note> {
+        self.fleet.absent.clone()
+    }
+
+    pub fn report<T>(&self, content: T) -> Report<T> {
+        Report { cluster: self.cluster().name.clone(), content, unreachable: self.unreachable() }
+    }
+
+    /// Asks each host which days it has.
+    pub async fn index(&mut self, session: &Session, first_day: i64) -> Result<(), Failure> {
+        self.indexes.clear();
+        for (host, reply) in self.fleet.ask_all(INDEX_LIMIT, |_| Some(call::history_index(first_day))).await {
+            match reply {
+                Ok(index) => drop(self.indexes.insert(host, index)),
+                Err(error) => self.give_up(host, error),
+            }
+        }
+        for (host, index) in self.indexes.iter().filter(|(_, index)| index.damaged_lines > 0) {
+            session.warn_once(Note::new("history-damaged").with("host", host).with("count", index.damaged_lines));
+        }
+        let mut times: Vec<i64> = self.indexes.values().map(|index| index.now_ms).collect();
+        times.sort_unstable();
+        let now_ms = times.get(times.len() / 2).ok_or_else(|| self.fleet.explain(Note::new("history-no-host")))?;
+        if std::mem::replace(&mut self.now_ms, *now_ms) == 0
+            && now_ms.abs_diff(runner::observe::now_ms()) > NOTABLE_SKEW_MS
+        {
+            session.warn_once(Note::new("history-clock-differs").with("at_ms", now_ms));
+        }
+        if self.fleet.absent.is_empty()
+            && self.indexes.values().all(|index| index.days.is_empty() && index.observed_until_ms.is_none())
+        {
+            session.warn_once(Note::new("history-not-recording"));
+        }
+        Ok(())
+    }
+
+    fn give_up(&mut self, host: HostName, error: Note) {
+        self.indexes.remove(&host);
+        self.fleet.links.remove(&host);
+        self.fleet.absent.insert(host, error);
+    }
+
+    /// The latest day from which on some host has this many records.
+    pub fn day_reaching(&self, records: u64) -> i64 {
+        let day_of_host = |index: &Index| {
+            let mut sum = 0;
+            index.days.iter().rev().find_map(|(day, digest)| {
+                sum += digest.count;
+                (sum >= records).then_some(*day)
+            })
+        };
+        self.indexes.values().filter_map(day_of_host).max().unwrap_or(0)
+    }
+
+    /// Fetches what is not loaded yet. If a host fails, another one with the same copy is asked.
+    pub async fn load(&mut self, first_day: i64) {
+        loop {
+            let offered = self.indexes.iter().flat_map(|(host, index)| {
+                index.days.range(first_day..).map(move |(day, digest)| ((*day, *digest), host))
+            });
+            let mut holders = BTreeMap::<Version, Vec<&HostName>>::new();
+            offered.for_each(|(version, host)| holders.entry(version).or_default().push(host));
+            self.loaded.retain(|version, _| holders.contains_key(version));
+            holders.retain(|version, _| !self.loaded.contains_key(version));
+            let requests = distribute(&holders);
+            let fetch = async |(host, versions): &(HostName, Vec<Version>)| {
+                let link = self.fleet.links.get(host).ok_or_else(|| Note::new("host-absent").with("host", host))?;
+                let days =
+                    link.call(call::history_read(versions.iter().map(|(day, _)| *day).collect()), READ_LIMIT).await?;
+                let parsed =
+                    tokio::task::spawn_blocking(move || days.iter().map(|day| decode(day)).collect::<Option<Vec<_>>>());
+                parsed.await.ok().flatten().ok_or_else(|| Note::new("host-answer").with("host", host))
+            };
+            let mut pending = Vec::new();
+            for request in &requests {
+                pending.push(fetch(request));
+            }
+            let replies = join_all(pending).await;
+            let mut failed = BTreeSet::new();
+            for ((host, versions), reply) in requests.into_iter().zip(replies) {
+                match reply {
+                    Ok(days) => self.loaded.extend(versions.into_iter().zip(days)),
+                    Err(error) => drop(failed.insert((host, error))),
+                }
+            }
+            if failed.is_empty() {
+                return;
+            }
+            failed.into_iter().for_each(|(host, error)| self.give_up(host, error));
+        }
+    }
+
+    pub fn records(&self) -> Records<'_> {
+        let positions =
+            self.indexes.iter().filter_map(|(host, index)| Some((host.to_string(), index.observed_until_ms?)));
+        Records::new(self.loaded.values().flatten(), positions.collect())
+    }
+}
+
+/// Groups the days into requests, and spreads these over the hosts that have them.
+fn distribute(holders: &BTreeMap<Version, Vec<&HostName>>) -> Vec<(HostName, Vec<Version>)> {
+    let mut requests: Vec<(HostName, Vec<Version>)> = Vec::new();
+    for (version, hosts) in holders {
+        let has_room =
+            |versions: &[Version]| versions.iter().map(|(_, digest)| digest.count).sum::<u64>() < RECORDS_PER_REQUEST;
+        match requests.iter_mut().rev().find(|(host, versions)| hosts.contains(&host) && has_room(versions)) {
+            Some((_, versions)) => versions.push(*version),
+            None => requests.push((hosts[requests.len() % hosts.len()].clone(), vec![*version])),
+        }
+    }
+    requests
+}
+
+fn decode(day: &str) -> Option<Vec<(u64, Record)>> {
+    let (compressed, mut text) = (STANDARD.decode(day).ok()?, String::new());
+    zstd::Decoder::with_buffer(&compressed[..]).ok()?.take(MAX_DAY_BYTES).read_to_string(&mut text).ok()?;
+    Some(parse(&text))
+}

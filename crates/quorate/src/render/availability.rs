@@ -1,0 +1,39 @@
+//! Observed availability, compared with the prediction.
+
+use messages::Texts;
+use ops::history::{Availability, Period, Report, duration_text};
+
+use super::{BOLD, DIM, clock, history, table};
+
+pub fn show(report: &Report<Period>, texts: &Texts) {
+    history::unreachable(report, texts);
+    let Period { since_ms, until_ms, capabilities } = &report.content;
+    let period = [("cluster", report.cluster.clone()), ("since", clock(*since_ms)), ("until", clock(*until_ms))];
+    println!("{BOLD}{}{BOLD:#}\n", texts.get("availability-title", &period));
+    let header = texts.plain("availability-columns").split('|').map(str::to_owned).collect();
+    let rows: Vec<Vec<String>> = [header].into_iter().chain(capabilities.iter().map(|it| row(it, texts))).collect();
+    table(&rows).iter().for_each(|line| println!("{line}"));
+    println!("\n{DIM}{}{DIM:#}", texts.plain("availability-legend"));
+}
+
+fn row(row: &Availability, texts: &Texts) -> Vec<String> {
+    let name = match &row.service {
+        Some(service) => format!("  {}", texts.subject(&components::service_leaf(service))),
+        None => texts.capability(&row.capability),
+    };
+    let known_ms = row.up_ms + row.down_ms;
+    let if_observed = |text: String| if known_ms > 0 { text } else { "-".to_owned() };
+    // Rounded down, so that any downtime shows.
+    let percent =
+        |share: Option<f64>| share.map_or("-".to_owned(), |share| format!("{:.4}%", (share * 1e6).floor() / 1e4));
+    let predicted_ms = row.predicted.map(|share| duration_text(((1.0 - share) * known_ms as f64) as i64));
+    vec![
+        name,
+        if_observed(row.outages.to_string()),
+        if_observed(duration_text(row.down_ms)),
+        if_observed(predicted_ms.unwrap_or_else(|| "-".to_owned())),
+        percent(row.observed),
+        percent(row.predicted),
+        duration_text(row.unknown_ms),
+    ]
+}

@@ -1,0 +1,155 @@
+//! The timeline and its incidents. All text comes from hosts, so it is escaped.
+
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+use anstyle::Style;
+use messages::Texts;
+use model::Cluster;
+use ops::history::{Entry, Incident, Kind, Report, Timeline, duration_text};
+use serde::Serialize;
+use wire::Note;
+use wire::text::printable;
+
+use super::time::format_time;
+use super::{BAD, BOLD, DIM, GOOD, WARN, warning};
+
+/// Lines per write: one write for each line takes longer than everything else.
+const BATCH: usize = 1000;
+
+pub fn unreachable<T>(report: &Report<T>, texts: &Texts) {
+    report.unreachable.iter().for_each(|(host, error)| warning(&ops::history::unread(host, error), texts));
+}
+
+pub struct Printer<'a> {
+    texts: &'a Texts,
+    host_width: usize,
+    /// A long history repeats few messages.
+    messages: BTreeMap<Note, String>,
+}
+
+#[derive(Serialize)]
+struct JsonEntry<'a> {
+    time: String,
+    #[serde(flatten)]
+    entry: &'a Entry,
+    message: String,
+}
+
+impl<'a> Printer<'a> {
+    pub fn new(texts: &'a Texts, cluster: &Cluster) -> Self {
+        let host_width = cluster.hosts.iter().map(|host| host.name.as_str().len()).max().unwrap_or(0);
+        Self { texts, host_width, messages: BTreeMap::new() }
+    }
+
+    pub fn show(&mut self, report: &Report<Timeline>) {
+        unreachable(report, self.texts);
+        let Timeline { events, incidents, truncated } = &report.content;
+        if *truncated {
+            eprintln!("{DIM}{}{DIM:#}", self.texts.get("history-truncated", &[("count", events.len().to_string())]));
+        } else if events.is_empty() {
+            eprintln!("{}", self.texts.plain("history-empty"));
+        }
+        self.lines(events, incidents);
+        let mut text = String::new();
+        for (number, incident) in (1..).zip(incidents) {
+            self.incident(&mut text, number, incident);
+        }
+        print!("{text}");
+    }
+
+    /// Each entry is marked with the number of its incident among these.
+    pub fn lines(&mut self, entries: &[Entry], incidents: &[Incident]) {
+        let mark_width = if incidents.is_empty() { 0 } else { incidents.len().to_string().len() + 3 };
+        for batch in entries.chunks(BATCH) {
+            let mut text = String::new();
+            for entry in batch {
+                let place = entry.incident.and_then(|id| incidents.binary_search_by_key(&id, |it| it.id).ok());
+                let mark = place.map(|place| format!("#{}", place + 1)).unwrap_or_default();
+                let (time, host) = (format_time(entry.at_ms), printable(entry.host.as_deref().unwrap_or("-")));
+                let (style, width, message) = (style(entry.kind), self.host_width, self.message(entry));
+                let _ = writeln!(text, "{time}  {mark:mark_width$}{host:width$}  {style}{message}{style:#}");
+            }
+            print!("{text}");
+        }
+    }
+
+    fn incident(&mut self, text: &mut String, number: usize, incident: &Incident) {
+        let texts = self.texts;
+        let state = match incident.ended_ms {
+            Some(ended_ms) => {
+                texts.get("incident-resolved", &[("duration", duration_text(ended_ms - incident.started_ms))])
+            }
+            None => texts.plain("incident-open"),
+        };
+        let title = [("number", number.to_string()), ("time", format_time(incident.started_ms)), ("state", state)];
+        let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", texts.get("incident-title", &title));
+        let cause = &incident.cause;
+        let host = cause.host.as_ref().filter(|_| !cause.note.args.contains_key("host"));
+        let cause = host.map(|host| format!("{}: ", printable(host))).unwrap_or_default() + &self.message(cause);
+        let mut details = vec![texts.get("incident-cause", &[("cause", cause)])];
+        details
+            .extend(incident.during.as_ref().map(|it| texts.get("incident-during", &[("action", self.message(it))])));
+        details.extend(incident.outages.iter().map(|outage| {
+            let subject = ("subject", printable(&texts.subject(&outage.component)).into_owned());
+            match outage.duration_ms {
+                Some(ms) => texts.get("incident-outage", &[subject, ("duration", duration_text(ms))]),
+                None => texts.get("incident-outage-open", &[subject]),
+            }
+        }));
+        text.extend(details.iter().flat_map(|line| ["  ", line, "\n"]));
+    }
+
+    fn message(&mut self, entry: &Entry) -> String {
+        let mut message = self.messages.get(&entry.note).cloned().unwrap_or_else(|| {
+            let whole = self.texts.note(&entry.note);
+            // The advice that follows a probe's finding is of no use later.
+            let has_advice = matches!(entry.kind, Kind::MemberFailed | Kind::Failover);
+            let end = [". ", "。", "\n"].iter().filter_map(|mark| whole.find(mark)).min().filter(|_| has_advice);
+            let message = printable(&whole[..end.unwrap_or(whole.len())]).into_owned();
+            self.messages.insert(entry.note.clone(), message.clone());
+            message
+        });
+        match (entry.kind, entry.duration_ms.map(duration_text)) {
+            (Kind::Failover, Some(duration)) => {
+                message += &self.texts.get("history-downtime", &[("duration", duration)])
+            }
+            (_, Some(duration)) => message.extend([" (", &duration, ")"]),
+            (_, None) => {}
+        }
+        message
+    }
+
+    fn with_message<'e>(&mut self, entry: &'e Entry) -> JsonEntry<'e> {
+        JsonEntry { time: format_time(entry.at_ms), entry, message: self.message(entry) }
+    }
+
+    pub fn json(&mut self, report: &Report<Timeline>) {
+        #[derive(Serialize)]
+        struct Json<'a> {
+            events: Vec<JsonEntry<'a>>,
+            incidents: &'a [Incident],
+            truncated: bool,
+        }
+        let Timeline { events, incidents, truncated } = &report.content;
+        let events = events.iter().map(|entry| self.with_message(entry)).collect();
+        let content = Json { events, incidents, truncated: *truncated };
+        super::json(&Report { cluster: report.cluster.clone(), content, unreachable: report.unreachable.clone() });
+    }
+
+    pub fn json_lines(&mut self, entries: &[Entry]) {
+        for entry in entries {
+            println!("{}", serde_json::to_string(&self.with_message(entry)).unwrap_or_default());
+        }
+    }
+}
+
+fn style(kind: Kind) -> Style {
+    match kind {
+        Kind::OutageStarted | Kind::HostUnreachable => BAD,
+        Kind::MemberFailed | Kind::AgentUnresponsive | Kind::Fault | Kind::NotRecorded => WARN,
+        Kind::OutageEnded | Kind::HostReachable | Kind::MemberRecovered | Kind::HealingEnded => GOOD,
+        Kind::ActionStarted | Kind::ActionEnded | Kind::Exec | Kind::Failover => BOLD,
+        _ => Style::new(),
+    }
+}

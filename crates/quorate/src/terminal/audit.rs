@@ -1,0 +1,42 @@
+//! Makes this process's command line an action in the cluster's history.
+
+use std::ffi::OsString;
+use std::process::ExitCode;
+use std::sync::OnceLock;
+
+use ops::Session;
+use ops::history::Action;
+use wire::history::Outcome;
+
+use crate::exit;
+
+static COMMAND: OnceLock<String> = OnceLock::new();
+/// Created with the first session, which the daemons and the helper never open.
+static ACTION: OnceLock<Action> = OnceLock::new();
+
+/// No option takes a secret as its value, so the words can be recorded as they are.
+pub fn begin(words: &[OsString]) {
+    let words: Vec<_> = words.iter().skip(1).map(|word| word.to_string_lossy()).collect();
+    let _ = COMMAND.set(format!("quorate {}", words.join(" ")));
+}
+
+pub(super) fn attach(session: Session) -> Session {
+    let Some(command) = COMMAND.get() else { return session };
+    let action = ACTION.get_or_init(|| Action::new(&session.settings, command)).clone();
+    session.recording(action)
+}
+
+pub fn finish(code: ExitCode) {
+    let Some(action) = ACTION.get().filter(|action| action.has_changed_cluster()) else { return };
+    let outcomes = [
+        (exit::DONE, Outcome::Succeeded),
+        (exit::DEGRADED, Outcome::Degraded),
+        (exit::LOST, Outcome::Down),
+        (exit::INTERRUPTED, Outcome::Interrupted),
+    ];
+    let outcome = outcomes.into_iter().find(|(number, _)| ExitCode::from(*number) == code);
+    let _ = super::block_on(async {
+        action.finish(outcome.map_or(Outcome::Failed, |(_, outcome)| outcome)).await;
+        Ok(())
+    });
+}
