@@ -9,6 +9,7 @@ use backup::seal::Sealer;
 use host_system::Error;
 use host_system::command::Running;
 use secret::Secret;
+use wire::Note;
 use wire::backup::{BackupRecord, FailedTrial, ListedBackup, Verification};
 
 use super::catch_up::Has;

@@ -44,6 +44,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Piloted { unit, .. } => piloted::observe(store, unit),
         Resource::Flag { .. }
         | Resource::Kill { .. }
+        | Resource::Touch(_)
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
         | Resource::SqlLogin { .. }
@@ -122,6 +123,9 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
 pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, Error> {
     if let Resource::TakeBack { key } = resource {
         return withdraw::leftover(store, key);
+    }
+    if let Resource::Touch(touch) = resource {
+        return store.owe(&touch.unit, touch.effect).map(|()| true);
     }
     if resource.is_act() {
         act(resource)?;
@@ -207,6 +211,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::Piloted { unit, address } => piloted::apply(store, cluster, unit, address.as_deref()),
         Resource::Flag { .. }
         | Resource::Kill { .. }
+        | Resource::Touch(_)
         | Resource::GaleraSeed { .. }
         | Resource::GaleraLead { .. }
         | Resource::SqlLogin { .. }

@@ -31,6 +31,7 @@ pub mod registry;
 pub mod rotate;
 pub mod run;
 pub mod secrets;
+pub mod service;
 mod session;
 pub mod snapshot;
 pub mod status;

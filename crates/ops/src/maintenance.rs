@@ -2,17 +2,18 @@
 
 use std::time::Duration;
 
-use model::{BackupTo, Cluster, HostName};
+use model::{BackupTo, Cluster, HostName, Service};
+use planner::outage::{Cause, Outage, Refusal, describe};
 use runner::{Fleet, maintenance};
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
 use wire::maintenance::Maintained;
 
-use crate::cluster_file::{ClusterFile, as_argument};
+use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::connect::Required;
 use crate::failure::{Failure, Kind};
-use crate::preview::Level;
+use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
 /// For agents to yield their roles, and for others to take over.
@@ -31,27 +32,110 @@ pub async fn enter(session: &Session, file: &ClusterFile, hosts: &[HostName], pu
     let (applied, mut fleet) = connect(session, file).await?;
     applied.require_hosts(hosts)?;
     require_any_host(&fleet)?;
-    let (cluster, quiet) = (&applied.cluster, purpose == Purpose::Stop);
-    let former = maintenance::listed(&mut fleet).await;
+    let cluster = &applied.cluster;
     match purpose {
-        Purpose::Stop => maintenance::spare(cluster, hosts, &mut fleet).await?,
+        Purpose::Stop => {
+            maintenance::check_stop(cluster, hosts, &mut fleet).await.map_err(|refusal| explain(*refusal, hosts))?;
+        }
         Purpose::Drain => runner::remove::drainable(cluster, hosts, &mut fleet).await?,
     }
+    hand_over(session, cluster, &mut fleet, hosts, purpose, &Outage::default()).await?;
+    if purpose == Purpose::Stop {
+        warn_of_backups(session, cluster, hosts);
+    }
+    Ok(())
+}
+
+#[derive(Debug, Serialize)]
+pub struct Forced {
+    /// The capabilities and services (`service/NAME`) that are down while the hosts are stopped.
+    pub outage: Vec<String>,
+}
+
+/// Like [`enter`] for [`Purpose::Stop`], but an outage is previewed and confirmed instead of refused. A stop that puts
+/// replicated data at risk is still refused; see [`planner::outage`].
+pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Forced, Failure> {
+    let (applied, mut fleet) = connect(session, file).await?;
+    applied.require_hosts(hosts)?;
+    require_any_host(&fleet)?;
+    let cluster = &applied.cluster;
+    let mut outage = acceptable_outage(cluster, hosts, &mut fleet).await?;
+    if outage.subjects.is_empty() {
+        warn_of_backups(session, cluster, hosts);
+    } else {
+        let preview = preview(cluster, hosts, &outage);
+        session.confirm(&preview, Question::AcceptOutage, Note::new("maintenance-declined")).await?;
+        // Another host may have failed, or entered maintenance, while the question was open.
+        let confirmed = outage;
+        outage = acceptable_outage(cluster, hosts, &mut fleet).await?;
+        if !outage.subjects.is_subset(&confirmed.subjects) {
+            return Err(Failure::failed(describe(Note::new("maintenance-outage-grew"), &outage.subjects)));
+        }
+    }
+    hand_over(session, cluster, &mut fleet, hosts, Purpose::Stop, &outage).await?;
+    Ok(Forced { outage: outage.subjects.iter().map(components::Subject::id).collect() })
+}
+
+async fn acceptable_outage(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<Outage, Failure> {
+    match maintenance::check_stop(cluster, hosts, fleet).await.map_err(|refusal| *refusal) {
+        Ok(()) => Ok(Outage::default()),
+        Err(Refusal { cause: Cause::Outage(outage), .. }) => Ok(outage),
+        Err(refusal) => Err(explain(refusal, hosts)),
+    }
+}
+
+/// Says whether `--force` overrides the refusal.
+fn explain(Refusal { note, cause }: Refusal, hosts: &[HostName]) -> Failure {
+    Failure::failed(match cause {
+        Cause::Busy => note,
+        Cause::Replicas(subjects) => describe(Note::new("maintenance-risks-data"), &subjects).with_note("why", &note),
+        Cause::Outage(_) => {
+            Note::new("maintenance-needs-force").with("hosts", as_argument(hosts)).with_note("why", &note)
+        }
+    })
+}
+
+fn preview(cluster: &Cluster, hosts: &[HostName], outage: &Outage) -> Preview {
+    let about = |note: Note, subjects| describe(note.with("hosts", comma_separated(hosts)), subjects);
+    let only_copies = outage.only_copies();
+    let mut preview = Preview::of(Level::Caution, about(Note::new("maintenance-outage"), &outage.subjects));
+    if !only_copies.is_empty() {
+        preview.add(Level::Caution, about(Note::new("maintenance-only-copy"), &only_copies));
+    }
+    // Its lease controller first gives the lease up, in case another host can take it.
+    let is_stranded = |s: &&Service| s.runs_once() && outage.strands(cluster, &wire::singleton::lead(&s.name));
+    let singletons = cluster.services.iter().filter(is_stranded);
+    preview.add_cautions(singletons.map(|s| Note::new("maintenance-singleton-restarts").with("service", &s.name)));
+    preview.add_cautions(backups_stop(cluster, hosts));
+    preview
+}
+
+/// Lists the hosts as drained or in maintenance, and waits for their roles to move, except those of an `accepted` outage.
+async fn hand_over(
+    session: &Session,
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    hosts: &[HostName],
+    purpose: Purpose,
+    accepted: &Outage,
+) -> Result<(), Failure> {
+    let quiet = purpose == Purpose::Stop;
+    let former = maintenance::listed(fleet).await;
     let (mut list, since_ms) = (without(&former, hosts), runner::observe::now_ms());
     let by = &session.settings.operator;
     list.extend(hosts.iter().map(|host| Maintained { host: host.to_string(), since_ms, by: by.clone(), quiet }));
     if !quiet && cluster.hosts.iter().all(|host| is_listed(&list, &host.name)) {
         return Err(Note::new("drain-nobody-left").into());
     }
-    let before = maintenance::led(cluster, &mut fleet).await;
-    maintenance::note(&mut fleet, &list).await?;
-    if let Err(why) = maintenance::drain(cluster, hosts, &mut fleet).await {
+    let before = maintenance::led(cluster, fleet).await;
+    maintenance::note(fleet, &list).await?;
+    if let Err(why) = maintenance::drain(cluster, hosts, fleet).await {
         // A host that still has its pods must not look as if it may be stopped.
-        maintenance::note(&mut fleet, &former).await?;
+        maintenance::note(fleet, &former).await?;
         return Err(why.into());
     }
     if let Some((host, roles)) =
-        maintenance::until_free(cluster, &mut fleet, hosts, &before, HANDOVER_LIMIT).await.pop_first()
+        maintenance::until_free(cluster, fleet, hosts, &before, accepted, HANDOVER_LIMIT).await.pop_first()
     {
         let note =
             Note::new("maintenance-still-leads").with("host", host).with("leads", Vec::from_iter(roles).join(", "));
@@ -64,9 +148,6 @@ pub async fn enter(session: &Session, file: &ClusterFile, hosts: &[HostName], pu
     }
     for vip in maintenance::of_platform(cluster) {
         session.report(Level::Progress, Note::new("maintenance-platform").with("vip", vip));
-    }
-    if quiet {
-        warn_of_backups(session, cluster, hosts);
     }
     Ok(())
 }
@@ -121,13 +202,16 @@ fn without(list: &[Maintained], hosts: &[HostName]) -> Vec<Maintained> {
     list.iter().filter(|entry| hosts.iter().all(|host| host.0 != entry.host)).cloned().collect()
 }
 
-/// No capability needs the backups, so no refusal mentions them.
 fn warn_of_backups(session: &Session, cluster: &Cluster, stopped: &[HostName]) {
-    if let Some(BackupTo::Directory { host, .. }) = cluster.backups_to()
-        && stopped.contains(host)
-    {
-        session.report(Level::Progress, Note::new("stop-has-backups").with("host", host));
+    if let Some(note) = backups_stop(cluster, stopped) {
+        session.report(Level::Progress, note);
     }
+}
+
+/// No capability needs the backups, so no refusal mentions them.
+fn backups_stop(cluster: &Cluster, stopped: &[HostName]) -> Option<Note> {
+    let Some(BackupTo::Directory { host, .. }) = cluster.backups_to() else { return None };
+    stopped.contains(host).then(|| Note::new("stop-has-backups").with("host", host))
 }
 
 /// Why a host is unreachable, without the advice that accompanies it elsewhere.

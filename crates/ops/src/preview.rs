@@ -103,6 +103,10 @@ pub enum Question {
     /// Start a workflow with several phases.
     Proceed,
     Reboot(Vec<HostName>),
+    /// Restart the instances of this service.
+    RestartService(String),
+    /// Proceed although the preview announces an outage.
+    AcceptOutage,
     /// Force a failover, or discard a replica's data.
     ChangeDatabase,
     /// Load a backup into the live database.

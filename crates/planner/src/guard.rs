@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use components::{AFFECTED, Losses, Requirement, Rule, Subject, is_part, requirements, scopes};
 use model::{Cluster, HostName};
 use wire::backup::RESTORE_UNDER_WAY;
-use wire::{BY_WAY_OF, Note, Probe, ProbeReport};
+use wire::{Note, Probe, ProbeReport};
 
 use crate::health::{ClusterReports, probes};
 
-const REFUSED: &str = "guard-refused";
+pub(crate) const REFUSED: &str = "guard-refused";
+pub(crate) const RELIES_ON_MAINTENANCE: &str = "guard-maintenance";
 /// The refusal while a restore writes into the server that the step would restart.
 const RESTORING: &str = "guard-restoring";
 
@@ -84,7 +85,11 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
 }
 
 /// The subjects that would go down: the `causes`, and those that depend on them and whose whole rule `is_lost`.
-fn with_dependents(cluster: &Cluster, causes: &[&Subject], is_lost: &dyn Fn(&Rule) -> bool) -> BTreeSet<Subject> {
+pub(crate) fn with_dependents(
+    cluster: &Cluster,
+    causes: &[&Subject],
+    is_lost: &dyn Fn(&Rule) -> bool,
+) -> BTreeSet<Subject> {
     let dependents = scopes(cluster).into_iter().filter(|scope| {
         causes.iter().any(|cause| cause.service.is_none() && scope.foundation.contains(&cause.capability))
             && is_lost(&scope.rule)
@@ -171,45 +176,13 @@ pub fn beside_maintenance(
         return Ok(());
     };
     let resting: Vec<_> = resting.iter().map(HostName::as_str).collect();
-    let note = Note::new("guard-maintenance").with("component", component).with("host", host);
+    let note = Note::new(RELIES_ON_MAINTENANCE).with("component", component).with("host", host);
     Err(describe(note, cluster, &subject, &relies).with("resting", resting.join(",")))
 }
 
 /// Refuses to do without these hosts where something works now, and would not without them.
 pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
-    crate::leases::guard(seen, &|_, host| hosts.contains(host))?;
-    let is_lost = |rule: &Rule| {
-        let settled = seen.effective(rule);
-        // Copies that are behind each other still serve together, until one of them goes.
-        let leaves = rule.leaves();
-        let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && hosts.contains(h));
-        let then = |c: &str, h: &HostName| {
-            !hosts.contains(h) && has_a_way(seen, c, h) && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
-        };
-        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
-    };
-    let lost: Vec<_> = requirements(seen.cluster).into_iter().filter(|r| is_lost(&r.rule)).collect();
-    if lost.is_empty() {
-        return Ok(());
-    }
-    let causes: Vec<_> = lost.iter().map(|r| &r.subject).collect();
-    let subjects = with_dependents(seen.cluster, &causes, &is_lost);
-    let (mut what, affected): (Vec<_>, Vec<_>) = subjects.iter().map(|s| (s.capability.id(), s.id())).unzip();
-    what.dedup();
-    let leaves: Vec<_> = lost.iter().flat_map(|r| r.rule.leaves()).collect();
-    let down =
-        |h: &&model::Host| !hosts.contains(&h.name) && leaves.iter().any(|(c, l)| **l == h.name && !seen.up(c, l));
-    let down: Vec<_> = seen.cluster.hosts.iter().filter(down).map(|h| h.name.as_str()).collect();
-    let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
-    let note = Note::new("stop-loses").with("capabilities", what.join(", ")).with("down", down);
-    Err(if affected == what { note } else { note.with(AFFECTED, affected.join(", ")) })
-}
-
-/// An asynchronous replica stands in for nobody while the synchronous one does not work.
-fn has_a_way(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
-    let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
-    let mut ways = reports.filter_map(|r| r.readings.get(BY_WAY_OF));
-    ways.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))
+    crate::outage::check(seen, hosts, &[]).map_err(|refusal| refusal.note)
 }
 
 /// Refuses to shrink a cluster where something that works now would not with the hosts that are left.

@@ -78,6 +78,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Snapshot(_)
         | Command::Secret(_)
         | Command::Destroy(_)
+        | Command::Service(commands::service::Action::Restart(_))
         | Command::Storage(commands::storage::Work::Restore(_)) => true,
         Command::Handover(args) => args.update_region,
         Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Work::Keep),
@@ -102,10 +103,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Secret(args) => block_on(commands::secret::run(args, texts)),
         Command::Alerts(args) => commands::alerts::run(&args, texts),
         Command::Export(what) => commands::export::run(&what, texts),
-        Command::Service(hook) => {
-            log();
-            commands::service::run(&hook)
-        }
+        Command::Service(action) => commands::service::run(&action, texts),
         Command::Storage(work) => {
             log();
             commands::storage::run(&work, texts)

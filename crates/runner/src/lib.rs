@@ -38,6 +38,7 @@ pub mod registry;
 pub mod remove;
 pub mod renew;
 pub mod secrets;
+pub mod service;
 mod settle;
 pub mod snapshot;
 pub mod state;

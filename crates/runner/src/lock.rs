@@ -149,6 +149,11 @@ impl Held {
         Ok(Self { token, links, keeper })
     }
 
+    /// For a run, which checks the lock before each step. The caller must [`release`] it afterwards.
+    pub(crate) fn into_renewer(self) -> Renewer {
+        self.keeper
+    }
+
     /// Gives the lock up everywhere.
     pub async fn release(self) {
         drop(self.keeper);

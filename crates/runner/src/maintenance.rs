@@ -6,41 +6,60 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName, Owner};
 use planner::Plan;
-use planner::guard::beside_maintenance;
+use planner::guard::{beside_maintenance, no_restore};
 use planner::health::{ClusterReports, leads, probes};
+use planner::outage::{self, Outage, Refusal};
 use wire::database::replication::RELIEF;
 use wire::maintenance::{Maintained, Maintenance};
 use wire::{Facts, Note, ProbeKind, RELIEVABLE};
 
 use crate::fleet::{Fleet, comma_separated, successes};
 use crate::maintenance_list::{ANSWER, latest};
-use crate::{Error, call, database, remove};
-
 pub use crate::maintenance_list::{listed, note};
+use crate::{Error, call, database, remove};
 
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// Refuses where something that works now would not without these hosts. Who is in maintenance already may be stopped at any
 /// moment, too.
 pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
-    let others = stoppable(listed(fleet).await);
-    spare_with(cluster, hosts, others, fleet).await
+    check_stop(cluster, hosts, fleet).await.map_err(|refusal| refusal.note.into())
 }
 
 /// Like [`spare`], for a time at which `others` are in maintenance.
 pub async fn spare_with(
     cluster: &Cluster,
     hosts: &[HostName],
-    mut others: Vec<HostName>,
+    others: Vec<HostName>,
     fleet: &mut Fleet,
 ) -> Result<(), Error> {
+    check_stop_with(cluster, hosts, others, fleet).await.map_err(|refusal| refusal.note.into())
+}
+
+/// Like [`spare`], with the cause of a refusal.
+pub async fn check_stop(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Box<Refusal>> {
+    let others = stoppable(listed(fleet).await);
+    check_stop_with(cluster, hosts, others, fleet).await
+}
+
+async fn check_stop_with(
+    cluster: &Cluster,
+    hosts: &[HostName],
+    mut others: Vec<HostName>,
+    fleet: &mut Fleet,
+) -> Result<(), Box<Refusal>> {
     others.retain(|other| !hosts.contains(other) && cluster.host(other).is_some());
-    match remove::spare(cluster, &[hosts, &others].concat(), fleet).await {
-        Err(Error::Noted(why)) if !others.is_empty() => {
-            Err(Note::new("stop-loses-beside").with("others", comma_separated(&others)).with_note("why", &why).into())
+    let judge = |seen: ClusterReports<'_>| {
+        no_restore(seen, &[hosts, &others].concat()).map_err(Refusal::busy)?;
+        outage::check(seen, hosts, &others)
+    };
+    remove::allowed(cluster, fleet, judge).await.map_err(|mut refusal| {
+        if !others.is_empty() {
+            let note = Note::new("stop-loses-beside").with("others", comma_separated(&others));
+            refusal.note = note.with_note("why", &refusal.note);
         }
-        done => done,
-    }
+        refusal
+    })
 }
 
 /// Refuses a plan whose restarts rely on a host in maintenance. One that is off already is seen by the guard of each step.
@@ -84,16 +103,21 @@ pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
 /// What each host leads.
 pub type Led = BTreeMap<HostName, BTreeSet<String>>;
 
-/// Waits until others have everything that these hosts led `before`; what is left there when the time is over.
+/// Waits until others have everything that these hosts led `before`; what is left there when the time is over. The
+/// roles of an `accepted` outage may stay.
 pub async fn until_free(
     cluster: &Cluster,
     fleet: &mut Fleet,
     hosts: &[HostName],
     before: &Led,
+    accepted: &Outage,
     limit: Duration,
 ) -> Led {
     let theirs = |led: &Led| {
-        led.iter().filter(|(host, _)| hosts.contains(host)).map(|(h, l)| (h.clone(), l.clone())).collect::<Led>()
+        let mut theirs = led.clone();
+        theirs.values_mut().for_each(|roles| roles.retain(|role| !accepted.strands(cluster, role)));
+        theirs.retain(|host, roles| hosts.contains(host) && !roles.is_empty());
+        theirs
     };
     let all = |led: &Led| led.values().flatten().cloned().collect::<BTreeSet<String>>();
     let wanted = all(&theirs(before));

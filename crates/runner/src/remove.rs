@@ -136,11 +136,11 @@ pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet)
 }
 
 /// What speaks against it must be seen twice: a probe fails, too, when it meets the election of a leader.
-async fn allowed(
+pub(crate) async fn allowed<E>(
     cluster: &Cluster,
     fleet: &mut Fleet,
-    judge: impl Fn(ClusterReports<'_>) -> Result<(), Note>,
-) -> Result<(), Note> {
+    judge: impl Fn(ClusterReports<'_>) -> Result<(), E>,
+) -> Result<(), E> {
     let first = reports(cluster, fleet).await;
     let judged = judge(ClusterReports { cluster, reports: &first, absent: &fleet.absent, moving: None });
     if judged.is_ok() || first.values().flatten().all(|report| report.ok) {

@@ -149,6 +149,9 @@ pub enum Resource {
     Kill {
         unit: String,
     },
+    /// Makes a unit owe a restart or reload although none of its files has changed. A later [`Resource::Unit`] in the
+    /// same step performs it.
+    Touch(Touch),
     /// Seeds a pristine MariaDB as a member of a new Galera cluster: it knows the cluster's identity and all its
     /// members before it first starts, and works only once all of them are connected.
     GaleraSeed {
@@ -414,6 +417,7 @@ impl Resource {
             Self::Unit { name, .. } | Self::Piloted { unit: name, .. } => format!("unit:{name}"),
             Self::Flag { path, .. } => format!("flag:{}", path.display()),
             Self::Kill { unit } => format!("kill:{unit}"),
+            Self::Touch(touch) => format!("touch:{}", touch.unit),
             Self::GaleraSeed { member, .. } => format!("galeraSeed:{member}"),
             Self::MountPoint { path } => format!("mountPoint:{}", path.display()),
             Self::NewBrick(brick) => format!("newBrick:{}", brick.directory.display()),
@@ -471,6 +475,7 @@ impl Resource {
             | Self::ServiceUser { touches, .. }
             | Self::Program { touches } => touches,
             Self::Certificate(c) => &c.touches,
+            Self::Touch(touch) => std::slice::from_ref(touch),
             _ => &[],
         }
     }
@@ -518,6 +523,7 @@ impl Resource {
             self,
             Self::Flag { .. }
                 | Self::Kill { .. }
+                | Self::Touch(_)
                 | Self::GaleraSeed { .. }
                 | Self::GaleraLead { .. }
                 | Self::SqlLogin { .. }

@@ -249,10 +249,23 @@ help-maintenance-after =
       quorate maintenance enter node1
       # 恢复服务
       quorate maintenance exit node1
-help-maintenance-enter = 排空主机以便停机，并将成员故障告警静默最多一天。若停机会中断服务则报错
+help-maintenance-enter = 排空主机以便停机，并将成员故障告警静默最多一天。若停机会中断服务则报错，除非使用 --force
 help-maintenance-enter--hosts = 主机名，例如 node4,node5
+help-maintenance-enter--force = 列出将要中断的服务和能力，确认后继续。不适用于多副本数据失去 quorum 的情况
 help-maintenance-exit = 让主机恢复服务，并重新启用其告警
 help-maintenance-exit--hosts = 主机名，例如 node4,node5
+help-service = 列出和重启服务的实例
+help-service-after =
+    示例：
+      # 显示所有实例
+      quorate service list
+      # 逐个实例重启服务
+      quorate service restart web
+help-service-list = 列出每个实例的状态、健康状况、角色和重启次数
+help-service-restart = 滚动重启：逐个排空并重启实例，待其恢复健康后再处理下一个
+help-service-restart--name = 服务名
+help-service-restart--host = 只重启这些主机上的实例，例如 node1,node2
+help-service-restart--yes = 跳过确认提示，即使重启会中断服务
 help-storage = 备份和恢复共享存储
 help-storage-backup = 创建并验证共享存储备份，或列出已有备份
 help-storage-backup--list = 列出已有的备份

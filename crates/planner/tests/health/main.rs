@@ -7,6 +7,8 @@ mod capabilities;
 #[path = "../common/mod.rs"]
 mod common;
 mod endpoints;
+mod instances;
+mod outages;
 mod parts;
 mod reboots;
 mod restarts;

@@ -40,6 +40,12 @@ pub const MAINTENANCE: &str = "Examples:
   # Return it to service
   quorate maintenance exit node1";
 
+pub const SERVICE: &str = "Examples:
+  # Show every instance
+  quorate service list
+  # Restart a service, one instance at a time
+  quorate service restart web";
+
 pub const STATUS: &str = "Examples:
   # Follow a failover
   quorate status --watch";

@@ -164,11 +164,18 @@ pub struct MaintenanceArgs {
 #[derive(Debug, Subcommand)]
 pub enum MaintenanceAction {
     /// Drain hosts so that they can be stopped, and silence member-down alerts for up to a day. Fails if stopping them
-    /// would cause an outage
+    /// would cause an outage, unless you pass --force
     Enter {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
+        /// List the services and capabilities that will go down, and proceed after confirmation. Does not apply if
+        /// replicated data would lose its quorum
+        #[arg(long)]
+        force: bool,
+        /// Skip the confirmation prompt
+        #[arg(long, short)]
+        yes: bool,
         #[command(flatten)]
         file: FileArgs,
     },

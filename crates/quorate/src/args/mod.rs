@@ -16,7 +16,6 @@ pub use prove::*;
 use crate::commands::db::DbArgs;
 use crate::commands::export::Export;
 use crate::commands::lab::LabArgs;
-use crate::commands::service::Hook;
 
 /// Plans, deploys, tests and operates a highly available cluster from one file
 #[derive(Debug, Parser)]
@@ -57,6 +56,9 @@ pub enum Command {
     /// Put hosts into maintenance, or return them to service
     #[command(after_help = examples::MAINTENANCE)]
     Maintenance(MaintenanceArgs),
+    /// List and restart the instances of your services
+    #[command(subcommand, after_help = examples::SERVICE)]
+    Service(crate::commands::service::Action),
     /// Show health, remaining failure tolerance and problems
     #[command(after_help = examples::STATUS)]
     Status(StatusArgs),
@@ -159,9 +161,6 @@ pub enum Command {
         #[arg(long)]
         config: PathBuf,
     },
-    /// Take a server out of the gateways, or into them: what a service's unit runs
-    #[command(hide = true, subcommand)]
-    Service(Hook),
     /// Add a run of `quorate exec` to this host's history
     #[command(hide = true)]
     RecordExec { operator: String, program: String },

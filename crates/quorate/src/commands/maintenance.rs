@@ -11,7 +11,8 @@ use crate::terminal::{self, View};
 
 pub async fn run(args: &MaintenanceArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match &args.action {
-        MaintenanceAction::Enter { hosts, file } => enter(&hosts.0, file, Purpose::Stop, texts).await?,
+        MaintenanceAction::Enter { hosts, force: true, yes, file } => force_enter(&hosts.0, file, *yes, texts).await?,
+        MaintenanceAction::Enter { hosts, file, .. } => enter(&hosts.0, file, Purpose::Stop, texts).await?,
         MaintenanceAction::Exit { hosts, file } => exit(&hosts.0, file, Purpose::Stop, texts).await?,
     }
     Ok(ExitCode::SUCCESS)
@@ -23,6 +24,16 @@ pub async fn enter(hosts: &[String], args: &FileArgs, purpose: Purpose, texts: &
     ops::maintenance::enter(&session, &file, &names, purpose).await?;
     let text = if purpose == Purpose::Stop { "maintenance-entered" } else { "node-drained" };
     println!("{}", texts.get(text, &[("hosts", hosts.join(", ")), ("word", hosts.join(","))]));
+    Ok(())
+}
+
+async fn force_enter(hosts: &[String], args: &FileArgs, yes: bool, texts: &Texts) -> Result<(), Failure> {
+    let names = super::hosts::names(hosts, &args.file)?;
+    let (session, file) = terminal::open(args, View::yes(yes), texts)?;
+    let forced = ops::maintenance::force_enter(&session, &file, &names).await?;
+    let text = if forced.outage.is_empty() { "maintenance-entered" } else { "maintenance-forced" };
+    let outage = forced.outage.iter().map(|id| texts.subject(id)).collect::<Vec<_>>().join(", ");
+    println!("{}", texts.get(text, &[("hosts", hosts.join(", ")), ("word", hosts.join(",")), ("outage", outage)]));
     Ok(())
 }
 

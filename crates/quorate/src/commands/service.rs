@@ -1,14 +1,59 @@
-//! `quorate service`: what a service's unit runs around its server, and the daemons of services that run once.
+//! `quorate service`: lists and restarts service instances. Its hidden subcommands are the hooks and daemons that units
+//! run on the hosts.
 
 use std::process::ExitCode;
 use std::time::Duration;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
+use clap_complete::engine::ArgValueCandidates;
 use host_etcd::integrity;
 use host_service::hooks;
 use host_service::singleton::{fence, keeper, state};
 use ipnet::IpNet;
-use ops::Failure;
+use messages::Texts;
+use model::HostName;
+use ops::{Failure, comma_separated};
+use planner::instances::InstanceHealth;
+use wire::text::printable;
+
+use crate::args::{FileArgs, Listed};
+use crate::terminal::{self, View, block_on};
+use crate::usage::complete;
+use crate::{exit, output, render};
+
+#[derive(Debug, Subcommand)]
+pub enum Action {
+    /// List each instance with its state, health, role and restart count
+    List(ListArgs),
+    /// Rolling restart: drain and restart one instance at a time, waiting for each to be healthy
+    Restart(RestartArgs),
+    #[command(flatten)]
+    Hook(Hook),
+}
+
+#[derive(Debug, Args)]
+pub struct ListArgs {
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    file: FileArgs,
+}
+
+#[derive(Debug, Args)]
+pub struct RestartArgs {
+    /// The service
+    #[arg(add = ArgValueCandidates::new(complete::services))]
+    name: String,
+    /// Restart only the instances on these hosts, such as node1,node2
+    #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
+    host: Option<Listed>,
+    /// Skip the confirmation prompt, even if the restart causes an outage
+    #[arg(long, short)]
+    yes: bool,
+    #[command(flatten)]
+    file: FileArgs,
+}
 
 #[derive(Debug, Subcommand)]
 pub enum Hook {
@@ -40,7 +85,47 @@ pub enum Hook {
     GaleraStarting,
 }
 
-pub fn run(hook: &Hook) -> Result<ExitCode, Failure> {
+pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
+    match action {
+        Action::List(args) => block_on(list(args, texts)),
+        Action::Restart(args) => block_on(restart(args, texts)),
+        Action::Hook(hook) => run_hook(hook),
+    }
+}
+
+async fn list(args: &ListArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
+    let listing = ops::service::list(&session, &file).await?;
+    if args.json {
+        render::status::json(&listing, texts);
+        return Ok(ExitCode::SUCCESS);
+    }
+    render::instances::show(&listing.instances, texts);
+    // The table has the others.
+    for (host, why) in listing.unreachable.iter().filter(|(h, _)| listing.instances.iter().all(|it| it.host != **h)) {
+        eprintln!("{host}: {}", printable(&texts.note(why)));
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn restart(args: &RestartArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let hosts: Vec<_> = args.host.iter().flat_map(|hosts| &hosts.0).cloned().map(HostName).collect();
+    let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
+    let done = ops::service::restart(&session, &file, &args.name, &hosts).await?;
+    render::instances::show(&done.instances, texts);
+    let line = |id, hosts: &[HostName]| {
+        println!("{}", texts.get(id, &[("service", args.name.clone()), ("hosts", comma_separated(hosts))]));
+    };
+    line("restart-done", &done.restarted);
+    if !done.skipped.is_empty() {
+        line("restart-skipped", &done.skipped);
+    }
+    let healthy = done.instances.iter().all(|instance| instance.health == InstanceHealth::Healthy);
+    Ok(ExitCode::from(if healthy && done.skipped.is_empty() { exit::DONE } else { exit::DEGRADED }))
+}
+
+fn run_hook(hook: &Hook) -> Result<ExitCode, Failure> {
+    output::log();
     let done = match hook {
         Hook::Starting { name } => hooks::starting(name),
         Hook::Started { name } => hooks::started(name),

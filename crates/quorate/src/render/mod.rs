@@ -6,6 +6,7 @@ pub mod drill;
 pub mod failure;
 pub mod file;
 pub mod history;
+pub mod instances;
 pub mod next;
 pub mod pager;
 pub mod plan;

@@ -92,6 +92,8 @@ impl Terminal {
             Question::ExecutePlan if !complete => texts.plain("apply-question-details"),
             Question::ExecutePlan | Question::Proceed => texts.plain("apply-question"),
             Question::Reboot(hosts) => texts.get("reboot-question", &[("hosts", comma_separated(hosts))]),
+            Question::RestartService(service) => texts.get("restart-question", &[("service", service.clone())]),
+            Question::AcceptOutage => texts.plain("outage-question"),
             Question::ChangeDatabase => texts.plain("db-go-on"),
             Question::LoadBackup => texts.plain("restore-question"),
             Question::RemoveContent => texts.plain("bootstrap-question"),

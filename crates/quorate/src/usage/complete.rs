@@ -52,6 +52,12 @@ pub fn hosts() -> Vec<CompletionCandidate> {
     cluster().iter().flat_map(|c| &c.hosts).map(|h| CompletionCandidate::new(h.name.as_str())).collect()
 }
 
+/// The services that Quorate runs.
+pub fn services() -> Vec<CompletionCandidate> {
+    let services = cluster().map(|cluster| cluster.services).unwrap_or_default();
+    services.iter().filter(|s| s.run.is_some()).map(|s| CompletionCandidate::new(s.name.as_str())).collect()
+}
+
 /// What `--only` takes: components that the cluster has, and its hosts.
 pub fn parts() -> Vec<CompletionCandidate> {
     let cluster = cluster();

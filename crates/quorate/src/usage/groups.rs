@@ -7,7 +7,7 @@ use messages::Texts;
 const GROUPS: [(&str, &str, &[&str]); 6] = [
     ("deploy", "Plan and deploy", &["init", "check", "survive", "plan", "apply", "destroy"]),
     ("monitor", "Monitor and test", &["status", "history", "alerts", "watch", "drill", "lab"]),
-    ("operate", "Operate", &["node", "maintenance", "upgrade", "secret", "exec"]),
+    ("operate", "Operate", &["node", "maintenance", "service", "upgrade", "secret", "exec"]),
     ("data", "Database, backup and restore", &["db", "snapshot", "storage"]),
     ("integrate", "Platforms and integrations", &["handover", "kubeconfig", "export"]),
     ("offline", "Air-gapped installation", &["engines", "bundle", "bootstrap"]),

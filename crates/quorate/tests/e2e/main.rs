@@ -75,6 +75,7 @@ mod proxy;
 mod rancher;
 mod released;
 mod replication;
+mod restart;
 mod returning;
 mod rolling;
 mod room;

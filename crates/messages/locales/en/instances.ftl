@@ -1,0 +1,48 @@
+## quorate service list
+
+instance-list-empty = The applied cluster file has no services on its hosts.
+instance-column-service = SERVICE
+instance-column-health = HEALTH
+instance-column-role = ROLE
+instance-column-since = SINCE
+instance-column-restarts = RESTARTS
+instance-running = running
+instance-starting = starting
+instance-restarting = restarting
+instance-stopping = stopping
+instance-stopped = stopped
+instance-failed = failed
+instance-not-deployed = not deployed
+instance-unmanaged = unmanaged
+instance-unhealthy = unhealthy
+instance-active = active
+instance-standby = standby
+
+## quorate service restart
+
+restart-question = Restart { $service }? [y/N]
+restart-done = Restarted { $service } on { $hosts }.
+restart-skipped = Skipped { $hosts }. Use --host to restart { $service } there later.
+note-restart-order = { $service } will restart one instance at a time, in this order: { $hosts }
+note-restart-unhealthy-first = Unhealthy instances restart first: { $hosts }
+note-restart-skips = { $host } will be skipped: { $why }
+note-restart-in-maintenance = it is in maintenance. Use `--host { $host }` to include it
+note-restart-state-unknown = systemd did not report the state of the unit
+note-restart-older-files = the latest configuration revision is not fully applied on { $host }, so its instance may restart with older files. Run `quorate apply` to update it
+note-restart-outage = { $service } will be down while it restarts on { $host }: it cannot serve without that instance
+note-restart-outage-singleton = the singleton { $service } will be down while it restarts on { $host }. A standby takes over only if it fails to start
+note-restart-declined = the restart was not confirmed. Use --yes in non-interactive sessions
+note-restart-outdated = the cluster changed while the restart was being planned or confirmed. Run this command again
+note-restart-unknown = the applied cluster file has no service `{ $service }`. Its services are: { $services }
+note-restart-no-services = cannot restart `{ $service }`: the applied cluster file has no services. Add it under `services`, then run `quorate apply`
+note-restart-unmanaged = cannot restart { $service }: it has no `run`, so Quorate does not start it. Restart it with the tool that manages it
+note-restart-other-host = { $service } has no instance on `{ $host }`. Its hosts are: { $hosts }
+note-restart-impossible = cannot restart the instance on { $host }: { $why }
+note-restart-nothing = { $service } has no instance that can be restarted now. Check `quorate service list`
+note-restart-refused = cannot restart the instance on { $host }: { $capability } would go down (hosts with unavailable members: { $down }). Repair those hosts first; see `quorate service list`
+note-restart-relies-on-maintenance = cannot restart the instance on { $host }: { $capability } would go down if { $resting }, which is in maintenance, is stopped. Run `quorate maintenance exit { $resting }` first
+note-restart-unhealthy = the instance did not become healthy: { $why }. It receives no traffic, and systemd keeps restarting it
+note-restart-spare-failed = the temporary instance failed on the spare port: { $why }. The running instance was not restarted
+note-restart-spare-serves = { $why }. The temporary instance { $unit } is serving on the spare port, and will not be restarted if it exits
+note-restart-incomplete = the restart of { $service } stopped at { $host }. Fix the cause, then continue with `quorate service restart { $service } --host { $hosts }`
+note-restart-cancelled = interrupted before { $host }. To continue, run `quorate service restart { $service } --host { $hosts }`

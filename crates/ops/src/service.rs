@@ -1,0 +1,214 @@
+//! Lists and restarts the instances of the user's services, as the cluster file was applied last.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use model::{Cluster, HostName, Service};
+use planner::health::ClusterReports;
+use planner::instances::Instance;
+use planner::restart::{self, Restart};
+use runner::service::{LockedRun, observe};
+use runner::{FACTS_LIMIT, Fleet, StepOutcome};
+use serde::Serialize;
+use ssh::Limits;
+use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+use wire::state::ClusterSecrets;
+use wire::text::printable;
+use wire::{Note, code};
+
+use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::frontend::{Event, Phase};
+use crate::preview::{Level, Preview, Question};
+use crate::session::Session;
+use crate::status;
+
+/// An unresponsive host must not delay the list for long.
+const LIST_LIMIT: Duration = Duration::from_secs(5);
+
+#[derive(Debug, Serialize)]
+pub struct Listing {
+    pub instances: Vec<Instance>,
+    pub unreachable: BTreeMap<HostName, Note>,
+}
+
+pub async fn list(session: &Session, file: &ClusterFile) -> Result<Listing, Failure> {
+    let (applied, mut fleet) = status::connect(session, file).await?;
+    Ok(listing(&applied.cluster, &mut fleet).await)
+}
+
+async fn listing(cluster: &Cluster, fleet: &mut Fleet) -> Listing {
+    let observed = observe(cluster, fleet, LIST_LIMIT).await;
+    Listing { instances: observed.instances, unreachable: observed.absent }
+}
+
+#[derive(Debug, Serialize)]
+pub struct Restarted {
+    /// In the order of their restart.
+    pub restarted: Vec<HostName>,
+    /// Hosts that are unreachable, are in maintenance or do not have the service yet.
+    pub skipped: Vec<HostName>,
+    /// All instances of the service afterwards.
+    pub instances: Vec<Instance>,
+}
+
+/// Restarts the service on `hosts`, or everywhere if there are none, one instance at a time. Cancellation takes effect
+/// before the next instance.
+pub async fn restart(
+    session: &Session,
+    file: &ClusterFile,
+    name: &str,
+    hosts: &[HostName],
+) -> Result<Restarted, Failure> {
+    let (applied, fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
+    let service = find(&applied.cluster, name, hosts).map_err(Failure::input)?;
+    let request = Request { session, applied: &applied, service, hosts };
+    session.phase(Phase::Run, request.run(fleet)).await
+}
+
+fn find<'c>(cluster: &'c Cluster, name: &str, hosts: &[HostName]) -> Result<&'c Service, Note> {
+    let Some(service) = cluster.services.iter().find(|service| service.name == name) else {
+        let names: Vec<_> = cluster.services.iter().map(|service| service.name.as_str()).collect();
+        let note = if names.is_empty() { Note::new("restart-no-services") } else { Note::new("restart-unknown") };
+        return Err(note.with("service", printable(name)).with("services", names.join(", ")));
+    };
+    if service.run.is_none() {
+        return Err(restart::unmanaged(service));
+    }
+    match hosts.iter().find(|host| !service.hosts().contains(host)) {
+        Some(host) => Err(Note::new("restart-other-host")
+            .with("service", name)
+            .with("host", printable(host.as_str()))
+            .with("hosts", comma_separated(service.hosts()))),
+        None => Ok(service),
+    }
+}
+
+struct Request<'a> {
+    session: &'a Session,
+    applied: &'a ClusterFile,
+    service: &'a Service,
+    hosts: &'a [HostName],
+}
+
+struct Planned {
+    restart: Restart,
+    preview: Preview,
+    secrets: ClusterSecrets,
+}
+
+impl Request<'_> {
+    async fn run(&self, fleet: Fleet) -> Result<Restarted, Failure> {
+        let (session, cluster) = (self.session, &self.applied.cluster);
+        let mut run = LockedRun::begin(cluster, fleet, &self.applied.directory, session.settings.lock_holder()).await?;
+        let Planned { restart, secrets, .. } = match self.confirmed_plan(&mut run.fleet).await {
+            Ok(planned) => planned,
+            Err(failure) => {
+                run.release().await;
+                return Err(failure);
+            }
+        };
+        let (sender, receiver) = unbounded_channel();
+        let execution = run.execute(cluster, &restart.plan, secrets, sender, session.cancellation.clone());
+        let execution = async { tokio::join!(execution, forward(session, receiver)).0 };
+        let (outcomes, mut fleet) = session.phase(Phase::Execute { steps: restart.plan.steps.len() }, execution).await;
+        self.require_complete(&restart, &outcomes)?;
+        let mut instances = listing(cluster, &mut fleet).await.instances;
+        instances.retain(|instance| instance.service == self.service.name);
+        let skipped = restart.skipped.iter().map(|(host, _)| host.clone()).collect();
+        Ok(Restarted { restarted: restart.hosts(), skipped, instances })
+    }
+
+    async fn confirmed_plan(&self, fleet: &mut Fleet) -> Result<Planned, Failure> {
+        let shown = self.plan(fleet).await?;
+        let question = match shown.restart.outage {
+            Some(_) => Question::AcceptOutage,
+            None => Question::RestartService(self.service.name.clone()),
+        };
+        self.session.confirm(&shown.preview, question, Note::new("restart-declined")).await?;
+        // The answer can take any time, and a singleton may have failed over meanwhile.
+        let current = self.plan(fleet).await?;
+        let is_new = |host: &HostName| !self.service.runs_once() && !shown.restart.hosts().contains(host);
+        let needs_consent = current.restart.outage.is_some() && shown.restart.outage.is_none();
+        if needs_consent || current.restart.hosts().iter().any(is_new) {
+            return Err(Failure::failed(Note::new("restart-outdated")));
+        }
+        Ok(current)
+    }
+
+    async fn plan(&self, fleet: &mut Fleet) -> Result<Planned, Failure> {
+        let cluster = &self.applied.cluster;
+        let observed = observe(cluster, fleet, FACTS_LIMIT).await;
+        let state = runner::state::newest(&observed.facts).ok_or_else(|| fleet.no_state())?;
+        // Another run may have ended between the connection and the lock.
+        if state.file != self.applied.text && !model::parse(&state.file).is_ok_and(|it| it.services == cluster.services)
+        {
+            return Err(Failure::failed(Note::new("restart-outdated")));
+        }
+        let seen = ClusterReports { cluster, reports: &observed.reports, absent: &observed.absent, moving: None };
+        let restart = restart::plan(seen, self.service, &observed.instances, self.hosts)?;
+
+        let hosts = restart.hosts();
+        let order = Note::new("restart-order").with("service", &self.service.name);
+        let mut preview = Preview::of(Level::Info, order.with("hosts", comma_separated(&hosts)));
+        if !restart.unhealthy.is_empty() {
+            let hosts = comma_separated(&restart.unhealthy);
+            preview.add(Level::Info, Note::new("restart-unhealthy-first").with("hosts", hosts));
+        }
+        let skip = |(host, why): &(HostName, Note)| Note::new("restart-skips").with("host", host).with_note("why", why);
+        preview.add_cautions(restart.skipped.iter().map(skip));
+        let revision = |host: &HostName| observed.facts.get(host)?.progress.generation;
+        let behind = hosts.iter().filter(|host| revision(host).is_some_and(|revision| revision < state.generation));
+        preview.add_cautions(behind.map(|host| Note::new("restart-older-files").with("host", host)));
+        preview.add_cautions(restart.outage.clone());
+        Ok(Planned { restart, preview, secrets: state.secrets.clone() })
+    }
+
+    /// The reason for a failed or refused step is in its event.
+    fn require_complete(&self, restart: &Restart, outcomes: &BTreeMap<String, StepOutcome>) -> Result<(), Failure> {
+        let steps = restart.plan.steps.iter();
+        let open: Vec<_> = steps.filter(|s| !matches!(outcomes.get(&s.id), Some(StepOutcome::Done { .. }))).collect();
+        let Some(first) = open.first() else { return Ok(()) };
+        let cancelled = matches!(outcomes.get(&first.id), Some(StepOutcome::Blocked(n)) if n.code == code::RUN_STOPPED);
+        let note = if cancelled { Note::new("restart-cancelled") } else { Note::new("restart-incomplete") };
+        let note = note.with("service", &self.service.name).with("host", &first.host);
+        Err(Failure::incomplete(cancelled, note.with("hosts", as_argument(open.iter().map(|step| &step.host)))))
+    }
+}
+
+async fn forward(session: &Session, mut events: UnboundedReceiver<runner::Event>) {
+    while let Some(mut event) = events.recv().await {
+        if let runner::Event::Ended { outcome: StepOutcome::Failed(note) | StepOutcome::Blocked(note), .. } = &mut event
+        {
+            *note = restart::explain(note);
+        }
+        session.emit(Event::Step(event));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_service_that_quorate_runs_on_the_selected_hosts_is_restarted() {
+        let plain = model::preset(model::Preset::ThreeNode);
+        let services = "  services:
+    - { name: web, hosts: [node1, node2], run: { unit: web } }
+    - { name: theirs, hosts: [node1], ports: [9000] }
+";
+        let cluster = model::parse(&format!("{plain}{services}")).unwrap();
+        for (name, host, expected) in [
+            ("web", "node2", None),
+            ("web", "node3", Some("restart-other-host")),
+            ("web", "node9", Some("restart-other-host")),
+            ("wbe", "node1", Some("restart-unknown")),
+            ("theirs", "node1", Some("restart-unmanaged")),
+        ] {
+            let refusal = find(&cluster, name, &[host.into()]).err().map(|note| note.code);
+            assert_eq!(refusal.as_deref(), expected, "{name} on {host}");
+        }
+        assert_eq!(find(&model::parse(plain).unwrap(), "web", &[]).unwrap_err().code, "restart-no-services");
+    }
+}

@@ -1,0 +1,136 @@
+//! The state of each instance of the user's services, from its units and its health check.
+
+use std::collections::BTreeMap;
+
+use components::{service_leaf, service_unit};
+use model::{Cluster, HostName, Program, Service};
+use serde::Serialize;
+use wire::maintenance::Maintenance;
+use wire::{AWAITED, Facts, Note, ProbeReport, Query, query};
+
+use crate::health::ClusterReports;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum UnitState {
+    Running,
+    Starting,
+    /// It has exited, and systemd is about to start it again.
+    Restarting,
+    Stopping,
+    Stopped,
+    Failed,
+    NotDeployed,
+    /// The service has no `run`, so Quorate does not know its unit.
+    Unmanaged,
+    Unknown,
+}
+
+/// A unit as systemd reports it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct UnitStatus {
+    pub state: UnitState,
+    pub since_ms: Option<i64>,
+    pub restarts: Option<u32>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum InstanceHealth {
+    Healthy,
+    Unhealthy,
+    Unknown,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum SingletonRole {
+    Active,
+    Standby,
+}
+
+/// One service on one host.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Instance {
+    pub service: String,
+    pub host: HostName,
+    /// For a singleton that is not active here, the state of its lease controller.
+    pub state: UnitState,
+    pub health: InstanceHealth,
+    pub role: Option<SingletonRole>,
+    /// When it entered this state, in milliseconds since 1970 by the host's clock.
+    pub since_ms: Option<i64>,
+    /// Automatic restarts since the last explicit start. `None` for a singleton, which fails over instead.
+    pub restarts: Option<u32>,
+    /// Whether the host is in maintenance. A drained host is not.
+    pub maintenance: bool,
+    /// Why it is not healthy.
+    pub note: Option<Note>,
+}
+
+/// The units of a service that Quorate runs.
+pub struct Units {
+    /// The unit that runs on every host of the service: the server, or the lease controller of a singleton.
+    pub enabled: String,
+    pub server: String,
+}
+
+pub fn units(cluster: &Cluster, service: &Service) -> Option<Units> {
+    let server = match &service.run.as_ref()?.program {
+        Program::Unit(unit) => unit.clone(),
+        _ => wire::service::unit(&service.name),
+    };
+    Some(Units { enabled: service_unit(cluster, &service_leaf(&service.name))?, server })
+}
+
+/// Whether a singleton may run on a host. Unlike its probe, this also identifies an active instance that is unhealthy.
+pub fn holds_lease(service: &Service) -> Query<bool> {
+    query::exists(wire::singleton::permit(&service.name))
+}
+
+/// The result of an instance's health check.
+pub(crate) fn report<'a>(seen: ClusterReports<'a>, service: &Service, host: &HostName) -> Option<&'a ProbeReport> {
+    let leaf = service_leaf(&service.name);
+    seen.reports.get(host)?.iter().find(|report| report.component == leaf)
+}
+
+/// All instances, in the order of the cluster file. `status` looks up a unit in a host's facts.
+pub fn instances(
+    seen: ClusterReports<'_>,
+    facts: &BTreeMap<HostName, Facts>,
+    status: &dyn Fn(&Facts, &str) -> Option<UnitStatus>,
+) -> Vec<Instance> {
+    let listed = Maintenance::latest(facts.values().map(|facts| facts.maintenance.clone())).hosts;
+    let instance = |service: &Service, host: &HostName| {
+        let (facts, units) = (facts.get(host), units(seen.cluster, service));
+        let active = service.runs_once() && facts.and_then(|facts| facts.get(&holds_lease(service))) == Some(&true);
+        let unit = units.as_ref().map(|units| if active { &units.server } else { &units.enabled });
+        let status = facts.zip(unit).and_then(|(facts, unit)| status(facts, unit));
+        let state = match status {
+            Some(status) => status.state,
+            None if unit.is_none() => UnitState::Unmanaged,
+            None => UnitState::Unknown,
+        };
+        let standby = service.runs_once() && state == UnitState::Running;
+        let (health, note) = match report(seen, service, host) {
+            Some(report) if report.readings.contains_key(AWAITED) => (InstanceHealth::Unknown, None),
+            Some(report) if report.ok => (InstanceHealth::Healthy, None),
+            Some(report) => (InstanceHealth::Unhealthy, report.note.clone()),
+            None => (InstanceHealth::Unknown, seen.absent.get(host).cloned()),
+        };
+        Instance {
+            service: service.name.clone(),
+            host: host.clone(),
+            state,
+            health,
+            role: if active { Some(SingletonRole::Active) } else { standby.then_some(SingletonRole::Standby) },
+            since_ms: status.and_then(|status| status.since_ms),
+            restarts: status.and_then(|status| status.restarts).filter(|_| !service.runs_once()),
+            maintenance: listed.iter().any(|entry| entry.quiet && entry.host == host.as_str()),
+            note,
+        }
+    };
+    let placed = seen.cluster.services.iter().flat_map(|s| s.hosts().iter().map(move |host| (s, host)));
+    placed.map(|(service, host)| instance(service, host)).collect()
+}

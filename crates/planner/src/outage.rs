@@ -1,0 +1,125 @@
+//! What goes down if hosts are stopped, and whether an operator may accept that.
+//!
+//! An outage is acceptable if it ends by starting the hosts again. That holds for stateless components, and for data
+//! with a single copy, for which no other host can take over. It does not hold for a replicated group that loses its
+//! quorum: the stopped hosts may have the only copy of acknowledged writes, and recovering without them discards those.
+
+use std::collections::BTreeSet;
+
+use components::{AFFECTED, Capability, Losses, Requirement, Rule, Subject, is_part, requirements};
+use model::{Cluster, HostName};
+use wire::{BY_WAY_OF, Note};
+
+use crate::guard::with_dependents;
+use crate::health::ClusterReports;
+
+/// Why hosts cannot simply be stopped.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Refusal {
+    pub note: Note,
+    pub cause: Cause,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Cause {
+    /// A restore or an alarm, which must end first.
+    Busy,
+    /// These subjects have replicated data, and would lose their quorum or their last current copy.
+    Replicas(BTreeSet<Subject>),
+    /// An outage that the operator may accept.
+    Outage(Outage),
+}
+
+impl Refusal {
+    pub fn busy(note: Note) -> Box<Self> {
+        Box::new(Self { note, cause: Cause::Busy })
+    }
+}
+
+/// An outage that lasts until the stopped hosts are back. The default is none.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Outage {
+    /// Everything that goes down, including what depends on the `causes`.
+    pub subjects: BTreeSet<Subject>,
+    causes: Vec<Requirement>,
+}
+
+impl Outage {
+    /// The subjects whose data has no other copy.
+    pub fn only_copies(&self) -> BTreeSet<Subject> {
+        self.causes.iter().filter(|cause| cause.stateful).map(|cause| cause.subject.clone()).collect()
+    }
+
+    /// Whether an [active role](crate::health::leads) may have no other host to move to.
+    pub fn strands(&self, cluster: &Cluster, role: &str) -> bool {
+        let stops = |cause: &Requirement| match role.split_once('-') {
+            Some(("vip", name)) => cluster.endpoint(name).map(components::behind) == Some(cause.subject.capability),
+            Some(("service", name)) => {
+                cause.rule.leaves().iter().any(|(leaf, _)| *leaf == components::service_leaf(name))
+            }
+            _ if components::by_id(role).is_some() => cause.component == role,
+            // The writer of a replicated database must always move.
+            _ => cause.stateful && cause.subject.capability == Capability::Database,
+        };
+        self.causes.iter().any(stops)
+    }
+}
+
+/// Adds subjects to a note, as its argument `capabilities`.
+pub fn describe(note: Note, subjects: &BTreeSet<Subject>) -> Note {
+    let (mut capabilities, affected): (Vec<_>, Vec<_>) = subjects.iter().map(|s| (s.capability.id(), s.id())).unzip();
+    capabilities.dedup();
+    let note = note.with("capabilities", capabilities.join(", "));
+    if affected == capabilities { note } else { note.with(AFFECTED, affected.join(", ")) }
+}
+
+/// Refuses to stop `hosts` if something works now and would not without them. The hosts `in_maintenance` count as
+/// stopped too, but an acceptable outage that involves none of `hosts` is no reason to refuse.
+pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[HostName]) -> Result<(), Box<Refusal>> {
+    let stopped = [hosts, in_maintenance].concat();
+    crate::leases::guard(seen, &|_, host| stopped.contains(host)).map_err(Refusal::busy)?;
+    let is_lost = |rule: &Rule| {
+        let settled = seen.effective(rule);
+        // Copies that are behind each other still serve together, until one of them goes.
+        let leaves = rule.leaves();
+        let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && stopped.contains(h));
+        let then = |c: &str, h: &HostName| {
+            !stopped.contains(h) && has_a_way(seen, c, h) && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
+        };
+        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
+    };
+    let counts = |r: &Requirement| is_replicated(r) || r.rule.leaves().iter().any(|(_, host)| hosts.contains(host));
+    let lost: Vec<_> = requirements(seen.cluster).into_iter().filter(|r| counts(r) && is_lost(&r.rule)).collect();
+    if lost.is_empty() {
+        return Ok(());
+    }
+    let subjects = with_dependents(seen.cluster, &lost.iter().map(|r| &r.subject).collect::<Vec<_>>(), &is_lost);
+    let leaves: Vec<_> = lost.iter().flat_map(|r| r.rule.leaves()).collect();
+    let down =
+        |h: &&model::Host| !stopped.contains(&h.name) && leaves.iter().any(|(c, l)| **l == h.name && !seen.up(c, l));
+    let down: Vec<_> = seen.cluster.hosts.iter().filter(down).map(|h| h.name.as_str()).collect();
+    let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
+    let note = describe(Note::new("stop-loses"), &subjects).with("down", down);
+    let replicated: BTreeSet<_> = lost.iter().filter(|r| is_replicated(r)).map(|r| r.subject.clone()).collect();
+    let cause = if replicated.is_empty() {
+        Cause::Outage(Outage { subjects, causes: lost })
+    } else {
+        Cause::Replicas(replicated)
+    };
+    Err(Box::new(Refusal { note, cause }))
+}
+
+/// Whether a requirement describes data on more than one host. An arbitrator or a witness counts: it has a vote.
+fn is_replicated(requirement: &Requirement) -> bool {
+    let leaves = requirement.rule.leaves();
+    let members = leaves.iter().filter(|(leaf, _)| is_part(leaf, requirement.component));
+    let members: BTreeSet<_> = members.map(|(_, host)| *host).chain(requirement.rule.contenders()).collect();
+    requirement.stateful && members.len() > 1
+}
+
+/// An asynchronous replica cannot take over while the synchronous one does not work.
+fn has_a_way(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
+    let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
+    let mut ways = reports.filter_map(|r| r.readings.get(BY_WAY_OF));
+    ways.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))
+}

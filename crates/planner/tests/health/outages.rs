@@ -1,0 +1,88 @@
+//! Which outages an operator may accept when stopping hosts.
+
+use std::collections::BTreeSet;
+
+use components::Subject;
+use planner::outage::{Cause, Outage, check};
+
+use super::*;
+
+fn probed(file: &str) -> Probed {
+    let cluster = model::parse(file).unwrap();
+    Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
+}
+
+fn with_solo() -> Probed {
+    let services = "  services: [{ name: solo, hosts: [node3], run: { unit: solo } }]\n";
+    probed(&format!("{}{services}", model::preset(Preset::ThreeNode)))
+}
+
+fn cause(probed: &Probed, hosts: &[&str], in_maintenance: &[&str]) -> Option<Cause> {
+    let names = |hosts: &[&str]| hosts.iter().map(|host| HostName::from(*host)).collect::<Vec<_>>();
+    check(probed.seen(), &names(hosts), &names(in_maintenance)).err().map(|refusal| refusal.cause)
+}
+
+fn ids(subjects: &BTreeSet<Subject>) -> String {
+    subjects.iter().map(Subject::id).collect::<Vec<_>>().join(" ")
+}
+
+fn verdict(probed: &Probed, hosts: &[&str], in_maintenance: &[&str]) -> String {
+    match cause(probed, hosts, in_maintenance) {
+        None => "no outage".to_owned(),
+        Some(Cause::Busy) => "busy".to_owned(),
+        Some(Cause::Replicas(subjects)) => format!("refused: {}", ids(&subjects)),
+        Some(Cause::Outage(outage)) => format!("acceptable: {}", ids(&outage.subjects)),
+    }
+}
+
+fn outage(probed: &Probed, host: &str) -> Outage {
+    let Some(Cause::Outage(outage)) = cause(probed, &[host], &[]) else { panic!("not acceptable") };
+    outage
+}
+
+#[test]
+fn an_outage_is_acceptable_unless_replicated_data_loses_its_quorum() {
+    let replicated = || probed(include_str!("../../../../examples/replication.yaml"));
+    let last_copy = replicated().failing("replication", "node2").failing("replication", "node3");
+    let last_balancer = with_solo().failing("balancer", "node2").failing("balancer", "node3");
+    for (probed, host, expected) in [
+        (with_solo(), "node1", "no outage"),
+        (with_solo(), "node3", "acceptable: service/solo"),
+        (last_balancer, "node1", "acceptable: database"),
+        (with_solo().failing("etcd", "node1"), "node3", "refused: coordination"),
+        (with_solo().failing("galera", "node1"), "node3", "refused: database"),
+        (last_copy, "node1", "refused: database"),
+    ] {
+        assert_eq!(verdict(&probed, &[host], &[]), expected);
+    }
+    for (hosts, in_maintenance) in [(&["node2", "node3"][..], &[][..]), (&["node3"], &["node2"])] {
+        assert_eq!(verdict(&with_solo(), hosts, in_maintenance), "refused: coordination database");
+    }
+}
+
+#[test]
+fn an_accepted_outage_does_not_block_the_maintenance_of_other_hosts() {
+    let mut cluster = with_solo().cluster;
+    let mut spare = cluster.hosts[0].clone();
+    (spare.name, spare.address) = ("node4".into(), "10.88.0.14".parse().unwrap());
+    spare.roles.clear();
+    cluster.hosts.push(spare);
+    let probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+    assert_eq!(verdict(&probed, &["node4"], &["node3"]), "no outage");
+}
+
+#[test]
+fn only_the_roles_of_what_goes_down_may_stay_on_the_host() {
+    let roles = ["etcd", "writer", "vip-database", "service-solo"];
+    let (three, single) = (with_solo(), Probed::well(Preset::Single));
+    let partial = outage(&three, "node3");
+    assert_eq!(roles.map(|role| partial.strands(&three.cluster, role)), [false, false, false, true]);
+    assert_eq!(ids(&partial.only_copies()), "");
+
+    let total = outage(&single, "node1");
+    assert_eq!(ids(&total.only_copies()), "coordination database");
+    assert!(total.strands(&single.cluster, "etcd") && total.strands(&single.cluster, "writer"));
+    for (endpoint, _) in single.cluster.vips() {
+        assert!(total.strands(&single.cluster, &format!("vip-{}", endpoint.name)), "{}", endpoint.name);
+    }
+}
