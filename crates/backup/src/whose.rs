@@ -6,6 +6,7 @@ use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, Until};
 
 use crate::names::Binlog;
 use crate::replay::spans;
+use crate::window::is_past;
 
 /// A cluster's identity, by what no other cluster has: the certificate of its intermediate authority.
 pub fn identity(certificate: &str) -> String {
@@ -67,7 +68,7 @@ impl Own<'_> {
 pub fn latest<'b>(until: &Until, backups: &'b [ListedBackup]) -> Option<&'b ListedBackup> {
     let usable = |b: &&ListedBackup| {
         let in_time = !matches!(until, Until::Time(at_s) if b.record.ended_s > *at_s);
-        in_time && b.failed.is_none() && !b.record.is_safety()
+        in_time && !is_past(&b.record, until) && b.failed.is_none() && !b.record.is_safety()
     };
     let last = |of_another: bool| {
         backups.iter().filter(usable).filter(|b| b.of_another == of_another).max_by_key(|b| b.record.begun_s)

@@ -8,24 +8,24 @@
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
-use wire::backup::Until;
+use wire::backup::{BackupRecord, Until};
 
 use crate::replay::Gap;
 
-const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
+pub(crate) const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
 /// Time, kind, server, length, position of the next one, flags.
-const HEADER: usize = 19;
+pub(crate) const HEADER: usize = 19;
 /// The header and what a transaction is called.
 const GTID_HEADER: usize = HEADER + 13;
 
 /// Kinds of events.
 const STOP: u8 = 3;
 const ROTATE: u8 = 4;
-const FORMAT: u8 = 15;
+pub(crate) const FORMAT: u8 = 15;
 const CHECKPOINT: u8 = 161;
-const GTID: u8 = 162;
+pub(crate) const GTID: u8 = 162;
 const GTID_LIST: u8 = 163;
-const ENCRYPTION: u8 = 164;
+pub(crate) const ENCRYPTION: u8 = 164;
 
 /// Where the binary logs stand that a copy is as of, as `mariabackup` notes it in the copy.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,10 +49,21 @@ impl Position {
 
 /// `domain-server-number`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Gtid {
-    domain: u32,
-    server: u32,
-    number: u64,
+pub(crate) struct Gtid {
+    pub domain: u32,
+    pub server: u32,
+    pub number: u64,
+}
+
+impl std::fmt::Display for Gtid {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}-{}-{}", self.domain, self.server, self.number)
+    }
+}
+
+/// Whether a backup's data already includes transactions after a GTID target.
+pub(crate) fn is_past(record: &BackupRecord, until: &Until) -> bool {
+    Window::new(&Position { at: None, gtid: record.gtid.clone() }, false, until).is_err()
 }
 
 fn gtids(text: &str) -> impl Iterator<Item = Gtid> {
@@ -121,7 +132,7 @@ impl Window {
 
     /// The last transaction of each domain, the copy's own included.
     pub fn gtid(&self) -> String {
-        let parts: Vec<_> = self.reached.values().map(|g| format!("{}-{}-{}", g.domain, g.server, g.number)).collect();
+        let parts: Vec<_> = self.reached.values().map(Gtid::to_string).collect();
         parts.join(",")
     }
 
@@ -259,7 +270,7 @@ impl<W: Write> Write for Sieve<'_, W> {
     }
 }
 
-fn odd(what: &str) -> io::Error {
+pub(crate) fn odd(what: &str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("the binary log cannot be read: {what}"))
 }
 

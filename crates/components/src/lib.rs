@@ -59,7 +59,7 @@ pub use component::{
 };
 pub use database::external::version as external_version;
 pub use database::galera::group::{GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
-pub use database::galera::{DONORS as GALERA_DONORS, answers_late};
+pub use database::galera::{DONORS as GALERA_DONORS, advice as galera_advice, answers_late};
 pub use database::replication::replicas::Replicas;
 pub use database::server;
 pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};

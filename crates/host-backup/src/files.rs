@@ -17,6 +17,7 @@ use host_system::shared_mount::ROUND;
 use host_system::{Error, shared_mount};
 use secret::Secret;
 use wire::backup::{FilesVerified, ListedFiles, MISSED};
+use wire::transfer::Kind;
 use wire::{Note, code};
 
 use super::context::Context;
@@ -47,11 +48,11 @@ pub(super) fn own(context: &Context) -> &str {
 
 pub(super) fn listed(context: &Context) -> Result<Vec<ListedFiles>, Error> {
     let present = present(context)?;
-    let verified = |backup: &Snapshot| {
-        serde_json::from_slice(&context.target.get(&object(present.verified.get(backup)?, VERIFIED), 1 << 10).ok()?)
-            .ok()
-    };
-    Ok(present.whole.iter().map(|backup| one(context, backup, verified(backup))).collect())
+    Ok(present.whole.iter().map(|backup| one(context, backup, verification(context, &present, backup))).collect())
+}
+
+fn verification(context: &Context, present: &Present, backup: &Snapshot) -> Option<FilesVerified> {
+    serde_json::from_slice(&context.target.get(&object(present.verified.get(backup)?, VERIFIED), 1 << 10).ok()?).ok()
 }
 
 fn one(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) -> ListedFiles {
@@ -102,7 +103,9 @@ pub(super) fn take(
         present.whole.last().filter(|last| last.taken_s == now_s()).map_or_else(now_s, |last| last.taken_s + 1);
     let new = Snapshot { taken_s, host: context.config.host.clone(), cluster: own(context).to_owned() };
     target.put(&object(&new, BEGUN), b"")?;
-    let made = archive(context, &mount, &object(&new, ARCHIVE), ensure_current);
+    // Counting the files first would take as long as archiving them, so the previous backup is the estimate.
+    let previous = present.whole.last().and_then(|last| verification(context, &present, last));
+    let made = archive(context, &mount, &object(&new, ARCHIVE), previous.map(|it| it.bytes), ensure_current);
     let unmarked = target.remove(&object(&new, BEGUN));
     let missed = made.and_then(|missed| unmarked.map(|()| missed))?;
 
@@ -121,8 +124,14 @@ pub(super) fn take(
 
 /// Archives one behind the other: everything; again what changed under tar's hands, which takes the place of the
 /// first attempt when it is unpacked; and the list of what was gone by then. How long that list is.
-fn archive(context: &Context, top: &Path, name: &str, ensure_current: StalenessCheck) -> Result<u64, Error> {
-    progress::stage("copy");
+fn archive(
+    context: &Context,
+    top: &Path,
+    name: &str,
+    estimate: Option<u64>,
+    ensure_current: StalenessCheck,
+) -> Result<u64, Error> {
+    let mut meter = progress::upload(Kind::FilesBackup, estimate);
     let (credentials, target) = (&context.credentials, &context.target);
     let mut sealer = Sealer::new(target.write(name)?, name, &credentials.recipient, &credentials.seal)
         .map_err(|error| broken(context, name, error))?;
@@ -134,7 +143,7 @@ fn archive(context: &Context, top: &Path, name: &str, ensure_current: StalenessC
         let (mut input, mut stream) =
             tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Damaged("cannot open the pipes to tar".to_owned()))?;
         std::thread::spawn(move || input.write_all(&Vec::from_iter(paths).join(&0)));
-        io::copy(&mut stream, &mut Counted(&mut sealer)).map_err(|error| target.failed(&error))?;
+        io::copy(&mut stream, &mut meter.wrap(Counted(&mut sealer))).map_err(|error| target.failed(&error))?;
         tar::created(tar)
     };
     let mut missed = add(top, [b".".to_vec()].into(), &["--anchored", "--exclude=./.quorate.*"])?;

@@ -27,6 +27,7 @@ mod restore;
 mod safety;
 mod scratch;
 mod sealing;
+mod search;
 mod ship;
 mod snapshots;
 mod staged;
@@ -103,6 +104,9 @@ pub fn answer(
             let _turn = context::turn()?;
             restore::precheck(&context, &change::Asked { backup, until, load }, &identity, lead)?;
             BackupReply::RestoreChecked
+        }
+        BackupRequest::Search { filter, identity } => {
+            BackupReply::Searched(search::search(&context, &filter, &identity, alone)?)
         }
         BackupRequest::TakeFiles { identity } => {
             let _turn = context::files_turn()?;

@@ -8,6 +8,7 @@ use backup::{Freshness, binlogs_late, freshness, stamp};
 use net::probes::ProbeResult;
 use wire::Note;
 use wire::backup::{BackupHistory, BackupStatus, STATUS};
+use wire::transfer::Kind;
 
 /// What the agent's unit hides from it: only the timers' word counts there.
 const HIDDEN: [&str; 5] = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
@@ -49,6 +50,7 @@ fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus
     };
     let status = BackupStatus { gone, ..status };
     let seen = judge(&status, time::OffsetDateTime::now_utc().unix_timestamp());
+    let seen = [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(seen, host_system::transfer::report);
     let full = directory.filter(|d| is_seen(d) && host_system::disk::full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
     ProbeResult { note: full.or(seen.note.clone()), ..seen }

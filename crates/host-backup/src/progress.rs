@@ -4,7 +4,9 @@ use std::io::{self, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
+use host_system::transfer::Meter;
 use wire::backup::BackupReply;
+use wire::transfer::Kind;
 
 static STAGE: Mutex<&'static str> = Mutex::new("");
 static BYTES: AtomicU64 = AtomicU64::new(0);
@@ -21,6 +23,12 @@ pub(super) fn stage_of(name: &'static str, total: u64) {
     *STAGE.lock().unwrap_or_else(PoisonError::into_inner) = name;
     BYTES.store(0, Ordering::Relaxed);
     TOTAL.store(total, Ordering::Relaxed);
+}
+
+/// Begins the upload of a backup. The meter shows it in `status` too, because a scheduled backup has no waiting command.
+pub(super) fn upload(kind: Kind, estimate: Option<u64>) -> Meter {
+    stage_of("copy", estimate.unwrap_or(0));
+    Meter::start(kind, estimate)
 }
 
 /// What is done by something else, which was asked how far it is.

@@ -6,11 +6,13 @@ use std::{fs, io};
 
 use backup::BackupName;
 use backup::seal::Sealer;
+use host_database::mariadb::{DATA, data_size};
 use host_system::Error;
 use host_system::command::Running;
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupRecord, FailedTrial, ListedBackup, Verification};
+use wire::transfer::Kind;
 
 use super::catch_up::Has;
 use super::context::Context;
@@ -117,7 +119,8 @@ fn make(context: &Context, name: &BackupName, has: Has, held_until_s: Option<i64
     let arguments = ["--backup", "--stream=mbstream", "--user=root", &socket, &description, &target];
     let mut copy = Running::start("mariabackup", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let mut stream = copy.stdout().ok_or_else(|| Error::Damaged("cannot open the stdout of mariabackup".to_owned()))?;
-    let copied = io::copy(&mut stream, &mut Counted(&mut sealer));
+    let mut meter = progress::upload(Kind::DatabaseBackup, data_size(Path::new(DATA)));
+    let copied = io::copy(&mut stream, &mut meter.wrap(Counted(&mut sealer)));
     // What it complains of is the cause, where it is the one that failed; a target that failed only breaks its pipe.
     drop(stream);
     match (copied, copy.end()) {

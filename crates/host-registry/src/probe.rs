@@ -11,6 +11,7 @@ use net::{dns, web};
 use wire::registry::{
     ANSWERED_BY, Check, DAMAGED, KeeperStatus, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, some_of,
 };
+use wire::transfer::Kind;
 use wire::{Note, code};
 
 use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
@@ -89,5 +90,7 @@ fn whole(status: &KeeperStatus) -> ProbeResult {
     };
     let since = status.choice.as_ref().filter(|_| status.on_standby).map(|choice| choice.since_ms);
     let seconds = since.map_or(0, |since| ((now_ms() - since) / 1000).max(1));
-    seen.reading(DAMAGED, status.damaged_count).reading(ON_STANDBY, seconds)
+    host_system::transfer::report(seen, Kind::RegistrySync)
+        .reading(DAMAGED, status.damaged_count)
+        .reading(ON_STANDBY, seconds)
 }

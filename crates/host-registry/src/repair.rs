@@ -5,9 +5,11 @@ use std::io::BufReader;
 use std::time::Duration;
 
 use host_system::Error;
+use host_system::transfer::Meter;
 use net::registry::{Client, SILENT};
 use wire::Note;
 use wire::registry::{Content, Digest, Generation, Settings};
+use wire::transfer::Kind;
 
 use super::blobs::Depot;
 use super::connect;
@@ -25,9 +27,15 @@ pub(super) fn borrow(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest
 pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
     let mut outcome = Ok(());
     let peer = settings.peer.as_ref().map(|peer| connect(&settings.service, peer.address, LIMIT));
-    for (digest, here) in depot.fitting(blobs)? {
+    let lacking = depot.fitting(blobs)?;
+    if lacking.is_empty() {
+        return Ok(());
+    }
+    let total = lacking.iter().map(|(digest, here)| blobs[digest].saturating_sub(*here)).fold(0, u64::saturating_add);
+    let mut meter = Meter::start(Kind::RegistrySync, Some(total));
+    for (digest, here) in lacking {
         let peer = peer.as_ref().ok_or_else(|| Error::Noted(Note::new("bootstrap-no-peer")))?;
-        match one(depot, peer, &digest, blobs[&digest], here) {
+        match one(depot, peer, &digest, blobs[&digest], here, &mut meter) {
             Err(Error::Noted(note)) if note.code != SILENT => outcome = Err(Error::Noted(note)),
             other => other?,
         }
@@ -51,11 +59,11 @@ pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()
     }
 }
 
-fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64) -> Result<(), Error> {
+fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64, meter: &mut Meter) -> Result<(), Error> {
     loop {
         let (here, whole) = if at < size {
             let piece = peer.blob(digest, (at, size.min(at + PIECE) - 1)).map_err(Error::Noted)?;
-            depot.receive(digest, size, at, &mut BufReader::with_capacity(1 << 20, piece))?
+            depot.receive(digest, size, at, &mut BufReader::with_capacity(1 << 20, meter.wrap(piece)))?
         } else {
             depot.receive(digest, size, at, &mut std::io::empty())?
         };

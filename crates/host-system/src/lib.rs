@@ -31,6 +31,7 @@ pub mod signed;
 pub mod store;
 pub mod systemd;
 pub mod tls;
+pub mod transfer;
 pub mod validate;
 pub mod vip;
 

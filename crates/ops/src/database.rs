@@ -1,12 +1,16 @@
-//! Switchover, forced failover and reinitialization of a replicated database.
+//! The status of the database, and switchover, forced failover and reinitialization of a replicated one.
+
+pub mod status;
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::time::Duration;
 
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
 use runner::database::{order, statuses};
+use runner::transfers::{self, Reporter};
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
@@ -15,6 +19,7 @@ use wire::database::replication::{Ask, MemberState, Status};
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::connect::Required;
 use crate::failure::Failure;
+use crate::frontend::Event;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
@@ -26,6 +31,7 @@ pub(crate) const SWITCHOVER_LIMIT: Duration = Duration::from_secs(70);
 const FAILOVER_LIMIT: Duration = Duration::from_secs(60);
 /// For a copy of all data.
 const REINIT_LIMIT: Duration = Duration::from_secs(24 * 3600);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 type Statuses = BTreeMap<HostName, Status>;
 
@@ -51,7 +57,7 @@ pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, 
 }
 
 /// The same, and fails unless the database is replicated.
-pub async fn connect_replicated(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
+async fn connect_replicated(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
     let (cluster, fleet) = connect(session, file).await?;
     match cluster.database.as_ref().map(|database| &database.mode) {
         Some(DatabaseMode::Replication(_)) => Ok((cluster, fleet)),
@@ -98,8 +104,20 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     order(&fleet, &host, Ask::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
     let copied = |now: &Statuses| Replicas::new(&cluster, now).follows(&host) && instance(now) != instance(&before);
-    let change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, copied).await?;
+    let change = tokio::select! {
+        change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, copied) => change?,
+        never = report_transfers(session, &cluster, &fleet, &host) => match never {},
+    };
     Ok(change.reported(session, Note::new("db-reinitialised")))
+}
+
+/// Reports the progress of a host's transfers until it is dropped.
+async fn report_transfers(session: &Session, cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Infallible {
+    let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
+    loop {
+        tokio::time::sleep(PROGRESS_INTERVAL).await;
+        progress.update(transfers::probe(cluster, &fleet.links, |other, _| other == host).await);
+    }
 }
 
 async fn confirm(session: &Session, warning: Note) -> Result<(), Failure> {

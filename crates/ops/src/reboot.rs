@@ -4,13 +4,14 @@ use std::time::{Duration, Instant};
 
 use model::HostName;
 use planner::health::{Health, State};
+use runner::transfers::{self, Reporter};
 use tokio::time::sleep;
 use wire::Note;
 
 use crate::cluster_file::{ClusterFile, as_argument};
 use crate::connect::Required;
 use crate::failure::Failure;
-use crate::frontend::Phase;
+use crate::frontend::{Event, Phase};
 use crate::maintenance::{self, Purpose};
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
@@ -122,6 +123,7 @@ async fn await_recovery(
     host: &HostName,
 ) -> Result<Health, Failure> {
     let begun = Instant::now();
+    let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
     loop {
         let now = status::health(session, file).await?;
         let worse = planner::regression::after_reboot(before, &now, host);
@@ -133,6 +135,7 @@ async fn await_recovery(
                 Note::new("reboot-not-well").with("host", host).with("worse", worse.join(", ")),
             ));
         }
+        progress.update(transfers::of_health(&now));
         sleep(PAUSE).await;
     }
 }

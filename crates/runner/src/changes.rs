@@ -46,6 +46,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
             | BackupRequest::List
             | BackupRequest::ListFiles
             | BackupRequest::Progress
+            | BackupRequest::Search { .. }
             | BackupRequest::CheckRestore { .. },
         ) => true,
         Request::Sql(statement) => statement.text.starts_with("SELECT "),

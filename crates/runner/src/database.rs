@@ -1,17 +1,18 @@
-//! The replicated database as its agents tell it, and orders to them.
+//! The state of the database servers, and orders to the agents of a replicated database.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use components::Capability;
-use components::Replicas;
+use components::{Capability, Replicas};
 use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth};
-use wire::Note;
 use wire::database::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Verification};
+use wire::transfer::{Kind, PROGRESS_PREFIX};
+use wire::{Facts, Note, query};
 
+use crate::call::Call;
 use crate::fleet::{self, Fleet};
-use crate::{call, maintenance_list, status};
+use crate::{call, maintenance_list, status, transfers};
 
 /// An agent answers from memory.
 const ANSWER: Duration = Duration::from_secs(2);
@@ -19,13 +20,24 @@ const ANSWER: Duration = Duration::from_secs(2);
 const PAUSE: Duration = Duration::from_millis(150);
 /// For a comparison of all tables.
 const VERIFY: Duration = Duration::from_secs(24 * 3600);
+/// A crashed server replays its redo log to find its position, for which the host allows two minutes.
+const CRASH_RECOVERY: Duration = Duration::from_secs(130);
 /// For replicas to turn to a new primary.
 const SETTLING: Duration = Duration::from_secs(10);
 
 /// What the agents of the database hosts tell; a host that does not answer is missing, with the reason beside.
 pub async fn statuses(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, Status>, BTreeMap<HostName, Note>) {
+    ask_members(cluster, fleet, ANSWER, call::database_status).await
+}
+
+async fn ask_members<R: Send + 'static>(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    limit: Duration,
+    request: fn() -> Call<R>,
+) -> (BTreeMap<HostName, R>, BTreeMap<HostName, Note>) {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
-    let answers = fleet::ask(&fleet.links, ANSWER, |host| members.contains(host).then(call::database_status)).await;
+    let answers = fleet::ask(&fleet.links, limit, |host| members.contains(host).then(request)).await;
     let mut silent: BTreeMap<HostName, Note> =
         fleet.absent.iter().filter(|(h, _)| members.contains(h)).map(|(h, n)| (h.clone(), n.clone())).collect();
     (fleet::partition(answers, &mut silent), silent)
@@ -47,15 +59,34 @@ pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostNa
     members.into_iter().map(verification).collect()
 }
 
-/// The database's health as `status` reports it, and that of the components that it depends on.
-pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> (Option<CapabilityHealth>, Vec<ComponentHealth>) {
+/// The facts of the database hosts with the position of each server, and the reason for each host that did not answer.
+/// Neither the servers nor etcd need to run.
+pub async fn positions(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, Note>) {
+    ask_members(cluster, fleet, CRASH_RECOVERY, || call::facts(vec![query::galera().into()])).await
+}
+
+/// The part of the cluster's health that concerns the database.
+pub struct DatabaseHealth {
+    pub capability: Option<CapabilityHealth>,
+    /// The components that the database depends on.
+    pub components: Vec<ComponentHealth>,
+    /// The progress of state transfers, clones and backups.
+    pub transfers: Vec<Note>,
+}
+
+/// The database's health as `status` reports it.
+pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> DatabaseHealth {
     let health = status::status(cluster, fleet, 2 * ANSWER).await;
+    let kinds = [Kind::Sst, Kind::Ist, Kind::ReplicaClone, Kind::DatabaseBackup];
+    let mut transfers = transfers::of_health(&health);
+    transfers.retain(|note| kinds.iter().any(|kind| note.code.strip_prefix(PROGRESS_PREFIX) == Some(kind.id())));
     let rules = components::capabilities(cluster);
     let leaves: Vec<_> =
         rules.iter().filter(|(c, _)| *c == Capability::Database).flat_map(|(_, r)| r.leaves()).collect();
     let needed = health.components.into_iter().filter(|c| leaves.iter().any(|(leaf, _)| *leaf == c.component));
-    let needed = needed.collect();
-    (health.capabilities.into_iter().find(|c| c.capability == Capability::Database), needed)
+    let components = needed.collect();
+    let capability = health.capabilities.into_iter().find(|c| c.capability == Capability::Database);
+    DatabaseHealth { capability, components, transfers }
 }
 
 /// The primary and the host that it can hand over to, also right after another switchover.

@@ -15,6 +15,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use wire::message::Hold;
 use wire::state::ClusterSecrets;
+use wire::transfer::Transfer;
 use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Resource, code};
 
 use crate::fleet::{ask, partition};
@@ -22,6 +23,7 @@ use crate::journal::Journal;
 use crate::link::Link;
 use crate::lock::Renewer;
 use crate::secrets::{self, Identities};
+use crate::transfers::{self, Reporter};
 use crate::{call, validate};
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
@@ -71,6 +73,12 @@ pub enum Event {
         step: String,
         note: Note,
     },
+    /// The counts of the healing and the transfers that a step waits for; without a step, the command itself waits. They
+    /// replace the previous ones of the same wait, and are empty when it ends.
+    Transfers {
+        step: Option<String>,
+        notes: Vec<Note>,
+    },
     Started {
         step: String,
     },
@@ -116,6 +124,10 @@ impl Run {
             Event::Resumed { entry } => format!("{} was interrupted in run {}", entry.step, entry.run),
             Event::Noted { note } => note.to_string(),
             Event::Waiting { step, note } => format!("{step} waits: {note}"),
+            Event::Transfers { step, notes } => {
+                let counts: Vec<_> = notes.iter().map(Note::to_string).collect();
+                format!("{} transfers: [{}]", step.as_deref().unwrap_or("run"), counts.join(", "))
+            }
             Event::Started { step } => format!("{step} begins"),
             Event::Ended { step, outcome } => match outcome {
                 StepOutcome::Done { changed, took_ms } => {
@@ -238,6 +250,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
     let (mut said, mut doubted) = (None, None);
     let disturbed = step.disturbed(&run.cluster);
     let asked = hosts_to_probe(&run.cluster, &disturbed, &step.host);
+    let mut progress = Reporter::new(Some(&step.id), |event| run.tell(event));
     loop {
         if run.stop.is_cancelled() {
             return Err(Note::new(code::RUN_STOPPED));
@@ -256,6 +269,7 @@ async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
             }
             Err(note) => run.waits(step, while_waiting(note), &mut said),
         }
+        progress.update(transfers::of_reports(&run.cluster, &reports));
         tokio::time::sleep(GUARD_PAUSE).await;
     }
 }
@@ -346,23 +360,37 @@ async fn telling_what_is_awaited<T>(run: &Run, step: &Step, link: &Link, acted: 
     let mut acted = std::pin::pin!(acted);
     let started = Instant::now();
     let mut said = None;
+    let mut progress = Reporter::new(Some(&step.id), |event| run.tell(event));
     loop {
-        let missing = async {
-            tokio::time::sleep(WAIT_PAUSE).await;
-            if step.awaits.is_empty() {
-                return None;
-            }
-            let seen = link.call(call::probe(step.awaits.clone()), WAIT_PAUSE).await.ok()?;
-            seen.into_iter().find(|r| !r.ok)?.note
-        };
         tokio::select! {
             biased;
             result = &mut acted => return result,
-            missing = missing => if let Some(note) = missing {
-                run.waits(step, waiting_reason(note, started.elapsed()), &mut said);
+            awaited = probe_awaited(run, step, link) => if let Some((failure, transfers)) = awaited {
+                // A running transfer explains the failing probe.
+                if let Some(note) = failure.filter(|_| transfers.is_empty()) {
+                    run.waits(step, waiting_reason(note, started.elapsed()), &mut said);
+                }
+                progress.update(transfers);
             }
         }
     }
+}
+
+/// After a pause, returns the first failure of the awaited probes, and the transfers behind it.
+async fn probe_awaited(run: &Run, step: &Step, link: &Link) -> Option<(Option<Note>, Vec<Note>)> {
+    tokio::time::sleep(WAIT_PAUSE).await;
+    if step.awaits.is_empty() {
+        return None;
+    }
+    let seen = link.call(call::probe(step.awaits.clone()), WAIT_PAUSE).await.ok()?;
+    // The other hosts know the total. They are probed only during a transfer, so that an ordinary start costs them nothing.
+    let receiving = seen.iter().find(|report| Transfer::in_readings(&report.readings).next().is_some());
+    let mut transfers = match receiving {
+        Some(report) => transfers::probe(&run.cluster, &run.links, |_, component| component == report.component).await,
+        None => vec![],
+    };
+    transfers.retain(|note| note.args.get("host") == Some(&step.host.0));
+    Some((seen.into_iter().find(|report| !report.ok).and_then(|report| report.note), transfers))
 }
 
 /// A probe's failure reads like an outage, so it is shown only when the start is slow. Until then, it is only logged.

@@ -44,6 +44,7 @@ pub mod snapshot;
 pub mod state;
 pub mod status;
 pub mod targets;
+pub mod transfers;
 pub mod validate;
 
 pub use admit::keeps_out;

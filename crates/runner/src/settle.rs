@@ -14,6 +14,7 @@ use crate::fleet::{Fleet, Replies, ask};
 use crate::lock::release;
 use crate::options::{ApplyOptions, tell};
 use crate::status::Probing;
+use crate::transfers::{self, Reporter};
 
 /// After this it is said what is waited for.
 const SETTLE_QUIETLY: Duration = Duration::from_secs(2);
@@ -81,6 +82,7 @@ pub async fn settle(
     // `None` until the untouched hosts have answered.
     let mut calm = untouched.is_empty().then(Answers::new);
     let mut first_round_trips = BTreeMap::new();
+    let mut progress = Reporter::new(None, |event| drop(options.events.send(event)));
     loop {
         let eager = looks.len() < LOOKS && begun.elapsed() < EAGER && (released || !unchanged) && calm.is_some();
         let next = tokio::select! {
@@ -142,6 +144,7 @@ pub async fn settle(
                 .filter_map(|host| Some((host.clone(), links.get(host)?.round_trips() - first_round_trips.get(host)?)));
             return (seen, retries.collect());
         }
+        progress.update(transfers::of_health(&seen));
         if !said && begun.elapsed() >= SETTLE_QUIETLY {
             said = true;
             let seconds = patience.as_secs();

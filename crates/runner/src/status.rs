@@ -6,8 +6,7 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use planner::health::{ClusterReports, Health, State, health_from, probes};
 use planner::leave::not_ended;
-use planner::moving::not_left;
-use planner::moving::probes_of_former;
+use planner::moving::{not_left, probes_of_former};
 use planner::owed::{UNDER_WAY, owed};
 use wire::engines::{Condition, Image};
 use wire::maintenance::{Maintained, Maintenance};
@@ -172,7 +171,9 @@ impl Probing<'_> {
         let mut absent = fleet.absent.clone();
         let reports = partition(answers, &mut absent);
         let seen = ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, moving: self.moving };
-        health_from(seen, here)
+        let mut health = health_from(seen, here);
+        health.remarks.extend(crate::transfers::running(&reports));
+        health
     }
 }
 

@@ -358,6 +358,11 @@ pub enum BackupRequest {
         paths: Vec<String>,
         under: String,
     },
+    /// Archive the current binary log, and search all archived ones. `identity` holds the keys, one per line.
+    Search {
+        filter: SearchFilter,
+        identity: Secret,
+    },
     /// What is under way.
     Progress,
 }
@@ -388,6 +393,7 @@ pub enum BackupReply {
         #[serde(default)]
         own_disk: bool,
     },
+    Searched(SearchResult),
     RestoreChecked,
     Restored(Restored),
     /// All backups of the shared files, oldest first; or the one that was just made.
@@ -407,6 +413,62 @@ pub enum BackupReply {
         #[serde(default)]
         total: Option<u64>,
     },
+}
+
+/// Selects destructive statements in the binary logs. Names are compared without regard to case.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SearchFilter {
+    pub schema: Option<String>,
+    pub table: Option<String>,
+    /// Seconds since 1970, inclusive.
+    pub since_s: Option<i64>,
+    /// Seconds since 1970, exclusive.
+    pub before_s: Option<i64>,
+    /// Only this many of the latest matches are returned.
+    pub limit: usize,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SearchResult {
+    /// Oldest first.
+    pub statements: Vec<FoundStatement>,
+    /// The limit was reached, so there may be earlier matches.
+    pub limited: bool,
+    /// The periods that the searched logs cover, oldest first.
+    pub searched: Vec<Period>,
+    /// The number of logs that are damaged, or that none of the keys opens.
+    pub unreadable: usize,
+    /// Why the first of them could not be read.
+    pub unreadable_error: Option<crate::Note>,
+    /// Why the server's current log could not be archived, and so was not searched.
+    pub archive_error: Option<crate::Note>,
+}
+
+/// Seconds since 1970.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Period {
+    pub from_s: i64,
+    pub to_s: i64,
+}
+
+/// A statement that destroyed data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct FoundStatement {
+    /// Seconds since 1970.
+    pub at_s: i64,
+    pub gtid: String,
+    /// Rebuilt from keywords and names, so it contains no comments or values.
+    pub statement: String,
+    /// The value of `db restore --until` that stops immediately before the statement.
+    pub until: String,
+    /// The latest backup from which the logs reach that point.
+    pub backup: Option<String>,
+    /// Another cluster of this name executed it.
+    pub of_another: bool,
 }
 
 /// A backup of the shared files.

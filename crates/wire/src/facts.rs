@@ -307,6 +307,16 @@ pub struct GaleraPosition {
     /// The member that the group has agreed to write to, as this one knows.
     #[serde(default)]
     pub writer: Option<String>,
+    /// `wsrep_local_state_comment` of a running member, such as `Synced`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub local_state: Option<String>,
+    /// The member is not running, and did not save its position when it ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub crashed: bool,
+    /// The position that a crashed member recovered when it started, while it waits for its peers. It is only advice
+    /// for the operator: a recovery stops the member, and reads `seqno` again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub start_seqno: Option<i64>,
 }
 
 /// Where a member of a replicated database stands.

@@ -32,6 +32,7 @@ pub mod singleton;
 pub mod state;
 pub mod storage;
 pub mod text;
+pub mod transfer;
 pub mod watchdog;
 
 pub use backup::{BackupReply, BackupRequest};

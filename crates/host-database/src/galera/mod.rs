@@ -8,19 +8,19 @@ mod donors;
 mod hindrance;
 mod recovery;
 mod status;
+mod transfer;
 mod verify;
 pub mod writer;
-
-pub use divergence::Divergence;
-pub use donors::choose_donors;
-pub use hindrance::{is_doubtful, note_switched_off, was_switched_off};
-pub use recovery::{Doing, doing, group, hold, join, lead, position, rejoin, say};
-pub use status::{Membership, Status, silent};
-pub use verify::verify;
 
 pub use arbitrator::counted;
 pub use bootstrap::{lead as mark_leader, lead_again, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
-pub use hindrance::could_write;
-pub use recovery::{comes_back, facts, is_held, stop_without_peers, waits_for_peers};
-pub use status::{member, position as known_position};
+pub use divergence::Divergence;
+pub use donors::choose_donors;
+pub use hindrance::{could_write, is_doubtful, note_switched_off, was_switched_off};
+pub use recovery::{
+    Doing, comes_back, doing, facts, group, hold, is_held, join, lead, position, rejoin, say, stop_without_peers,
+    waits_for_peers,
+};
+pub use status::{Membership, Status, member, position as known_position, silent};
+pub use verify::verify;

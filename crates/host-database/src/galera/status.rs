@@ -6,13 +6,13 @@ use std::path::Path;
 use std::time::Duration;
 
 use host_system::probes::unit;
-use host_system::{command, disk};
+use host_system::{command, disk, systemd};
 use net::probes::{LIMIT, ProbeResult};
 use wire::facts::GaleraPosition;
 use wire::{HOLDS_UP, Note};
 
 use super::bootstrap::formed;
-use super::{hindrance, recovery, writer};
+use super::{hindrance, recovery, transfer, writer};
 use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
 
 /// What Galera writes for a member that never was one, or whose data it no longer trusts.
@@ -129,6 +129,11 @@ impl Status {
         self.value("wsrep_local_state") == "1" && self.value("wsrep_local_state_comment").ends_with("State Transfer")
     }
 
+    /// Whether it applies missed write sets: those of an incremental transfer, or those queued during any transfer.
+    pub(super) fn is_joining(&self) -> bool {
+        self.catching_up() || self.primary && matches!(self.value("wsrep_local_state"), "1" | "3")
+    }
+
     /// A status variable that is a whole number, such as `wsrep_cluster_conf_id`.
     pub fn number(&self, name: &str) -> Option<u64> {
         self.values.get(name)?.parse().ok()
@@ -148,13 +153,14 @@ pub fn member(members: usize) -> ProbeResult {
     let mut session = match Session::open(LIMIT) {
         Ok(session) => session,
         Err(trouble) => {
-            return recovery::word().or_else(not_started).map_or_else(|| silent(&trouble), ProbeResult::bad);
+            let explained = || recovery::word().or_else(not_started).map(ProbeResult::bad);
+            return transfer::receiving_sst().or_else(explained).unwrap_or_else(|| silent(&trouble));
         }
     };
     match Status::read(&mut session) {
         Err(trouble) => silent(&trouble),
         Ok(status) => {
-            let mut seen = status.judge(members);
+            let mut seen = transfer::report(status.judge(members), &status);
             if status.full {
                 // The probe of the disk says more.
                 seen.note = None;
@@ -186,6 +192,7 @@ pub fn position() -> GaleraPosition {
             uuid: Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u)),
             seqno: status.value("wsrep_last_committed").parse().ok().filter(|s| *s >= 0),
             initialised: true,
+            local_state: Some(net::tame(status.value("wsrep_local_state_comment"))),
             ..GaleraPosition::default()
         };
     }
@@ -196,7 +203,7 @@ pub fn position() -> GaleraPosition {
     let initialised = data.join("mysql").is_dir();
     // Cut off while it wrote its position down, it may have lost the name of its group with it.
     let asked = !given_up && seqno.is_none() && (uuid.is_some() || formed());
-    if asked && initialised && !unit_active && !neighbours::data_in_use() {
+    if asked && initialised && !unit_active {
         let recovered = recover();
         seqno = recovered.as_ref().map(|(_, seqno)| *seqno);
         uuid = recovered.map(|(uuid, _)| uuid).or(uuid);
@@ -210,8 +217,24 @@ pub fn position() -> GaleraPosition {
         seqno,
         given_up,
         initialised,
+        crashed: asked && initialised,
+        start_seqno: (asked && state == "activating").then(start_seqno).flatten(),
         ..GaleraPosition::default()
     }
+}
+
+/// A starting server has its data open, so no recovery run is possible. Its unit made one, and passed it the result.
+fn start_seqno() -> Option<i64> {
+    let pid = systemd::show(UNIT).remove("MainPID")?;
+    start_position(&String::from_utf8_lossy(&fs::read(format!("/proc/{pid}/cmdline")).ok()?))
+}
+
+fn start_position(command_line: &str) -> Option<i64> {
+    let option = |argument: &str| {
+        let (name, value) = argument.split_once('=')?;
+        (name.replace('_', "-") == "--wsrep-start-position").then(|| parse_position(value)).flatten()
+    };
+    command_line.split('\0').find_map(option).map(|(_, seqno)| seqno)
 }
 
 /// What the member last wrote down of its data (`grastate.dat`).
@@ -244,6 +267,12 @@ fn read_saved(grastate: &str) -> Saved {
 }
 
 fn recover() -> Option<(String, i64)> {
+    // Otherwise the recovery daemon would find the data in use by the run of a `db status`, and record no position.
+    let lock = fs::File::create(Path::new(wire::RUNTIME_DIR).join("galera-position.lock"));
+    let _turn = lock.and_then(|file| file.lock().map(|()| file));
+    if neighbours::data_in_use() {
+        return None;
+    }
     let arguments = ["--user=mysql", "--wsrep-recover", "--disable-log-error"];
     let output = command::run("/usr/sbin/mariadbd", &arguments, RECOVERY).ok()?;
     recovered(&output.stderr).or_else(|| recovered(&output.stdout))
@@ -252,6 +281,10 @@ fn recover() -> Option<(String, i64)> {
 /// The position that a recovery run prints as its last word: `WSREP: Recovered position: <uuid>:<seqno>`.
 fn recovered(log: &str) -> Option<(String, i64)> {
     let (_, position) = log.rsplit_once("Recovered position:")?;
+    parse_position(position)
+}
+
+fn parse_position(position: &str) -> Option<(String, i64)> {
     // With replication's own position too, that follows after a comma.
     let (uuid, seqno) = position.split_whitespace().next()?.split(',').next()?.split_once(':')?;
     let seqno = seqno.parse().ok().filter(|s: &i64| *s >= 0)?;
@@ -324,6 +357,18 @@ mod tests {
             [read_saved(""), read_saved("# GALERA saved state\nuuid:  e7a0")],
             [Saved::default(), Saved::default()]
         );
+    }
+
+    #[test]
+    fn a_waiting_server_has_its_recovered_position_on_its_command_line() {
+        for (arguments, expected) in [
+            (format!("--wsrep_start_position={UUID}:41"), Some(41)),
+            (format!("--wsrep-sst-donor=a,\0--wsrep-start-position={UUID}:41,0-1-7"), Some(41)),
+            (format!("--wsrep_start_position={NO_UUID}:-1"), None),
+            (String::new(), None),
+        ] {
+            assert_eq!(start_position(&format!("/usr/sbin/mariadbd\0{arguments}\0")), expected, "{arguments}");
+        }
     }
 
     #[test]

@@ -15,10 +15,9 @@ mod options;
 pub mod schemas;
 mod session;
 pub mod settings;
+mod size;
 pub mod sql;
 pub mod time_zone;
-
-pub use session::{Session, Trouble, keep_reserve, writable_by};
 
 pub(crate) use complaint::{complaint, is_uncut, not_started};
 pub use complaint::{failure_log, systemctl};
@@ -28,5 +27,6 @@ pub use files::has_come_up;
 pub use initialize::initialize_if_empty;
 pub use login::wait_for_login;
 pub use options::Options;
+pub use session::{Session, Trouble, keep_reserve, literal, quote, writable, writable_by};
 pub(crate) use session::{first, found, rows, takes_writes};
-pub use session::{literal, quote, writable};
+pub use size::data_size;

@@ -1,7 +1,9 @@
 //! The local member of a replicated database, as its agent sees it, which is the only one that knows who the primary is.
 
+use host_system::transfer;
 use net::probes::ProbeResult;
 use wire::database::replication::{MemberState, Status};
+use wire::transfer::Kind;
 use wire::{BY_WAY_OF, Note, RELIEVABLE};
 
 use crate::agent;
@@ -12,7 +14,7 @@ const LAG_MS: u64 = 5_000;
 
 pub fn member() -> ProbeResult {
     match agent::status() {
-        Ok(status) => judge(&status),
+        Ok(status) => transfer::report(judge(&status), Kind::ReplicaClone),
         Err(silent) => ProbeResult::bad(Note::new("replication-agent-silent").with("error", silent)),
     }
 }

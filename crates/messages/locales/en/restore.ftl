@@ -1,7 +1,6 @@
 # Restoring to a moment, and single tables.
 
 backup-stage-logs = reading earlier binary logs
-backup-progress-of = { $bytes } of about { $total }
 
 note-restore-load-tables-warning =
     { $backup } will be restored into a scratch instance ({ $until }). { $schema } is then loaded into the live database as { $under }, without its foreign keys and triggers. Existing data is not modified.
@@ -35,3 +34,21 @@ backup-stage-settle = completing an interrupted restore
 backup-column-reaches = CAN BE RESTORED UP TO
 backup-hole = Point-in-time recovery is not possible between { $from } and { $to }: binary logs are missing.
 note-restore-may-lack = { $backup } may be missing writes: { $host } could not reach a primary during the backup, so the data may be older than its timestamp. List other backups with `quorate db backup --list`.
+backup-stage-search = searching binary logs
+search-restore = restore to just before it: `quorate db restore { $backup } --until { $until }`
+search-no-backup = no backup reaches the point before it (--until { $until }). Check the recoverable ranges with `quorate db backup --list`
+search-of-another = another cluster of this name
+search-next = These commands only test the restore. Add --table SCHEMA.TABLE or --schema NAME to load the data.
+search-none = No matching DROP or TRUNCATE statement was found.
+search-limited = There are more matches than the { $count } shown. Narrow the search, or raise --limit.
+search-period = searched the binary logs from { $from } to { $to }
+search-no-logs = No binary log was searched. Check the archived periods with `quorate db backup --list`.
+note-search-host-skipped = skipped { $host }, so statements that only its server has logged were not searched: { $error }
+note-search-not-archived = the latest statements were not searched, because the current binary log could not be archived: { $error }
+note-search-unreadable = the search is incomplete: { $count } of the binary logs could not be read. The latest: { $error }
+note-search-log-other-key = no available key decrypts { $object }. Pass the key of its cluster with --key
+note-search-log-damaged = { $object }: { $error }
+note-search-bad-time = invalid time { $value }: expected a UTC time such as '2026-11-20 14:05:00', or an age such as 30m, 12h or 7d
+note-search-empty-period = --since must be earlier than --before
+note-search-bad-limit = --limit must be between 1 and { $max }
+note-search-bad-name = invalid name '{ $value }': the name of a schema or a table has 1 to { $max } characters

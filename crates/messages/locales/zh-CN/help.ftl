@@ -136,7 +136,7 @@ help-db-after =
       quorate db switchover --to node2
       # 把一个库按时间点恢复，并使用新名称
       quorate db restore latest --until '2026-11-20 14:05:00' --schema shop --as shop_old
-help-db-status = 显示主库、同步从库及各主机故障的影响
+help-db-status = 显示各服务器的角色和位点，以及应从哪台主机恢复 Galera
 help-db-switchover = 无损切换主库；客户端需要重新连接
 help-db-switchover--to = 新的主库；默认为同步从库
 help-db-failover = 强制提升可能缺少已确认写入的主机；必须指定 --force
@@ -148,6 +148,13 @@ help-db-reinit--host = 要重新初始化的从库
 help-db-backup = 立即备份并做恢复验证，或列出已有的备份
 help-db-backup--list = 列出已有的备份：距今多久、大小、何时通过恢复验证
 help-db-backup--no-verify = 跳过恢复验证；没有通过验证的备份不算有效
+help-db-search = 在二进制日志中查找 DROP 和 TRUNCATE 语句，并给出每条语句之前的恢复目标
+help-db-search--schema = 只显示影响此库的语句
+help-db-search--table = 只显示影响此表的语句，包括 DROP DATABASE
+help-db-search--since = 只显示从此时间起的语句：UTC 时间（如 '2026-11-20 14:05:00'），或距今的时长（如 30m、12h、7d）
+help-db-search--before = 只显示此时间之前的语句，格式相同
+help-db-search--limit = 最多显示多少条最新的匹配，上限为 1000
+help-db-search--key = 集群和本机都没有密钥时，用于解密备份的密钥文件
 help-db-restore = 将备份恢复到临时实例，支持按时间点恢复，并可将其中的库或表导入线上数据库
 help-db-restore--backup = 备份，名称见 `db backup --list`；或 `latest`：目标时间点之前的最后一份
 help-db-restore--until = 按时间点恢复的目标：UTC 时间（如 '2026-11-20 14:05:00'，不含该秒）、最后一个要应用的事务的 GTID，或 `latest`。默认为备份时间

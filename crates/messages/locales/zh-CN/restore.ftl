@@ -1,7 +1,6 @@
 # 恢复到某一时刻，以及恢复单个表。
 
 backup-stage-logs = 正在读取此前的二进制日志
-backup-progress-of = { $bytes }，共约 { $total }
 
 note-restore-load-tables-warning =
     { $backup } 将恢复到临时实例（{ $until }），其中的 { $schema } 将以 { $under } 导入线上数据库，不带外键和触发器。已有内容不会改变。
@@ -35,3 +34,21 @@ backup-column-reaches = 可恢复到
 backup-hole = { $from } 与 { $to } 之间的时间点都无法恢复：缺少那段二进制日志。
 note-switchover-while-loading = 正在把备份中的 { $what } 加载到数据库，切换会中断加载：请等待其结束
 note-restore-may-lack = { $backup } 可能缺少写入：{ $host } 创建它时无法连接主库，其中的数据可能比名称所示的更旧。`quorate db backup --list` 可列出其他备份。
+backup-stage-search = 搜索二进制日志
+search-restore = 恢复到该语句之前：`quorate db restore { $backup } --until { $until }`
+search-no-backup = 没有备份能恢复到该语句之前（--until { $until }）。请用 `quorate db backup --list` 查看可恢复的时段
+search-of-another = 同名的另一个集群
+search-next = 这些命令只做试恢复。加上 --table SCHEMA.TABLE 或 --schema NAME 才会导入数据。
+search-none = 没有找到匹配的 DROP 或 TRUNCATE 语句。
+search-limited = 除显示的 { $count } 条外还有其他匹配。请缩小搜索范围，或增大 --limit。
+search-period = 已搜索 { $from } 至 { $to } 的二进制日志
+search-no-logs = 没有搜索任何二进制日志。请用 `quorate db backup --list` 查看已归档的时段。
+note-search-host-skipped = 已跳过 { $host }，只记录在该服务器上的语句未被搜索：{ $error }
+note-search-not-archived = 无法归档当前的二进制日志，因此没有搜索最新的语句：{ $error }
+note-search-unreadable = 搜索不完整：有 { $count } 个二进制日志无法读取。其中最新的一个：{ $error }
+note-search-log-other-key = 现有的密钥都无法解密 { $object }。请用 --key 指定其所属集群的密钥
+note-search-log-damaged = { $object }：{ $error }
+note-search-bad-time = 时间 { $value } 无效：应为 UTC 时间（如 '2026-11-20 14:05:00'），或距今的时长（如 30m、12h、7d）
+note-search-empty-period = --since 必须早于 --before
+note-search-bad-limit = --limit 必须在 1 到 { $max } 之间
+note-search-bad-name = 名称 '{ $value }' 无效：库名和表名应为 1 到 { $max } 个字符

@@ -80,9 +80,15 @@ impl<'a> Client<'a> {
 
     /// Sends a request to a suitable host, and reports its progress.
     pub async fn request(&mut self, work: For, request: BackupRequest) -> Result<(HostName, BackupReply), Failure> {
-        let (session, link) = (self.session, self.host_for(work).await?);
+        let link = self.host_for(work).await?;
+        self.request_on(link, request).await
+    }
+
+    /// The same on a given host.
+    pub async fn request_on(&self, link: Link, request: BackupRequest) -> Result<(HostName, BackupReply), Failure> {
+        let session = self.session;
         let phase = match request {
-            BackupRequest::List | BackupRequest::ListFiles => Phase::ListBackups,
+            BackupRequest::List | BackupRequest::ListFiles | BackupRequest::Search { .. } => Phase::ListBackups,
             _ => Phase::Backup { host: link.host.clone() },
         };
         let progress =

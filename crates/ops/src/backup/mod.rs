@@ -1,9 +1,10 @@
-//! Creates, lists and restores backups of the database and of the shared storage.
+//! Creates, lists, searches and restores backups of the database and of the shared storage.
 
 mod client;
 pub mod files;
 mod promotion;
 mod restore;
+mod search;
 mod selection;
 
 use runner::backup::For;
@@ -15,6 +16,7 @@ pub(crate) use self::client::Client;
 pub use self::client::Listing;
 use self::client::unexpected_reply;
 pub use self::restore::{RestoreOptions, recovery_target, restore};
+pub use self::search::{SearchOptions, search};
 pub use self::selection::LoadSelection;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;

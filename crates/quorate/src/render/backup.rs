@@ -1,21 +1,16 @@
 //! Backups, what was restored from them, and what is being done meanwhile.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use model::HostName;
 use wire::backup::{BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored};
+use wire::transfer::bytes_of;
+pub use wire::transfer::size;
 
+use super::progress::LineTimer;
 use super::{BOLD, DIM, GOOD, WARN, clock, table};
-
-/// A size for people.
-pub fn size(bytes: u64) -> String {
-    let units = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let power = (0..units.len() - 1).rev().find(|p| bytes >= 1 << (10 * p)).unwrap_or(0);
-    let value = bytes as f64 / (1u64 << (10 * power)) as f64;
-    if power == 0 { format!("{bytes} B") } else { format!("{value:.1} {}", units[power]) }
-}
 
 fn time(at_s: i64) -> String {
     clock(at_s.saturating_mul(1000))
@@ -224,12 +219,8 @@ pub fn restored(restored: &Restored, texts: &Texts) {
 /// What a host is doing: on a terminal all the time, elsewhere a line now and then once it takes long.
 pub struct BackupProgress {
     bar: ProgressBar,
-    /// When the next line is due where there is no terminal.
-    next_line: Option<Instant>,
+    timer: LineTimer,
 }
-
-/// Until the first line, and between two.
-const QUIET: Duration = Duration::from_secs(15);
 
 impl BackupProgress {
     pub fn new() -> Self {
@@ -240,26 +231,15 @@ impl BackupProgress {
             bar.set_style(style);
         }
         bar.enable_steady_tick(Duration::from_millis(120));
-        Self { bar, next_line: (!terminal).then(|| Instant::now() + QUIET) }
+        Self { bar, timer: LineTimer::new() }
     }
 
     pub fn show(&mut self, host: &HostName, stage: &str, (bytes, total): (u64, Option<u64>), texts: &Texts) {
         let words = texts.plain(&format!("backup-stage-{stage}"));
-        let done = match total {
-            _ if bytes == 0 => String::new(),
-            // An estimate that was passed is none any more.
-            Some(total) if bytes <= total => {
-                let arguments = [("bytes", size(bytes)), ("total", size(total))];
-                format!("  {}", texts.get("backup-progress-of", &arguments))
-            }
-            _ => format!("  {}", size(bytes)),
-        };
+        let done = if bytes == 0 { String::new() } else { format!("  {}", texts.note(&bytes_of(bytes, total))) };
         let line = format!("{host}: {words}{done}");
-        if let Some(next) = &mut self.next_line
-            && Instant::now() >= *next
-        {
+        if self.timer.is_due() {
             eprintln!("{line}");
-            *next = Instant::now() + QUIET;
         }
         self.bar.set_message(line);
     }

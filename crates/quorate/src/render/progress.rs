@@ -1,17 +1,46 @@
 //! Progress while steps are carried out: one bar over all, one line for each step that is under way.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use runner::{Event, StepOutcome};
+
+/// Limits the progress lines in a log, where they cannot replace each other.
+pub struct LineTimer(Option<Instant>);
+
+impl LineTimer {
+    /// Until the first line, and between two.
+    const INTERVAL: Duration = Duration::from_secs(15);
+
+    /// On a terminal, no line is ever due.
+    pub fn new() -> Self {
+        Self((!std::io::IsTerminal::is_terminal(&std::io::stderr())).then(|| Instant::now() + Self::INTERVAL))
+    }
+
+    pub fn is_due(&mut self) -> bool {
+        let due = self.0.is_some_and(|next| Instant::now() >= next);
+        if due {
+            self.0 = Some(Instant::now() + Self::INTERVAL);
+        }
+        due
+    }
+}
+
+/// The counts of one wait, with a line for each transfer.
+struct Transfers {
+    lines: Vec<ProgressBar>,
+    timer: LineTimer,
+}
 
 /// Shown on a terminal; elsewhere each step's end is a line.
 pub struct Progress {
     bars: MultiProgress,
     total: ProgressBar,
     active: BTreeMap<String, ProgressBar>,
+    /// By the step that waits for them.
+    transfers: BTreeMap<Option<String>, Transfers>,
     /// A further pass may find a step where the last one left it.
     said: BTreeSet<String>,
     counted: BTreeSet<String>,
@@ -27,7 +56,16 @@ impl Progress {
         let total = bars.add(ProgressBar::new(0));
         let style = ProgressStyle::with_template("{bar:30} {pos}/{len} {elapsed}");
         total.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-        Self { bars, total, active: BTreeMap::new(), said: BTreeSet::new(), counted: BTreeSet::new(), shown, terminal }
+        Self {
+            bars,
+            total,
+            active: BTreeMap::new(),
+            transfers: BTreeMap::new(),
+            said: BTreeSet::new(),
+            counted: BTreeSet::new(),
+            shown,
+            terminal,
+        }
     }
 
     pub fn begin(&self, steps: usize) {
@@ -38,7 +76,7 @@ impl Progress {
 
     /// Leaves nothing on the terminal but what was said.
     pub fn end(&self) {
-        for bar in self.active.values() {
+        for bar in self.active.values().chain(self.transfers.values().flat_map(|wait| &wait.lines)) {
             bar.finish_and_clear();
         }
         self.total.finish_and_clear();
@@ -60,16 +98,22 @@ impl Progress {
 
     /// The line of a step that is under way, or waits for its turn.
     fn line(&mut self, step: &str, words: String) {
-        let bar = self.active.entry(step.to_owned()).or_insert_with(|| {
-            let bar = self.bars.add(ProgressBar::new_spinner());
-            // Cut to the terminal's width: a line that wraps would be left behind.
-            if let Ok(style) = ProgressStyle::with_template("{spinner} {wide_msg}") {
-                bar.set_style(style);
-            }
-            bar.enable_steady_tick(Duration::from_millis(120));
-            bar
-        });
-        bar.set_message(words);
+        self.active.entry(step.to_owned()).or_insert_with(|| spinner(&self.bars)).set_message(words);
+    }
+
+    fn show_transfers(&mut self, step: Option<String>, counts: Vec<String>) {
+        let new = || Transfers { lines: vec![], timer: LineTimer::new() };
+        let mut wait = self.transfers.remove(&step).unwrap_or_else(new);
+        wait.lines.iter().skip(counts.len()).for_each(ProgressBar::finish_and_clear);
+        if counts.is_empty() {
+            return;
+        }
+        if wait.timer.is_due() {
+            counts.iter().for_each(|line| self.say(&format!("… {line}")));
+        }
+        wait.lines.resize_with(counts.len(), || spinner(&self.bars));
+        wait.lines.iter().zip(counts).for_each(|(line, count)| line.set_message(count));
+        self.transfers.insert(step, wait);
     }
 
     pub fn show(&mut self, event: &Event, texts: &Texts) {
@@ -84,6 +128,9 @@ impl Progress {
             Event::Waiting { step, note } => {
                 let words = texts.get("step-waits", &[("step", step.clone()), ("what", texts.briefly(note))]);
                 if self.terminal { self.line(step, words) } else { self.say(&format!("… {words}")) }
+            }
+            Event::Transfers { step, notes } => {
+                self.show_transfers(step.clone(), notes.iter().map(|note| texts.note(note)).collect());
             }
             Event::Ended { step, outcome } => {
                 if self.counted.insert(step.clone()) {
@@ -128,4 +175,14 @@ impl Progress {
             eprintln!("{line}");
         }
     }
+}
+
+fn spinner(bars: &MultiProgress) -> ProgressBar {
+    let bar = bars.add(ProgressBar::new_spinner());
+    // Cut to the terminal's width: a line that wraps would be left behind.
+    if let Ok(style) = ProgressStyle::with_template("{spinner} {wide_msg}") {
+        bar.set_style(style);
+    }
+    bar.enable_steady_tick(Duration::from_millis(120));
+    bar
 }

@@ -8,7 +8,7 @@ use messages::Texts;
 use ops::{Event, Phase};
 use runner::registry::Step;
 
-use crate::render::progress::Progress;
+use crate::render::progress::{LineTimer, Progress};
 use crate::render::report::{Told, read_as_one};
 use crate::render::{self, BackupProgress};
 
@@ -27,7 +27,9 @@ struct State {
     needs_orderly_end: bool,
     steps: Option<Progress>,
     backup: Option<BackupProgress>,
-    push: Option<ProgressBar>,
+    push: Option<(ProgressBar, LineTimer)>,
+    /// The transfers that a command waits for outside a run.
+    transfers: Option<Progress>,
 }
 
 /// Whether Ctrl-C must not simply kill the process in this phase.
@@ -69,6 +71,12 @@ impl Display {
             },
             Event::Preview(preview) => drop(render::preview::show(preview, self.json, self.details, texts)),
             Event::Failed(failure) => render::failure::show(failure, texts),
+            Event::Step(runner::Event::Transfers { notes, .. }) if state.steps.is_none() && notes.is_empty() => {
+                state.transfers.take().iter().for_each(Progress::end);
+            }
+            Event::Step(step @ runner::Event::Transfers { .. }) if state.steps.is_none() => {
+                state.transfers.get_or_insert_with(|| Progress::new(!self.json)).show(&step, texts);
+            }
             Event::Step(step) => state.steps.iter_mut().for_each(|steps| steps.show(&step, texts)),
             Event::RunEnded { report, .. } if self.json => render::json(report),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
@@ -88,7 +96,9 @@ impl Display {
             Event::SnapshotSelected(snapshot) => {
                 render::backup::every_snapshot(std::slice::from_ref(snapshot), render::now_s(), texts);
             }
-            Event::PushProgress(step) => state.push.iter().for_each(|bar| show_push(bar, step, texts)),
+            Event::PushProgress(step) => {
+                state.push.iter_mut().for_each(|(bar, timer)| show_push(bar, timer, step, texts))
+            }
             Event::Pushed(survey) => render::registry::survey(survey, texts),
             Event::Drill(_) if self.json => {}
             Event::Drill(moment) => render::drill::moment(moment, texts),
@@ -100,7 +110,7 @@ impl Display {
         let state = self.state();
         for (id, host) in state.phases.iter().filter_map(stop_message) {
             let print = || eprintln!("{}", self.texts.get(id, &[("host", host)]));
-            match (&state.backup, &state.steps) {
+            match (&state.backup, state.steps.as_ref().or(state.transfers.as_ref())) {
                 (Some(backup), _) => backup.suspend(print),
                 (None, Some(steps)) => steps.suspend(print),
                 (None, None) => print(),
@@ -121,7 +131,8 @@ impl Display {
     /// moves the cursor back before anything else is drawn.
     pub fn after_ctrl_c(&self) {
         let state = self.state();
-        let drawn = state.backup.is_some() || state.steps.as_ref().is_some_and(Progress::is_drawn);
+        let drawn =
+            state.backup.is_some() || state.transfers.is_some() || state.steps.as_ref().is_some_and(Progress::is_drawn);
         if drawn && std::io::stdin().is_terminal() && std::io::stderr().is_terminal() {
             eprint!("\r\x1b[K\x1b[A");
         }
@@ -130,6 +141,7 @@ impl Display {
     /// Removes all progress indicators.
     pub fn clear(&self) {
         let mut state = self.state();
+        state.transfers.take().iter().for_each(Progress::end);
         while let Some(phase) = state.phases.last().cloned() {
             state.end(&phase);
         }
@@ -149,8 +161,8 @@ impl State {
             Phase::Push => {
                 let style =
                     ProgressStyle::with_template("{bar:30} {binary_bytes}/{binary_total_bytes} {binary_bytes_per_sec}");
-                self.push =
-                    Some(ProgressBar::new(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar())));
+                let bar = ProgressBar::new(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+                self.push = Some((bar, LineTimer::new()));
             }
             _ => {}
         }
@@ -160,19 +172,25 @@ impl State {
         self.phases.pop();
         // The phases of these two contain no others.
         self.backup.take().iter().for_each(BackupProgress::end);
-        self.push.take().iter().for_each(ProgressBar::finish_and_clear);
+        self.push.take().iter().for_each(|(bar, _)| bar.finish_and_clear());
         self.steps.take_if(|_| *phase == Phase::Run).iter().for_each(Progress::end);
     }
 }
 
-fn show_push(bar: &ProgressBar, step: Step<'_>, texts: &Texts) {
+fn show_push(bar: &ProgressBar, timer: &mut LineTimer, step: Step<'_>, texts: &Texts) {
     match step {
         Step::Lacks { host, bytes } => {
             let arguments = [("host", host.to_owned()), ("size", render::backup::size(bytes))];
             bar.suspend(|| println!("{}", texts.get("bootstrap-lacks", &arguments)));
             bar.inc_length(bytes);
         }
-        Step::Sent(bytes) => bar.inc(bytes),
+        Step::Sent(bytes) => {
+            bar.inc(bytes);
+            if timer.is_due() {
+                let amount = wire::transfer::bytes_of(bar.position(), bar.length());
+                eprintln!("… {}", texts.get("push-progress", &[("amount", texts.note(&amount))]));
+            }
+        }
         Step::Flipped => {}
     }
 }

@@ -26,6 +26,7 @@ mod writer;
 
 mod absent;
 mod access;
+mod answers;
 mod arbitrator;
 mod backup;
 mod bare;

@@ -26,6 +26,16 @@ fn position<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a GaleraPos
     view.fact(host, &query::galera())
 }
 
+/// The members that answered, in the order of the cluster file.
+pub(super) fn reached<'a>(view: ClusterFacts<'a>) -> Vec<(&'a Host, &'a GaleraPosition)> {
+    members(view).into_iter().filter_map(|host| Some((host, position(view, &host.name)?))).collect()
+}
+
+/// Whether a member's data can found a cluster.
+pub(super) fn can_lead(position: &GaleraPosition) -> bool {
+    position.formed && !position.given_up
+}
+
 fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
     mode::galera_members(view.cluster)
 }
@@ -34,7 +44,7 @@ fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
 pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let members = members(view);
     let absent = view.absent(&members);
-    let reached: Vec<_> = members.iter().filter_map(|h| position(view, &h.name).map(|p| (*h, p))).collect();
+    let reached = reached(view);
     let mut remarks = vec![];
     let starts = if reached.iter().any(|(_, p)| p.primary) {
         join(view, &reached)
@@ -80,14 +90,14 @@ pub fn start_limit(view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Op
     Some(if follows || members(view).iter().any(serves) { COPY_LIMIT } else { FORM_LIMIT })
 }
 
-type Reached<'a> = [(&'a Host, &'a GaleraPosition)];
+pub(super) type Reached<'a> = [(&'a Host, &'a GaleraPosition)];
 type Starts = std::collections::BTreeMap<HostName, Start>;
 
 fn all(reached: &Reached<'_>, start: &Start) -> Starts {
     reached.iter().map(|(host, _)| (host.name.clone(), start.clone())).collect()
 }
 
-fn waits(position: &GaleraPosition) -> bool {
+pub(super) fn waits(position: &GaleraPosition) -> bool {
     position.unit_active && !position.running
 }
 
@@ -156,7 +166,7 @@ fn come_back(reached: &Reached<'_>) -> Starts {
 
 /// The operator's word is about members that are lost: one that answers, and has all that this one has and more, goes first.
 fn furthest<'a>(named: &'a HostName, reached: &Reached<'a>) -> &'a HostName {
-    let fit = || reached.iter().filter(|(_, p)| p.formed && !p.given_up && p.seqno.is_some());
+    let fit = || reached.iter().filter(|(_, p)| can_lead(p) && p.seqno.is_some());
     let Some((_, own)) = fit().find(|(host, _)| host.name == *named) else { return named };
     let ahead = fit().filter(|(_, p)| p.uuid == own.uuid && p.seqno > own.seqno);
     ahead.max_by_key(|(_, p)| p.seqno).map_or(named, |(host, _)| &host.name)
@@ -164,7 +174,7 @@ fn furthest<'a>(named: &'a HostName, reached: &Reached<'a>) -> &'a HostName {
 
 /// The operator's word: this member leads, once those that wait have been ended.
 fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
-    if !reached.iter().any(|(host, p)| host.name == *leader && p.formed && !p.given_up) {
+    if !reached.iter().any(|(host, p)| host.name == *leader && can_lead(p)) {
         return all(reached, &Start::Refused(Note::new("galera-recover-with-unfit").with("host", leader)));
     }
     if reached.iter().any(|(_, p)| p.unit_active) {
@@ -208,7 +218,7 @@ fn follow(leader: &HostName, flags: Vec<Resource>, reached: &Reached<'_>) -> Sta
 }
 
 /// Of several with the latest writes the first in the file leads.
-fn leader(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Result<HostName, Note> {
+pub(super) fn leader(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Result<HostName, Note> {
     let positions: Vec<_> = reached
         .iter()
         .map(|(host, p)| {

@@ -1,6 +1,7 @@
 //! Galera: the database on three or more hosts, every member holding all data; one of them is written to. Of an even
 //! number of members, an arbitrator has the vote that decides.
 
+pub mod advice;
 mod gauges;
 pub(crate) mod group;
 mod membership;
@@ -8,8 +9,10 @@ mod watching;
 
 use std::net::IpAddr;
 
+use group::{FLAG, LEAD, settings_path};
 use minijinja::context;
 use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
+use watching::MEMBER;
 use wire::query::{self, Query};
 use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
@@ -25,8 +28,6 @@ use crate::component::*;
 use crate::shared::addresses::candidates;
 use crate::shared::ids::{self, GALERA as ID};
 use crate::shared::{deferred_file, directory, plain_file, probe, render, room};
-use group::{FLAG, LEAD, settings_path};
-use watching::MEMBER;
 
 pub struct Galera;
 declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);

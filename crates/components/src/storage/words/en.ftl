@@ -96,3 +96,7 @@ note-export-far = the round-trip time to { $export } is { $ms } ms (under 1 ms i
 note-export-fails = cannot write to the NFS export on this host ({ $error }). Check on the server that it is still exported to this host with `rw,no_root_squash`, and has free space. After "Stale file handle", run `systemctl restart quorate-mount` here
 note-export-hangs = { $export } has been unresponsive on this host for { $seconds } s. Applications that use it block until it returns. Check the NFS server and the network
 note-storage-class-no-export = the cluster file has no NFS export. Add `export` with a `vip` next to `glusterfs` under `storage`, or set `storage.external.export` to a directory on your own server
+note-progress-healing = the brick on { $host } is healing: at least { $files ->
+    [one] { $files } file
+   *[other] { $files } files
+} left

@@ -96,3 +96,4 @@ note-export-far = 到 { $export } 的往返时间为 { $ms } 毫秒。每个小�
 note-export-fails = 此主机无法写入 NFS 导出目录（{ $error }）。请在服务器上确认它仍以 `rw,no_root_squash` 导出给此主机，且还有空间。若是“Stale file handle”，请在此主机上运行 `systemctl restart quorate-mount`
 note-export-hangs = { $export } 在此主机上已有 { $seconds } 秒无响应。使用它的程序会等待，恢复后继续；请检查服务器和网络
 note-storage-class-no-export = 文件中没有 NFS 导出。请在 `storage` 下、`glusterfs` 旁边添加带 `vip` 的 `export`，或把您自己服务器的目录写为 `storage.external.export`
+note-progress-healing = { $host } 上的 brick 正在修复：至少还有 { $files } 个文件

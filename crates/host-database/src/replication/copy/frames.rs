@@ -20,6 +20,9 @@ pub enum Head {
     /// They follow; so many bytes are in its data directory.
     Coming {
         bytes: u64,
+        /// The expected size of the stream, which omits logs. Earlier releases do not send it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        estimate: Option<u64>,
     },
     /// Binary logs follow, each with its name before it.
     Logs,
@@ -87,12 +90,12 @@ mod tests {
     #[test]
     fn a_stream_that_breaks_off_is_not_whole() {
         let mut wire = Vec::new();
-        say(&mut wire, &Head::Coming { bytes: 7 }).unwrap();
+        say(&mut wire, &Head::Coming { bytes: 7, estimate: None }).unwrap();
         put(&mut wire, b"abc").unwrap();
         put(&mut wire, b"").unwrap();
         say(&mut wire, &End::Whole).unwrap();
         let read = |mut from: &[u8]| -> io::Result<(Vec<u8>, End)> {
-            assert_eq!(hear::<Head>(&mut from)?, Head::Coming { bytes: 7 });
+            assert_eq!(hear::<Head>(&mut from)?, Head::Coming { bytes: 7, estimate: None });
             let (mut all, mut buffer) = (Vec::new(), Vec::new());
             loop {
                 match take(&mut from, &mut buffer)? {

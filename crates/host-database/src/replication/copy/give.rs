@@ -17,7 +17,7 @@ use rustls::StreamOwned;
 
 use super::frames::{End, Head, PATIENCE, pump, put, say};
 use super::{NEW, OLD, logs};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, Trouble, data_size};
 use crate::replication::Site;
 
 /// Between two looks at what holds a backup up.
@@ -70,7 +70,7 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
             say(&mut tls, &Head::Refused("a data copy to another host is in progress".to_owned()))?;
             return Ok(Ok(()));
         };
-        say(&mut tls, &Head::Coming { bytes: size(&site.data_dir) })?;
+        say(&mut tls, &Head::Coming { bytes: size(&site.data_dir), estimate: data_size(&site.data_dir) })?;
         let other_end = tls.sock.try_clone()?;
         other_end.set_read_timeout(Some(LOOK))?;
         let end = match backup(&mut tls, &other_end)? {

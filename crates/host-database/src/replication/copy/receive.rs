@@ -10,8 +10,10 @@ use std::time::Duration;
 
 use failover::Position;
 use host_system::tls::Trust;
+use host_system::transfer::Meter;
 use host_system::{Error, command};
 use rustls::StreamOwned;
+use wire::transfer::Kind;
 
 use super::frames::{End, Head, hear, take};
 use super::{Donor, NEW, OLD, POSITION};
@@ -47,12 +49,13 @@ fn fetch(donor: &Donor, trust: &Trust, new: &Path) -> Result<(), Error> {
     let stream = connect(donor).map_err(failed)?;
     let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
     tls.write_all(&[0]).and_then(|()| tls.flush()).map_err(failed)?;
-    match hear(&mut tls).map_err(failed)? {
-        Head::Coming { bytes } => room(new, bytes)?,
+    let estimate = match hear(&mut tls).map_err(failed)? {
+        Head::Coming { bytes, estimate } => room(new, bytes).map(|()| estimate)?,
         Head::Refused(why) => return Err(failed(io::Error::other(why))),
         Head::Logs => return Err(failed(io::ErrorKind::InvalidData.into())),
-    }
-    match unpack(&mut tls, new).map_err(failed)? {
+    };
+    let mut meter = Meter::start(Kind::ReplicaClone, estimate);
+    match unpack(&mut meter.wrap(&mut tls), new).map_err(failed)? {
         End::Whole => Ok(()),
         End::Failed(why) => Err(failed(io::Error::other(why))),
     }

@@ -3,6 +3,7 @@
 mod backup;
 mod orders;
 mod restore;
+mod search;
 mod status;
 mod verify;
 
@@ -20,7 +21,7 @@ pub struct DbArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum DbAction {
-    /// Show the primary, the synchronous replica, and the impact of each host's failure
+    /// Show each server's role and position, and which host to recover Galera from
     Status(status::DbStatusArgs),
     /// Change the primary without data loss; clients must reconnect
     Switchover(orders::SwitchoverArgs),
@@ -32,6 +33,8 @@ pub enum DbAction {
     Verify(status::DbStatusArgs),
     /// Create a backup and verify it with a test restore, or list backups
     Backup(backup::BackupArgs),
+    /// Find DROP and TRUNCATE statements in the binary logs, and the recovery target just before each
+    Search(search::SearchArgs),
     /// Restore a backup or a point in time into a scratch instance, and optionally load schemas or tables from it
     Restore(restore::RestoreArgs),
 }
@@ -44,6 +47,7 @@ pub async fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         DbAction::Reinit(args) => orders::reinit(&args, texts).await,
         DbAction::Verify(args) => verify::run(&args, texts).await,
         DbAction::Backup(args) => backup::run(&args, texts).await,
+        DbAction::Search(args) => search::run(&args, texts).await,
         DbAction::Restore(args) => restore::run(&args, texts).await,
     }
 }

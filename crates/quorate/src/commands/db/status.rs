@@ -1,16 +1,19 @@
-//! `quorate db status`: who is primary, who has every acknowledged write, and what the loss of each host would mean now.
+//! `quorate db status`: the role and position of each database server, and the way to recover from an outage.
 
+use std::collections::BTreeMap;
 use std::process::ExitCode;
 
 use clap::Args;
-use components::Replicas;
 use messages::Texts;
+use model::HostName;
 use ops::Failure;
-use planner::health::State;
+use ops::database::status::{DatabaseStatus, GaleraStatus, Recovery, ReplicationStatus, Server, ServerState, Topology};
+use wire::Note;
 use wire::database::replication::{MemberState, Status};
+use wire::text::printable;
 
 use crate::args::FileArgs;
-use crate::render::{BOLD, table};
+use crate::render::{BOLD, WARN, table};
 use crate::terminal::{self, View};
 use crate::{exit, render};
 
@@ -25,83 +28,109 @@ pub struct DbStatusArgs {
 
 pub async fn run(args: &DbStatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
-    let (cluster, mut fleet) = ops::database::connect_replicated(&session, &file).await?;
-    let (health, needed) = runner::database::health(&cluster, &mut fleet).await;
-    let problems: Vec<_> = needed.iter().flat_map(|component| component.notes.clone()).collect();
-    let (state, margin, notes) = health.map_or((State::Lost, None, vec![]), |h| (h.state, h.margin, h.notes));
-    let unserved = if state == State::Lost { notes.as_slice() } else { &[] };
-    let no_failover = notes.iter().any(|note| note.code == wire::NO_FAILOVER);
-    let (told, silent) = runner::database::statuses(&cluster, &fleet).await;
-    // As in `status`, a failed member counts even if the failure tolerance is unchanged.
-    let state = if problems.is_empty() && silent.is_empty() { state } else { state.max(State::Degraded) };
-    let replicas = Replicas::new(&cluster, &told);
-    let record = replicas.record();
-    let works = |component: &str, host: &model::HostName| {
-        // The members of a read-only etcd fail their probes, but still vote.
-        let failed = !no_failover && needed.iter().any(|c| c.component == component && c.failed.contains(host));
-        !failed && !fleet.absent.contains_key(host)
-    };
-    let if_lost = |host: &model::HostName| {
-        if no_failover && record.is_some_and(|r| r.primary == host.0 || r.sync.contains(&host.0)) {
-            return wire::Note::new("db-fate-no-failover");
-        }
-        replicas.if_lost(host, &cluster, &works)
-    };
+    let status = ops::database::status::status(&session, &file).await?;
     if args.json {
-        let hosts: serde_json::Map<_, _> = replicas
-            .all()
-            .map(|(host, status)| {
-                let lost = if_lost(host);
-                (host.to_string(), serde_json::json!({ "status": status, "silent": silent.get(host), "ifLost": lost }))
-            })
-            .collect();
-        let all = serde_json::json!({
-            "primary": replicas.primary(), "record": record, "hosts": hosts, "unserved": unserved,
-            "state": state, "margin": margin, "notes": notes, "problems": problems,
-        });
-        render::json(&all);
+        render::json(&status);
     } else {
-        if let Some(record) = record {
-            let sync = match (record.sync.is_empty(), replicas.blocks()) {
-                (false, _) => record.sync.join(", "),
-                (true, false) => texts.plain("db-nobody"),
-                (true, true) => texts.plain("db-nobody-waits"),
-            };
-            let arguments = [("epoch", record.epoch.to_string()), ("primary", record.primary.clone()), ("sync", sync)];
-            let leads = replicas.primary().is_some_and(|p| p.0 == record.primary);
-            println!("{}\n", texts.get(if leads { "db-record" } else { "db-record-last" }, &arguments));
-        }
-        let heading = ["db-column-host", "db-column-role", "db-column-log", "db-column-lag", "db-column-if-lost"];
-        let mut rows = vec![heading.map(|c| texts.plain(c)).to_vec()];
-        for (host, status) in replicas.all() {
-            let (role, log, lag) = match status {
-                Some(status) => {
-                    let alone = if replicas.blocks() { "db-role-primary-waits" } else { "db-role-primary-alone" };
-                    (
-                        role(status, alone, record.is_some_and(|r| r.sync.contains(&host.0)), texts),
-                        log(status),
-                        lag(status),
-                    )
-                }
-                None => (texts.plain("db-role-silent"), "-".into(), "-".into()),
-            };
-            rows.push(vec![host.to_string(), role, log, lag, texts.note(&if_lost(host))]);
-        }
-        for (place, line) in table(&rows).into_iter().enumerate() {
-            if place == 0 { println!("{BOLD}{line}{BOLD:#}") } else { println!("{line}") }
-        }
-        let troubled = problems.iter().filter(|(host, _)| !silent.contains_key(host)).map(|(host, note)| (host, note));
-        // Some notes begin with the host themselves.
-        let of_host = |(host, note): (&model::HostName, &wire::Note)| {
-            let text = texts.note(note);
-            if text.starts_with(host.as_str()) { text } else { format!("{host}: {text}") }
-        };
-        let said = silent.iter().chain(troubled).map(of_host).chain(notes.iter().map(|note| texts.note(note)));
-        for (number, text) in said.enumerate() {
-            println!("{}{text}", if number == 0 { "\n" } else { "" });
-        }
+        show(&status, texts);
     }
-    Ok(exit::of_state(state))
+    Ok(exit::of_state(status.state))
+}
+
+fn show(status: &DatabaseStatus, texts: &Texts) {
+    match &status.topology {
+        Topology::Replication(it) => replication(it, texts),
+        Topology::Galera(it) => galera(it, texts),
+        Topology::Single { hosts } => single(hosts, texts),
+        Topology::External { address } => println!("{}", texts.get("db-external", &[("address", address.clone())])),
+    }
+    let troubled = status.problems.iter().filter(|(host, _)| !status.unreachable.contains_key(host));
+    // Some notes begin with the host themselves.
+    let of_host = |(host, note): (&HostName, &Note)| {
+        let text = texts.note(note);
+        if text.starts_with(host.as_str()) { text } else { format!("{host}: {text}") }
+    };
+    let of_hosts = status.unreachable.iter().chain(troubled.map(|(host, note)| (host, note))).map(of_host);
+    let said = of_hosts.chain(status.notes.iter().chain(&status.transfers).map(|note| texts.note(note)));
+    for (number, line) in said.collect::<Vec<_>>().iter().flat_map(|text| text.lines()).enumerate() {
+        println!("{}{}", if number == 0 { "\n" } else { "" }, printable(line));
+    }
+    if let Topology::Galera(galera) = &status.topology
+        && let Some(Recovery { advice, risks, .. }) = &galera.recovery
+    {
+        println!("\n{BOLD}{}{BOLD:#}", printable(&texts.note(advice)));
+        risks.iter().for_each(|risk| println!("{WARN}!{WARN:#} {}", texts.note(risk)));
+    }
+}
+
+fn print_table(columns: &[&str], rows: impl Iterator<Item = Vec<String>>, texts: &Texts) {
+    let heading = columns.iter().map(|column| texts.plain(column)).collect();
+    for (place, line) in table(&Vec::from_iter(std::iter::once(heading).chain(rows))).into_iter().enumerate() {
+        if place == 0 { println!("{BOLD}{line}{BOLD:#}") } else { println!("{line}") }
+    }
+}
+
+fn galera(status: &GaleraStatus, texts: &Texts) {
+    let summary = match (&status.recovery, &status.writer) {
+        (Some(_), _) => texts.plain("db-galera-down"),
+        (None, Some(writer)) => texts.get("db-galera-writer", &[("host", printable(writer.as_str()).into_owned())]),
+        (None, None) => texts.plain("db-galera-no-writer"),
+    };
+    println!("{summary}\n");
+    let row = |(host, member): (&HostName, &Server)| {
+        let uuid = printable(member.uuid.as_deref().unwrap_or("-")).into_owned();
+        let seqno = member.seqno.map_or_else(|| "-".to_owned(), |seqno| seqno.to_string());
+        vec![host.to_string(), state(member.state, texts), uuid, seqno]
+    };
+    let columns = ["db-column-host", "db-column-state", "db-column-uuid", "db-column-seqno"];
+    print_table(&columns, status.hosts.iter().map(row), texts);
+}
+
+fn single(hosts: &BTreeMap<HostName, Server>, texts: &Texts) {
+    println!("{}\n", texts.plain("db-single"));
+    let rows = hosts.iter().map(|(host, server)| vec![host.to_string(), state(server.state, texts)]);
+    print_table(&["db-column-host", "db-column-state"], rows, texts);
+}
+
+fn state(state: ServerState, texts: &Texts) -> String {
+    texts.plain(match state {
+        ServerState::Running => "db-state-running",
+        ServerState::Synced => "db-state-synced",
+        ServerState::Donor => "db-state-donor",
+        ServerState::Joining => "db-state-joining",
+        ServerState::NonPrimary => "db-state-non-primary",
+        ServerState::Inconsistent => "db-state-inconsistent",
+        ServerState::Starting => "db-state-starting",
+        ServerState::Stopped => "db-state-stopped",
+        ServerState::Crashed => "db-state-crashed",
+        ServerState::Invalidated => "db-state-invalidated",
+        ServerState::Empty => "db-state-empty",
+        ServerState::Unreachable => "db-state-unreachable",
+    })
+}
+
+fn replication(ReplicationStatus { primary, record, hosts, blocks }: &ReplicationStatus, texts: &Texts) {
+    if let Some(record) = record {
+        let sync = match (record.sync.is_empty(), blocks) {
+            (false, _) => record.sync.join(", "),
+            (true, false) => texts.plain("db-nobody"),
+            (true, true) => texts.plain("db-nobody-waits"),
+        };
+        let arguments = [("epoch", record.epoch.to_string()), ("primary", record.primary.clone()), ("sync", sync)];
+        let leads = primary.as_ref().is_some_and(|primary| primary.0 == record.primary);
+        println!("{}\n", printable(&texts.get(if leads { "db-record" } else { "db-record-last" }, &arguments)));
+    }
+    let alone = if *blocks { "db-role-primary-waits" } else { "db-role-primary-alone" };
+    let rows = hosts.iter().map(|(host, replica)| {
+        let synchronous = record.as_ref().is_some_and(|record| record.sync.contains(&host.0));
+        let (role, log, lag) = match &replica.status {
+            Some(status) => (role(status, alone, synchronous, texts), log(status), lag(status)),
+            None => (texts.plain("db-role-silent"), "-".into(), "-".into()),
+        };
+        vec![host.to_string(), role, log, lag, texts.note(&replica.if_lost)]
+    });
+    let columns = ["db-column-host", "db-column-role", "db-column-log", "db-column-lag", "db-column-if-lost"];
+    print_table(&columns, rows, texts);
 }
 
 fn role(status: &Status, alone: &str, synchronous: bool, texts: &Texts) -> String {
@@ -121,7 +150,7 @@ fn role(status: &Status, alone: &str, synchronous: bool, texts: &Texts) -> Strin
 }
 
 fn log(status: &Status) -> String {
-    if status.server.position.is_empty() { "-".to_owned() } else { status.server.position.clone() }
+    if status.server.position.is_empty() { "-".to_owned() } else { printable(&status.server.position).into_owned() }
 }
 
 fn lag(status: &Status) -> String {

@@ -21,18 +21,18 @@ note-galera-other-cluster = split-brain: this member and { $others } belong to d
 note-galera-other-view = this member and { $others } report different cluster views: either the membership is changing, or two groups accept writes (split-brain). Check again, and stop writes if this persists
 note-galera-canary-behind = this member is { counted-beats } behind the writer's heartbeat: replication is lagging. Check its receive queue and `journalctl -u mariadb`
 note-galera-cluster-large = { counted-members-present } in the cluster, but the cluster file lists { $members }: an unknown member has a copy of the data (all members: { $addresses }). Stop it, or run `quorate node clean NAME=ADDRESS`
-note-galera-bootstrap-needs-all = Galera has no primary component and cannot be bootstrapped: an unreachable member may hold the latest data. Bring { $absent } online first
+note-galera-bootstrap-needs-all = Galera has no primary component and cannot be bootstrapped: an unreachable member may hold the latest data. Bring { $absent } online first. If that is impossible, `quorate db status` shows how to recover
 note-galera-already-formed = skipped the Galera bootstrap: { $host } already belongs to a cluster. Run `quorate apply` again
 note-galera-foreign-data = the database server on { $hosts } has existing data ({ $schemas }) that bootstrapping a cluster would destroy. Export the schemas with mariadb-dump, drop them, run `quorate apply`, then import them
-note-galera-position-unknown = cannot bootstrap Galera safely: the last committed position on { $hosts } is unknown. Check `mariadbd --wsrep-recover` there
+note-galera-position-unknown = cannot bootstrap Galera safely: the last committed position on { $hosts } is unknown. Check `mariadbd --wsrep-recover` there, and compare the members with `quorate db status`
 note-galera-several-clusters = the database members belong to different clusters ({ $uuids }), so their data differs. Decide which cluster to keep, and move the data directories of the other members aside
-note-galera-member-empty = the Galera data is missing on { $hosts }, which has been a member: the disk was replaced, or it is not mounted and may hold the latest writes. Mount the disk. If it is lost, choose the member to recover from: `quorate apply --recover-with HOST`
-note-galera-recovery-needs-all = all database members are down, and { $absent } is unreachable: it may hold the latest writes. Bring it online. If it is permanently lost, choose the member to recover from: `quorate apply --recover-with HOST`
+note-galera-member-empty = the Galera data is missing on { $hosts }, which has been a member: the disk was replaced, or it is not mounted and may hold the latest writes. Mount the disk. If it is lost, run `quorate db status` to find the most up-to-date member, then `quorate apply --recover-with HOST`
+note-galera-recovery-needs-all = all database members are down, and { $absent } is unreachable: it may hold the latest writes. Bring it online. If it is permanently lost, run `quorate db status` to find the most up-to-date member, then `quorate apply --recover-with HOST`
 note-galera-recovery-latest-stopped = all database members are down, and { $hosts }, which has the latest writes, was stopped manually. Run `systemctl start mariadb` there
 note-galera-recovery-under-way = recovering from a full database outage: { $leader } is bootstrapping the cluster with the latest writes
 note-galera-recovery-no-etcd = cannot elect a member to bootstrap Galera: etcd is not responding ({ $error }). Bring etcd online, or run `quorate apply`
 note-galera-recovery-failed = cannot stop or start this database member for recovery: { $error }. Retrying
-note-galera-recover-with-unfit = cannot bootstrap Galera from { $host }: it is unreachable, has no cluster data, or was in the middle of a state transfer. Pass another member to `--recover-with`
+note-galera-recover-with-unfit = cannot bootstrap Galera from { $host }: it is unreachable, has no cluster data, or was in the middle of a state transfer. Run `quorate db status` to find the member to pass to `--recover-with`
 note-galera-recovery-follows = waiting for the stuck members to stop; the most up-to-date member then bootstraps the cluster
 watch-galera-disk-filling = { watch-disk-filling }
 watch-galera-disk-full = { watch-disk-full }
@@ -58,3 +58,33 @@ note-galera-verify-not-synced = { $host } is not synced with the cluster. Check 
 note-galera-verify-too-few = only { $size } of { $members } members are synced and reachable on port 3306, but a comparison needs a majority. Check `quorate status`
 note-backup-member-diverged = cannot back up this Galera member: its tables differ from the majority's. Repair it first; see `quorate status`
 note-preflight-tables-not-copied = Galera only replicates InnoDB tables, so the rows of these tables exist on one host only: { $tables }. Run `ALTER TABLE … ENGINE=InnoDB` for each on the host that has the rows
+note-progress-sst = { $host } is receiving a full state transfer (SST): { $amount }
+note-progress-ist = { $host } is applying the writes that it missed (IST): { $amount }
+note-amount-write-sets = { $left ->
+    [one] { $left } write set left
+   *[other] { $left } write sets left
+}
+note-amount-seqno = at seqno { $seqno }
+db-galera-writer = Galera has a primary component; the writer is { $host }
+db-galera-no-writer = Galera has a primary component, but no writer has been elected
+db-galera-down = no reachable Galera member is in a primary component
+db-column-uuid = CLUSTER UUID
+db-column-seqno = SEQNO
+db-state-synced = synced
+db-state-donor = donor
+db-state-joining = joining
+db-state-non-primary = running without quorum
+db-state-inconsistent = evicted as inconsistent
+db-state-crashed = crashed
+db-state-invalidated = needs a full copy
+db-state-empty = no cluster data
+note-db-reading-positions = reading the servers' positions; a crashed member must replay its redo log first, which can take two minutes
+note-galera-advice-apply = All members are reachable, and none has later writes than { $host }. Run `quorate apply` to restart the cluster from it without data loss
+note-galera-advice-compare = All members are reachable, but some are still starting. Run `quorate apply`: if they are stuck, it stops them, compares their positions, and restarts the cluster without data loss
+note-galera-advice-deploy = No member has been part of a cluster yet. Run `quorate apply`
+note-galera-advice-recover-with = { $host } has the latest writes of the members that could be compared. Resolve the warnings below if you can. Otherwise, accept their risk and run `quorate apply --recover-with { $host }`
+note-galera-advice-none = No host can be recommended: no reachable member has cluster data with a known position. If all data is lost, restore a backup as described in docs/total-loss.md
+note-galera-risk-unreachable = Unreachable: { $hosts }. An unreachable member may have later writes, which a recovery without it discards permanently. It may even be serving clients behind a network partition, and a recovery would then cause a split-brain. Bring it online, or make sure that it is powered off
+note-galera-risk-empty = No cluster data: { $hosts }. If the disk is only unmounted, it may hold later writes, which a recovery discards. Mount it if you can
+note-galera-risk-unranked = Position unknown: { $hosts }. Such a member may have later writes. Run `systemctl stop mariadb` there and repeat this command; if the position stays unknown, check `journalctl -u mariadb`
+note-galera-risk-partition = Running without quorum: { $hosts }. Check the network between the database hosts first: if it is partitioned, the cluster recovers by itself when the network does

@@ -12,3 +12,11 @@ note-database-zones-differ = database members use different time zones: { $zones
 note-preflight-options-foreign = the host's option files configure another database server ({ $options }): this cluster's server would read them and overwrite any data in those directories. Remove these lines, or give the other server a separate option file (`--defaults-file=FILE`), unit, socket and port (not 3306 or 3307). To store the cluster's database on another disk, mount it at /var/lib/mysql
 note-preflight-options-unread = { $file } does not include { $directory }, so the database server would start without its settings. Move that file aside: `apply` then installs the MariaDB default
 note-preflight-packages-displaced = installing MariaDB would remove these packages: { $packages }. Remove them yourself, or keep them and use an engine image (`quorate engines build`, `apply --engines`)
+db-single = single server, without replication or failover
+db-external = external database at { $address }; Quorate checks only that it accepts writes
+db-column-state = STATE
+db-state-running = running
+db-state-starting = starting or not responding
+db-state-stopped = stopped
+db-state-unreachable = unreachable
+note-db-not-configured = the cluster has no database. Add `database` to the cluster file, then run `quorate apply`

@@ -12,3 +12,11 @@ note-database-zones-differ = 数据库成员的时区不一致：{ $zones }。�
 note-preflight-options-foreign = 主机上的配置文件属于另一个数据库服务器（{ $options }）：本集群的服务器会读到它们，并覆盖这类目录中的数据。请删除这些行，或让那个服务器使用自己的配置文件（`--defaults-file=FILE`）、服务单元、套接字和端口（不能是 3306 或 3307）。若想让本集群的服务器使用另一块磁盘，请把它挂载到 /var/lib/mysql
 note-preflight-options-unread = { $file } 没有包含 { $directory }，数据库服务器启动时读不到它的设置。请把该文件移走：`apply` 会安装 MariaDB 的默认文件
 note-preflight-packages-displaced = 安装 MariaDB 会卸载这些软件包：{ $packages }。请自行卸载，或保留它们并改用引擎镜像（`quorate engines build`、`apply --engines`）
+db-single = 单机数据库，没有复制和故障切换
+db-external = 外部数据库 { $address }；Quorate 只检查它是否接受写入
+db-column-state = 状态
+db-state-running = 运行中
+db-state-starting = 正在启动或无响应
+db-state-stopped = 已停止
+db-state-unreachable = 不可达
+note-db-not-configured = 集群没有数据库。请在集群文件中添加 `database`，然后运行 `quorate apply`

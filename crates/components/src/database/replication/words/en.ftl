@@ -56,3 +56,4 @@ note-replication-was-filtered = this replica had a replication filter and may be
 note-replication-awaits-relief = waiting for another host to replace { $host } as the synchronous replica
 note-replication-may-take-over = the server on { $host } was not stopped: it sees no primary and may be the only failover candidate. Retry when `quorate db status` shows a primary. If none is promoted, `quorate db failover --force` shows what would be lost
 note-preflight-tables-emptied = these in-memory tables lose their rows on every restart or failover, after which the next change to them stops replication: { $tables }. Convert them with `ALTER TABLE … ENGINE=InnoDB`
+note-progress-clone = { $host } is cloning the primary: { $amount }

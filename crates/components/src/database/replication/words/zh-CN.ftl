@@ -56,3 +56,4 @@ note-replication-was-filtered = 该从库曾设置复制过滤，无论日志位
 note-replication-awaits-relief = { $host } 是同步从库；另一个从库正在接替它
 note-replication-may-take-over = 没有停止 { $host } 上的服务器：它无法连接主库，而且可能是唯一能够接管的服务器。请查看 `quorate db status`，待有主库后再次运行该命令。如果始终没有主库，`quorate db failover --force` 会说明将丢失什么
 note-preflight-tables-emptied = 以下内存表在每次重启或故障切换后都会丢失数据，再次修改时将导致复制中断：{ $tables }。请用 `ALTER TABLE … ENGINE=InnoDB` 转换
+note-progress-clone = { $host } 正在从主库复制数据：{ $amount }

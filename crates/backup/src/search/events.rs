@@ -1,0 +1,163 @@
+//! Extracts the statements from the bytes of a binary log as they arrive. Row events are skipped without being read, so
+//! memory is bounded and row data can never match.
+//!
+//! The layout is that of the MariaDB Knowledge Base: `QUERY_EVENT`, `GTID_EVENT` and `FORMAT_DESCRIPTION_EVENT`.
+
+use std::io::{self, Read, Write};
+
+use flate2::read::ZlibDecoder;
+
+use super::tokens::Quoting;
+use crate::window::{ENCRYPTION, FORMAT, GTID, Gtid, HEADER, MAGIC, odd};
+
+const QUERY: u8 = 2;
+/// With `log_bin_compress`.
+const COMPRESSED_QUERY: u8 = 165;
+/// Thread, duration, length of the schema's name, error code, length of the status variables.
+const QUERY_HEADER: usize = 13;
+const CHECKSUM: usize = 4;
+/// Only this much of an event is examined. It holds a `DROP TABLE` of thousands of tables.
+const KEPT: usize = 1 << 20;
+
+const ANSI_QUOTES: u64 = 1 << 2;
+const NO_BACKSLASH_ESCAPES: u64 = 1 << 20;
+
+/// The transaction that an event belongs to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Transaction {
+    pub at_s: i64,
+    pub gtid: Gtid,
+    /// The preceding position in the same domain. A replay stops there, whether or not a transaction has that number.
+    pub previous: Gtid,
+}
+
+pub(super) struct Query<'e> {
+    pub transaction: Transaction,
+    pub schema: &'e str,
+    pub sql: &'e str,
+    pub quoting: Quoting,
+}
+
+/// Calls `on_query` for each statement in the log that is written to it.
+pub(super) struct Scanner<F> {
+    on_query: F,
+    /// The part of the current event that is examined, and its final length.
+    event: Vec<u8>,
+    needed: usize,
+    /// The bytes of the last event that remain to be skipped.
+    skip: usize,
+    has_magic: bool,
+    has_checksums: bool,
+    transaction: Option<Transaction>,
+}
+
+fn number(bytes: &[u8], from: usize, length: usize) -> Option<u64> {
+    Some(bytes.get(from..from + length)?.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte)))
+}
+
+impl<F: FnMut(Query<'_>)> Scanner<F> {
+    pub fn new(on_query: F) -> Self {
+        let (event, needed) = (Vec::new(), MAGIC.len());
+        Self { on_query, event, needed, skip: 0, has_magic: false, has_checksums: false, transaction: None }
+    }
+
+    pub fn finish(self) -> io::Result<()> {
+        let complete = self.has_magic && self.event.is_empty() && self.skip == 0;
+        if complete { Ok(()) } else { Err(odd("the file is truncated")) }
+    }
+
+    /// Examines the gathered bytes, or asks for more of the event.
+    fn advance(&mut self) -> io::Result<()> {
+        if self.has_magic {
+            let length = number(&self.event, 9, 4).and_then(|length| usize::try_from(length).ok());
+            let length = length.filter(|length| *length >= HEADER);
+            let (length, kind) =
+                length.zip(self.event.get(4).copied()).ok_or_else(|| odd("an event is shorter than its header"))?;
+            let wanted = match kind {
+                FORMAT | GTID | QUERY | COMPRESSED_QUERY => length.min(KEPT),
+                ENCRYPTION => return Err(odd("the server encrypted it (encrypt_binlog)")),
+                _ => HEADER,
+            };
+            if self.event.len() < wanted {
+                self.needed = wanted;
+                return Ok(());
+            }
+            self.examine(kind, length).ok_or_else(|| odd("an event is malformed"))?;
+            self.skip = length - wanted;
+        } else if self.event != MAGIC {
+            return Err(odd("the file is not a binary log"));
+        }
+        self.event.clear();
+        (self.has_magic, self.needed) = (true, HEADER);
+        Ok(())
+    }
+
+    fn examine(&mut self, kind: u8, length: usize) -> Option<()> {
+        let event = self.event.as_slice();
+        match kind {
+            // It ends with the algorithm and a checksum, even if the other events have none.
+            FORMAT => self.has_checksums = *event.get(length - CHECKSUM - 1)? == 1,
+            GTID => {
+                let word = |from| u32::try_from(number(event, from, 4)?).ok();
+                let gtid = Gtid { domain: word(HEADER + 8)?, server: word(5)?, number: number(event, HEADER, 8)? };
+                let last = self.transaction.map(|last| last.gtid).filter(|last| last.domain == gtid.domain);
+                let previous = Gtid { number: gtid.number.saturating_sub(1), ..last.unwrap_or(gtid) };
+                self.transaction = Some(Transaction { at_s: word(0)?.into(), gtid, previous });
+            }
+            QUERY | COMPRESSED_QUERY => {
+                let Some(transaction) = self.transaction else { return Some(()) };
+                let end = if self.has_checksums { length - CHECKSUM } else { length };
+                let body = event.get(HEADER..end.min(event.len()))?;
+                let variables_length = usize::try_from(number(body, 11, 2)?).ok()?;
+                let (variables, rest) = body.get(QUERY_HEADER..)?.split_at_checked(variables_length)?;
+                let (schema, rest) = rest.split_at_checked(usize::from(*body.get(8)?))?;
+                // The schema's name ends with a zero byte.
+                let logged = rest.get(1..)?;
+                let inflated = if kind == COMPRESSED_QUERY { Some(inflate(logged)?) } else { None };
+                let sql = String::from_utf8_lossy(inflated.as_deref().unwrap_or(logged));
+                let schema = String::from_utf8_lossy(schema);
+                (self.on_query)(Query { transaction, schema: &schema, sql: &sql, quoting: quoting(variables) });
+            }
+            _ => {}
+        }
+        Some(())
+    }
+}
+
+/// The first byte has the size of the length field, which a zlib stream follows.
+fn inflate(compressed: &[u8]) -> Option<Vec<u8>> {
+    let stream = compressed.get(1 + usize::from(compressed.first()? & 0x07)..)?;
+    let mut sql = Vec::new();
+    // The stream of a long statement is cut off, and its beginning suffices.
+    let _ = ZlibDecoder::new(stream).take(KEPT as u64).read_to_end(&mut sql);
+    (!sql.is_empty()).then_some(sql)
+}
+
+/// The server writes the flags (code 0, four bytes) first, and `sql_mode` (code 1, eight bytes) second.
+fn quoting(variables: &[u8]) -> Quoting {
+    let mode = match variables {
+        [0, _, _, _, _, 1, mode @ ..] | [1, mode @ ..] => number(mode, 0, 8).unwrap_or(0),
+        _ => 0,
+    };
+    Quoting { ansi_quotes: mode & ANSI_QUOTES != 0, no_backslash_escapes: mode & NO_BACKSLASH_ESCAPES != 0 }
+}
+
+impl<F: FnMut(Query<'_>)> Write for Scanner<F> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.skip > 0 {
+            let skipped = bytes.len().min(self.skip);
+            self.skip -= skipped;
+            return Ok(skipped);
+        }
+        let taken = bytes.len().min(self.needed - self.event.len());
+        self.event.extend_from_slice(&bytes[..taken]);
+        if self.event.len() == self.needed {
+            self.advance()?;
+        }
+        Ok(taken)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

@@ -1,0 +1,168 @@
+//! Searches binary logs for statements that destroyed data, and finds the restore that stops just before each.
+
+mod events;
+mod statement;
+#[cfg(test)]
+mod tests;
+mod tokens;
+
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+
+use wire::backup::{FoundStatement, ListedBackup, Period, SearchFilter, SearchResult, Until};
+
+use self::events::{Query, Scanner, Transaction};
+use self::statement::{Object, Statement};
+use crate::window::is_past;
+use crate::{Binlog, Own, replay};
+
+/// Keeps the result well within one message from a host.
+pub const MAX_MATCHES: usize = 1000;
+
+/// Quorate's restores create and drop these schemas themselves.
+const STAGING_SCHEMAS: [&str; 2] = ["quorate_loading_", "quorate_replaced_"];
+
+/// Identifies a statement across the logs of all hosts, and sorts by time.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Key {
+    at_s: i64,
+    domain: u32,
+    number: u64,
+    statement: String,
+    cluster: Option<String>,
+}
+
+/// The latest matches. One more than the limit is kept, to know whether there are earlier ones.
+type Matches = BTreeMap<Key, Transaction>;
+
+fn keep_latest(matches: &mut Matches, limit: usize) {
+    while matches.len() > limit + 1 {
+        matches.pop_first();
+    }
+}
+
+/// One search. The caller reads each of [`Search::order`] for as long as it [is needed](Search::needs).
+pub struct Search<'s> {
+    filter: &'s SearchFilter,
+    own: Own<'s>,
+    matches: Matches,
+    searched: Vec<Period>,
+}
+
+impl<'s> Search<'s> {
+    pub fn new(filter: &'s SearchFilter, own: Own<'s>) -> Self {
+        Self { filter, own, matches: Matches::new(), searched: vec![] }
+    }
+
+    /// Newest first. The logs of all hosts are read, because each may lack what its server received by a full copy.
+    pub fn order(logs: &[Binlog]) -> Vec<&Binlog> {
+        let mut ordered: Vec<_> = logs.iter().collect();
+        ordered.sort_by_key(|log| std::cmp::Reverse((log.to_s, log.sequence)));
+        ordered
+    }
+
+    /// Whether a log can change the result. Its start says nothing: a server that catches up logs older transactions.
+    pub fn needs(&self, log: &Binlog) -> bool {
+        let oldest = self.matches.keys().next().filter(|_| self.matches.len() > self.limit()).map(|key| key.at_s);
+        self.filter.since_s.max(oldest).is_none_or(|at_s| log.to_s >= at_s)
+    }
+
+    fn limit(&self) -> usize {
+        self.filter.limit.min(MAX_MATCHES)
+    }
+
+    /// Searches the log that `read` writes. Its matches count only if that succeeds, because a log is authenticated at
+    /// its end.
+    pub fn scan<E: From<io::Error>>(
+        &mut self,
+        log: &Binlog,
+        read: impl FnOnce(&mut dyn Write) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let (filter, limit, mut found) = (self.filter, self.limit(), Matches::new());
+        let cluster = log.cluster.as_deref().or(self.own.cluster);
+        let mut scanner = Scanner::new(|query: Query<'_>| {
+            if let Some(statement) = matching(filter, &query) {
+                let Transaction { at_s, gtid, .. } = query.transaction;
+                let cluster = cluster.map(str::to_owned);
+                let key = Key { at_s, domain: gtid.domain, number: gtid.number, statement, cluster };
+                found.insert(key, query.transaction);
+                keep_latest(&mut found, limit);
+            }
+        });
+        read(&mut scanner)?;
+        scanner.finish()?;
+        self.matches.append(&mut found);
+        keep_latest(&mut self.matches, limit);
+        self.searched.push(Period { from_s: log.from_s, to_s: log.to_s });
+        Ok(())
+    }
+
+    /// `backups` and `logs` are everything at the target.
+    pub fn finish(mut self, backups: &[ListedBackup], logs: &[Binlog]) -> SearchResult {
+        let limited = self.matches.len() > self.limit();
+        if limited {
+            self.matches.pop_first();
+        }
+        let own = self.own;
+        let found = |(key, transaction): (Key, Transaction)| {
+            let until = transaction.previous.to_string();
+            FoundStatement {
+                at_s: key.at_s,
+                gtid: transaction.gtid.to_string(),
+                backup: base_backup(&key, &Until::Gtid(until.clone()), own, backups, logs),
+                until,
+                of_another: key.cluster.as_deref() != own.cluster,
+                statement: key.statement,
+            }
+        };
+        let (statements, searched) = (self.matches.into_iter().map(found).collect(), merge(self.searched));
+        SearchResult { statements, limited, searched, ..SearchResult::default() }
+    }
+}
+
+/// The rebuilt statement, with only the objects that the filter selects.
+fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
+    let at_s = query.transaction.at_s;
+    if filter.since_s.is_some_and(|since_s| at_s < since_s) || filter.before_s.is_some_and(|end_s| at_s >= end_s) {
+        return None;
+    }
+    let same = |one: &str, other: &str| one.to_lowercase() == other.to_lowercase();
+    let selected = |object: &Object| {
+        let in_schema = match &filter.schema {
+            Some(schema) => same(schema, &object.schema),
+            None => !STAGING_SCHEMAS.iter().any(|prefix| object.schema.starts_with(prefix)),
+        };
+        // Dropping a schema drops every table in it.
+        in_schema && filter.table.as_ref().zip(object.name.as_ref()).is_none_or(|(table, name)| same(table, name))
+    };
+    let mut statement = Statement::parse(query.sql, query.schema, query.quoting)?;
+    statement.objects.retain(selected);
+    (!statement.objects.is_empty()).then(|| statement.text())
+}
+
+/// The latest backup of the statement's cluster that precedes it, and whose logs reach it without a gap.
+fn base_backup(key: &Key, until: &Until, own: Own<'_>, backups: &[ListedBackup], logs: &[Binlog]) -> Option<String> {
+    let usable = |backup: &&ListedBackup| {
+        let record = &backup.record;
+        let precedes = record.ended_s <= key.at_s && !is_past(record, until);
+        let same_cluster = record.cluster.as_deref().or(own.cluster) == key.cluster.as_deref();
+        let reaches = || {
+            let chain = replay(record, until, &own.logs_for(record, logs.to_vec())).unwrap_or_default();
+            chain.last().is_some_and(|log| log.to_s >= key.at_s)
+        };
+        backup.failed.is_none() && same_cluster && precedes && reaches()
+    };
+    backups.iter().rev().find(usable).map(|backup| backup.record.name.clone())
+}
+
+fn merge(mut periods: Vec<Period>) -> Vec<Period> {
+    periods.sort_by_key(|period| period.from_s);
+    periods.dedup_by(|next, merged| {
+        let touches = next.from_s <= merged.to_s;
+        if touches {
+            merged.to_s = merged.to_s.max(next.to_s);
+        }
+        touches
+    });
+    periods
+}

@@ -1,0 +1,158 @@
+//! Searches in constructed binary logs.
+
+use flate2::write::ZlibEncoder;
+use proptest::prelude::*;
+
+use super::*;
+use crate::window::{FORMAT, GTID, HEADER, MAGIC};
+use crate::{Position, Sieve, Window, latest, parse_until};
+
+const OWN: Own<'static> = Own { cluster: Some("this"), unproven: false };
+const ALL: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
+
+/// Its checksum is text, which would become part of a name if it were not removed.
+fn event(at_s: u32, kind: u8, body: &[u8]) -> Vec<u8> {
+    let length = (HEADER + body.len() + 4) as u32;
+    [&at_s.to_le_bytes()[..], &[kind], &1_u32.to_le_bytes(), &length.to_le_bytes(), &[0; 6], body, b"CRCX"].concat()
+}
+
+fn transaction(at_s: u32, number: u64, kind: u8, body: &[u8]) -> Vec<u8> {
+    [event(at_s, GTID, &[&number.to_le_bytes()[..], &[0; 11]].concat()), event(at_s, kind, body)].concat()
+}
+
+/// In the schema `app`, with `ANSI_QUOTES`.
+fn query(sql: &[u8]) -> Vec<u8> {
+    [&[0; 8][..], &[3, 0, 0, 14, 0], &[0; 5], &[1], &4_u64.to_le_bytes(), b"app\0", sql].concat()
+}
+
+fn statement(at_s: u32, number: u64, sql: &str) -> Vec<u8> {
+    transaction(at_s, number, 2, &query(sql.as_bytes()))
+}
+
+fn file(transactions: &[Vec<u8>]) -> Vec<u8> {
+    [MAGIC.to_vec(), event(100, FORMAT, b"format\x01"), transactions.concat()].concat()
+}
+
+fn log(host: &str, from_s: i64, to_s: i64) -> Binlog {
+    Binlog { host: host.into(), from_s, sequence: (from_s / 100) as u32, to_s, cluster: Some("this".into()) }
+}
+
+fn example() -> Vec<u8> {
+    let mut compressed = ZlibEncoder::new(vec![0x81, 15], flate2::Compression::default());
+    compressed.write_all(b"DROP SCHEMA old").unwrap();
+    file(&[
+        transaction(170, 7, 23, &statement(170, 99, "DROP TABLE in_a_row")),
+        transaction(170, 8, 160, b"DROP TABLE in_an_annotation"),
+        statement(170, 9, "DROP TABLE orders, shop.items"),
+        statement(171, 10, "CREATE USER u IDENTIFIED BY 'DROP TABLE s3cret'"),
+        statement(172, 11, "TRUNCATE \"Carts\""),
+        transaction(173, 12, 165, &query(&compressed.finish().unwrap())),
+        statement(174, 13, "DROP DATABASE quorate_replaced_1"),
+    ])
+}
+
+fn search(filter: &SearchFilter, files: &[(Binlog, Vec<u8>)], backups: &[ListedBackup]) -> SearchResult {
+    let mut search = Search::new(filter, OWN);
+    for (log, bytes) in files {
+        search.scan(log, |to| to.write_all(bytes)).unwrap();
+    }
+    search.finish(backups, &Vec::from_iter(files.iter().map(|(log, _)| log.clone())))
+}
+
+#[test]
+fn each_statement_is_found_once_and_filters_narrow_the_result() {
+    let files = ["a", "b"].map(|host| (log(host, 100, 200), example()));
+    let (drop, truncate, schema) = (
+        "0-1-9 DROP TABLE `app`.`orders`, `shop`.`items`",
+        "0-1-11 TRUNCATE TABLE `app`.`Carts`",
+        "0-1-12 DROP SCHEMA `old`",
+    );
+    let named = |schema: Option<&str>, table: Option<&str>| SearchFilter {
+        schema: schema.map(str::to_owned),
+        table: table.map(str::to_owned),
+        ..ALL
+    };
+    for (filter, expected, limited) in [
+        (ALL, vec![drop, truncate, schema], false),
+        (SearchFilter { limit: 3, ..ALL }, vec![drop, truncate, schema], false),
+        (SearchFilter { limit: 2, ..ALL }, vec![truncate, schema], true),
+        (SearchFilter { since_s: Some(172), before_s: Some(173), ..ALL }, vec![truncate], false),
+        (named(Some("shop"), None), vec!["0-1-9 DROP TABLE `shop`.`items`"], false),
+        (named(Some("app"), Some("carts")), vec![truncate], false),
+        (named(Some("old"), Some("any")), vec![schema], false),
+        (named(Some("app"), Some("in_a_row")), vec![], false),
+    ] {
+        let result = search(&filter, &files, &[]);
+        let found: Vec<_> = result.statements.iter().map(|it| format!("{} {}", it.gtid, it.statement)).collect();
+        assert_eq!(found, expected, "{filter:?}");
+        assert_eq!(result.limited, limited, "{filter:?}");
+    }
+}
+
+#[test]
+fn the_recovery_target_keeps_the_earlier_transactions_of_the_same_second() {
+    let found = search(&ALL, &[(log("a", 100, 200), example())], &[]).statements.remove(0);
+    let position = Position { at: None, gtid: "0-1-6".into() };
+    let mut window = Window::new(&position, false, &parse_until(&found.until).unwrap()).unwrap();
+    Sieve::new(io::sink(), &mut window, 0).write_all(&example()).unwrap();
+    assert_eq!((window.gtid().as_str(), window.transactions, window.missed()), ("0-1-8", 2, false));
+}
+
+#[test]
+fn the_suggested_backup_precedes_the_statement_and_reaches_it() {
+    // Each takes 60 seconds.
+    let backup = |at_s, gtid: &str| {
+        let mut backup = crate::keep::tests::backup(at_s, true);
+        backup.record.gtid = gtid.into();
+        backup
+    };
+    let files = [(log("a", 0, 50), file(&[])), (log("a", 100, 200), example())];
+    let chosen = |backups: &[ListedBackup]| search(&ALL, &files, backups).statements.remove(0).backup;
+    let backups = [backup(100, "0-1-2"), backup(105, "0-1-8"), backup(110, "0-1-9"), backup(190, "0-1-13")];
+    assert_eq!(chosen(&backups), Some(backups[1].record.name.clone()));
+    assert_eq!(latest(&Until::Gtid("0-1-8".into()), &backups), Some(&backups[1]));
+    assert_eq!(chosen(&[backup(10, "0-1-1")]), None, "there is a gap after it");
+    let mut foreign = backup(100, "0-1-2");
+    foreign.record.cluster = Some("other".into());
+    assert_eq!(chosen(&[foreign]), None);
+    let periods = [Period { from_s: 0, to_s: 50 }, Period { from_s: 100, to_s: 200 }];
+    assert_eq!(search(&ALL, &[&files[..], &[(log("b", 120, 150), file(&[]))]].concat(), &[]).searched, periods);
+}
+
+#[test]
+fn a_damaged_log_contributes_nothing() {
+    let mut search = Search::new(&ALL, OWN);
+    let (log, whole) = (log("a", 100, 200), example());
+    for bytes in [&whole[..whole.len() - 1], b"", b"not a binary log"] {
+        assert!(search.scan(&log, |to| to.write_all(bytes)).is_err());
+    }
+    assert!(search.scan(&log, |to| to.write_all(&whole).and(Err(io::Error::other("forged")))).is_err());
+    assert_eq!(search.finish(&[], &[]), SearchResult::default());
+}
+
+#[test]
+fn older_logs_are_not_read_once_the_limit_is_exceeded() {
+    let filter = SearchFilter { limit: 1, ..ALL };
+    let mut search = Search::new(&filter, OWN);
+    assert!(search.needs(&log("a", 0, 100)));
+    search.scan(&log("a", 100, 200), |to| to.write_all(&example())).unwrap();
+    assert!(!search.needs(&log("a", 0, 100)) && search.needs(&log("b", 100, 190)));
+}
+
+#[test]
+fn a_huge_statement_does_not_hide_the_next_one() {
+    let huge = format!("INSERT INTO t VALUES ('{}')", "DROP TABLE t;".repeat(200_000));
+    let bytes = file(&[statement(170, 1, &huge), statement(170, 2, "TRUNCATE t")]);
+    let found = search(&ALL, &[(log("a", 100, 200), bytes)], &[]).statements;
+    assert_eq!(Vec::from_iter(found.into_iter().map(|it| it.gtid)), ["0-1-2"]);
+}
+
+proptest! {
+    #[test]
+    fn the_result_does_not_depend_on_how_the_bytes_arrive(piece in 1_usize..80) {
+        let mut pieces = Search::new(&ALL, OWN);
+        let log = log("a", 100, 200);
+        pieces.scan(&log, |to| example().chunks(piece).try_for_each(|chunk| to.write_all(chunk))).unwrap();
+        prop_assert_eq!(pieces.finish(&[], &[]), search(&ALL, &[(log, example())], &[]));
+    }
+}

@@ -1,0 +1,56 @@
+//! Searches the archived binary logs for destructive statements. The logs are decrypted as a stream, and never stored.
+
+use std::io::ErrorKind;
+
+use backup::seal::{self, Broken};
+use backup::search::Search;
+use host_system::Error;
+use secret::Secret;
+use wire::Note;
+use wire::backup::{SearchFilter, SearchResult};
+
+use super::context::Context;
+use super::progress::{self, Counted};
+use super::{sealing, ship, whose};
+
+/// `abandoned` tells whether the operator has disconnected.
+pub(super) fn search(
+    context: &Context,
+    filter: &SearchFilter,
+    keys: &Secret,
+    abandoned: &dyn Fn() -> bool,
+) -> Result<SearchResult, Error> {
+    // The statement may be in the server's current log, which a restore would have to archive too.
+    progress::stage("ship");
+    let archive_error = ship::ship(context).err().map(|error| error.note());
+    let (backups, logs) = (context.backups()?, context.binlogs()?);
+    progress::stage("search");
+    let mut search = Search::new(filter, context.own(false));
+    let mut unreadable = Vec::new();
+    for log in Search::order(&logs) {
+        if !search.needs(log) || abandoned() {
+            break;
+        }
+        let object = log.object();
+        let Some(identity) = whose::opener_of(context, &object, keys)? else {
+            unreadable.push(Note::new("search-log-other-key").with("object", &object));
+            continue;
+        };
+        let sealed = context.target.read(&object)?;
+        match search.scan(log, |to| seal::open(sealed, &object, &identity, &mut Counted(to)).map(drop)) {
+            Ok(()) => {}
+            Err(Broken::Io(error)) if error.kind() == ErrorKind::InvalidData => {
+                unreadable.push(Note::new("search-log-damaged").with("object", &object).with("error", error));
+            }
+            Err(Broken::Tampered) => unreadable.push(sealing::broken(context, &object, Broken::Tampered).note()),
+            // The target has failed, and would fail for every other log too.
+            Err(error) => return Err(sealing::broken(context, &object, error)),
+        }
+    }
+    Ok(SearchResult {
+        unreadable: unreadable.len(),
+        unreadable_error: unreadable.into_iter().next(),
+        archive_error,
+        ..search.finish(&backups, &logs)
+    })
+}

@@ -1,0 +1,118 @@
+//! Searches the binary logs for `DROP` and `TRUNCATE`, to find the target of a point-in-time recovery.
+
+use std::path::PathBuf;
+
+use backup::search::MAX_MATCHES;
+use runner::backup::For;
+use ssh::Limits;
+use wire::Note;
+use wire::backup::{BackupReply, BackupRequest, SearchFilter, SearchResult};
+use wire::text::printable;
+
+use super::client::{Client, not_configured, unexpected_reply};
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::preview::Level;
+use crate::session::Session;
+
+/// MariaDB's limit for the name of a schema or a table.
+const MAX_NAME: usize = 64;
+
+#[derive(Clone, Debug)]
+pub struct SearchOptions {
+    pub schema: Option<String>,
+    /// `TABLE` or `SCHEMA.TABLE`. With `schema`, a dot is part of the table's name.
+    pub table: Option<String>,
+    /// A UTC time or an age such as `2h`; inclusive.
+    pub since: Option<String>,
+    /// The same; exclusive.
+    pub before: Option<String>,
+    pub limit: usize,
+    /// A file with the backup key, if neither the cluster nor this machine has it.
+    pub key_file: Option<PathBuf>,
+}
+
+pub async fn search(session: &Session, file: &ClusterFile, options: &SearchOptions) -> Result<SearchResult, Failure> {
+    let filter = filter(options, runner::observe::now_ms() / 1000).map_err(Failure::input)?;
+    runner::backup::makers(&file.cluster).map_err(not_configured)?;
+    let fleet = session.connect_with(file, Required::AnyHost, Limits::default()).await?;
+    for (host, error) in &fleet.absent {
+        session.report(Level::Warning, Note::new("search-host-skipped").with("host", host).with_note("error", error));
+    }
+    let mut client = Client { session, file, fleet };
+    let identity = client.keys(options.key_file.as_deref()).await?;
+    // The writer has the latest statements in its current log. The archive can be read without any running server.
+    let mut link = client.host_for(For::Writing).await;
+    for fallback in [For::Copying, For::Reading] {
+        if link.is_err() {
+            link = client.host_for(fallback).await;
+        }
+    }
+    match client.request_on(link?, BackupRequest::Search { filter, identity }).await? {
+        (_, BackupReply::Searched(result)) => Ok(result),
+        (host, _) => Err(unexpected_reply(&host)),
+    }
+}
+
+fn filter(options: &SearchOptions, now_s: i64) -> Result<SearchFilter, Note> {
+    let time = |text: &String| {
+        backup::parse_time(text, now_s).ok_or_else(|| Note::new("search-bad-time").with("value", printable(text)))
+    };
+    let (since_s, before_s) =
+        (options.since.as_ref().map(time).transpose()?, options.before.as_ref().map(time).transpose()?);
+    if since_s.zip(before_s).is_some_and(|(since_s, before_s)| since_s >= before_s) {
+        return Err(Note::new("search-empty-period"));
+    }
+    if !(1..=MAX_MATCHES).contains(&options.limit) {
+        return Err(Note::new("search-bad-limit").with("max", MAX_MATCHES));
+    }
+    let (schema, table) = match (&options.schema, options.table.as_ref().and_then(|table| table.split_once('.'))) {
+        (None, Some((schema, table))) => (Some(schema.to_owned()), Some(table.to_owned())),
+        (Some(given), Some((schema, table))) if given == schema => (Some(given.clone()), Some(table.to_owned())),
+        _ => (options.schema.clone(), options.table.clone()),
+    };
+    if let Some(name) = schema.iter().chain(&table).find(|name| !(1..=MAX_NAME).contains(&name.chars().count())) {
+        return Err(Note::new("search-bad-name").with("value", printable(name)).with("max", MAX_NAME));
+    }
+    Ok(SearchFilter { schema, table, since_s, before_s, limit: options.limit })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ALL: SearchOptions =
+        SearchOptions { schema: None, table: None, since: None, before: None, limit: 1, key_file: None };
+
+    fn some(text: &str) -> Option<String> {
+        Some(text.to_owned())
+    }
+
+    #[test]
+    fn a_table_may_name_its_schema() {
+        for (schema, table, expected) in [
+            (None, "shop.orders", (some("shop"), some("orders"))),
+            (None, "orders", (None, some("orders"))),
+            (some("shop"), "shop.orders", (some("shop"), some("orders"))),
+            (some("shop"), "v1.orders", (some("shop"), some("v1.orders"))),
+        ] {
+            let filter = filter(&SearchOptions { schema, table: some(table), ..ALL }, 0).unwrap();
+            assert_eq!((filter.schema, filter.table), expected);
+        }
+    }
+
+    #[test]
+    fn invalid_options_are_refused() {
+        for (options, code) in [
+            (SearchOptions { since: some("yesterday"), ..ALL }, "search-bad-time"),
+            (SearchOptions { since: some("1h"), before: some("2h"), ..ALL }, "search-empty-period"),
+            (SearchOptions { limit: 0, ..ALL }, "search-bad-limit"),
+            (SearchOptions { limit: MAX_MATCHES + 1, ..ALL }, "search-bad-limit"),
+            (SearchOptions { table: some("shop."), ..ALL }, "search-bad-name"),
+            (SearchOptions { schema: Some("s".repeat(65)), ..ALL }, "search-bad-name"),
+        ] {
+            assert_eq!(filter(&options, 100_000).unwrap_err().code, code, "{options:?}");
+        }
+    }
+}

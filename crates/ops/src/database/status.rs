@@ -1,0 +1,277 @@
+//! The state of each database server, and how to recover a Galera cluster that is down. It needs only SSH, so it works
+//! while the database and etcd are down.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub use components::galera_advice::Recovery;
+use components::{ClusterFacts, Replicas, galera_advice};
+use model::{Cluster, DatabaseMode, HostName};
+use planner::health::{ComponentHealth, State};
+use runner::Fleet;
+use runner::database::DatabaseHealth;
+use serde::Serialize;
+use wire::database::replication::{RecordSummary, Status};
+use wire::facts::GaleraPosition;
+use wire::{Note, query};
+
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::preview::Level;
+use crate::session::Session;
+
+/// After this, the operator is told why the positions take long.
+const QUIET: Duration = Duration::from_secs(5);
+
+#[derive(Debug, Serialize)]
+pub struct DatabaseStatus {
+    #[serde(flatten)]
+    pub topology: Topology,
+    pub state: State,
+    /// The number of additional host failures that the database tolerates.
+    pub margin: Option<usize>,
+    pub notes: Vec<Note>,
+    /// The notes again, if the database is down.
+    pub unserved: Vec<Note>,
+    /// The faults of the components that the database depends on.
+    pub problems: Vec<(HostName, Note)>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub transfers: Vec<Note>,
+    /// The database hosts that did not answer. The topology has the same notes.
+    #[serde(skip)]
+    pub unreachable: BTreeMap<HostName, Note>,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(tag = "mode", rename_all = "camelCase")]
+pub enum Topology {
+    Replication(ReplicationStatus),
+    Galera(Box<GaleraStatus>),
+    Single { hosts: BTreeMap<HostName, Server> },
+    External { address: String },
+}
+
+#[derive(Debug, Serialize)]
+pub struct ReplicationStatus {
+    pub primary: Option<HostName>,
+    pub record: Option<RecordSummary>,
+    pub hosts: BTreeMap<HostName, Replica>,
+    /// Whether writes wait while there is no synchronous replica.
+    #[serde(skip)]
+    pub blocks: bool,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Replica {
+    pub status: Option<Status>,
+    pub silent: Option<Note>,
+    pub if_lost: Note,
+}
+
+#[derive(Debug, Serialize)]
+pub struct GaleraStatus {
+    /// The member that the agents have elected.
+    pub writer: Option<HostName>,
+    pub hosts: BTreeMap<HostName, Server>,
+    /// Present if no reachable member is in a primary component.
+    pub recovery: Option<Recovery>,
+}
+
+/// A Galera member or a single server.
+#[derive(Debug, Serialize)]
+pub struct Server {
+    pub state: ServerState,
+    /// The Galera cluster that its data belongs to.
+    pub uuid: Option<String>,
+    /// Its last committed write set.
+    pub seqno: Option<i64>,
+    /// Why the host did not answer.
+    pub silent: Option<Note>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ServerState {
+    /// A single server that accepts connections.
+    Running,
+    Synced,
+    Donor,
+    Joining,
+    /// Running outside the primary component.
+    NonPrimary,
+    /// Evicted by an inconsistency vote.
+    Inconsistent,
+    /// The unit is active, but the server accepts no connections, as while it waits for its peers.
+    Starting,
+    Stopped,
+    Crashed,
+    /// Galera has invalidated the data, which a state transfer must replace.
+    Invalidated,
+    /// The data directory has no data of a cluster.
+    Empty,
+    Unreachable,
+}
+
+/// The status of the database as it was applied last.
+pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseStatus, Failure> {
+    let (applied, mut fleet) = session.connect_applied(file, Required::AnyHost, super::LIMITS).await?;
+    let cluster = &applied.cluster;
+    let mode = &cluster.database.as_ref().ok_or_else(|| Failure::input(Note::new("db-not-configured")))?.mode;
+    let DatabaseHealth { capability, components, transfers } = runner::database::health(cluster, &mut fleet).await;
+    let (state, margin, notes) = capability.map_or((State::Lost, None, vec![]), |it| (it.state, it.margin, it.notes));
+    let (topology, unreachable) = match mode {
+        DatabaseMode::Replication(_) => replication(cluster, &fleet, &components, &notes).await,
+        DatabaseMode::Galera(_) => servers(session, cluster, &fleet, true).await,
+        DatabaseMode::Single => servers(session, cluster, &fleet, false).await,
+        DatabaseMode::External { host, port, .. } => {
+            (Topology::External { address: format!("{host}:{port}") }, BTreeMap::new())
+        }
+    };
+    let problems: Vec<_> = components.into_iter().flat_map(|component| component.notes).collect();
+    let unserved = if state == State::Lost { notes.clone() } else { vec![] };
+    // As in `status`, a failed member counts even if the failure tolerance is unchanged.
+    let state = if problems.is_empty() && unreachable.is_empty() { state } else { state.max(State::Degraded) };
+    Ok(DatabaseStatus { topology, state, margin, notes, unserved, problems, transfers, unreachable })
+}
+
+async fn replication(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    needed: &[ComponentHealth],
+    notes: &[Note],
+) -> (Topology, BTreeMap<HostName, Note>) {
+    let (statuses, silent) = runner::database::statuses(cluster, fleet).await;
+    let replicas = Replicas::new(cluster, &statuses);
+    let record = replicas.record();
+    let no_failover = notes.iter().any(|note| note.code == wire::NO_FAILOVER);
+    let works = |component: &str, host: &HostName| {
+        // The members of a read-only etcd fail their probes, but still vote.
+        let failed = !no_failover && needed.iter().any(|c| c.component == component && c.failed.contains(host));
+        !failed && !fleet.absent.contains_key(host)
+    };
+    let if_lost = |host: &HostName| {
+        if no_failover && record.is_some_and(|r| r.primary == host.0 || r.sync.contains(&host.0)) {
+            return Note::new("db-fate-no-failover");
+        }
+        replicas.if_lost(host, cluster, &works)
+    };
+    let hosts = replicas.all().map(|(host, status)| {
+        (host.clone(), Replica { status: status.cloned(), silent: silent.get(host).cloned(), if_lost: if_lost(host) })
+    });
+    let (primary, hosts) = (replicas.primary().cloned(), hosts.collect());
+    let status = ReplicationStatus { primary, record: record.cloned(), hosts, blocks: replicas.blocks() };
+    (Topology::Replication(status), silent)
+}
+
+async fn servers(
+    session: &Session,
+    cluster: &Cluster,
+    fleet: &Fleet,
+    galera: bool,
+) -> (Topology, BTreeMap<HostName, Note>) {
+    let mut positions = std::pin::pin!(runner::database::positions(cluster, fleet));
+    let (facts, silent) = match tokio::time::timeout(QUIET, &mut positions).await {
+        Ok(answers) => answers,
+        Err(_) => {
+            session.report(Level::Progress, Note::new("db-reading-positions"));
+            positions.await
+        }
+    };
+    let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
+    let position = |host: &HostName| view.fact(host, &query::galera());
+    let server = |host: &HostName| Server {
+        state: position(host).map_or(ServerState::Unreachable, |position| state_of(position, galera)),
+        uuid: position(host).filter(|_| galera).and_then(|position| position.uuid.clone()),
+        seqno: position(host).filter(|_| galera).and_then(galera_advice::seqno),
+        silent: silent.get(host).cloned(),
+    };
+    let hosts = cluster.database_members().iter().map(|host| (host.name.clone(), server(&host.name))).collect();
+    if !galera {
+        return (Topology::Single { hosts }, silent);
+    }
+    // A member that lags may still name the previous writer.
+    let latest = facts.keys().filter_map(position).filter(|it| it.primary).max_by_key(|it| it.seqno);
+    let writer = latest.and_then(|position| position.writer.as_deref()).map(HostName::from);
+    (Topology::Galera(Box::new(GaleraStatus { writer, hosts, recovery: galera_advice::recovery(view) })), silent)
+}
+
+fn state_of(position: &GaleraPosition, galera: bool) -> ServerState {
+    if position.running {
+        return match position.local_state.as_deref().unwrap_or_default() {
+            _ if !galera => ServerState::Running,
+            "Inconsistent" => ServerState::Inconsistent,
+            // A joiner reports a non-primary component for the whole transfer.
+            state if state.ends_with("State Transfer") => ServerState::Joining,
+            _ if !position.primary => ServerState::NonPrimary,
+            "Synced" => ServerState::Synced,
+            state if state.starts_with("Donor") => ServerState::Donor,
+            _ => ServerState::Joining,
+        };
+    }
+    match position {
+        GaleraPosition { unit_active: true, .. } => ServerState::Starting,
+        _ if !galera => ServerState::Stopped,
+        GaleraPosition { given_up: true, .. } => ServerState::Invalidated,
+        GaleraPosition { formed: false, .. } => ServerState::Empty,
+        GaleraPosition { crashed: true, .. } => ServerState::Crashed,
+        _ => ServerState::Stopped,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_server_is_described_by_its_own_state_or_else_by_its_files() {
+        let stopped = || GaleraPosition { formed: true, ..GaleraPosition::default() };
+        let running = |primary, state: &str| GaleraPosition {
+            running: true,
+            unit_active: true,
+            primary,
+            local_state: Some(state.to_owned()),
+            ..stopped()
+        };
+        for (position, galera, expected) in [
+            (running(true, "Synced"), true, ServerState::Synced),
+            (running(true, "Donor/Desynced"), true, ServerState::Donor),
+            (running(true, "Joined"), true, ServerState::Joining),
+            (running(false, "Joining: receiving State Transfer"), true, ServerState::Joining),
+            (running(false, "Initialized"), true, ServerState::NonPrimary),
+            (running(false, "Inconsistent"), true, ServerState::Inconsistent),
+            (GaleraPosition { unit_active: true, crashed: true, ..stopped() }, true, ServerState::Starting),
+            (GaleraPosition { crashed: true, ..stopped() }, true, ServerState::Crashed),
+            (GaleraPosition { given_up: true, ..stopped() }, true, ServerState::Invalidated),
+            (stopped(), true, ServerState::Stopped),
+            (GaleraPosition::default(), true, ServerState::Empty),
+            (running(false, ""), false, ServerState::Running),
+            (GaleraPosition::default(), false, ServerState::Stopped),
+        ] {
+            assert_eq!(state_of(&position, galera), expected, "{position:?}");
+        }
+    }
+
+    #[test]
+    fn the_json_of_a_replicated_database_keeps_its_released_fields() {
+        let replica = Replica { status: None, silent: None, if_lost: Note::new("db-fate-no-failover") };
+        let hosts = [("node1".into(), replica)].into();
+        let status = DatabaseStatus {
+            topology: Topology::Replication(ReplicationStatus { primary: None, record: None, hosts, blocks: false }),
+            state: State::Lost,
+            margin: None,
+            notes: vec![],
+            unserved: vec![],
+            problems: vec![],
+            transfers: vec![],
+            unreachable: BTreeMap::new(),
+        };
+        let expected = serde_json::json!({
+            "mode": "replication", "primary": null, "record": null, "unserved": [], "state": "lost", "margin": null,
+            "hosts": { "node1": { "status": null, "silent": null, "ifLost": { "code": "db-fate-no-failover" } } },
+            "notes": [], "problems": [],
+        });
+        assert_eq!(serde_json::to_value(status).unwrap(), expected);
+    }
+}
