@@ -67,6 +67,7 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	run KUBERNETES=1.20.3 bench/kubernetes.py; \
 	run bench/open_psa.py; \
 	run bench/survive.py; \
+	run bench/history.py; \
 	run bench/failover.py; \
 	run bench/replication.py; \
 	run bench/replication.py --timing fast; \
