@@ -13,9 +13,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use wire::state::Revision;
 use wire::{ClusterState, UnitEffect};
 
 use crate::Error;
+
+/// Contains `GENERATION.json` for each earlier revision of the cluster file.
+const REVISIONS: &str = "revisions";
+const MAX_REVISIONS: usize = 20;
+/// For all earlier revisions together, which are sent in one reply.
+const MAX_REVISION_BYTES: u64 = 16 << 20;
 
 /// What Quorate made on this host, in the order in which it was made.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -206,8 +213,39 @@ impl Store {
         self.read("state.json")
     }
 
+    /// Stores the state, and archives the revision that it replaces.
     pub fn set_state(&self, state: &ClusterState) -> Result<(), Error> {
-        self.write("state.json", state)
+        let replaced = self.state().ok().flatten().filter(|present| present.generation < state.generation);
+        self.write("state.json", state)?;
+        // The archive is only for reference: it must not fail a commit, or take the disk space that one needs.
+        let _ = replaced.map(|replaced| self.archive(&replaced.revision()));
+        Ok(())
+    }
+
+    /// The earlier revisions, newest first. A damaged one is skipped.
+    pub fn revisions(&self) -> Vec<Revision> {
+        self.revision_files().iter().filter_map(|name| self.read(name).ok().flatten()).collect()
+    }
+
+    fn archive(&self, revision: &Revision) -> Result<(), Error> {
+        self.write(&format!("{REVISIONS}/{}.json", revision.generation), revision)?;
+        let mut bytes = 0;
+        for (newer, name) in self.revision_files().iter().enumerate() {
+            let path = self.root.join(name);
+            bytes += fs::metadata(&path).map_or(0, |file| file.len());
+            if newer >= MAX_REVISIONS || bytes > MAX_REVISION_BYTES {
+                remove_if_present(&path)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Newest first.
+    fn revision_files(&self) -> Vec<String> {
+        let generation = |entry: fs::DirEntry| entry.file_name().to_str()?.strip_suffix(".json")?.parse().ok();
+        let entries = fs::read_dir(self.root.join(REVISIONS)).into_iter().flatten().flatten();
+        let generations: BTreeSet<u64> = entries.filter_map(generation).collect();
+        generations.iter().rev().map(|generation| format!("{REVISIONS}/{generation}.json")).collect()
     }
 
     pub fn read<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Error> {
@@ -323,6 +361,45 @@ mod tests {
         assert_eq!(store.debts().unwrap()["a.service"], UnitEffect::Restart);
         store.settle("a.service").unwrap();
         assert!(store.debts().unwrap().is_empty());
+        fs::remove_dir_all(dir).unwrap();
+    }
+
+    fn state(generation: u64) -> ClusterState {
+        let secrets = serde_json::json!({
+            "rootCertificate": "", "intermediateCertificate": "", "intermediateKey": "", "passwords": {},
+        });
+        let file = format!("file {generation}");
+        let state =
+            serde_json::json!({ "cluster": "demo", "generation": generation, "file": file, "secrets": secrets });
+        serde_json::from_value(state).unwrap()
+    }
+
+    #[test]
+    fn the_newest_replaced_revisions_are_archived() {
+        let (dir, store) = store();
+        let archived = || store.revisions().iter().map(|revision| revision.generation).collect::<Vec<_>>();
+        store.set_state(&state(1)).unwrap();
+        store.set_state(&state(1)).unwrap();
+        assert!(archived().is_empty());
+        (2..=25).for_each(|generation| store.set_state(&state(generation)).unwrap());
+        assert_eq!(archived(), (5..=24).rev().collect::<Vec<_>>());
+        assert_eq!(store.revisions()[0], state(24).revision());
+
+        // A damaged file is skipped, and counts towards the size limit.
+        fs::File::create(dir.join("revisions/23.json")).unwrap().set_len(MAX_REVISION_BYTES).unwrap();
+        assert_eq!(archived()[..2], [24, 22]);
+        store.set_state(&state(26)).unwrap();
+        assert_eq!(archived(), [25, 24]);
+        fs::remove_dir_all(dir).unwrap();
+    }
+
+    #[test]
+    fn an_unwritable_archive_does_not_fail_a_commit() {
+        let (dir, store) = store();
+        store.set_state(&state(1)).unwrap();
+        fs::write(dir.join(REVISIONS), "").unwrap();
+        store.set_state(&state(2)).unwrap();
+        assert_eq!(store.state().unwrap(), Some(state(2)));
         fs::remove_dir_all(dir).unwrap();
     }
 

@@ -180,6 +180,8 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             let (maintenance, image) = (host_system::maintenance::maintained(), image::current());
             Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image }))
         }
+        Request::Revisions => Reply::Revisions(store.revisions()),
+        Request::Logs(request) => Reply::Logs(crate::logs::read(&request)?),
         Request::Sql(statement) => Reply::Rows(host_database::mariadb::external::statement(&statement)?),
         Request::Reboot => {
             reboot::begin()?;

@@ -5,6 +5,7 @@ pub mod delegated;
 mod facts;
 pub mod faults;
 pub mod helper;
+mod logs;
 mod maintenance;
 pub mod probes;
 mod queries;

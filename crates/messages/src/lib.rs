@@ -16,12 +16,12 @@ macro_rules! catalogue {
     };
 }
 
-const OF_ENGLISH: [(&str, &str); 22] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "counted" "drill"
-    "engines" "firewall" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore"
-    "survive" "terminal" "typed");
-const OF_CHINESE: [(&str, &str); 22] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "drill" "engines"
-    "firewall" "help" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore"
-    "survive" "terminal" "typed");
+const OF_ENGLISH: [(&str, &str); 23] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "counted" "diagnostics"
+    "drill" "engines" "firewall" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach"
+    "restore" "survive" "terminal" "typed");
+const OF_CHINESE: [(&str, &str); 23] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "diagnostics"
+    "drill" "engines" "firewall" "help" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems"
+    "reach" "restore" "survive" "terminal" "typed");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Language {

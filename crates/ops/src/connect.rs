@@ -43,25 +43,41 @@ impl Session {
                 file.targets.get_or_init(|| targets)
             }
         };
-        let program =
-            self.settings.binary.clone().map_or_else(|| Program::current(&file.directory.join("program")), Ok);
-        let program = program.map_err(|error| Failure::failed(error.to_string()))?;
+        let fleet = self.connect_targets(targets, &file.directory, &file.cluster.name, required, limits).await?;
+        if let Some(action) = &self.action {
+            let route = Route {
+                targets: targets.clone(),
+                directory: file.directory.clone(),
+                program: self.program(&file.directory)?,
+            };
+            action.attach(&file.cluster, &fleet, route);
+        }
+        Ok(fleet)
+    }
+
+    fn program(&self, directory: &Path) -> Result<Program, Failure> {
+        let program = self.settings.binary.clone().map_or_else(|| Program::current(&directory.join("program")), Ok);
+        program.map_err(|error| Failure::failed(error.to_string()))
+    }
+
+    /// Connects to these targets, with the host keys that are pinned in the cluster's `directory`.
+    pub(crate) async fn connect_targets(
+        &self,
+        targets: &[ssh::Target],
+        directory: &Path,
+        cluster: &str,
+        required: Required,
+        limits: Limits,
+    ) -> Result<Fleet, Failure> {
+        let program = self.program(directory)?;
         let unknown = self.settings.unknown_host_keys;
         let policy = if unknown == UnknownHostKeys::Accept { OnUnknownKey::AcceptNew } else { OnUnknownKey::Refuse };
         // A bastion is seen before the hosts behind it, so there may be two questions.
         let mut questions = if unknown == UnknownHostKeys::Ask { 2 } else { 0 };
         loop {
-            let trust = Arc::new(Trust::open(file.directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
+            let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
             trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
-            let connected = runner::fleet::connect(targets.clone(), Arc::clone(&trust), limits, &program).await;
-            if let (Some(action), Connected::Fleet(fleet) | Connected::Refused(fleet, _)) = (&self.action, &connected) {
-                action.attach(
-                    &file.cluster,
-                    fleet,
-                    Route { targets: targets.clone(), trust: Arc::clone(&trust), program: program.clone() },
-                );
-            }
-            match connected {
+            match runner::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &program).await {
                 Connected::Fleet(fleet) => return Ok(fleet),
                 Connected::Refused(fleet, _) if required == Required::AnyHost && !fleet.links.is_empty() => {
                     return Ok(fleet);
@@ -76,8 +92,8 @@ impl Session {
                 Connected::UnknownKeys(keys) => {
                     let listed: Vec<_> =
                         keys.iter().map(|key| format!("{} {} {}", key.host, key.algorithm, key.fingerprint)).collect();
-                    let note = match was_destroyed(&file.directory) {
-                        true => Note::new("cluster-taken-back").with("cluster", &file.cluster.name),
+                    let note = match was_destroyed(directory) {
+                        true => Note::new("cluster-taken-back").with("cluster", cluster),
                         false => Note::new("host-keys-unknown"),
                     };
                     return Err(Failure::input(note.with("keys", listed.join(", "))));

@@ -103,6 +103,19 @@ impl Failure {
         if let Reason::Note(note) = &self.reason { Some(note) } else { None }
     }
 
+    /// The reason as one note, for a result that lists what it lacks.
+    pub(crate) fn to_note(&self) -> Note {
+        let text = |text: &dyn std::fmt::Display| Note::new(code::HOST_ERROR).with("error", text);
+        let first = match &self.reason {
+            Reason::Note(note) | Reason::Host(_, note) | Reason::StaleFile { note, .. } => Some(note.clone()),
+            Reason::Hosts(errors) => errors.first().map(|(_, note)| note.clone()),
+            Reason::Findings(findings) => findings.first().map(|finding| finding.note.clone()),
+            Reason::Text(error) => Some(text(error)),
+            Reason::InvalidFile(file) => Some(text(&file.problems)),
+        };
+        first.unwrap_or_else(|| text(&""))
+    }
+
     /// If a host disconnected before its reply, replaces the reason by one that explains the consequence.
     pub(crate) fn on_disconnect(self, consequence: Note) -> Self {
         match self.note().filter(|note| note.is_disconnect()) {

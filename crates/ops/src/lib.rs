@@ -13,6 +13,7 @@
 pub mod apply;
 pub mod backup;
 mod cluster_file;
+pub mod config;
 mod connect;
 pub mod database;
 pub mod destroy;
@@ -22,6 +23,7 @@ mod failure;
 pub mod files;
 mod frontend;
 pub mod history;
+pub mod logs;
 pub mod maintenance;
 pub mod node;
 pub mod plan;
@@ -35,6 +37,7 @@ pub mod service;
 mod session;
 pub mod snapshot;
 pub mod status;
+pub mod support;
 pub mod upgrade;
 
 pub use cluster_file::{ClusterFile, comma_separated};

@@ -10,8 +10,10 @@ use secret::Secret;
 use wire::database::external::{Rows, Statement};
 use wire::database::replication::{self, Status, Verification};
 use wire::history::{Event, HistoryReply, HistoryRequest, Index};
+use wire::logs::{LogPage, LogRequest};
 use wire::maintenance::Maintenance;
 use wire::registry::{Ask, Catalogue, Digest, Generation, Told, Uploads};
+use wire::state::Revision;
 use wire::{
     Act, ActResult, BackupReply, BackupRequest, Begun, ClusterState, Comparison, FactQuery, Facts, HostRecord,
     Injection, LockGrant, LockRequest, Note, Probe, ProbeReport, Reply, Request, Resource, SnapshotReply,
@@ -72,6 +74,8 @@ calls! {
     pub validate(steps: Vec<Vec<Resource>>): Validate { steps } => Validated(warnings) -> Vec<Note> = warnings;
     pub probe(probes: Vec<Probe>): Probe { probes } => Probed(reports) -> Vec<ProbeReport> = reports;
     pub kept(): Kept => Kept(record) -> HostRecord = *record;
+    pub revisions(): Revisions => Revisions(revisions) -> Vec<Revision> = revisions;
+    pub logs(request: LogRequest): Logs[request] => Logs(page) -> LogPage = page;
 
     pub lock(request: LockRequest): Lock[request] => Lock(grant) -> LockGrant = grant;
     pub store(token: u64, state: Box<ClusterState>): Store { token, state } => Stored;

@@ -33,6 +33,8 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::Finish { generation: None, .. }
         | Request::Kept
         | Request::History(_)
+        | Request::Revisions
+        | Request::Logs(_)
         | Request::Residue
         | Request::Ping
         | Request::Snapshot(_)

@@ -31,6 +31,11 @@ pub fn targets(
     cluster.hosts.iter().map(|host| reading.target(host)).collect()
 }
 
+/// The target of a host that is in no cluster file.
+pub fn target(host: &Host, home: &Path, keys: &mut Keys, operator: &mut dyn Operator) -> Result<Target, Error> {
+    Reading { home, keys, operator, known: Vec::new() }.target(host)
+}
+
 struct Reading<'a> {
     home: &'a Path,
     keys: &'a mut Keys,

@@ -1,10 +1,14 @@
 //! A string that cannot be printed by accident: passwords and passphrases live in it from where they are read to where
 //! they are used, so that no log line, error, plan or panic message can carry one.
 
+mod redact;
+
 use std::fmt;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use zeroize::Zeroizing;
+
+pub use self::redact::{REDACTED, Redactor, is_sensitive_name};
 
 /// A password, passphrase or token.
 ///

@@ -82,6 +82,25 @@ impl Trust {
         })
     }
 
+    /// Whether a key is pinned for the target's address and port.
+    pub fn has_key_for(&self, target: &Target) -> bool {
+        !self.algorithms(target).is_empty()
+    }
+
+    /// Copies the keys of a file that only [`Self::pin`] has written. A key never replaces or joins a pinned one.
+    pub fn import(&self, path: &Path) -> Result<(), Error> {
+        let imported = read(path)?;
+        self.edit(|text| {
+            let known = KnownHosts::parse(text);
+            let is_new = |line: &&str| line.split_once(' ').is_some_and(|(at, _)| known.algorithms(at).is_empty());
+            for line in imported.lines().filter(is_new) {
+                let separator = if text.is_empty() || text.ends_with('\n') { "" } else { "\n" };
+                text.extend([separator, line, "\n"]);
+            }
+            Ok(())
+        })
+    }
+
     /// Accepts, pins or refuses what a host offers.
     pub(crate) fn check(&self, offered: HostKey) -> Result<(), Error> {
         if self.is_known(&self.lock(), &offered)? {
@@ -170,9 +189,10 @@ fn fingerprint(key: &PublicKey) -> String {
 
 #[cfg(test)]
 mod tests {
+    use secret::Secret;
+
     use super::*;
     use crate::target::Auth;
-    use secret::Secret;
 
     const A: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJdD7y3aLq454yWBdwLWbieU1ebz9/cu7/QEXn9OIeZJ";
     const B: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGMsnPEfBPX2I6HG0S5X1Ll1i0cFAGw/R0wCGtzuH7oB";
@@ -234,6 +254,16 @@ mod tests {
             trust.check(offered(B, 2200)).unwrap();
             assert_eq!(fs::read_to_string(&path).unwrap(), format!("{clean}[10.0.0.1]:2200 {B} node1\n"), "{name}");
         }
+    }
+
+    #[test]
+    fn an_import_adds_only_hosts_without_a_key() {
+        let dir = tempfile::tempdir().unwrap();
+        let (path, other) = (dir.path().join("known_hosts"), dir.path().join("other"));
+        fs::write(&path, format!("10.0.0.1 {A} node1")).unwrap();
+        fs::write(&other, format!("10.0.0.1 {B} x\n10.0.0.2 {B} y\n")).unwrap();
+        Trust::open(&path, OnUnknownKey::Refuse).unwrap().import(&other).unwrap();
+        assert_eq!(fs::read_to_string(&path).unwrap(), format!("10.0.0.1 {A} node1\n10.0.0.2 {B} y\n"));
     }
 
     #[test]

@@ -18,6 +18,7 @@ pub mod frame;
 pub mod history;
 pub mod kubernetes;
 pub mod lock;
+pub mod logs;
 pub mod maintenance;
 pub mod message;
 pub mod note;

@@ -11,11 +11,12 @@ use crate::facts::{FactQuery, Facts};
 use crate::fault::Injection;
 use crate::history::{HistoryReply, HistoryRequest};
 use crate::lock::{LockGrant, LockRequest};
+use crate::logs::{LogPage, LogRequest};
 use crate::maintenance::Maintenance;
 use crate::note::Note;
 use crate::probe::{Probe, ProbeReport};
 use crate::resource::{Comparison, Resource};
-use crate::state::{Begun, ClusterState, HostRecord};
+use crate::state::{Begun, ClusterState, HostRecord, Revision};
 
 /// A message with the number that ties a reply to its request; several may be under way at once.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -64,6 +65,10 @@ pub enum Request {
     },
     /// What was stored last and how far the host was brought, and nothing else: cheaper than all facts.
     Kept,
+    /// The earlier revisions of the cluster file that the host has.
+    Revisions,
+    /// A page of the systemd journal.
+    Logs(LogRequest),
     /// A run is about to take its first step: what it owes until it has ended.
     Begin {
         token: u64,
@@ -199,6 +204,8 @@ pub enum Reply {
     },
     Stored,
     Kept(Box<HostRecord>),
+    Revisions(Vec<Revision>),
+    Logs(LogPage),
     Noted,
     Withdrawn {
         removed: Vec<String>,

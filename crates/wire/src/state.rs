@@ -46,6 +46,29 @@ impl ClusterState {
     pub fn version(&self) -> (u64, Option<u64>) {
         (self.generation, self.token)
     }
+
+    /// The current revision of the cluster file.
+    pub fn revision(&self) -> Revision {
+        Revision {
+            generation: self.generation,
+            file: self.file.clone(),
+            author: self.author.clone(),
+            token: self.token,
+        }
+    }
+}
+
+/// A cluster file that was applied.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Revision {
+    pub generation: u64,
+    pub file: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub author: Option<Author>,
+    /// See [`ClusterState::token`]. A commit that reached only a minority leaves another file of the same generation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub token: Option<u64>,
 }
 
 /// The origin of a configuration revision.
@@ -84,6 +107,31 @@ pub struct ClusterSecrets {
     /// Where the file asks for backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupSecrets>,
+}
+
+impl ClusterSecrets {
+    /// Every password and private key. The fields are named, so that the compiler reports a new one.
+    pub fn values(&self) -> Vec<&Secret> {
+        let Self {
+            intermediate_key,
+            next_authority,
+            outside,
+            passwords,
+            backup,
+            root_certificate: _,
+            intermediate_certificate: _,
+            forgetting: _,
+            exposed: _,
+        } = self;
+        let mut values = vec![intermediate_key];
+        let of_outside = outside.iter().flat_map(|outside| outside.next.iter().chain([&outside.intermediate]));
+        values.extend(next_authority.iter().chain(of_outside).map(|authority| &authority.key));
+        values.extend(passwords.values());
+        if let Some(BackupSecrets { identity, access_key, secret_key, cluster: _, inherited: _ }) = backup {
+            values.extend(access_key.iter().chain(secret_key).chain([identity]));
+        }
+        values
+    }
 }
 
 /// An authority that issues certificates.

@@ -1,12 +1,13 @@
 //! Records an operator's command and its result.
 
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use model::Cluster;
 use runner::fleet::Connected;
 use runner::history::{Audit, LIMIT};
 use runner::{Fleet, call};
-use ssh::{Program, Target, Trust};
+use ssh::{OnUnknownKey, Program, Target, Trust};
 use wire::history::{Event, Outcome};
 
 use crate::session::Settings;
@@ -24,7 +25,7 @@ pub struct Action {
 /// How the workflow last connected. Its connections are closed when it ends, because that releases the run lock.
 pub(crate) struct Route {
     pub targets: Vec<Target>,
-    pub trust: Arc<Trust>,
+    pub directory: PathBuf,
     pub program: Program,
 }
 
@@ -52,7 +53,8 @@ impl Action {
     /// Records the result on the first host that accepts it. If none does, the history shows only the start.
     pub async fn finish(&self, outcome: Outcome) {
         let route = self.route.lock().unwrap_or_else(PoisonError::into_inner).take();
-        let Some(Route { targets, trust, program }) = route else { return };
+        let Some(Route { targets, directory, program }) = route else { return };
+        let Ok(trust) = Trust::open(directory.join("known_hosts"), OnUnknownKey::Refuse).map(Arc::new) else { return };
         let event = Event::ActionEnded { action: self.audit.action.clone(), outcome };
         for host in self.audit.hosts_for_result() {
             let target = targets.iter().filter(|target| target.host == host.as_str()).cloned().collect();

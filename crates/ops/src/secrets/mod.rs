@@ -199,6 +199,13 @@ pub fn read_local(session: &Session, cluster: &Cluster, prefix: &str) -> Result<
     Ok(values)
 }
 
+/// The referenced values that this machine can read without a prompt.
+pub(crate) fn readable(session: &Session, cluster: &Cluster) -> Vec<Secret> {
+    let unattended = |reference: &Reference<'_>| !matches!(reference.source, Source::Secret(SecretSource::Prompt(_)));
+    let values = references(cluster).into_iter().filter(unattended).filter_map(|it| it.read(session).ok());
+    values.flat_map(Values::into_values).collect()
+}
+
 /// The passwords of accounts and services that are readable here and differ from the `deployed` ones.
 pub fn changed_passwords(session: &Session, cluster: &Cluster, deployed: &Values) -> Vec<String> {
     let logins = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, source)| (user.to_owned(), source));

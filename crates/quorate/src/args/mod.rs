@@ -1,6 +1,7 @@
 //! The command line: its commands, and what all of them take.
 
 mod deploy;
+mod diagnostics;
 mod examples;
 mod keep;
 mod prove;
@@ -10,6 +11,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub use deploy::*;
+pub use diagnostics::*;
 pub use keep::*;
 pub use prove::*;
 
@@ -65,6 +67,14 @@ pub enum Command {
     /// Show what operators and the cluster did, and the observed availability
     #[command(after_help = examples::HISTORY)]
     History(crate::commands::history::HistoryArgs),
+    /// Show the logs of all hosts, merged by time
+    #[command(after_help = LOGS_EXAMPLES)]
+    Logs(LogsArgs),
+    /// Show and compare the applied cluster file and its revisions
+    #[command(subcommand, after_help = CONFIG_EXAMPLES)]
+    Config(ConfigAction),
+    /// Collect status, history, configuration and logs in a redacted archive
+    SupportBundle(SupportBundleArgs),
     /// Generate configuration and commands for a platform's installer
     Handover(HandoverArgs),
     /// Test failover by injecting faults into the running cluster

@@ -2,6 +2,7 @@
 
 pub mod availability;
 pub mod backup;
+pub mod diagnostics;
 pub mod drill;
 pub mod failure;
 pub mod file;

@@ -56,7 +56,12 @@ pub fn load(path: &Path, texts: &Texts) -> Result<ClusterFile, Failure> {
 
 /// The same, with a session for a workflow.
 pub fn open(args: &FileArgs, view: View, texts: &Texts) -> Result<(Session, ClusterFile), Failure> {
-    let unknown_host_keys = match (args.accept_new_host_keys, std::io::stdin().is_terminal()) {
+    Ok((session(args.accept_new_host_keys, view, texts), load(&args.file, texts)?))
+}
+
+/// A session for a workflow that needs no cluster file.
+pub fn session(accept_new_host_keys: bool, view: View, texts: &Texts) -> Session {
+    let unknown_host_keys = match (accept_new_host_keys, std::io::stdin().is_terminal()) {
         (true, _) => UnknownHostKeys::Accept,
         (false, true) => UnknownHostKeys::Ask,
         (false, false) => UnknownHostKeys::Refuse,
@@ -66,7 +71,7 @@ pub fn open(args: &FileArgs, view: View, texts: &Texts) -> Result<(Session, Clus
     let terminal =
         Terminal { display: Arc::new(Display::new(texts.clone(), view.json, view.details)), interrupt, yes: view.yes };
     let settings = Settings { unknown_host_keys, ..Settings::from_environment() };
-    Ok((audit::attach(Session::new(settings, Arc::new(terminal), cancellation)), load(&args.file, texts)?))
+    audit::attach(Session::new(settings, Arc::new(terminal), cancellation))
 }
 
 struct Terminal {

@@ -40,7 +40,7 @@ pub fn register(shell: Shell) -> Result<ExitCode, Failure> {
 }
 
 /// The cluster file that the line names, or else the one that commands take by themselves.
-fn cluster() -> Option<Cluster> {
+pub fn cluster() -> Option<Cluster> {
     let is_file = |p: &PathBuf| p.extension().is_some_and(|e| e == "yaml" || e == "yml") && p.is_file();
     let named = std::env::args_os().skip(1).map(PathBuf::from).rfind(is_file);
     let text = std::fs::read_to_string(named.as_deref().unwrap_or(Path::new("cluster.yaml"))).ok()?;

@@ -5,8 +5,12 @@ use messages::Texts;
 
 /// Catalogue key, English heading and commands. A command that is in no group is listed last.
 const GROUPS: [(&str, &str, &[&str]); 6] = [
-    ("deploy", "Plan and deploy", &["init", "check", "survive", "plan", "apply", "destroy"]),
-    ("monitor", "Monitor and test", &["status", "history", "alerts", "watch", "drill", "lab"]),
+    ("deploy", "Plan and deploy", &["init", "check", "survive", "plan", "apply", "config", "destroy"]),
+    (
+        "monitor",
+        "Monitor and test",
+        &["status", "history", "logs", "support-bundle", "alerts", "watch", "drill", "lab"],
+    ),
     ("operate", "Operate", &["node", "maintenance", "service", "upgrade", "secret", "exec"]),
     ("data", "Database, backup and restore", &["db", "snapshot", "storage"]),
     ("integrate", "Platforms and integrations", &["handover", "kubeconfig", "export"]),
@@ -18,7 +22,7 @@ pub fn by_task(command: Command, texts: &Texts) -> Command {
     let literal = *command.get_styles().get_literal();
     let text = |id: &str, english: &str| if texts.is_english() { english.to_owned() } else { texts.plain(id) };
     let heading = |id: &str, english: &str| format!("{style}{}:{style:#}\n", text(id, english));
-    let row = |name: &str, about: String| format!("  {literal}{name:<12}{literal:#} {about}\n");
+    let row = |name: &str, about: String| format!("  {literal}{name:<14}{literal:#} {about}\n");
     let describe = |sub: &Command| row(sub.get_name(), sub.get_about().map(ToString::to_string).unwrap_or_default());
 
     let mut list = String::new();

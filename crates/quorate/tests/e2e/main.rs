@@ -35,6 +35,7 @@ mod block;
 mod bootstrap;
 mod comes_back;
 mod deploy;
+mod diagnostics;
 mod drift;
 mod drill;
 mod earlier;

@@ -20,9 +20,9 @@ macro_rules! sources {
 }
 
 static CATALOGUE: LazyLock<BTreeMap<&str, Pattern<&str>>> = LazyLock::new(|| {
-    let own = sources!("backup" "bundle" "change" "cli" "codes" "counted" "drill" "engines" "firewall" "history"
-        "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore" "survive" "terminal"
-        "typed");
+    let own = sources!("backup" "bundle" "change" "cli" "codes" "counted" "diagnostics" "drill" "engines" "firewall"
+        "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore" "survive"
+        "terminal" "typed");
     let sources = own.into_iter().chain(components::words().map(|words| words.english));
     sources
         .flat_map(|source| fluent_syntax::parser::parse(source).unwrap().body)

@@ -1,0 +1,163 @@
+//! The applied cluster file and its earlier revisions, read from the control hosts.
+//!
+//! Reading never records a revision as the base of the operator's next edit. Their file may be older than the revision
+//! that they have only looked at, and `apply` must still refuse it.
+
+mod discover;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use model::{Cluster, HostName};
+use runner::{Fleet, call};
+use serde::Serialize;
+use wire::state::{Author, Revision};
+use wire::{ClusterState, Note, code};
+
+pub use self::discover::{Login, read_through};
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::session::Session;
+use crate::status::LIMITS;
+
+const STATE_LIMIT: Duration = Duration::from_secs(10);
+/// The earlier revisions of a large cluster are several megabytes.
+const REVISIONS_LIMIT: Duration = Duration::from_secs(30);
+
+#[derive(Debug, Serialize)]
+pub struct Revisions {
+    pub cluster: String,
+    pub current: Revision,
+    /// Newest first.
+    pub earlier: Vec<Revision>,
+    /// The control hosts that did not answer. They may have revisions that the others lack.
+    pub unreachable: BTreeMap<HostName, Note>,
+}
+
+/// A revision without its text.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Summary {
+    pub generation: u64,
+    pub current: bool,
+    pub author: Option<Author>,
+}
+
+impl Revisions {
+    /// Newest first.
+    pub fn all(&self) -> impl Iterator<Item = &Revision> {
+        std::iter::once(&self.current).chain(&self.earlier)
+    }
+
+    pub fn summary(&self, revision: &Revision) -> Summary {
+        let Revision { generation, author, .. } = revision;
+        Summary { generation: *generation, current: *generation == self.current.generation, author: author.clone() }
+    }
+
+    /// `None` selects the current revision.
+    pub fn get(&self, generation: Option<u64>) -> Result<&Revision, Failure> {
+        let Some(generation) = generation else { return Ok(&self.current) };
+        self.all().find(|revision| revision.generation == generation).ok_or_else(|| {
+            let stored: Vec<_> = self.all().map(|revision| revision.generation.to_string()).collect();
+            let note = Note::new("config-no-revision").with("generation", generation);
+            Failure::input(note.with("stored", stored.join(", ")))
+        })
+    }
+}
+
+/// Reads the revisions from the cluster that `file` describes.
+pub async fn read(session: &Session, file: &ClusterFile) -> Result<Revisions, Failure> {
+    let (_, mut fleet) = session.find_applied(file, Required::AnyHost, LIMITS, false).await?;
+    let states = states(&mut fleet).await;
+    if let Some((host, other)) = states.iter().find(|(_, state)| state.cluster != file.cluster.name) {
+        let note = Note::new(code::HOST_OF_OTHER_CLUSTER).with("host", host).with("cluster", &other.cluster);
+        return Err(Failure::input(note));
+    }
+    collect(&mut fleet, &states).await
+}
+
+/// Each host's copy of the cluster state. A host that cannot read its copy is absent from now on.
+pub(crate) async fn states(fleet: &mut Fleet) -> BTreeMap<HostName, ClusterState> {
+    let mut states = BTreeMap::new();
+    for (host, record) in fleet.ask_all(STATE_LIMIT, |_| Some(call::kept())).await {
+        match record {
+            Ok(record) => states.extend(record.state.map(|state| (host, state))),
+            Err(why) => drop(fleet.absent.insert(host, why)),
+        }
+    }
+    states
+}
+
+fn newest(states: &BTreeMap<HostName, ClusterState>) -> Option<&ClusterState> {
+    states.values().max_by_key(|state| state.version())
+}
+
+/// Combines the archives of all hosts that have a state: one that was offline, or joined later, lacks some revisions.
+pub(crate) async fn collect(
+    fleet: &mut Fleet,
+    states: &BTreeMap<HostName, ClusterState>,
+) -> Result<Revisions, Failure> {
+    let state = newest(states).ok_or_else(|| fleet.no_state())?;
+    let mut found: Vec<_> = states.values().map(ClusterState::revision).collect();
+    let archives = fleet.ask_all(REVISIONS_LIMIT, |host| states.contains_key(host).then(call::revisions)).await;
+    let mut unreachable = fleet.absent.clone();
+    for (host, archive) in archives {
+        match archive {
+            Ok(revisions) => found.extend(revisions),
+            Err(why) => drop(unreachable.insert(host, why)),
+        }
+    }
+    if let Ok(cluster) = model::parse(&state.file) {
+        let keepers = runner::state::keepers(&cluster);
+        unreachable.retain(|host, _| keepers.contains(host));
+    }
+    let earlier = earlier(found, state.generation);
+    Ok(Revisions { cluster: state.cluster.clone(), current: state.revision(), earlier, unreachable })
+}
+
+/// One revision of each generation before the current one, newest first.
+fn earlier(mut found: Vec<Revision>, current: u64) -> Vec<Revision> {
+    found.retain(|revision| revision.generation < current);
+    found.sort_by_key(|revision| std::cmp::Reverse((revision.generation, revision.token)));
+    found.dedup_by_key(|revision| revision.generation);
+    found
+}
+
+/// Warns if a revision names an SSH key file that this machine lacks, as the file of another operator often does.
+pub fn missing_key(session: &Session, revision: &Revision) -> Option<Note> {
+    let Cluster { hosts, .. } = model::parse(&revision.file).ok()?;
+    hosts.iter().find_map(|host| match &host.ssh.auth {
+        model::SshAuth::KeyFile(path) if !runner::targets::expand(path, &session.settings.home).exists() => {
+            Some(Note::new("config-key-missing").with("path", wire::text::printable(&path.to_string_lossy())))
+        }
+        _ => None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn revision(generation: u64, token: Option<u64>, file: &str) -> Revision {
+        Revision { generation, file: file.to_owned(), author: None, token }
+    }
+
+    #[test]
+    fn the_archives_of_all_hosts_are_combined() {
+        let found = vec![
+            revision(1, None, "released"),
+            revision(3, Some(5), "reached a minority"),
+            revision(4, Some(9), "current"),
+            revision(3, Some(7), "committed"),
+            revision(1, None, "released"),
+        ];
+        let earlier = earlier(found, 4);
+        assert_eq!(earlier, [revision(3, Some(7), "committed"), revision(1, None, "released")]);
+
+        let current = revision(4, Some(9), "current");
+        let revisions = Revisions { cluster: "demo".into(), current, earlier, unreachable: BTreeMap::new() };
+        assert_eq!([None, Some(1)].map(|number| revisions.get(number).unwrap().generation), [4, 1]);
+        assert_eq!(revisions.get(Some(2)).unwrap_err().note().unwrap().args["stored"], "4, 3, 1");
+    }
+}

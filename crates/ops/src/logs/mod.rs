@@ -1,0 +1,132 @@
+//! The journals of the cluster's units, merged by time. Only SSH is needed, so this works while the cluster is down.
+
+mod follow;
+mod merge;
+pub(crate) mod tail;
+
+use std::collections::BTreeMap;
+
+use components::logs::Units;
+use futures_util::future::join_all;
+use model::HostName;
+use runner::Fleet;
+use serde::Serialize;
+use wire::Note;
+use wire::logs::LogEntry;
+
+pub use self::follow::{Update, follow};
+use self::tail::Window;
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::session::Session;
+use crate::status::LIMITS;
+
+/// The most entries that one read returns.
+pub const MAX_LINES: usize = 100_000;
+/// The number of entries if neither a number nor a start time is given.
+const DEFAULT_LINES: usize = 100;
+/// The memory for the entries of all hosts.
+const MAX_BYTES: usize = 256 << 20;
+
+#[derive(Clone, Debug, Default)]
+pub struct LogFilter {
+    /// A component, a service or a unit. `None` selects all units of the cluster.
+    pub component: Option<String>,
+    /// Empty selects all hosts.
+    pub hosts: Vec<HostName>,
+    pub since_ms: Option<i64>,
+    pub until_ms: Option<i64>,
+    /// How many of the newest entries to return, for all hosts together.
+    pub lines: Option<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct LogLine {
+    pub host: HostName,
+    #[serde(flatten)]
+    pub entry: LogEntry,
+}
+
+#[derive(Debug, Default, Serialize)]
+pub struct Logs {
+    /// Oldest first.
+    pub entries: Vec<LogLine>,
+    /// The selected hosts whose journal could not be read completely.
+    pub unreachable: BTreeMap<HostName, Note>,
+    /// Whether a limit that the filter did not ask for has omitted older entries.
+    pub truncated: bool,
+}
+
+/// Returns the newest entries that match. Fails if no selected host could be read.
+pub async fn read(session: &Session, file: &ClusterFile, filter: &LogFilter) -> Result<Logs, Failure> {
+    let (_, fleet, units) = connect(session, file, filter).await?;
+    let (logs, _) = newest(&fleet, &units, filter).await;
+    if logs.entries.is_empty() && logs.unreachable.len() == units.len() {
+        let note = Note::new("logs-no-host");
+        return Err(logs.unreachable.iter().fold(note, |note, (host, why)| note.caused_by(host.as_str(), why)).into());
+    }
+    Ok(logs)
+}
+
+/// Returns the applied file, its hosts, and the selected units on each selected host.
+async fn connect(
+    session: &Session,
+    file: &ClusterFile,
+    filter: &LogFilter,
+) -> Result<(ClusterFile, Fleet, Units), Failure> {
+    check_limits(filter.since_ms, filter.until_ms, filter.lines)?;
+    // The names are checked afterwards: the applied file may have a host or a service that this one lacks.
+    let (applied, fleet) = session.find_applied(file, Required::AnyHost, LIMITS, false).await?;
+    applied.require_hosts(&filter.hosts)?;
+    let sources = components::logs::sources(&applied.cluster);
+    let mut units = components::logs::select(&sources, filter.component.as_deref()).map_err(Failure::input)?;
+    let running_on = crate::comma_separated(units.keys());
+    units.retain(|host, _| filter.hosts.is_empty() || filter.hosts.contains(host));
+    if units.is_empty() {
+        return Err(Failure::input(Note::new("logs-not-on-hosts").with("hosts", running_on)));
+    }
+    Ok((applied, fleet, units))
+}
+
+pub(crate) fn check_limits(since_ms: Option<i64>, until_ms: Option<i64>, lines: Option<usize>) -> Result<(), Failure> {
+    if since_ms.zip(until_ms).is_some_and(|(since, until)| since > until) {
+        return Err(Failure::input(Note::new("logs-empty-range")));
+    }
+    if lines.is_some_and(|lines| lines > MAX_LINES) {
+        return Err(Failure::input(Note::new("logs-too-many-lines").with("limit", MAX_LINES)));
+    }
+    Ok(())
+}
+
+/// The cursor of the newest entry on each host that answered; `None` if it has no entry.
+type Cursors = BTreeMap<HostName, Option<String>>;
+
+async fn newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs, Cursors) {
+    let implicit = filter.lines.is_none() && filter.since_ms.is_some();
+    let window = Window {
+        since_ms: filter.since_ms,
+        until_ms: filter.until_ms,
+        lines: filter.lines.unwrap_or(if implicit { MAX_LINES } else { DEFAULT_LINES }),
+        bytes: MAX_BYTES / units.len().max(1),
+    };
+    let reads = units.iter().filter_map(|(host, units)| {
+        let link = fleet.links.get(host)?;
+        Some(async move { (host.clone(), tail::read(link, units.iter().cloned().collect(), window).await) })
+    });
+    let (mut logs, mut cursors, mut entries) = (Logs::default(), Cursors::new(), BTreeMap::new());
+    logs.unreachable.extend(units.keys().filter_map(|host| Some((host.clone(), fleet.absent.get(host)?.clone()))));
+    for (host, tail) in join_all(reads).await {
+        logs.truncated |= tail.has_older && (implicit || tail.entries.len() < window.lines);
+        if tail.error.is_none() || tail.newest.is_some() {
+            cursors.insert(host.clone(), tail.newest);
+        }
+        logs.unreachable.extend(tail.error.map(|error| (host.clone(), error)));
+        entries.insert(host, tail.entries);
+    }
+    logs.entries = merge::by_time(entries);
+    let surplus = logs.entries.len().saturating_sub(window.lines);
+    logs.entries.drain(..surplus);
+    logs.truncated |= implicit && surplus > 0;
+    (logs, cursors)
+}

@@ -1,0 +1,98 @@
+//! The cluster files in a support bundle.
+//!
+//! They are converted to JSON, which is also YAML. That drops comments and resolves anchors, quoting and folding, each of
+//! which could hide a secret from a search in the text.
+
+use secret::{REDACTED, is_sensitive_name};
+use serde_json::Value;
+use wire::Note;
+
+use super::archive::{Archive, visit};
+use crate::cluster_file::ClusterFile;
+use crate::config::Revisions;
+use crate::failure::Failure;
+
+/// The keys of a service under which every value may be a secret.
+const OPAQUE: [&str; 3] = ["env", "environment", "files"];
+
+pub(super) fn add(archive: &mut Archive<'_>, local: &ClusterFile, revisions: Result<Revisions, Failure>) {
+    if !revisions.as_ref().is_ok_and(|revisions| revisions.current.file == local.text) {
+        add_file(archive, "config/local.json", &local.text);
+    }
+    for revision in revisions.iter().flat_map(Revisions::all) {
+        add_file(archive, &format!("config/revision-{}.json", revision.generation), &revision.file);
+    }
+    let summaries = revisions.map(|revisions| revisions.all().map(|it| revisions.summary(it)).collect());
+    archive.add_records("config/revisions.jsonl", summaries);
+}
+
+fn add_file(archive: &mut Archive<'_>, path: &str, text: &str) {
+    match split(text) {
+        Some((document, _)) => archive.add_json(path, &document),
+        None => archive.omit(path, None, Note::new("support-unreadable-revision")),
+    }
+}
+
+/// A value that was removed from a cluster file.
+#[derive(Debug, PartialEq)]
+pub(super) enum Removed {
+    /// The content of a service's file.
+    File(String),
+    /// The value of a key with a sensitive name.
+    Secret(String),
+}
+
+/// Separates a file from the values that may be secrets. `None` if it is invalid, because its secrets are then unknown.
+/// The values of variables are not returned: they have several notations, which [`model::Run::env`] unifies.
+pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
+    model::parse(text).ok()?;
+    let (mut document, mut removed) = (model::read::<Value>(text).ok()?, Vec::new());
+    if let Some(services) = document.pointer_mut("/spec/services") {
+        visit(services, &mut |value| {
+            // Only strings are redacted, and a password in a command may look like a number.
+            for word in value.as_array_mut().into_iter().flatten().filter(|word| word.is_number()) {
+                *word = word.to_string().into();
+            }
+            let fields = value.as_object_mut().into_iter().flatten();
+            // A string under `env` is the name of the variable that supplies a secret.
+            for (key, opaque) in fields.filter(|(key, value)| OPAQUE.contains(&key.as_str()) && !value.is_string()) {
+                hide(opaque, &mut |text| removed.extend((key == "files").then_some(Removed::File(text))));
+            }
+        });
+    }
+    visit(&mut document, &mut |value| {
+        let fields = value.as_object_mut().into_iter().flatten();
+        for (_, secret) in fields.filter(|(key, value)| is_sensitive_name(key) && value.is_string()) {
+            hide(secret, &mut |text| removed.push(Removed::Secret(text)));
+        }
+    });
+    Some((document, removed))
+}
+
+/// Replaces every scalar, and passes the strings to `removed`.
+fn hide(value: &mut Value, removed: &mut impl FnMut(String)) {
+    visit(value, &mut |value| {
+        if !value.is_object()
+            && !value.is_array()
+            && let Value::String(text) = std::mem::replace(value, REDACTED.into())
+            && text != REDACTED
+        {
+            removed(text);
+        }
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_example_is_converted_and_keeps_its_hosts() {
+        let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap();
+        for path in examples.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {
+            let (document, _) = split(&std::fs::read_to_string(&path).unwrap()).unwrap();
+            assert!(document["spec"]["hosts"][0]["address"].is_string(), "{}", path.display());
+        }
+        assert_eq!(split("kind: Other\n"), None);
+    }
+}

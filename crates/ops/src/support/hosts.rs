@@ -1,0 +1,226 @@
+//! Each host's part of a support bundle: facts, versions, the output of diagnostic commands, and logs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use components::logs::LogSource;
+use futures_util::future::join_all;
+use model::{Cluster, Host, HostName};
+use runner::link::Link;
+use runner::{Fleet, call};
+use secret::Secret;
+use serde_json::json;
+use wire::logs::LogEntry;
+use wire::query::{self, Output, Query, Versions};
+use wire::{ClusterState, FactQuery, Facts, Note};
+
+use super::archive::Archive;
+use crate::logs::tail::{self, Tail, Window};
+
+/// Each command on the host has 30 seconds.
+const LIMIT: Duration = Duration::from_secs(40);
+/// How much of each secret file is read.
+const SECRET_FILE_BYTES: &str = "262144";
+
+/// File names and commands. None lists the arguments or the environment of processes, which may hold unknown secrets.
+const COMMANDS: [(&str, &str); 7] = [
+    ("failed-units", "systemctl list-units --failed --plain --full --no-pager"),
+    ("units", "systemctl list-units --all --type=service,timer,mount --plain --full --no-pager"),
+    // `df` hangs on a shared storage that is down.
+    ("disks", "df --human-readable --local --exclude-type=fuse.glusterfs"),
+    ("memory", "cat /proc/loadavg /proc/uptime /proc/meminfo"),
+    ("addresses", "ip address show"),
+    ("routes", "ip route show"),
+    (
+        "kernel",
+        "journalctl --quiet --no-pager --utc --output=short-iso --priority=warning --lines=500 _TRANSPORT=kernel",
+    ),
+];
+
+pub(super) struct Inspection {
+    facts: Facts,
+    /// The contents of the files in which the host's programs get their secrets.
+    pub secret_files: Vec<Secret>,
+}
+
+pub(super) type Inspections = BTreeMap<HostName, Result<Inspection, Note>>;
+
+fn printed(command: &str) -> Query<Output> {
+    query::printed(command.split(' ').map(str::to_owned).collect(), None)
+}
+
+/// The version of the binary that the host's daemons run, which may be older than this one.
+fn installed_version() -> Query<Output> {
+    printed(&format!("{} --version", wire::PROGRAM))
+}
+
+fn packages(cluster: &Cluster, host: &Host) -> Query<Versions> {
+    let packages = components::on(cluster, host).flat_map(|component| component.descriptor().packages);
+    let names: BTreeSet<_> = packages.map(|package| package.name).chain(["systemd"]).collect();
+    query::packages(names.into_iter().map(str::to_owned).collect())
+}
+
+/// Asks for no fact of an engine, so that one that hangs cannot delay or fail the inspection.
+pub(super) async fn inspect(cluster: &Cluster, fleet: &Fleet) -> Inspections {
+    let inspections = cluster.hosts.iter().filter_map(|host| {
+        let link = fleet.links.get(&host.name)?;
+        Some(async move { (host.name.clone(), inspect_host(cluster, host, link).await) })
+    });
+    join_all(inspections).await.into_iter().collect()
+}
+
+async fn inspect_host(cluster: &Cluster, host: &Host, link: &Link) -> Result<Inspection, Note> {
+    let paths = components::logs::secret_files(cluster, host);
+    let read = |path: &std::path::PathBuf| {
+        query::printed(["head", "-c", SECRET_FILE_BYTES, "--", &path.to_string_lossy()].map(str::to_owned).into(), None)
+    };
+    let commands = COMMANDS.iter().map(|(_, command)| printed(command)).chain([installed_version()]);
+    let mut queries: Vec<FactQuery> = commands.chain(paths.iter().map(read)).map(Into::into).collect();
+    queries.push(packages(cluster, host).into());
+    let facts = link.call(call::facts(queries), LIMIT).await?;
+    let contents = paths.iter().filter_map(|path| facts.get(&read(path))?.clone().ok());
+    Ok(Inspection { secret_files: contents.map(Secret::new).collect(), facts })
+}
+
+pub(super) fn add_facts(
+    archive: &mut Archive<'_>,
+    cluster: &Cluster,
+    fleet: &Fleet,
+    states: &BTreeMap<HostName, ClusterState>,
+    inspections: &Inspections,
+) {
+    let mut versions = BTreeMap::new();
+    for host in &cluster.hosts {
+        let (name, directory) = (&host.name, format!("hosts/{}", host.name));
+        let facts = match inspections.get(name) {
+            Some(Ok(inspection)) => &inspection.facts,
+            Some(Err(why)) => {
+                archive.omit(&format!("{directory}/facts.json"), Some(name), why.clone());
+                continue;
+            }
+            None => {
+                archive.omit(&directory, Some(name), absence(fleet, name));
+                continue;
+            }
+        };
+        // The fields are listed, because the facts also contain the cluster's secrets.
+        let summary = json!({
+            "hostname": facts.hostname, "bootId": facts.boot_id, "clockMs": facts.clock_ms, "selinux": facts.selinux,
+            "memoryMib": facts.memory_mib, "diskFreeMib": facts.disk_free_mib, "interfaces": facts.interfaces,
+            "storedGeneration": states.get(name).map(|state| state.generation), "progress": facts.progress,
+            "lock": facts.lock, "unfinishedSteps": facts.unfinished, "maintenance": facts.maintenance,
+            "resources": facts.owned,
+        });
+        archive.add_json(&format!("{directory}/facts.json"), &summary);
+        for (file, command) in COMMANDS {
+            let path = format!("{directory}/{file}.txt");
+            match facts.get(&printed(command)) {
+                Some(Err(error)) => archive.omit(&path, Some(name), Note::new("host-error").with("error", error)),
+                Some(Ok(output)) => archive.add_text(&path, output),
+                None => {}
+            }
+        }
+        let quorate =
+            facts.get(&installed_version()).and_then(|output| output.as_ref().ok()?.split_whitespace().last());
+        let of_host = json!({
+            "quorate": quorate, "os": facts.os, "osVersion": facts.os_version, "kernel": facts.kernel,
+            "packages": facts.get(&packages(cluster, host)),
+        });
+        versions.insert(name, of_host);
+    }
+    let image = states.values().max_by_key(|state| state.version()).and_then(|state| state.engines.as_ref());
+    let versions = json!({
+        "quorate": env!("CARGO_PKG_VERSION"), "engineImage": image.map(|image| &image.digest), "hosts": versions,
+    });
+    archive.add_json("versions.json", &versions);
+}
+
+fn absence(fleet: &Fleet, host: &HostName) -> Note {
+    fleet.absent.get(host).cloned().unwrap_or_else(|| Note::new("host-absent").with("host", host))
+}
+
+/// `window.bytes` is for one host. Without the cluster state or the host's own secret files, its logs are withheld.
+pub(super) async fn add_logs(
+    archive: &mut Archive<'_>,
+    cluster: &Cluster,
+    fleet: &Fleet,
+    inspections: &Inspections,
+    has_state: bool,
+    window: Window,
+) {
+    let (sources, mut reads) = (components::logs::sources(cluster), Vec::new());
+    for (host, inspection) in inspections {
+        let directory = format!("hosts/{host}/logs");
+        match fleet.links.get(host) {
+            None => archive.omit(&directory, Some(host), absence(fleet, host)),
+            Some(_) if inspection.is_err() && !has_state => {
+                archive.omit(&directory, Some(host), Note::new("support-logs-withheld"));
+            }
+            Some(link) => reads.push(read_logs(link, &sources, window)),
+        }
+    }
+    for (host, source, tail) in join_all(reads).await.into_iter().flatten() {
+        let path = format!("hosts/{host}/logs/{source}.log");
+        if tail.error.is_none() || !tail.entries.is_empty() {
+            archive.add_text(&path, &text(&tail.entries));
+        }
+        if tail.has_older {
+            archive.mark_truncated(&path);
+        }
+        tail.error.into_iter().for_each(|why| archive.omit(&path, Some(host), why));
+    }
+}
+
+/// Each source gets an equal share of the remaining bytes, so that a noisy one cannot displace the others.
+async fn read_logs<'a>(link: &'a Link, sources: &'a [LogSource], window: Window) -> Vec<(&'a HostName, &'a str, Tail)> {
+    let own: Vec<_> = sources.iter().filter_map(|source| Some((source, source.units.get(&link.host)?))).collect();
+    let (mut tails, mut remaining, mut lost) = (Vec::new(), window.bytes, None);
+    for (index, (source, units)) in own.iter().enumerate() {
+        let bytes = remaining / (own.len() - index);
+        let mut tail = match &lost {
+            None => tail::read(link, units.iter().cloned().collect(), Window { bytes, ..window }).await,
+            Some(_) => Tail { error: lost.clone(), ..Tail::default() },
+        };
+        let surplus = surplus(&tail.entries, bytes);
+        tail.entries.drain(..surplus);
+        tail.has_older |= surplus > 0;
+        remaining -= tail.entries.iter().map(LogEntry::size).sum::<usize>();
+        lost = tail.error.clone().filter(Note::is_disconnect);
+        tails.push((&link.host, source.name.as_str(), tail));
+    }
+    tails
+}
+
+/// How many of the oldest entries must be dropped for the rest to fit.
+fn surplus(entries: &[LogEntry], bytes: usize) -> usize {
+    let fitting = entries.iter().rev().scan(bytes, |left, entry| left.checked_sub(entry.size()).map(|it| *left = it));
+    entries.len() - fitting.count()
+}
+
+fn text(entries: &[LogEntry]) -> String {
+    let mut text = String::new();
+    for entry in entries {
+        let (second, millisecond) = (backup::written(entry.at_ms / 1000).replace(' ', "T"), entry.at_ms % 1000);
+        let pid = entry.pid.map_or_else(|| "-".to_owned(), |pid| pid.to_string());
+        for line in entry.message.lines() {
+            let _ = writeln!(text, "{second}.{millisecond:03}Z {}[{pid}]: {line}", entry.unit);
+        }
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_newest_entries_that_fit_are_kept_and_each_line_has_a_prefix() {
+        let entry =
+            LogEntry { at_ms: 1007, unit: "a.service".into(), pid: Some(7), priority: None, message: "x\ny".into() };
+        let (size, entries) = (entry.size(), vec![entry; 3]);
+        assert_eq!([0, size, 3 * size - 1, 3 * size].map(|bytes| surplus(&entries, bytes)), [3, 2, 1, 0]);
+        let prefix = "1970-01-01T00:00:01.007Z a.service[7]:";
+        assert_eq!(text(&entries[..1]), format!("{prefix} x\n{prefix} y\n"));
+    }
+}

@@ -1,0 +1,105 @@
+//! The support bundle: one archive with the cluster's status, history, configuration, versions and logs, without its secrets.
+//!
+//! Whatever cannot be collected is listed in the manifest and never fails the bundle, which is needed most when the
+//! cluster is down. All secrets are gathered first, because [`Archive`] redacts each file as it is added.
+
+mod archive;
+mod configuration;
+mod hosts;
+mod secrets;
+
+use std::path::PathBuf;
+
+use serde::Serialize;
+use wire::Note;
+
+use self::archive::Archive;
+pub use self::archive::{Manifest, Omission};
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::logs::tail::Window;
+use crate::preview::Level;
+use crate::session::Session;
+use crate::status::{LIMITS, PROBES};
+use crate::{config, history, logs};
+
+/// For the logs of all hosts together, before compression.
+const LOG_BYTES: usize = 128 << 20;
+const HISTORY_EVENTS: usize = 10_000;
+
+#[derive(Serialize)]
+struct DescribedEvent {
+    #[serde(flatten)]
+    event: history::Entry,
+    message: String,
+}
+
+#[derive(Clone, Debug)]
+pub struct BundleOptions {
+    /// Must not exist. The default is a name with the cluster and the time, in the working directory.
+    pub output: Option<PathBuf>,
+    pub since_ms: i64,
+    pub until_ms: Option<i64>,
+    /// The most log entries of each component on each host.
+    pub lines: usize,
+}
+
+#[derive(Debug, Serialize)]
+pub struct Bundle {
+    pub path: PathBuf,
+    pub bytes: u64,
+    #[serde(flatten)]
+    pub manifest: Manifest,
+}
+
+/// Collects and writes a bundle. `describe` supplies the text that accompanies each note in the bundle.
+pub async fn create(
+    session: &Session,
+    file: &ClusterFile,
+    options: &BundleOptions,
+    describe: &(dyn Fn(&Note) -> String + Sync),
+) -> Result<Bundle, Failure> {
+    logs::check_limits(Some(options.since_ms), options.until_ms, Some(options.lines))?;
+    let now_ms = runner::observe::now_ms();
+    let stamp = backup::written(now_ms / 1000).replace(['-', ':'], "").replace(' ', "T");
+    let name = format!("quorate-support-{}-{stamp}Z", file.cluster.name);
+    let path = options.output.clone().unwrap_or_else(|| format!("{name}.tar.gz").into());
+    archive::check_destination(&path)?;
+
+    let (applied, mut fleet) = session.find_applied(file, Required::AnyHost, LIMITS, false).await?;
+    let cluster = &applied.cluster;
+    session.report(Level::Progress, Note::new("support-collecting").with("hosts", fleet.links.len()));
+    let states = config::states(&mut fleet).await;
+    let revisions = config::collect(&mut fleet, &states).await;
+    let inspections = hosts::inspect(cluster, &fleet).await;
+    let stored = revisions.iter().flat_map(config::Revisions::all);
+    let texts: Vec<_> = stored.map(|revision| revision.file.as_str()).chain([file.text.as_str()]).collect();
+    let redactor = secrets::gather(session, [file, &applied], &texts, &states, &inspections);
+
+    let mut archive = Archive::new(name, cluster, now_ms, redactor, describe);
+    if states.is_empty() {
+        archive.omit("secrets", None, Note::new("support-no-state"));
+    }
+    configuration::add(&mut archive, file, revisions);
+    hosts::add_facts(&mut archive, cluster, &fleet, &states, &inspections);
+    let health = runner::status::status(cluster, &mut fleet, PROBES).await;
+    archive.add_json("status.json", &health.with_platform(runner::platform::checks(cluster, &mut fleet).await));
+    // Regardless of the start of the period: the cause of a failure is often older than its logs.
+    let filter = history::Filter { until_ms: options.until_ms, limit: Some(HISTORY_EVENTS), ..Default::default() };
+    let events = history::read(session, file, &filter).await.map(|report| report.content.events);
+    let described = |event: history::Entry| DescribedEvent { message: describe(&event.note), event };
+    archive.add_records("history.jsonl", events.map(|events| events.into_iter().map(described).collect()));
+    session.checkpoint()?;
+
+    let window = Window {
+        since_ms: Some(options.since_ms),
+        until_ms: options.until_ms,
+        lines: options.lines,
+        bytes: LOG_BYTES / fleet.links.len().max(1),
+    };
+    hosts::add_logs(&mut archive, cluster, &fleet, &inspections, !states.is_empty(), window).await;
+    session.checkpoint()?;
+    let (manifest, bytes) = archive.write(&path)?;
+    Ok(Bundle { path, bytes, manifest })
+}

@@ -1,0 +1,173 @@
+//! Finds secrets by their context, without knowing their values.
+
+use std::ops::Range;
+
+/// A name that contains one of these, ignoring case and punctuation, is that of a secret.
+const WORDS: [&str; 12] = [
+    "password",
+    "passwd",
+    "passphrase",
+    "secret",
+    "token",
+    "credential",
+    "apikey",
+    "accesskey",
+    "privatekey",
+    "keydata",
+    "authorization",
+    "cookie",
+];
+/// So is a name whose last part is one of these. They also occur inside harmless words.
+const LAST_PARTS: [&str; 6] = ["pass", "pwd", "auth", "requirepass", "masterauth", "salt"];
+/// Names of secrets in the query of a URL, such as a webhook's.
+const PARAMETERS: [&str; 4] = ["key", "sig", "sign", "signature"];
+/// A name that ends with one of these refers to the location of a secret.
+const LOCATIONS: [&str; 4] = ["file", "path", "dir", "from"];
+/// As in `using password: YES`.
+const HARMLESS: [&str; 6] = ["yes", "no", "true", "false", "null", "none"];
+/// The next word or quoted string is a secret. In lower case.
+const INTRODUCTIONS: [&str; 5] =
+    ["bearer ", "identified by password ", "identified by ", "password(", "age-secret-key-"];
+/// The lines of the largest RSA keys, with room for other log lines between them.
+const KEY_LINES: usize = 400;
+
+/// Whether a variable, option or field of this name probably holds a secret.
+pub fn is_sensitive_name(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let letters = name.replace(['_', '-', '.'], "");
+    let last = name.rsplit(['_', '-', '.']).next().unwrap_or_default();
+    let is_key = last == "key" && name != "key";
+    let sensitive = is_key || LAST_PARTS.contains(&last) || WORDS.iter().any(|word| letters.contains(word));
+    sensitive && !LOCATIONS.iter().any(|ending| letters.ends_with(ending))
+}
+
+/// The secrets in one line, except private keys.
+pub(super) fn find(line: &str) -> Vec<Range<usize>> {
+    let mut found = assignments(line);
+    found.extend(line.match_indices("://").filter_map(|(at, _)| userinfo(line, at + 3)));
+    let lower = line.to_ascii_lowercase();
+    for introduction in INTRODUCTIONS {
+        let starts = lower.match_indices(introduction).map(|(at, _)| at + introduction.len());
+        found.extend(starts.map(|start| value(line, start, char::is_whitespace)));
+    }
+    // JSON Web Tokens, such as those of Kubernetes service accounts.
+    let tokens = line.match_indices("eyJ").map(|(at, _)| until(line, at, |c| !is_name(c)));
+    found.extend(tokens.filter(|range| line[range.clone()].matches('.').count() >= 2));
+    for word in ["密码", "口令"] {
+        let rests = line.match_indices(word).map(|(at, _)| &line[at + word.len()..]);
+        let values = rests.filter_map(|rest| rest.strip_prefix([':', '：', '='])).map(str::trim_start);
+        found.extend(values.map(|rest| value(line, line.len() - rest.len(), char::is_whitespace)));
+    }
+    found
+}
+
+fn is_name(c: char) -> bool {
+    c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.')
+}
+
+fn until(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> {
+    start..line[start..].find(ends).map_or(line.len(), |length| start + length)
+}
+
+/// `name=value`, `name: value`, `"name":"value"` and `--name value`.
+fn assignments(line: &str) -> Vec<Range<usize>> {
+    let (mut found, mut at) = (Vec::new(), 0);
+    while let Some(skipped) = line[at..].find(is_name) {
+        let name = until(line, at + skipped, |c| !is_name(c));
+        at = name.end;
+        found.extend(assigned_value(line, name));
+    }
+    found
+}
+
+fn assigned_value(line: &str, range: Range<usize>) -> Option<Range<usize>> {
+    let (name, after) = (&line[range.clone()], &line[range.end..]);
+    let unquoted = after.trim_start_matches(['"', '\'', '\\']);
+    let separated = unquoted.trim_start();
+    let rest = match separated.strip_prefix("=>").or_else(|| separated.strip_prefix([':', '='])) {
+        Some(rest) => rest,
+        None if name.starts_with("--") && after.starts_with(' ') && !separated.starts_with("--") => after,
+        None => return None,
+    };
+    let in_query = line[..range.start].ends_with(['?', '&']);
+    if separated.starts_with("::") || !(is_sensitive_name(name) || (in_query && PARAMETERS.contains(&name))) {
+        return None;
+    }
+    let start = line.len() - rest.trim_start().len();
+    let first_word = &line[until(line, start, |c| c.is_whitespace() || ",)}".contains(c))];
+    if HARMLESS.iter().any(|word| first_word.eq_ignore_ascii_case(word)) {
+        return None;
+    }
+    let is_header = ["authorization", "cookie"].iter().any(|header| name.to_ascii_lowercase().ends_with(header));
+    Some(if in_query {
+        value(line, start, |c| c.is_whitespace() || "&\"".contains(c))
+    } else if unquoted.len() < after.len() && !line[start..].starts_with('[') {
+        value(line, start, |c| ",}".contains(c))
+    } else if !is_header && (after.starts_with('=') || name.starts_with("--")) {
+        value(line, start, char::is_whitespace)
+    } else {
+        // Headers, YAML and INI files allow spaces in an unquoted value.
+        value(line, start, |_| false)
+    })
+}
+
+/// The contents of the quoted string at `start`, or else the text up to the first character that `ends` it.
+fn value(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> {
+    let rest = &line[start..];
+    // Inside another string, the quotes are escaped.
+    let depth = rest.len() - rest.trim_start_matches('\\').len();
+    let Some(quote) = rest[depth..].chars().next().filter(|c| ['"', '\''].contains(c)) else {
+        return until(line, start, ends);
+    };
+    let start = start + depth + 1;
+    let closes = |at: &usize| {
+        let before = &line[start..*at];
+        (before.len() - before.trim_end_matches('\\').len()) % (2 * depth + 2) == depth
+    };
+    let end = line[start..].match_indices(quote).map(|(at, _)| start + at).find(closes);
+    start..end.map_or(line.len(), |end| end - depth)
+}
+
+/// The password in `scheme://user:password@host`, or the token in `scheme://token@host`.
+fn userinfo(line: &str, start: usize) -> Option<Range<usize>> {
+    let url = &line[until(line, start, |c| c.is_whitespace() || c == '"')];
+    let (credentials, host) = url.rsplit_once('@')?;
+    let (user, password) = credentials.split_once(':').unwrap_or((credentials, credentials));
+    let has_port = password.split_once('/').is_some_and(|(port, _)| port.parse::<u16>().is_ok());
+    let end = start + credentials.len();
+    (!user.contains('/') && !has_port && !host.starts_with("sha256:")).then(|| end - password.len()..end)
+}
+
+/// Finds private keys in consecutive lines, each of which may have a log prefix.
+#[derive(Default)]
+pub(super) struct KeyBlocks {
+    /// How many more lines may belong to a key.
+    remaining: usize,
+}
+
+impl KeyBlocks {
+    pub fn find(&mut self, line: &str) -> Option<Range<usize>> {
+        let marks_key = line.contains("PRIVATE KEY");
+        if let Some(start) = line.find("-----BEGIN").filter(|_| marks_key) {
+            let is_closed = line.rfind("-----END") > line.rfind("-----BEGIN");
+            self.remaining = if is_closed { 0 } else { KEY_LINES };
+            return Some(start..line.rfind("-----").filter(|_| is_closed).map_or(line.len(), |at| at + 5));
+        }
+        if marks_key && line.contains("-----END") {
+            self.remaining = 0;
+            return None;
+        }
+        let is_base64 = |c: char| c.is_ascii_alphanumeric() || "+/=".contains(c);
+        // The line may be the last field of a JSON log entry.
+        let content = line.trim_end_matches(|c| !is_base64(c));
+        let start = content.trim_end_matches(is_base64).len();
+        let word = &content[start..];
+        // An excerpt of a log can begin inside a key. PEM has lines of 64 characters, and OpenSSH of 70.
+        let is_full_line = [64, 70].contains(&word.len())
+            && word.contains(|c: char| c.is_ascii_uppercase())
+            && word.contains(|c: char| c.is_ascii_lowercase());
+        let is_inside = self.remaining > 0;
+        self.remaining = self.remaining.saturating_sub(1).max(usize::from(is_full_line));
+        (is_full_line || (is_inside && (word.len() >= 8 || word.ends_with('=')))).then_some(start..content.len())
+    }
+}
