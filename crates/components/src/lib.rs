@@ -89,7 +89,7 @@ pub use platform::{inspection, installers_login};
 pub use reach::export::Balancer;
 pub use reach::{Published, gateways_of};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
-pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit};
+pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
 pub use shared::addresses::HOSTS_FILE;
 pub use shared::credentials::{AGENT_ACCOUNT, agent_certificate};
 pub use shared::ids::{FENCE, LEFTOVERS, MOUNT, SERVICE, TIME, VIP, service_leaf};

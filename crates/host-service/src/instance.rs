@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use host_system::command;
 use host_system::probes::unit;
-use net::probes::{LIMIT, ProbeResult, http};
+use net::probes::{LIMIT, ProbeResult, http, session};
 use net::rpc;
 use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, beside, of_unit, spec_file};
 use wire::{AWAITED, Note, SEEN_DIR};
@@ -59,6 +59,8 @@ pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
             };
             return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", said));
         }
+        Check::Session { address, tls, exchange } => return session::passes(*address, tls.as_ref(), exchange),
+        Check::All(checks) => return checks.iter().try_for_each(|check| passes(check, of)),
         Check::Runs => of.map(unit::active),
     };
     seen.and_then(|seen| seen.note).map_or(Ok(()), Err)

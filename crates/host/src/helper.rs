@@ -265,6 +265,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         }
         Request::Bootstrap(ask) => Reply::Bootstrap(host_registry::answer(ask)?),
         Request::History(request) => history::answer(request)?.map_or(Reply::Noted, Reply::History),
+        Request::Upload(ask) => Reply::Upload(host_system::resources::upload::answer(store, ask)?),
         Request::Residue => Reply::Residue(faults::residue(store)?),
         Request::HangUp { token, address } => {
             lock::admit(store, token)?;
@@ -349,6 +350,10 @@ fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<Stri
     journal::append(store, &act.run, &act.step, Outcome::Intent)?;
     hold(act, Hold::BeforeAction);
     let outcome = apply_all(store, act, progress, changed).map_err(|error| blame_settings(act, error));
+    // After a lost lock, the staged files are those of the next run.
+    if act.resources.iter().any(|r| matches!(r, Resource::Upload(_))) && lock::admit(store, act.token).is_ok() {
+        host_system::resources::upload::discard_staged(store);
+    }
     hold(act, Hold::BeforeResult);
     let entry = match &outcome {
         Ok(()) => Outcome::Done,

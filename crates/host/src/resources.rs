@@ -12,6 +12,7 @@ use host_database::replication::piloted;
 use host_storage::glusterfs;
 use host_system::resources::{
     account, backup_credentials, block, certificate, command, container_image, file, kernel, package, program, unit,
+    upload,
 };
 use host_system::store::{Before, Store, hex};
 use host_system::validate::Candidate;
@@ -34,6 +35,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::File { path, content, owner, group, mode, .. } => file::observe(path, content, owner, group, *mode),
         Resource::ServerSettings { path, content, .. } => file::observe(path, content, "root", "root", 0o644),
         Resource::BackupCredentials { path, credentials } => backup_credentials::observe(path, credentials.as_ref()),
+        Resource::Upload(copy) => upload::observe(store, copy),
         Resource::Block { path, marker, content } => block::observe(path, marker, content),
         Resource::Openings { openings } => firewall::observe(store, openings),
         Resource::Sysctl { key, value } => kernel::observe(key, value),
@@ -101,8 +103,12 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
     Ok(std::thread::scope(|scope| {
         let looked_at = &looked_at;
         // To read a file is less work than to start a thread for it.
-        let quick =
-            |r: &Resource| matches!(r, Resource::File { .. } | Resource::Directory { .. } | Resource::Sysctl { .. });
+        let quick = |r: &Resource| {
+            matches!(
+                r,
+                Resource::File { .. } | Resource::Upload(_) | Resource::Directory { .. } | Resource::Sysctl { .. }
+            )
+        };
         let running: Vec<_> =
             resources.iter().map(|r| (r, (!quick(r)).then(|| scope.spawn(move || looked_at(r))))).collect();
         let seen = |(resource, thread): (&Resource, Option<std::thread::ScopedJoinHandle<'_, Difference>>)| {
@@ -199,6 +205,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::BackupCredentials { path, credentials } => {
             backup_credentials::apply(store, cluster, path, credentials.as_ref())
         }
+        Resource::Upload(copy) => upload::apply(store, cluster, copy),
         Resource::Block { path, marker, content } => block::apply(store, cluster, path, marker, content),
         Resource::Openings { openings } => firewall::apply(store, cluster, openings),
         Resource::Sysctl { key, value } => kernel::apply(store, cluster, key, value),

@@ -138,7 +138,8 @@ fn save(store: &Store, resources: &[Resource]) -> Result<BTreeMap<String, Checkp
         let outdated = store.debts()?.contains_key(name);
         let mut checkpoint =
             Checkpoint::load(store, name).unwrap_or(Checkpoint { invocation, outdated, ..Checkpoint::default() });
-        for resource in resources {
+        // Uploads can be too large for `/run`. They belong to services, which `rollback` restores.
+        for resource in resources.iter().filter(|resource| !matches!(resource, Resource::Upload(_))) {
             let paths = resource.files();
             let is_input = validators::of_unit(name).is_some_and(|it| paths.iter().any(|path| it.covers(path)));
             if !is_input && !resource.touches().iter().any(|touch| touch.unit == name) {

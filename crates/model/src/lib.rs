@@ -13,6 +13,7 @@ mod codes;
 mod database_tls;
 pub mod edit;
 mod endpoint;
+mod file_source;
 mod front;
 mod keys;
 mod kubernetes;
@@ -43,6 +44,7 @@ pub use charset::Charset;
 pub use check::is_database_name;
 pub use codes::CODES;
 pub use database_tls::DatabaseTls;
+pub use file_source::{FileSource, Listing, SourceContents, SourceEntry};
 pub use front::{Lvs, Scheduler, Tls};
 pub use keys::without_value;
 pub use kubernetes::{Kubernetes, NetworkPlugin};
@@ -54,14 +56,14 @@ pub use problem::{Code, Problem, Problems, Span};
 pub use registry::{Bootstrap, BootstrapDns, DnsServer};
 pub use schema::schema;
 pub use service::{
-    ACCOUNT_SECRET, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount, ServicePlace,
+    ACCOUNT_SECRET, BackendTls, BackendTrust, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount,
+    ServicePlace,
 };
 pub use storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
 pub use template::{Part, Template, Variable};
 pub use time::Time;
-pub use types::*;
-
 use typed::source::Source;
+pub use types::*;
 
 /// Largest cluster file that is read, in bytes.
 pub const MAX_BYTES: usize = yaml::MAX_BYTES;

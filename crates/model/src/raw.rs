@@ -20,24 +20,24 @@ mod time;
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
-use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor, value::MapAccessDeserializer};
-use serde::{Deserialize, Deserializer};
-
-use crate::types::{Firewall, Owner, Role, Through};
-use crate::yaml::{At, Written};
-
 pub(crate) use backup::*;
 pub(crate) use database::*;
 pub(crate) use engines::Engines;
-pub(crate) use forms::{Entries, OrText, Words};
+pub(crate) use forms::{Entries, FileEntry, FileValue, OrText, Words};
 pub(crate) use front::{Lvs, Tls};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;
 pub(crate) use registry::{Bootstrap, BootstrapDns};
-pub(crate) use service::{Health, Port, Route, Run, Service, Volume};
+use schemars::JsonSchema;
+use serde::de::value::MapAccessDeserializer;
+use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer};
+pub(crate) use service::{BackendTls, FileSource, Health, Port, Route, Run, Service, Volume};
 pub(crate) use storage::{ExternalStorage, Glusterfs, Mount, OwnExport, Storage};
 pub(crate) use time::Time;
+
+use crate::types::{Firewall, Owner, Role, Through};
+use crate::yaml::{At, Written};
 
 /// A Quorate cluster file.
 #[derive(Debug, Deserialize, JsonSchema)]

@@ -8,6 +8,7 @@ use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 
 use crate::capability::Capability;
+use crate::file_source::FileSource;
 use crate::template::{Template, Variable};
 use crate::types::{Cluster, HostName, SecretSource};
 
@@ -64,6 +65,9 @@ pub struct Run {
     pub env: BTreeMap<String, Template>,
     /// By their absolute paths, as the service sees them.
     pub files: BTreeMap<String, Template>,
+    /// The same for files and directories that are copied from the operator's machine.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub sources: BTreeMap<String, FileSource>,
     /// Its own secrets by their names; those without a source are generated.
     pub secrets: BTreeMap<String, Option<SecretSource>>,
     pub memory_mib: Option<u32>,
@@ -138,6 +142,11 @@ pub enum Health {
     Tcp {
         port: u16,
     },
+    /// The standard gRPC health service reports `service` as serving. The empty name stands for the whole server.
+    Grpc {
+        port: u16,
+        service: String,
+    },
     Command(Vec<String>),
     /// An NFS server answers a call.
     Nfs {
@@ -165,6 +174,29 @@ pub struct Route {
     pub max_body_mib: Option<u32>,
     /// A client's address decides on the server.
     pub sticky: bool,
+    /// `None`: the gateways connect to the service without TLS.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backend_tls: Option<BackendTls>,
+}
+
+/// TLS from the gateways to a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackendTls {
+    /// Sent as SNI, and required in the certificate. `None` only with [`BackendTrust::Any`].
+    pub server_name: Option<String>,
+    pub trust: BackendTrust,
+}
+
+/// Which certificates of a service are accepted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum BackendTrust {
+    /// Those of the CAs in the host's trust store.
+    System,
+    /// Those of these CAs, in PEM.
+    Ca(String),
+    /// Verification is disabled.
+    Any,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -175,19 +207,22 @@ pub enum Protocol {
     Http,
     /// HTTP and WebSocket with least-connections balancing.
     Websocket,
+    /// gRPC over HTTP/2 with least-connections balancing.
+    Grpc,
     /// TCP passthrough.
     Tcp,
 }
 
 impl Protocol {
     /// Every choice.
-    pub const ALL: [Self; 3] = [Self::Http, Self::Websocket, Self::Tcp];
+    pub const ALL: [Self; 4] = [Self::Http, Self::Websocket, Self::Grpc, Self::Tcp];
 
     /// The choice as it is written in the file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Http => "http",
             Self::Websocket => "websocket",
+            Self::Grpc => "grpc",
             Self::Tcp => "tcp",
         }
     }
@@ -217,6 +252,11 @@ impl Service {
         self.ports.iter().copied().chain(self.spare_port())
     }
 
+    /// The TLS settings for one of its ports, if a route says that it speaks TLS there.
+    pub fn tls_at(&self, port: u16) -> Option<&BackendTls> {
+        self.routes.iter().filter(|route| route.port == port).find_map(|route| route.backend_tls.as_ref())
+    }
+
     /// Whether it needs the shared storage.
     pub fn uses_storage(&self) -> bool {
         self.run.as_ref().is_some_and(|run| run.storage)
@@ -242,6 +282,11 @@ impl Run {
     /// `None`: it is no container.
     pub fn runtime(&self) -> Option<Runtime> {
         if let Program::Image { runtime, .. } = self.program { Some(runtime) } else { None }
+    }
+
+    /// The paths of all entries of `files`, as the service sees them.
+    pub fn file_paths(&self) -> impl Iterator<Item = &String> {
+        self.files.keys().chain(self.sources.keys())
     }
 
     pub fn templates(&self) -> impl Iterator<Item = &Template> {

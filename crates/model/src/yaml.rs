@@ -7,12 +7,11 @@ use std::borrow::Cow;
 
 use serde::de::DeserializeSeed;
 use serde::{Deserialize, Deserializer};
-use serde_saphyr::{Error, ExternalMessageSource, Location, Spanned, options::MergeKeyPolicy};
+use serde_saphyr::options::MergeKeyPolicy;
+use serde_saphyr::{Error, ExternalMessageSource, Location, Spanned};
 
-use crate::codes;
 use crate::problem::{Problem, Span};
-use crate::scanner;
-use crate::suggest;
+use crate::{codes, scanner, suggest};
 
 /// Largest file that is read, in bytes: a hundred hosts need about 20 KiB.
 pub(crate) const MAX_BYTES: usize = 8 * 1024 * 1024;
@@ -32,6 +31,14 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for At<T> {
         let Spanned { value, referenced, .. } = Spanned::<T>::deserialize(deserializer)?;
         Ok(Self { value, span: span(&referenced) })
     }
+}
+
+/// A value, and where it is defined. For an alias, that is not where it stands.
+pub(crate) fn with_definition<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<(At<T>, Span), D::Error> {
+    let Spanned { value, referenced, defined, .. } = Spanned::<T>::deserialize(deserializer)?;
+    Ok((At { value, span: span(&referenced) }, span(&defined)))
 }
 
 impl<T: schemars::JsonSchema> schemars::JsonSchema for At<T> {

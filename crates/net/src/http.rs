@@ -84,7 +84,7 @@ pub(crate) fn client_at(address: SocketAddr, config: Config) -> ureq::Agent {
 }
 
 #[derive(Debug)]
-struct Fixed(SocketAddr);
+pub(crate) struct Fixed(pub SocketAddr);
 
 impl Resolver for Fixed {
     fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {

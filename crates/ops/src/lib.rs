@@ -36,6 +36,7 @@ pub mod secrets;
 pub mod service;
 mod session;
 pub mod snapshot;
+pub mod sources;
 pub mod status;
 pub mod support;
 pub mod upgrade;

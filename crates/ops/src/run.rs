@@ -22,6 +22,7 @@ use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
 use crate::secrets::LocalSecrets;
 use crate::session::Session;
+use crate::sources::LocalSources;
 use crate::{backup, engines};
 
 /// The steps to include. The default is all of them.
@@ -287,8 +288,10 @@ pub(crate) async fn connect(
 ) -> Result<(ApplyOptions, Fleet), Failure> {
     let mut inputs = inputs(session, file, options, mode)?;
     let secrets = LocalSecrets::read(session, &file.cluster)?;
+    let sources = LocalSources::read(session, &file.path, &mut inputs.cluster)?;
     let mut fleet = session.connect(file).await?;
     inputs.passwords.extend(secrets.complete(&mut fleet).await?);
+    sources.complete(session, &mut inputs.cluster, &mut fleet).await?;
     Ok((inputs, fleet))
 }
 

@@ -146,6 +146,7 @@ fn collect<'r>(step: &mut Step, resources: impl Iterator<Item = &'r Resource>, h
         let (kind, changes) = match &observed.difference {
             Difference::None | Difference::Left(_) => continue,
             Difference::Missing => (ChangeKind::Create, vec![]),
+            Difference::Differs(_) if resource.removes_file() => (ChangeKind::Remove, vec![]),
             Difference::Differs(changes) => (ChangeKind::Change, changes.clone()),
             Difference::Unknown(why) => (
                 ChangeKind::Change,

@@ -128,6 +128,13 @@ calls! {
     pub image_put(digest: String, checksum: String, size: u64, at: u64, ahead: bool, data: Vec<u8>):
         Engines { digest, checksum, size, at, ahead, data } => Engines { bytes, whole } -> Received = (bytes, whole);
 
+    pub upload_begin(token: u64, files: Vec<(PathBuf, Digest)>): Upload[wire::upload::Ask::Begin { token, files }]
+        => Upload(wire::upload::Told::Lacking(digests)) -> Vec<Digest> = digests;
+    pub upload_put(token: u64, digest: Digest, size: u64, at: u64, data: String):
+        Upload[wire::upload::Ask::Put { token, digest, size, at, data }] => Upload(wire::upload::Told::Staged);
+    pub upload_read(path: PathBuf, at: u64): Upload[wire::upload::Ask::Read { path, at }]
+        => Upload(wire::upload::Told::Chunk(data)) -> String = data;
+
     pub registry_state(): Bootstrap[Ask::Look]
         => Bootstrap(Told::Holding { generation, newest, uploaded, misses_uploads })
         -> RegistryState = RegistryState { generation: generation.map(|it| *it), newest, uploaded, misses_uploads };

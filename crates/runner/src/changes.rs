@@ -38,6 +38,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::Residue
         | Request::Ping
         | Request::Snapshot(_)
+        | Request::Upload(_)
         | Request::EnginesHeld { .. }
         | Request::EnginesExport { .. }
         | Request::Engines { ahead: true, .. }

@@ -24,7 +24,7 @@ use crate::link::Link;
 use crate::lock::Renewer;
 use crate::secrets::{self, Identities};
 use crate::transfers::{self, Reporter};
-use crate::{call, validate};
+use crate::{call, uploads, validate};
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
 const GUARD_PATIENCE: Duration = Duration::from_secs(45);
@@ -227,6 +227,12 @@ async fn after_needs(
     }
     if let Some(note) = &step.blocked {
         return StepOutcome::Blocked(note.clone());
+    }
+    // Before the guard, whose answer would be stale after a long transfer.
+    match run.stop.run_until_cancelled(uploads::stage(run, step)).await {
+        Some(Ok(())) => {}
+        Some(Err(note)) => return StepOutcome::Failed(note),
+        None => return StepOutcome::Blocked(Note::new(code::RUN_STOPPED)),
     }
     // One disturbance at a time in the whole cluster: the guard's answer holds only while nothing else goes down.
     let _turn = if step.disturbs { Some(turn.lock().await) } else { None };

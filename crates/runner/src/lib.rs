@@ -45,6 +45,7 @@ pub mod state;
 pub mod status;
 pub mod targets;
 pub mod transfers;
+mod uploads;
 pub mod validate;
 
 pub use admit::keeps_out;

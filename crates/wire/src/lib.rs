@@ -34,6 +34,7 @@ pub mod state;
 pub mod storage;
 pub mod text;
 pub mod transfer;
+pub mod upload;
 pub mod watchdog;
 
 pub use backup::{BackupReply, BackupRequest};

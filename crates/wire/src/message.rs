@@ -137,6 +137,8 @@ pub enum Request {
     },
     /// What the bootstrap pair has, and is to have.
     Bootstrap(crate::registry::Ask),
+    /// Transfer a service's files before the step that installs them.
+    Upload(crate::upload::Ask),
     /// Who is in maintenance from now on, and which of the hosts this is.
     Maintenance {
         me: String,
@@ -227,6 +229,7 @@ pub enum Reply {
     /// In Base64; empty at the end of the archive.
     EnginesChunk(String),
     Bootstrap(crate::registry::Told),
+    Upload(crate::upload::Told),
     /// `None`: there is no such table.
     Rows(Option<crate::database::external::Rows>),
     History(HistoryReply),

@@ -13,6 +13,7 @@ use crate::database::external::ExternalServer;
 use crate::firewall::Opening;
 use crate::kubernetes::Work;
 use crate::storage::Growth;
+use crate::upload::{Entry, Upload};
 
 /// One piece of a host's desired state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -94,6 +95,8 @@ pub enum Resource {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<Secret>,
     },
+    /// A file or directory from the operator's machine.
+    Upload(Upload),
     /// What a host that makes backups must know and nobody else may read, as JSON
     /// ([`crate::backup::Credentials`]); root only.
     BackupCredentials {
@@ -409,6 +412,8 @@ impl Resource {
             Self::Directory { path, .. } => format!("directory:{}", path.display()),
             Self::File { path, .. } | Self::ServerSettings { path, .. } => format!("file:{}", path.display()),
             Self::BackupCredentials { path, .. } => format!("file:{}", path.display()),
+            Self::Upload(Upload { path, entry: Entry::Directory, .. }) => format!("directory:{}", path.display()),
+            Self::Upload(Upload { path, .. }) => format!("file:{}", path.display()),
             Self::Block { path, marker, .. } => format!("block:{}:{marker}", path.display()),
             Self::Sysctl { key, .. } => format!("sysctl:{key}"),
             Self::Certificate(c) => format!("certificate:{}", c.dir.join(&c.name).display()),
@@ -452,9 +457,15 @@ impl Resource {
             Self::File { path, .. } | Self::ServerSettings { path, .. } | Self::SecretFile { path, .. } => {
                 vec![path.clone()]
             }
+            Self::Upload(upload) if upload.entry != Entry::Directory => vec![upload.path.clone()],
             Self::Certificate(certificate) => certificate.paths().into(),
             _ => vec![],
         }
+    }
+
+    /// Whether it asks for a file to be absent.
+    pub fn removes_file(&self) -> bool {
+        matches!(self, Self::Upload(Upload { entry: Entry::Removed, .. }))
     }
 
     /// The unit that it keeps running.
@@ -471,6 +482,7 @@ impl Resource {
             Self::File { touches, .. }
             | Self::ServerSettings { touches, .. }
             | Self::SecretFile { touches, .. }
+            | Self::Upload(Upload { touches, .. })
             | Self::Package { touches, .. }
             | Self::ServiceUser { touches, .. }
             | Self::Program { touches } => touches,

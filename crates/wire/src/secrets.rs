@@ -8,6 +8,7 @@ use crate::kubernetes::Work;
 use crate::probe::{Probe, ProbeKind};
 use crate::resource::{Certificate, Resource, SqlAuth};
 use crate::storage::{Growth, NewBrick};
+use crate::upload::Upload;
 
 impl Resource {
     /// Whether a secret is in it, as on the way to a host.
@@ -75,6 +76,7 @@ impl Resource {
             | Self::Directory { path: _, owner: _, group: _, mode: _ }
             | Self::File { path: _, content: _, owner: _, group: _, mode: _, touches: _, later: _ }
             | Self::ServerSettings { path: _, content: _, touches: _ }
+            | Self::Upload(Upload { path: _, entry: _, touches: _ })
             | Self::Block { path: _, marker: _, content: _ }
             | Self::Sysctl { key: _, value: _ }
             | Self::Program { touches: _ }

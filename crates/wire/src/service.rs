@@ -80,6 +80,46 @@ pub enum Check {
     Command(Vec<String>),
     /// The unit is active.
     Runs,
+    /// An exchange over TLS or HTTP/2, as the gateways have it with the server.
+    Session {
+        address: SocketAddr,
+        tls: Option<Tls>,
+        exchange: Exchange,
+    },
+    /// Each of these passes.
+    All(Vec<Check>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Exchange {
+    /// Nothing after the TLS handshake.
+    Handshake,
+    /// As [`Check::Http`].
+    Http { path: String, host: Option<String> },
+    /// The server acknowledges an HTTP/2 ping.
+    Ping,
+    /// `grpc.health.v1.Health/Check` reports `service` as serving.
+    Grpc { service: String, host: Option<String> },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Tls {
+    /// For SNI and for verification.
+    pub server_name: Option<String>,
+    pub trust: Trust,
+}
+
+/// Which certificates are accepted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Trust {
+    /// Those of the CAs in the host's bundle.
+    System,
+    /// Those of these CAs, in PEM.
+    Ca(String),
+    Any,
 }
 
 /// Of a file that holds several secrets.

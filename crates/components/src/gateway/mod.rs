@@ -1,5 +1,6 @@
 //! The gateways, where clients come in: a [`proxy`] in front of the services, or a [`page`] while nothing is published.
 
+mod backend_tls;
 pub(crate) mod certificates;
 pub(crate) mod page;
 pub(crate) mod placement;
@@ -7,12 +8,12 @@ pub(crate) mod proxy;
 mod real_server;
 
 use model::{Cluster, EndpointKind, Host};
+use placement::{hosts, left_to_platform};
 use wire::{Fault, Note, Probe, ProbeKind, Resource};
 
 use crate::component::*;
 use crate::shared::ids::{self, GATEWAY as ID};
 use crate::shared::{Catalog, probe, services, units};
-use placement::{hosts, left_to_platform};
 
 pub struct Gateway(pub Catalog);
 declare_component!(Gateway, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);

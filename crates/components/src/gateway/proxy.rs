@@ -10,7 +10,7 @@ use model::{Cluster, Endpoint, EndpointKind, Host, Protocol, Route, Service};
 use wire::{AGENT_PORT, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::certificates::{self, DIRECTORY};
-use super::placement;
+use super::{backend_tls, placement};
 use crate::component::At;
 use crate::shared::credentials::AGENT_ACCOUNT;
 use crate::shared::ids::GATEWAY as ID;
@@ -20,6 +20,11 @@ use crate::shared::{directory, plain_file, probe, render};
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
 /// Names cluster and host. No service would want it.
 pub const HEALTH: &str = "/.quorate/healthz";
+
+/// gRPC's content types, without gRPC-Web, which is ordinary HTTP.
+const IS_GRPC: &str = " { req.hdr(content-type) -i -m reg ^application/grpc([+;]|$) }";
+/// Ends the name of the backend that only checks the TLS of another one's servers.
+const TLS_CHECK: &str = ".tls";
 
 /// The ports at the host's own address, each with the endpoint that answers there: the first that has no other address,
 /// or else the first.
@@ -82,7 +87,7 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
 /// Whether a gateway's report names the backend of a service's route, counted from 1, among those without a server.
 pub(crate) fn lacks_servers(report: &wire::ProbeReport, service: &Service, route: usize) -> bool {
     let mut empty = report.readings.get(wire::EMPTY).into_iter().flat_map(|backends| backends.split(' '));
-    empty.any(|backend| backend == backend_name(service, route))
+    empty.any(|backend| backend.strip_suffix(TLS_CHECK).unwrap_or(backend) == backend_name(service, route))
 }
 
 fn backend_name(service: &Service, route: usize) -> String {
@@ -96,25 +101,26 @@ fn routes<'c>(cluster: &'c Cluster, endpoint: &Endpoint, port: u16) -> Vec<(Stri
     all.filter(|(_, _, route)| route.endpoint == endpoint.name && route.at.contains(&port)).collect()
 }
 
-/// Which backend a request goes to: a name before a pattern before any, then the longest path.
+/// Which backend a request goes to: gRPC first, which no HTTP route can serve, then a name before a pattern before
+/// any, then the longest path.
 fn choices(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
     let mut choices = Vec::new();
     for (backend, _, route) in routes {
-        let any = [String::new()];
+        let (any, grpc) = ([String::new()], route.protocol == Protocol::Grpc);
         for name in if route.hosts.is_empty() { &any[..] } else { &route.hosts } {
             let host = match name.strip_prefix('*') {
                 _ if name.is_empty() => String::new(),
                 Some(end) => format!(" {{ var(txn.host) -m end {end} }}"),
                 None => format!(" {{ var(txn.host) -m str {name} }}"),
             };
-            let path = &route.path;
+            let (host, path) = (if grpc { host + IS_GRPC } else { host }, &route.path);
             let when = match path.as_str() {
                 "" => host,
                 _ => format!("{host} {{ path {path} }} ||{host} {{ path_beg {path}/ }}"),
             };
             let when = if when.is_empty() { when } else { format!(" if{when}") };
             choices.push((
-                (name.starts_with('*') || name.is_empty(), Reverse(name.len()), Reverse(path.len())),
+                (!grpc, name.starts_with('*') || name.is_empty(), Reverse(name.len()), Reverse(path.len())),
                 backend,
                 when,
             ));
@@ -150,8 +156,9 @@ fn server_id(name: &str, taken: &mut BTreeSet<u32>) -> u32 {
     (0..IDS).map(|further| (fnv % IDS + further) % IDS + 1).find(|id| taken.insert(*id)).unwrap_or(1)
 }
 
-fn backend(cluster: &Cluster, name: &str, service: &Service, route: &Route) -> Value {
-    let mut ids = BTreeSet::new();
+fn backend(at: At<'_>, name: &str, service: &Service, route: &Route) -> Value {
+    let (cluster, mut ids) = (at.cluster, BTreeSet::new());
+    let tls = route.backend_tls.as_ref().map(|tls| backend_tls::options(at, name, tls));
     let server = |host: &Host| {
         let at = |port| SocketAddr::new(host.address, port).to_string();
         let id = server_id(host.name.as_str(), &mut ids);
@@ -161,10 +168,11 @@ fn backend(cluster: &Cluster, name: &str, service: &Service, route: &Route) -> V
     let balance = match route.protocol {
         _ if route.sticky => "source",
         Protocol::Http => "roundrobin",
-        Protocol::Websocket | Protocol::Tcp => "leastconn",
+        Protocol::Websocket | Protocol::Grpc | Protocol::Tcp => "leastconn",
     };
     context! {
         name, service => service.name.as_str(), servers, balance, tcp => route.protocol == Protocol::Tcp,
+        grpc => route.protocol == Protocol::Grpc, tls, tls_check => TLS_CHECK,
         timeout => route.timeout_s, most => route.max_body_mib.map(|mib| u64::from(mib) << 20),
     }
 }
@@ -174,12 +182,16 @@ pub fn configuration() -> String {
 }
 
 pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
-    let (mut frontends, mut backends) = (Vec::new(), BTreeMap::new());
+    let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
+    let (mut frontends, mut backends, mut ca_files) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
     for endpoint in placement::endpoints(at.cluster, at.host).filter(|endpoint| !endpoint.former) {
         for port in &endpoint.ports {
             frontends.push(frontend(at, endpoint, *port));
             for (name, service, route) in routes(at.cluster, endpoint, *port) {
-                backends.insert(name.clone(), backend(at.cluster, &name, service, route));
+                backends.insert(name.clone(), backend(at, &name, service, route));
+                let tls = route.backend_tls.as_ref();
+                let ca_file = tls.and_then(|tls| backend_tls::ca_file(&name, tls, &touch(UnitEffect::Reload)));
+                ca_files.extend(ca_file.map(|file| (name, file)));
             }
         }
     }
@@ -191,7 +203,6 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
             socket => SOCKET, group => AGENT_ACCOUNT, agent_port => AGENT_PORT, health => HEALTH,
         },
     );
-    let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
     let path = configuration();
     let unit = render(include_str!("quorate-gateway.service.j2"), context! { configuration => path.as_str() });
     let mut resources = vec![
@@ -200,6 +211,7 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
         directory(DIRECTORY, "root", "root", 0o755),
     ];
     resources.extend(certificates::desired(at, &touch(UnitEffect::Reload)));
+    resources.extend(ca_files.into_values());
     resources.push(plain_file(&path, content, vec![touch(UnitEffect::Reload)]));
     resources.push(plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch(UnitEffect::Restart)]));
     resources

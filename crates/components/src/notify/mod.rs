@@ -73,12 +73,13 @@ pub fn redacted(cluster: &Cluster) -> Cluster {
     }
     for service in &mut cluster.services {
         service.account = None;
+        service.routes.iter_mut().for_each(|route| route.backend_tls = None);
         // A placeholder preserves the dependency on the database.
         let database = service.uses_database().then(|| Template(vec![Part::Variable(Variable::DatabaseHost)]));
         service.run.take_if(|run| !run.once && !run.storage && database.is_none());
         if let Some(run) = &mut service.run {
             run.program = model::Program::Command(database.into_iter().collect());
-            (run.packages, run.env, run.files, run.secrets) = Default::default();
+            (run.packages, run.env, run.files, run.sources, run.secrets) = Default::default();
             (run.uid, run.entrypoint) = (None, None);
             (run.memory_mib, run.user, run.time_zone, run.start_s, run.drain_s) = Default::default();
         }

@@ -7,7 +7,7 @@ use model::{Cluster, HostName, Service};
 use wire::service::{ACCOUNT, AccountId};
 use wire::{Facts, Note, Resource, Touch, UnitEffect};
 
-use super::server;
+use super::paths;
 use crate::component::agreement::{differences, differing_readings, most_common};
 use crate::component::{Agreement, ClusterFacts, Reports};
 use crate::shared::ids::{self, SERVICE as ID, service_leaf as leaf};
@@ -36,7 +36,7 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
     let mut reserved: BTreeSet<u32> = runs().filter_map(|(_, run)| run.uid).collect();
     for (service, run) in runs() {
         let hosts: Vec<_> = service.hosts().iter().filter_map(|host| view.facts.get_key_value(host)).collect();
-        let Some(name) = server::account(service, run) else {
+        let Some(name) = paths::account(service, run) else {
             agreement.warnings.extend(foreign_account(service, &hosts));
             continue;
         };
@@ -88,7 +88,7 @@ fn foreign_account(service: &Service, hosts: &[(&HostName, &Facts)]) -> Option<N
 
 pub(super) fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let of = |service: &Service| {
-        let name = server::account(service, service.run.as_ref()?)?;
+        let name = paths::account(service, service.run.as_ref()?)?;
         let free = candidates(&name).next()?;
         Some(mismatch(service, differing_readings(reports, &leaf(&service.name), ACCOUNT)?, free))
     };

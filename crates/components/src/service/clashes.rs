@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Cluster, Host};
 use wire::{Facts, Fault, Note, Resource};
 
-use super::paths;
+use super::{paths, uploads};
 use crate::component::{At, Port};
 use crate::platform::rancher;
 use crate::shared::Catalog;
@@ -54,7 +54,8 @@ pub(super) fn on(catalog: Catalog, at: At<'_>) -> Option<Note> {
         let files = service
             .run
             .iter()
-            .flat_map(|run| run.files.keys().map(move |path| paths::on_host(&service.name, run, path)));
+            .flat_map(|run| run.files.keys().map(move |path| paths::on_host(&service.name, run, path)))
+            .chain(uploads::paths(at.facts, service));
         let ports = service.all_ports().map(|port| format!("tcp/{port}"));
         let mut wanted = ports.chain(services::unit(service)).chain(files.map(|path| path.display().to_string()));
         wanted.find_map(|what| {

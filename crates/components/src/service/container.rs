@@ -66,6 +66,6 @@ pub(super) fn command(name: &str, run: &Run, runtime: Runtime, volumes: &[String
     words.extend(run.entrypoint.iter().map(|program| format!("--entrypoint={program}")));
     words.extend(run.user.iter().map(|user| format!("--user={user}")));
     words.extend(volumes.iter().map(|volume| format!("--volume={volume}")));
-    words.extend(run.files.keys().map(|path| format!("--volume={}:{path}:ro", on_host(name, run, path).display())));
+    words.extend(run.file_paths().map(|path| format!("--volume={}:{path}:ro", on_host(name, run, path).display())));
     words
 }

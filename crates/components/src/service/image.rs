@@ -12,11 +12,8 @@ use super::server;
 use super::values::Values;
 use crate::component::{At, Package};
 use crate::shared::services::checked;
-use crate::shared::{files, images};
+use crate::shared::{credentials, files, images};
 use crate::storage::ganesha;
-
-/// Where a host that has no CA bundle yet most likely gets one.
-const DEFAULT_CA_BUNDLE: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 /// The packages of a service that an image can bring. A package's own unit needs the package's scripts.
 fn of(service: &Service) -> &[String] {
@@ -66,7 +63,7 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image, packages: &[Pac
     let usr = root.join("usr");
     // Not every host has those at the top as links into `/usr`.
     let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", usr.display());
-    let authorities = at.facts.links.ca_bundle.as_deref().unwrap_or(Path::new(DEFAULT_CA_BUNDLE)).display();
+    let authorities = credentials::ca_bundle(at).display();
     let settings =
         format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
     for unit in std::iter::once(of).chain(of.beside()).filter_map(server::unit_of) {

@@ -4,15 +4,19 @@
 mod accounts;
 pub(crate) mod clashes;
 mod container;
+mod health;
 pub(crate) mod image;
 mod paths;
 mod prerequisites;
 mod server;
+pub mod uploads;
 pub(crate) mod values;
 
 use std::collections::BTreeSet;
 
+pub use image::own_packages;
 use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace};
+use values::Values;
 use wire::database::time_zone::{ZONEINFO, needs_file};
 use wire::engines::Image;
 use wire::query::{self, Query};
@@ -28,9 +32,6 @@ use crate::shared::services::{self, checked};
 use crate::shared::{Catalog, cgroups, directory};
 use crate::singleton::keeper;
 use crate::storage::ganesha;
-use values::Values;
-
-pub use image::own_packages;
 
 pub struct Services(pub Catalog);
 declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
@@ -89,6 +90,7 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
             }
         }
     }
+    uploads::keep_moved(&mut resources);
     if checked(cluster, host).any(Service::is_export) {
         resources.push(Resource::Unit { name: ganesha::UNIT.to_owned(), enabled: false, active: false });
     }
@@ -137,7 +139,10 @@ impl Component for Services {
             let spec = FactQuery::File(spec_file(&service.name));
             match &service.run {
                 Some(run) => {
+                    let of = Values::new(cluster, host, service);
+                    let servers = std::iter::once(of).chain(of.beside());
                     let own = std::iter::once(spec)
+                        .chain(servers.map(|of| uploads::index_query(&of.name()).into()))
                         .chain(keeper::queries(service))
                         .chain(service.is_export().then(|| ganesha::installed().into()));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
@@ -146,7 +151,7 @@ impl Component for Services {
                     let of = Values::new(cluster, host, service);
                     vec![FactQuery::ServiceCheck {
                         name: service.name.clone(),
-                        check: server::check(of),
+                        check: health::check(of),
                         published: server::published(of),
                     }]
                 }
@@ -178,6 +183,7 @@ impl Component for Services {
             .filter_map(spec)
             .flat_map(|spec| spec.files)
             .map(|path| format!("file:{}", path.display()))
+            .chain(uploads::directories_in_use(facts))
             .collect()
     }
 
@@ -238,6 +244,7 @@ impl Membership for Services {
             let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
             let obstacle = |at| {
                 clashes::on(self.0, at)
+                    .or_else(|| runs().find_map(|s| uploads::unavailable(at, s)))
                     .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::found_running(at, s))))
             };
             match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {

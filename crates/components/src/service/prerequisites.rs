@@ -28,7 +28,8 @@ fn programs<'s>(cluster: &Cluster, host: &Host, service: &'s Service) -> (Vec<St
     let health = if let Some(Health::Command(words)) = &service.health { words.first().cloned() } else { None };
     let is_deployed = |path: &String| {
         let mut mounts = cluster.storage.iter().flat_map(Storage::mounts);
-        run.files.contains_key(path) || mounts.any(|mount| Path::new(path).starts_with(&mount.path))
+        run.file_paths().any(|file| Path::new(path).starts_with(file))
+            || mounts.any(|mount| Path::new(path).starts_with(&mount.path))
     };
     (command.into_iter().chain(health).filter(|path| path.starts_with('/') && !is_deployed(path)).collect(), unit)
 }

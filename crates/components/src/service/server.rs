@@ -4,13 +4,13 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use minijinja::context;
-use model::{Health, Program, Run, Runtime, Service};
-use wire::service::{Check, DIRECTORY, Escape, Piece, RUNTIME, Spec, spec_file};
+use model::{Program, Run, Runtime, Service};
+use wire::service::{DIRECTORY, Escape, Piece, RUNTIME, Spec, spec_file};
 use wire::{Resource, Touch, UnitEffect};
 
-use super::container;
-use super::paths::{environment_files, on_host};
+use super::paths::{account, environment_files, on_host, readers};
 use super::values::{self, Values};
+use super::{container, health, uploads};
 use crate::component::At;
 use crate::shared::{agent_config, directory, plain_file, render, services, units};
 use crate::singleton::keeper;
@@ -23,21 +23,6 @@ pub(super) fn unit_of(of: Values<'_>) -> Option<String> {
     if of.is_beside() { Some(wire::service::unit(&of.name())) } else { services::unit(of.service) }
 }
 
-pub(super) fn check(of: Values<'_>) -> Check {
-    let address = |port: &u16| SocketAddr::new(of.host.address, of.port(*port));
-    match &of.service.health {
-        Some(Health::Http { port, path }) => {
-            let mut names = of.service.routes.iter().flat_map(|route| &route.hosts);
-            let host = names.find(|name| !name.starts_with('*')).cloned();
-            Check::Http { address: address(port), path: path.clone(), host }
-        }
-        Some(Health::Tcp { port }) => Check::Tcp(address(port)),
-        Some(Health::Nfs { port }) => Check::Nfs(address(port)),
-        Some(Health::Command(run)) => Check::Command(run.clone()),
-        Some(Health::Runs) | None => Check::Runs,
-    }
-}
-
 pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
     let ports: std::collections::BTreeSet<_> = of.service.routes.iter().map(|route| of.port(route.port)).collect();
     ports.into_iter().map(|port| SocketAddr::new(of.host.address, port)).collect()
@@ -48,21 +33,21 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     let restart: Vec<_> =
         services::enabled(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
     let mut resources = of.service.run.as_ref().map(|run| prerequisites(at, of.service, run)).unwrap_or_default();
-    resources.extend(server(of, &restart));
+    resources.extend(server(at, of, &restart));
     if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(services::unit(of.service)) {
         resources.push(keeper::unit(of.service, run, &unit, &restart));
     }
     // It is restarted for each replacement, so its files touch nothing that runs.
-    resources.extend(of.beside().into_iter().flat_map(|beside| server(beside, &[])));
+    resources.extend(of.beside().into_iter().flat_map(|beside| server(at, beside, &[])));
     resources
 }
 
-fn server(of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
+fn server(at: At<'_>, of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
     let (service, name) = (of.service, &of.name());
     let files = service.run.iter().flat_map(|run| run.files.keys().map(move |path| on_host(name, run, path)));
     let spec = Spec {
         unit: unit_of(of),
-        check: check(of),
+        check: health::check(of),
         published: published(of),
         start_s: service.run.as_ref().map_or(0, |run| run.start_s),
         database: values::database(of.cluster).filter(|_| service.uses_database()).as_ref().map(values::authority),
@@ -73,6 +58,9 @@ fn server(of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
     let mut resources = Vec::new();
     if let (Some(run), Some(unit)) = (&service.run, &spec.unit) {
         resources.push(directory(&format!("{DIRECTORY}/{name}"), "root", "root", 0o700));
+        if has_own_files(of, run) {
+            resources.extend(uploads::desired(at.facts, service, run, name, restart));
+        }
         resources.extend(self::files(of, run, restart));
         if let Program::Export { clients } = &run.program {
             resources.extend(ganesha::files(of.cluster, of.host, service, clients, restart));
@@ -81,11 +69,6 @@ fn server(of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
     }
     resources.push(plain_file(&spec_file(name).to_string_lossy(), agent_config::text(&spec), restart.to_vec()));
     resources
-}
-
-/// The account of a command that names none.
-pub(super) fn account(service: &Service, run: &Run) -> Option<String> {
-    (matches!(run.program, Program::Command(_)) && run.user.is_none()).then(|| wire::service::account(&service.name))
 }
 
 fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
@@ -98,6 +81,11 @@ fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
     resources.extend(service.is_export().then(|| ganesha::package(at)).flatten());
     resources.extend(account(service, run).map(|name| Resource::User { name }));
     resources
+}
+
+/// Outside of containers, both versions read the same files.
+fn has_own_files(of: Values<'_>, run: &Run) -> bool {
+    run.runtime().is_some() || !of.is_beside()
 }
 
 /// Its own files count as secret: what a host has there may hold secrets, although what is wanted does not.
@@ -134,15 +122,9 @@ fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
     let [shown, hidden] = environment_files(&of.name());
     let mut resources =
         vec![plain_file(&shown, plain, restart.to_vec()), file(hidden.into(), ("root", "root", 0o600), secrets)];
-    let account = account(of.service, run);
-    // Outside of containers, both versions read the same files.
-    for (path, text) in run.files.iter().filter(|_| container || !of.is_beside()) {
-        let readers = match (&account, &run.user) {
-            _ if container || !text.variables().any(model::Variable::is_secret) => ("root", "root", 0o644),
-            (Some(group), _) => ("root", group.as_str(), 0o640),
-            (None, user) => (user.as_deref().unwrap_or("root"), "root", 0o600),
-        };
-        resources.push(file(on_host(&of.name(), run, path), readers, of.pieces(text, Escape::None)));
+    for (path, text) in run.files.iter().filter(|_| has_own_files(of, run)) {
+        let (owner, group, mode) = readers(of.service, run, text.variables().any(model::Variable::is_secret));
+        resources.push(file(on_host(&of.name(), run, path), (&owner, &group, mode), of.pieces(text, Escape::None)));
     }
     resources
 }

@@ -1,7 +1,7 @@
 //! Host certificates, and the agent's account and certificate.
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use model::Cluster;
 use wire::Touch;
@@ -66,4 +66,9 @@ pub fn subjects(at: At<'_>) -> Vec<String> {
     ];
     subjects.extend(at.host.external_address.map(|a| a.to_string()));
     subjects
+}
+
+/// The host's trust store, or where a host that has none yet most likely gets one.
+pub(crate) fn ca_bundle(at: At<'_>) -> &Path {
+    at.facts.links.ca_bundle.as_deref().unwrap_or(Path::new("/etc/ssl/certs/ca-certificates.crt"))
 }

@@ -241,12 +241,16 @@ pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)
         let below = path.strip_prefix(&route.path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?']));
         let host = route.hosts.first().map_or_else(|| cluster.name.clone(), |host| host.replace('*', "drill"));
         let address = SocketAddr::new(address_of(cluster, &route.endpoint)?, *at);
-        let taken = own(service) && below && route.port == *port && route.protocol != Protocol::Tcp;
+        let taken = own(service)
+            && below
+            && route.port == *port
+            && matches!(route.protocol, Protocol::Http | Protocol::Websocket);
         taken.then(|| Ingress { address, host, path: path.clone(), expected: String::new() })
     };
     let at_vip = |(service, vip): (&'c Service, IpAddr)| {
         let Some(Health::Http { port, path }) = service.health.as_ref().filter(|_| own(service)) else { return None };
-        let address = SocketAddr::new(vip, *port);
+        // No gateway is in between to speak TLS with it.
+        let address = service.tls_at(*port).is_none().then(|| SocketAddr::new(vip, *port))?;
         Some((service, Ingress { address, host: cluster.name.clone(), path: path.clone(), expected: String::new() }))
     };
     let routed = cluster.routes().find_map(|(service, route)| Some((service, page(service, route)?)));

@@ -105,7 +105,7 @@ pub(crate) fn observe_attributes(path: &Path, owner: &str, mode: u32) -> Result<
     Ok(differs(attributes(&metadata, owner, &group, mode)))
 }
 
-fn metadata(path: &Path) -> Result<Option<fs::Metadata>, Error> {
+pub(super) fn metadata(path: &Path) -> Result<Option<fs::Metadata>, Error> {
     match fs::metadata(path) {
         Ok(metadata) => Ok(Some(metadata)),
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(None),
@@ -113,7 +113,7 @@ fn metadata(path: &Path) -> Result<Option<fs::Metadata>, Error> {
     }
 }
 
-fn attributes(metadata: &fs::Metadata, owner: &str, group: &str, mode: u32) -> Vec<wire::Change> {
+pub(super) fn attributes(metadata: &fs::Metadata, owner: &str, group: &str, mode: u32) -> Vec<wire::Change> {
     let mut changes = Vec::new();
     let (now_owner, now_group) = owner_of(metadata);
     if (now_owner.as_str(), now_group.as_str()) != (owner, group) {

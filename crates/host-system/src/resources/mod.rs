@@ -11,10 +11,11 @@ pub mod kernel;
 pub mod package;
 pub mod program;
 pub mod unit;
+pub mod upload;
 
-pub use crate::difference::{change, differs};
-pub use block::remove as remove_block;
 pub(crate) use block::rendered as with_block;
-pub use block::{holds as holds_block, put as put_block};
+pub use block::{holds as holds_block, put as put_block, remove as remove_block};
 pub use file::{owner_of, set_attributes, set_owner};
 pub use kernel::set as set_kernel;
+
+pub use crate::difference::{change, differs};

@@ -908,6 +908,9 @@ problem-one-of = `{ $key }` takes one of these keys: { $keys }.
 problem-bad-value = { $what ->
         [image] Invalid image reference `{ $value }`.
         [line] The value of `{ $value }` has a line break or another control character.
+        [ca] `ca` does not contain certificates in PEM.
+        [source] `source` is empty.
+        [nested] `{ $value }` is inside another entry of `files`.
        *[other] Invalid value `{ $value }`.
     }
     .reason = { $what ->
@@ -926,6 +929,10 @@ problem-bad-value = { $what ->
         [line] A variable must be a single line.
         [variable] The name of a variable has letters, digits and underscores, and cannot start with a digit.
         [unit] It is not a valid service unit name, or is reserved by Quorate.
+        [ca] It takes the text of the CA certificates, at most 64 KiB and without keys. It is not a path.
+        [source] It is the path of a file or directory on this machine.
+        [nested] A container cannot mount a file inside a read-only mount.
+        [grpc] It is the name of a gRPC service.
        *[other] It contains invalid characters.
     }
     .hint = { $what ->
@@ -946,6 +953,10 @@ problem-bad-value = { $what ->
         [unit] Use a value such as keystone.service.
         [zone] Use a value such as Asia/Shanghai.
         [package] Use only the package name, such as python3-flask.
+        [ca] Paste the certificates as a block after `ca: |`, or omit `ca` to use the hosts' trust store.
+        [source] Use a path relative to the cluster file, such as dist.
+        [nested] Put the file into the source, or choose a path outside it.
+        [grpc] Use a value such as shop.Orders, or "" for the whole server.
        *[other] Use letters, digits, hyphens and underscores.
     }
 

@@ -908,6 +908,9 @@ problem-one-of = `{ $key }` 只能使用这些键中的一个：{ $keys }。
 problem-bad-value = { $what ->
         [image] 镜像引用 `{ $value }` 无效。
         [line] `{ $value }` 的值含有换行或其他控制字符。
+        [ca] `ca` 中没有 PEM 格式的证书。
+        [source] `source` 为空。
+        [nested] `{ $value }` 位于 `files` 的另一项之内。
        *[other] 值 `{ $value }` 无效。
     }
     .reason = { $what ->
@@ -926,6 +929,10 @@ problem-bad-value = { $what ->
         [line] 变量的值只能有一行。
         [variable] 变量名只有字母、数字和下划线，且不以数字开头。
         [unit] 这不是服务单元的名称，或者是 Quorate 自己的单元。
+        [ca] 它的值是 CA 证书的文本，最多 64 KiB，不能含私钥，也不是路径。
+        [source] 它是本机上某个文件或目录的路径。
+        [nested] 容器无法在只读挂载之内再挂载文件。
+        [grpc] 它是 gRPC 服务的名称。
        *[other] 其中含有此类名称不能使用的字符。
     }
     .hint = { $what ->
@@ -946,6 +953,10 @@ problem-bad-value = { $what ->
         [unit] 例如 keystone.service。
         [zone] 例如 Asia/Shanghai。
         [package] 请只写软件包名称，例如 python3-flask。
+        [ca] 请在 `ca: |` 之后以文本块粘贴证书，或省略 `ca` 以使用主机的信任库。
+        [source] 请写相对于集群文件的路径，例如 dist。
+        [nested] 请把该文件放入来源目录，或选择来源之外的路径。
+        [grpc] 例如 shop.Orders；"" 表示整个服务端。
        *[other] 请使用字母、数字、连字符和下划线。
     }
 

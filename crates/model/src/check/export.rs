@@ -42,6 +42,7 @@ pub(super) fn check(
         packages: vec![],
         env: BTreeMap::new(),
         files: BTreeMap::new(),
+        sources: BTreeMap::new(),
         secrets: BTreeMap::new(),
         memory_mib: None,
         user: None,

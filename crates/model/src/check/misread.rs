@@ -97,7 +97,7 @@ fn route(service: &str, route: &raw::Route, spec: &raw::Spec, found: &mut Findin
     if let Some(at) = route.hosts.iter().flat_map(|at| &at.value).find(is_machine) {
         found.warn("route-hosts", &[("service", service), ("name", &at.value)]);
     }
-    if route.protocol.is_none() && NOT_HTTP.contains(&route.port.value) {
+    if route.protocol.is_none() && route.backend_tls.is_none() && NOT_HTTP.contains(&route.port.value) {
         found.warn("route-protocol", &[("service", service), ("port", &route.port.value.to_string())]);
     }
 }

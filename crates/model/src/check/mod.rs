@@ -5,12 +5,14 @@
 
 mod accounts;
 mod availability;
+mod backend_tls;
 mod backup;
 mod compose;
 mod database;
 mod domains;
 mod endpoints;
 mod export;
+mod files;
 mod files_backup;
 mod front;
 mod hosts;
@@ -124,6 +126,8 @@ impl<'t> Findings<'t> {
 /// Checks everything.
 pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problems> {
     let mut found = Findings::new(text);
+    let runs = file.spec.services.iter_mut().filter_map(|service| service.run.as_mut());
+    runs.for_each(|run| files::separate(&mut run.value, &found));
     file.spec.services.iter_mut().for_each(|service| compose::expand(service, &mut found));
     // A service that is only partly understood would cause misleading findings.
     if !found.problems.is_empty() {

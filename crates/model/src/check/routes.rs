@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::platform::unknown;
 use super::services::{Around, made_of, only_with, value};
-use super::{Findings, database, front, names};
+use super::{Findings, backend_tls, database, front, names};
 use crate::problem::Span;
 use crate::service::{Protocol, Route};
 use crate::types::{Endpoint, PLATFORM};
@@ -13,14 +13,16 @@ use crate::{codes, raw};
 
 /// The guide's (RA16-19): Rancher's agents are silent for minutes.
 const TIMEOUT_S: u32 = 900;
+/// A stream such as a watch can be silent for hours, and HTTP/2 pings do not reset HAProxy's timers.
+const GRPC_TIMEOUT_S: u32 = 86_400;
 
 /// The routes so far.
 pub(super) struct Table<'a> {
     around: Around<'a>,
     /// Ports of endpoints whose connections are passed on as they are.
     tcp: BTreeSet<(&'a str, i64)>,
-    /// Endpoint, port, name and path → the service.
-    taken: BTreeMap<(String, u16, String, String), String>,
+    /// Endpoint, port, name, path and whether it is gRPC → the service. Gateways recognise gRPC by its content type.
+    taken: BTreeMap<(String, u16, String, String, bool), String>,
 }
 
 pub(super) fn endpoint_of(raw: &raw::Route) -> &str {
@@ -46,6 +48,11 @@ impl<'a> Table<'a> {
             ];
             only_with("protocol: http", keys, found);
         }
+        let grpc = protocol == Protocol::Grpc;
+        if grpc {
+            // A stream declares no length.
+            only_with("protocol: http", [("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span))], found);
+        }
         let name = |at: &At<String>| {
             let name = at.value.to_ascii_lowercase();
             value("host", &name, at.span, names::is_dns_name(name.strip_prefix("*.").unwrap_or(&name)), found)
@@ -56,21 +63,23 @@ impl<'a> Table<'a> {
             value("path", &at.value, at.span, fine, found).trim_end_matches('/').to_owned()
         });
         let mut number = |key, at: &Option<At<i64>>, max| at.as_ref().and_then(|at| found.number(key, at, 1, max));
-        let timeout_s = number("timeoutSeconds", &raw.timeout_seconds, 604_800).unwrap_or(TIMEOUT_S);
+        let timeout_s = number("timeoutSeconds", &raw.timeout_seconds, 604_800);
+        let timeout_s = timeout_s.unwrap_or(if grpc { GRPC_TIMEOUT_S } else { TIMEOUT_S });
         let max_body_mib = number("maxBodyMib", &raw.max_body_mib, 1 << 20);
+        let backend_tls = raw.backend_tls.as_ref().map(|at| backend_tls::check(at, &hosts, found));
         let port = found.port(&raw.port)?;
         let endpoint = self.endpoint(raw, span, found)?;
         let at = self.ports(raw, protocol, endpoint, span, found)?;
         let names = if hosts.is_empty() { vec![String::new()] } else { hosts.clone() };
         let keys = at.iter().flat_map(|port| names.iter().map(move |name| (*port, name.clone())));
         let mut others = keys.filter_map(|(port, name)| {
-            self.taken.insert((endpoint.name.clone(), port, name, path.clone()), service.to_owned())
+            self.taken.insert((endpoint.name.clone(), port, name, path.clone(), grpc), service.to_owned())
         });
         if let Some(other) = others.next() {
             found.add(codes::DUPLICATE_ROUTE.at(span).arg("service", service).arg("other", other));
         }
         let (endpoint, sticky) = (endpoint.name.clone(), raw.sticky);
-        Some(Route { endpoint, protocol, port, at, hosts, path, timeout_s, max_body_mib, sticky })
+        Some(Route { endpoint, protocol, port, at, hosts, path, timeout_s, max_body_mib, sticky, backend_tls })
     }
 
     fn endpoint(&self, raw: &raw::Route, span: Span, found: &mut Findings) -> Option<&'a Endpoint> {

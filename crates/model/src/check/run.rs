@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::services::{Around, made_of, only_with, value};
-use super::{Findings, database, names, ssh};
+use super::{Findings, database, files, names, ssh};
 use crate::problem::Span;
 use crate::service::{Health, Program, Run, Runtime, Service};
 use crate::template::{Template, Variable};
@@ -14,9 +14,6 @@ use crate::{codes, raw};
 /// With `svc-` before it, the longest name of an account.
 const MAX_NAME: usize = 28;
 pub(super) const START_S: u32 = 60;
-/// Quorate's own, and what would not outlast a boot.
-const RESERVED: [&str; 7] =
-    ["/etc/quorate/", "/var/lib/quorate/", "/usr/local/lib/quorate/", "/run/", "/proc/", "/sys/", "/dev/"];
 
 /// What `{{ name }}` may stand for in one service.
 struct Known {
@@ -65,9 +62,9 @@ pub(super) fn check(
     }
     let mut files = BTreeMap::new();
     for (path, at) in &raw.files {
-        let free = raw.image.is_some() || !RESERVED.iter().any(|reserved| path.starts_with(reserved));
-        files.insert(value("file", path, at.span, is_path(path) && free, found), known.template(at, found));
+        files.insert(value("file", path, at.span, files::is_allowed(raw, path), found), known.template(at, found));
     }
+    let sources = files::sources(raw, found);
     names::unique("secret", raw.secrets.iter().map(|secret| &secret.name), found);
     let mut secrets = BTreeMap::new();
     for secret in &raw.secrets {
@@ -83,6 +80,7 @@ pub(super) fn check(
         packages,
         env,
         files,
+        sources,
         secrets,
         memory_mib,
         user,

@@ -66,7 +66,7 @@ fn service(
         ),
         None => ports.first().map(|&port| Health::Tcp { port }).or(raw.run.as_ref().map(|_| Health::Runs)),
     };
-    if let Some(Health::Http { port, .. } | Health::Tcp { port }) = health {
+    if let Some(Health::Http { port, .. } | Health::Grpc { port, .. } | Health::Tcp { port }) = health {
         ports.push(port);
     }
     ports.sort_unstable();
@@ -127,6 +127,9 @@ fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option
 /// `published`: a first port is written, though it may be wrong.
 fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut Findings) -> Option<Health> {
     let raw = &at.value;
+    if raw.grpc.is_some() && (raw.http.is_some() || raw.command.is_some()) {
+        found.add(codes::ONE_OF.at(at.span).arg("key", "health").arg("keys", "http, grpc, command"));
+    }
     if let Some(command) = &raw.command {
         if raw.http.is_some() || raw.port.is_some() {
             found.add(codes::ONE_OF.at(at.span).arg("key", "health").arg("keys", "http, port, command"));
@@ -139,6 +142,11 @@ fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut
         found.add(codes::MISSING_KEY.at(at.span).arg("key", "port"));
     }
     let port = raw.port.as_ref().map_or(first, |at| found.port(at))?;
+    if let Some(At { value: name, span }) = &raw.grpc {
+        // `grpc: true` would ask for a service of that name.
+        let fine = name.is_empty() || (made_of(name, "._-/") && name.len() <= 255 && name != "true" && name != "false");
+        return Some(Health::Grpc { port, service: value("grpc", name, *span, fine, found) });
+    }
     Some(raw.http.as_ref().map_or(Health::Tcp { port }, |path| {
         let fine = path.value.starts_with('/') && made_of(&path.value, "/._~-?=&%+,:");
         Health::Http { port, path: value("path", &path.value, path.span, fine, found) }

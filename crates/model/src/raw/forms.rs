@@ -9,7 +9,8 @@ use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{Error, MapAccess, SeqAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer};
 
-use super::{Route, Service};
+use super::{FileSource, Route, Service};
+use crate::problem::Span;
 use crate::units;
 use crate::yaml::{self, At};
 
@@ -108,6 +109,66 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for FormVisitor<Entries<T>> {
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Self::Value, A::Error> {
         BTreeMap::deserialize(MapAccessDeserializer::new(map)).map(Entries::Map)
+    }
+}
+
+/// A value of `files`.
+#[derive(Debug)]
+pub(crate) struct FileEntry {
+    pub value: At<FileValue>,
+    /// Where the value is written, which for an alias is its anchor.
+    pub defined: Span,
+}
+
+#[derive(Debug)]
+pub(crate) enum FileValue {
+    Text(String),
+    /// Content that YAML reads as a number or a boolean, such as `1.10` or `on`. It must be taken from the file's text.
+    Typed,
+    Source(FileSource),
+}
+
+impl<'de> Deserialize<'de> for FileEntry {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        yaml::with_definition(deserializer).map(|(value, defined)| Self { value, defined })
+    }
+}
+
+impl<'de> Deserialize<'de> for FileValue {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(FormVisitor::<Self>(PhantomData))
+    }
+}
+
+impl<'de> Visitor<'de> for FormVisitor<FileValue> {
+    type Value = FileValue;
+
+    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("a string")
+    }
+
+    fn visit_str<E>(self, text: &str) -> Result<FileValue, E> {
+        Ok(FileValue::Text(text.to_owned()))
+    }
+
+    fn visit_bool<E>(self, _: bool) -> Result<FileValue, E> {
+        Ok(FileValue::Typed)
+    }
+
+    fn visit_u64<E>(self, _: u64) -> Result<FileValue, E> {
+        Ok(FileValue::Typed)
+    }
+
+    fn visit_i64<E>(self, _: i64) -> Result<FileValue, E> {
+        Ok(FileValue::Typed)
+    }
+
+    fn visit_f64<E>(self, _: f64) -> Result<FileValue, E> {
+        Ok(FileValue::Typed)
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<FileValue, A::Error> {
+        FileSource::deserialize(MapAccessDeserializer::new(map)).map(FileValue::Source)
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::{Entries, External, Hidden, OrText, Scalar, SecretSource, Words};
+use super::{Entries, External, FileEntry, Hidden, OrText, Scalar, SecretSource, Words};
 use crate::capability::Capability;
 use crate::service::{Protocol, Runtime};
 use crate::types::Role;
@@ -181,12 +181,22 @@ pub(crate) struct Run {
     /// `env` and `environment`, merged by the checks.
     #[serde(skip)]
     pub variables: BTreeMap<String, At<String>>,
-    /// Map from absolute path to file content. In a container, the files are mounted read-only.
+    /// Map from absolute path to file content, or to `{ source: PATH }` for a local file or directory. With
+    /// `private: true` next to `source`, only root and the service can read the copy. In a container, the files are
+    /// mounted read-only.
     ///
     /// Default: none
-    /// Example: `{ /etc/web.conf: "debug = 0" }`
-    #[serde(default)]
+    /// Example: `{ /etc/web.conf: "debug = 0", /opt/web: { source: dist } }`
+    /// See: docs/services.md#upload-local-files-and-directories
+    #[serde(default, rename = "files")]
+    #[schemars(with = "BTreeMap<String, OrText<FileSource>>")]
+    pub file_entries: BTreeMap<String, FileEntry>,
+    /// The entries of `files` with inline content, separated by the checks.
+    #[serde(skip)]
     pub files: BTreeMap<String, At<String>>,
+    /// The entries of `files` with a source.
+    #[serde(skip)]
+    pub sources: BTreeMap<String, At<FileSource>>,
     /// List of the service's secrets.
     ///
     /// Default: none
@@ -280,6 +290,22 @@ pub(crate) struct Run {
     pub container_name: Option<At<String>>,
 }
 
+/// A file or directory on the operator's machine.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct FileSource {
+    /// Path of the file or directory, relative to the cluster file.
+    ///
+    /// Example: `dist`
+    pub source: At<String>,
+    /// Only root and the service can read the copy.
+    ///
+    /// Default: `false`
+    /// Example: `true`
+    #[serde(default)]
+    pub private: bool,
+}
+
 /// A port in Compose's long syntax.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -340,7 +366,7 @@ pub(crate) struct ServiceSecret {
     pub password: Option<At<Hidden>>,
 }
 
-/// An HTTP, TCP or command health check. It must finish within one second.
+/// An HTTP, gRPC, TCP or command health check. It must finish within one second.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Health {
@@ -348,7 +374,11 @@ pub(crate) struct Health {
     ///
     /// Example: `/ping`
     pub http: Option<At<String>>,
-    /// Port for `http`; without `http`, a TCP connection check.
+    /// Service name that the standard gRPC health service must report as serving; `""` for the whole server.
+    ///
+    /// Example: `shop.Orders`
+    pub grpc: Option<At<String>>,
+    /// Port for `http` or `grpc`; without them, a connection check.
     ///
     /// Default: the service's first port
     /// Example: `8081`
@@ -413,14 +443,14 @@ pub(crate) struct Route {
     /// Default: all
     /// Example: `/api`
     pub path: Option<At<String>>,
-    /// Idle timeout for a backend or a WebSocket, 1 to 604800.
+    /// Idle timeout for a backend, a WebSocket or a gRPC stream, 1 to 604800.
     ///
-    /// Default: `900`
+    /// Default: `900`; for `grpc`, `86400`
     /// Example: `3600`
     #[schemars(range(min = 1, max = 604_800))]
     #[serde(default, deserialize_with = "super::forms::seconds")]
     pub timeout_seconds: Option<At<i64>>,
-    /// Maximum declared request body size, 1 to 1048576. Larger requests get status 413; not with `tcp`.
+    /// Maximum declared request body size, 1 to 1048576. Larger requests get status 413; not with `tcp` or `grpc`.
     ///
     /// Default: no limit
     /// Example: `100`
@@ -433,4 +463,30 @@ pub(crate) struct Route {
     /// Example: `true`
     #[serde(default)]
     pub sticky: bool,
+    /// Makes the gateways connect to the service with TLS.
+    ///
+    /// Default: no TLS
+    /// Example: `{ serverName: web.internal }`
+    /// See: docs/services.md#encrypt-traffic-to-the-instances
+    pub backend_tls: Option<At<BackendTls>>,
+}
+
+/// TLS from the gateways to a service.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct BackendTls {
+    /// DNS name that is sent as SNI. Every instance's certificate must cover it.
+    ///
+    /// Default: the first of the route's `hosts` that is not a wildcard
+    /// Example: `web.internal`
+    pub server_name: Option<At<String>>,
+    /// PEM text of the root CA certificates to trust, at most 64 KiB.
+    ///
+    /// Default: the host's trust store
+    pub ca: Option<At<String>>,
+    /// With `false`, any certificate is accepted.
+    ///
+    /// Default: `true`
+    /// Example: `false`
+    pub verify: Option<At<bool>>,
 }

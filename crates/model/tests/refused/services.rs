@@ -96,3 +96,65 @@ fn the_text_of_a_file_stays_as_it_was_typed() {
     let cluster = model::parse(&format!("{BASE}  services:\n    - name: a\n      role: control\n{run}")).unwrap();
     assert_eq!(cluster.services[0].run.as_ref().unwrap().files["/etc/a"].0, [model::Part::Text(text.to_owned())]);
 }
+
+#[test]
+fn inline_content_that_looks_like_a_number_or_a_boolean_stays_as_it_was_typed() {
+    for text in ["1.10", "007", "0x1F", "-0", "1e3", "1_000", "on", "No", ".inf", "12e4567", "99999999999999999999999"]
+    {
+        let run = format!("run: {{ unit: a, env: {{ A: 你好 }}, files: {{ /a: &it {text}, /b: *it, /c: {text} }} }}");
+        let cluster = model::parse(&format!("{BASE}  services: [{{ name: a, role: control, {run} }}]\n")).unwrap();
+        for (path, content) in &cluster.services[0].run.as_ref().unwrap().files {
+            assert_eq!(content.0, [model::Part::Text(text.to_owned())], "{path}");
+        }
+    }
+}
+
+#[test]
+fn what_is_uploaded() {
+    let image = format!("image: 'sha256:{}'", "0".repeat(64));
+    for (program, files, expected) in [
+        ("unit: a", "/opt/a: { source: ../dist, private: true }, /opt/a/b.conf: text", ""),
+        ("unit: a", "/opt/a: { source: '' }", "bad-value value= what=source"),
+        ("unit: a", "/run/a: { source: a }", "bad-value value=/run/a what=file"),
+        ("unit: a", "/etc: { source: a }", "bad-value value=/etc what=file"),
+        ("unit: a", "/etc/quorate: { source: a }", "bad-value value=/etc/quorate what=file"),
+        ("unit: a", "/opt/a: { source: 'https://a.cn/b' }", "path-url"),
+        (&image, "/etc: { source: a }, /etcetera: text", ""),
+        (&image, "/www: { source: a }, /www/b: text", "bad-value value=/www/b what=nested"),
+    ] {
+        assert_eq!(
+            found("", &[&format!("role: control, run: {{ {program}, files: {{ {files} }} }}")]),
+            expected,
+            "{files}"
+        );
+    }
+    assert!(found("", &["role: control, run: { unit: a, files: { /a: { src: b } } }"]).starts_with("unknown-key"));
+}
+
+#[test]
+fn grpc_and_tls_to_backends() {
+    let pem = |kind: &str| format!(r#""issuer: a\r\n-----BEGIN {kind}-----\r\nhunter2=\r\n-----END {kind}-----""#);
+    let with_ca = |ca: &str| format!("{{ port: 81, hosts: [a.cn], backendTls: {{ ca: {ca} }} }}");
+    for (routes, expected) in [
+        ("{ port: 81, protocol: grpc }, { port: 82 }", ""),
+        ("{ port: 81, protocol: grpc }, { port: 82, protocol: grpc }", "duplicate-route other=a service=a"),
+        ("{ port: 81, protocol: grpc, maxBodyMib: 1 }", "key-needs key=maxBodyMib needed=protocol: http"),
+        ("{ port: 81, hosts: ['*.a.cn', a.cn], backendTls: {} }", ""),
+        ("{ port: 81, hosts: ['*.a.cn'], backendTls: {} }", "missing-key key=serverName"),
+        ("{ port: 81, backendTls: { verify: false } }", ""),
+        ("{ port: 81, backendTls: { verify: false, ca: a } }", "key-needs key=ca needed=verify: true"),
+        ("{ port: 81, backendTls: { serverName: 10.0.0.1 } }", "bad-dns-name name=10.0.0.1"),
+        (&with_ca(&pem("CERTIFICATE")), ""),
+        (&with_ca(&pem("PRIVATE KEY")), "bad-value value=ca what=ca"),
+        (&with_ca("ca.pem"), "bad-value value=ca what=ca"),
+    ] {
+        assert_eq!(found("", &[&format!("role: control, publish: [{routes}]")]), expected, "{routes}");
+    }
+    for (health, expected) in [
+        ("grpc: ''", ""),
+        ("grpc: true", "bad-value value=true what=grpc"),
+        ("grpc: a.B, http: /", "one-of key=health keys=http, grpc, command"),
+    ] {
+        assert_eq!(found("", &[&format!("role: control, ports: [81], health: {{ {health} }}")]), expected, "{health}");
+    }
+}

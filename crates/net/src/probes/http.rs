@@ -23,18 +23,23 @@ pub fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
 /// Whether a page is there, whatever it says.
 pub fn healthy(address: SocketAddr, path: &str, host: Option<&str>) -> Result<(), Note> {
     let url = format!("http://{address}{path}");
-    let mut request = client(straight(LIMIT).build()).get(&url).header("connection", "close");
+    let status = status(&client(straight(LIMIT).build()), &url, host);
+    judge(&url, status.map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?)
+}
+
+pub(super) fn status(client: &ureq::Agent, url: &str, host: Option<&str>) -> Result<u16, ureq::Error> {
+    let mut request = client.get(url).header("connection", "close");
     if let Some(host) = host {
         request = request.header("host", host);
     }
-    let mut answer =
-        request.call().map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?;
+    let mut answer = request.call()?;
     // A server that is hung up on in the middle writes that into its log.
     let _ = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
-    match answer.status().as_u16() {
-        ..400 => Ok(()),
-        status => Err(Note::new("service-page-status").with("url", url).with("status", status)),
-    }
+    Ok(answer.status().as_u16())
+}
+
+pub(super) fn judge(url: &str, status: u16) -> Result<(), Note> {
+    if status < 400 { Ok(()) } else { Err(Note::new("service-page-status").with("url", url).with("status", status)) }
 }
 
 pub(super) fn agent(address: SocketAddr) -> ProbeResult {

@@ -3,14 +3,15 @@
 mod balancer;
 pub mod greeting;
 pub mod http;
+mod http2;
 mod rounds;
+pub mod session;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use wire::{Note, Probe, ProbeKind, ProbeReport, code};
-
 pub use rounds::{Prober, Rounds};
+use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
 /// What a probe may take by itself.
 pub const LIMIT: Duration = Duration::from_secs(1);

@@ -13,14 +13,15 @@ use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::time::Duration;
 
+pub use download::{BasicLogin, Downloader};
+pub use proxy::ProxyRules;
+pub(crate) use transport::connector;
+pub(crate) use trust::server_name;
+pub use trust::{TlsFailure, TrustStore};
 use ureq::http::Uri;
 use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, TlsProvider, parse_pem};
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
-
-pub use download::{BasicLogin, Downloader};
-pub use proxy::ProxyRules;
-pub use trust::{TlsFailure, TrustStore};
 
 const CONNECT: Duration = Duration::from_secs(5);
 /// For a platform's health page.

@@ -15,7 +15,7 @@ use ureq::{Error, ProxyProtocol};
 
 use super::trust::{TlsFailure, TrustStore, server_name};
 
-pub(super) fn connector(trust: TrustStore) -> impl Connector {
+pub(crate) fn connector(trust: TrustStore) -> impl Connector {
     ForwardConnector
         .chain(SocksConnector::default())
         .chain(ConnectProxyConnector::default())

@@ -9,6 +9,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+use wire::service::Trust;
 
 /// The system's CA bundle on Debian and on RPM distributions. `SSL_CERT_FILE` adds to it instead of replacing it.
 const SYSTEM_BUNDLES: [&str; 2] = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
@@ -23,18 +24,30 @@ pub struct TrustStore {
     /// Loaded on first use, because plain HTTP does not need them.
     certificates: OnceLock<Vec<CertificateDer<'static>>>,
     provider: Arc<CryptoProvider>,
+    accepts_any: bool,
 }
 
 impl TrustStore {
     /// `additional` is PEM.
     pub fn new(additional: &[u8]) -> Self {
         let provider = Arc::new(ring::default_provider());
-        Self { additional: additional.to_vec(), certificates: OnceLock::new(), provider }
+        Self { additional: additional.to_vec(), certificates: OnceLock::new(), provider, accepts_any: false }
+    }
+
+    /// Trusts what HAProxy trusts with the same settings of a route, and nothing else.
+    pub(crate) fn of_backend(trust: &Trust) -> Self {
+        let pem = match trust {
+            Trust::System => system_bundle(),
+            Trust::Ca(pem) => pem.clone().into_bytes(),
+            Trust::Any => Vec::new(),
+        };
+        let certificates = OnceLock::from(CertificateDer::pem_slice_iter(&pem).flatten().collect::<Vec<_>>());
+        Self { certificates, accepts_any: *trust == Trust::Any, ..Self::new(&[]) }
     }
 
     fn certificates(&self) -> &[CertificateDer<'static>] {
         self.certificates.get_or_init(|| {
-            let system = SYSTEM_BUNDLES.iter().find_map(|path| std::fs::read(path).ok()).unwrap_or_default();
+            let system = system_bundle();
             let mut all = rustls_native_certs::load_native_certs().certs;
             for pem in [&system, &self.additional] {
                 all.extend(CertificateDer::pem_slice_iter(pem).flatten());
@@ -50,14 +63,18 @@ impl TrustStore {
         self.verify_server_cert(leaf, intermediates, &server_name(host)?, &[], UnixTime::now()).map(|_| ())
     }
 
-    pub(super) fn client_config(self: Arc<Self>) -> Result<ClientConfig, Error> {
+    pub(crate) fn client_config(self: Arc<Self>) -> Result<ClientConfig, Error> {
         let builder =
             ClientConfig::builder_with_provider(Arc::clone(&self.provider)).with_safe_default_protocol_versions()?;
         Ok(builder.dangerous().with_custom_certificate_verifier(self).with_no_client_auth())
     }
 }
 
-pub(super) fn server_name(host: &str) -> Result<ServerName<'static>, Error> {
+fn system_bundle() -> Vec<u8> {
+    SYSTEM_BUNDLES.iter().find_map(|path| std::fs::read(path).ok()).unwrap_or_default()
+}
+
+pub(crate) fn server_name(host: &str) -> Result<ServerName<'static>, Error> {
     ServerName::try_from(host.trim_matches(['[', ']']).to_owned()).map_err(|_| Error::UnsupportedNameType)
 }
 
@@ -79,6 +96,9 @@ impl ServerCertVerifier for TrustStore {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
+        if self.accepts_any {
+            return Ok(ServerCertVerified::assertion());
+        }
         // Installing such a certificate would not help, so it must not be reported as untrusted.
         let parsed = ParsedCertificate::try_from(leaf).map_err(|_| CertificateError::BadEncoding)?;
         if self.certificates().iter().any(|trusted| trusted[..] == leaf[..]) {
@@ -98,6 +118,9 @@ impl ServerCertVerifier for TrustStore {
         leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
+        if self.accepts_any {
+            return Ok(HandshakeSignatureValid::assertion());
+        }
         verify_tls12_signature(message, leaf, signature, &self.provider.signature_verification_algorithms)
     }
 
@@ -107,6 +130,9 @@ impl ServerCertVerifier for TrustStore {
         leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
+        if self.accepts_any {
+            return Ok(HandshakeSignatureValid::assertion());
+        }
         verify_tls13_signature(message, leaf, signature, &self.provider.signature_verification_algorithms)
     }
 

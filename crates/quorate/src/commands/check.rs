@@ -7,6 +7,7 @@ use std::time::Duration;
 use messages::Texts;
 use model::{Cluster, Host, HostName};
 use ops::secrets::{LocalSecrets, read_local};
+use ops::sources::LocalSources;
 use ops::{ClusterFile, Failure, Session};
 use planner::preflight::{self, Room, Severity};
 use runner::Fleet;
@@ -35,14 +36,16 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, mut file) = terminal::open(&args.file, View::json(args.json), texts)?;
     // An image that the file names is read as well; where it is somewhere else, hosts may have it all the same.
     let source = ops::engines::source(&session, args.engines.as_deref(), &file.path, &mut file.cluster)?;
+    let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
     if args.hosts {
-        return terminal::block_on(check_hosts(args, &session, file, source, texts));
+        return terminal::block_on(check_hosts(args, &session, file, source, uploads, texts));
     }
     if let Some(Source::Elsewhere(note)) = &source {
         render::warning(note, texts);
     }
     let image = if let Some(Source::Image(carried)) = &source { Some(&carried.image) } else { None };
     let (refused, mut foreseen) = foreseen(&session, &file.cluster, texts);
+    foreseen.extend(uploads.missing().map(|note| texts.note(&note)));
     let left_out =
         image.map(|image| components::installed::left_out(&file.cluster, image)).filter(|names| !names.is_empty());
     foreseen.extend(left_out.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
@@ -69,6 +72,7 @@ async fn check_hosts(
     session: &Session,
     mut file: ClusterFile,
     source: Option<Source>,
+    uploads: LocalSources,
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
     let carried = if let Some(Source::Image(carried)) = &source { Some(carried) } else { None };
@@ -76,6 +80,7 @@ async fn check_hosts(
     let secrets = LocalSecrets::read(session, &file.cluster)?;
     let mut fleet = session.connect(&file).await?;
     let passwords = secrets.complete(&mut fleet).await?;
+    uploads.complete(session, &mut file.cluster, &mut fleet).await?;
     if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
     {
         // The cluster remembers its image, so its hosts are not judged by their packages.

@@ -82,6 +82,7 @@ mod returning;
 mod rolling;
 mod room;
 mod secrets;
+mod service_inputs;
 mod services;
 mod snapshots;
 mod soak;

@@ -24,7 +24,7 @@ note-rollback-failed = the new version failed: { $why }. After the rollback, the
 note-rollback-nothing = { $why }. systemd keeps restarting the service, and the gateways send it no traffic until it is healthy. Fix the cluster file, then run `quorate apply`
 note-container-image-failed = cannot pull or load the image { $image }: { $error }. No server was restarted. Check its digest, and that this host has the archive or can reach the registry
 note-container-image-other = the archive does not contain the image { $image }: { $said }. No server was restarted. Use the image ID that `{ $runtime } images --no-trunc` shows on this host
-note-service-not-reached = this gateway cannot reach any healthy server of { $service }: its clients get the maintenance page. Check the firewall on those servers; if a port change was interrupted, run `quorate apply`
+note-service-not-reached = this gateway cannot reach any healthy server of { $service }: its clients get the maintenance page. Check the firewall on those servers and, with `backendTls`, that this gateway trusts their root CA; if a port change was interrupted, run `quorate apply`
 note-plan-service-port = { $service } moves to another port: its clients get the maintenance page from the last restart until the gateways are reconfigured
 note-plan-routes-end = these routes to { $service } will be removed: { $routes }. Matching requests will go to another service or fail
 note-plan-service-removed = { $service } will be stopped and unpublished. Its data and secrets are kept, but are not passed on to a service with another name
@@ -56,3 +56,28 @@ note-plan-export-address = the NFS export will permanently release { $vip }, and
 note-service-package-twice = service { $service } needs { $package } from the host's package source, but another service uses it from the engine image. Install it manually and remove it from the `packages` of { $service }, or build the image without `--for`
 note-service-packages-unknown = service { $service } needs packages that are not in this host's package lists: { $packages }. Check the names and the package sources; `apt-get update` refreshes the lists
 note-service-program-missing = service { $service } needs { $program }, which does not exist on this host. Install it, or add its package to `run.packages`
+note-service-tls-failed = TLS handshake with { $address } failed ({ $error }). { $cause ->
+        [name] Its certificate must list the route's `backendTls.serverName` as a subject alternative name
+        [validity] Renew its certificate, or correct this host's clock
+        [format] Reissue its certificate as X.509 version 3, with a subject alternative name
+        [protocol] It must offer TLS 1.3, or TLS 1.2 with ECDHE, on this port. Otherwise, remove `backendTls`
+       *[untrusted] Put the root CA of its certificate in `backendTls.ca`, and make it send its intermediate certificates
+    }
+note-service-not-http2 = { $address } does not speak HTTP/2, which gRPC requires. If it expects TLS, add `backendTls` to its route
+note-service-grpc-not-serving = the gRPC health service at { $address } does not report SERVING
+note-service-grpc-no-status = { $address } rejected the gRPC health check of "{ $name }". Check the name in `health.grpc`, or remove that key if the server does not implement grpc.health.v1.Health
+note-source-missing = { $path } does not exist. Create it, or correct the path, which is relative to the cluster file
+note-source-missing-here = { $path } does not exist. `apply` fails unless this source is already deployed. Create it, or correct the path, which is relative to the cluster file
+note-source-kept = { $path } does not exist on this machine, so the hosts keep their deployed version
+note-source-nowhere = cannot start { $service }: its source { $path } is neither on this machine nor on a reachable host. Run `quorate apply` on a machine that has it
+note-source-unreadable = cannot read { $path }: { $error }. Check its permissions
+note-source-link = { $path } is a symbolic link that does not lead to a regular file inside the source. Replace it with a copy, for example with `cp -rL`
+note-source-special = { $path } is a socket, pipe or device, which cannot be uploaded. Remove it from the source
+note-source-name = the name of { $path } is not UTF-8 or contains control characters. Rename it
+note-source-too-large = { $path } exceeds the limit for all sources of a service: { $entries } files and directories, and { $mib } MiB. Upload less, or ship it as a package or container image
+note-source-public-key = { $path } contains a private key that every user on the hosts will be able to read. Add `private: true` next to `source`
+note-source-changes-kind = cannot update { $service }: { $path } would change between a file and a directory, which cannot be rolled back. Use another name, or remove it in one `quorate apply` and add it in the next
+note-upload-differs = the content differs from the planned version
+note-upload-no-peer = no other host of the service is reachable
+note-upload-failed = cannot upload { $path }: { $why }. The service was not changed on this host. Run `quorate apply` again, and do not modify the source while it runs
+note-upload-unavailable = cannot restore { $path }: its source is not on this machine, and copying it from another host failed ({ $why }). Run `quorate apply` on a machine that has the source

@@ -24,7 +24,7 @@ note-rollback-failed = 新版本无法工作：{ $why }。已回滚到原版本�
 note-rollback-nothing = { $why }。systemd 会继续重试，在它正常之前网关不会向它转发。请改正文件后重新运行 `quorate apply`
 note-container-image-failed = 无法获取镜像 { $image }：{ $error }。没有重启任何服务进程。请检查摘要，以及此主机上是否有归档文件或能否访问镜像仓库
 note-container-image-other = 归档文件中没有镜像 { $image }：{ $said }。没有重启任何服务进程。请填写此主机上 `{ $runtime } images --no-trunc` 显示的 ID
-note-service-not-reached = 此网关无法连接 { $service } 的任何实例，尽管有实例正常：其客户端会看到维护页面。请检查这些实例前面的防火墙规则；若端口变更尚未完成，请运行 `quorate apply`
+note-service-not-reached = 此网关无法连接 { $service } 的任何实例，尽管有实例正常：其客户端会看到维护页面。请检查这些实例前面的防火墙规则；使用 `backendTls` 时，还请检查此网关是否信任其根 CA；若端口变更尚未完成，请运行 `quorate apply`
 note-plan-service-port = { $service } 将改用其他端口：从最后一次重启到网关完成切换期间，其客户端会看到维护页面
 note-plan-routes-end = 将删除 { $service } 的以下路由：{ $routes }。匹配的请求将转到其他服务或失败
 note-plan-service-removed = { $service } 将被停止且不再发布。它的数据和密钥保留；改了名称的服务不会沿用它们
@@ -56,3 +56,28 @@ note-plan-export-address = 导出将永久释放 { $vip }：该地址上的挂�
 note-service-package-twice = 服务 { $service } 需要从该主机的软件源安装 { $package }，而另一个服务从引擎镜像获取它。请手工安装它并从 { $service } 的 `packages` 中去掉，或不加 `--for` 构建镜像
 note-service-packages-unknown = 服务 { $service } 需要的软件包不在此主机的软件包列表中：{ $packages }。请检查名称和软件源；`apt-get update` 可刷新列表
 note-service-program-missing = 服务 { $service } 需要 { $program }，但此主机上没有。请安装它，或把它的软件包加入 `run.packages`
+note-service-tls-failed = 与 { $address } 的 TLS 握手失败（{ $error }）。{ $cause ->
+        [name] 其证书的主题备用名称须包含路由的 `backendTls.serverName`
+        [validity] 请续期其证书，或校正本主机的时钟
+        [format] 请将其证书重新签发为带主题备用名称的 X.509 第 3 版证书
+        [protocol] 它须在此端口提供 TLS 1.3，或使用 ECDHE 的 TLS 1.2；否则请删除 `backendTls`
+       *[untrusted] 请把其证书的根 CA 写入 `backendTls.ca`，并让它发送中间证书
+    }
+note-service-not-http2 = { $address } 不支持 gRPC 所需的 HTTP/2。如果它要求 TLS，请在其路由中添加 `backendTls`
+note-service-grpc-not-serving = { $address } 的 gRPC 健康检查服务未报告 SERVING
+note-service-grpc-no-status = { $address } 拒绝了对“{ $name }”的 gRPC 健康检查。请检查 `health.grpc` 中的名称；如果服务端未实现 grpc.health.v1.Health，请删除该键
+note-source-missing = { $path } 不存在。请创建它，或更正路径；相对路径基于集群文件所在目录
+note-source-missing-here = { $path } 不存在。除非该来源已经部署，否则 `apply` 会失败。请创建它，或更正路径；相对路径基于集群文件所在目录
+note-source-kept = 本机上不存在 { $path }，各主机将保留已部署的版本
+note-source-nowhere = 无法启动 { $service }：本机和可达的主机上都没有其来源 { $path }。请在有该来源的机器上运行 `quorate apply`
+note-source-unreadable = 无法读取 { $path }：{ $error }。请检查其权限
+note-source-link = { $path } 是符号链接，且未指向来源内部的普通文件。请用副本替换它，例如使用 `cp -rL`
+note-source-special = { $path } 是套接字、管道或设备，无法上传。请将它从来源中移除
+note-source-name = { $path } 的名称不是 UTF-8，或含有控制字符。请重命名
+note-source-too-large = { $path } 超出了单个服务全部来源的上限：{ $entries } 个文件和目录，{ $mib } MiB。请减少上传内容，或改用软件包或容器镜像
+note-source-public-key = { $path } 含有私钥，主机上的所有用户都将能读取它。请在 `source` 旁添加 `private: true`
+note-source-changes-kind = 无法更新 { $service }：{ $path } 将在文件与目录之间转换，此操作无法回滚。请换一个名称，或先在一次 `quorate apply` 中移除它，再在下一次添加
+note-upload-differs = 内容与计划中的版本不同
+note-upload-no-peer = 该服务的其他主机均不可达
+note-upload-failed = 无法上传 { $path }：{ $why }。此主机上的服务未被更改。请重新运行 `quorate apply`，运行期间不要修改来源
+note-upload-unavailable = 无法恢复 { $path }：本机上没有其来源，从其他主机复制也失败了（{ $why }）。请在有该来源的机器上运行 `quorate apply`

@@ -1,0 +1,138 @@
+//! The copies of a service's local files and directories on one host.
+//!
+//! Each host has an index of its copies, which is replaced and rolled back with them. The index shows which files have
+//! left a source, and stands in for a source that is missing on the operator's machine. So the cluster state holds
+//! neither contents nor digests, and an operator without the sources never retries a version that was rolled back.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use model::{FileSource, Listing, Run, Service, SourceContents, SourceEntry};
+use wire::query::{self, Query};
+use wire::registry::Digest;
+use wire::service::DIRECTORY;
+use wire::upload::{Entry, Upload};
+use wire::{Fact, Facts, Note, Resource, Touch};
+
+use super::paths::{on_host, readers};
+use crate::component::At;
+
+/// The listing of each copy, by its path on the host.
+type Index = BTreeMap<PathBuf, Listing>;
+
+fn index_path(server: &str) -> PathBuf {
+    Path::new(DIRECTORY).join(server).join("uploads.json")
+}
+
+/// The query for the index of a server: a service, or its instance on the spare port.
+pub fn index_query(server: &str) -> Query<Option<String>> {
+    query::file(index_path(server))
+}
+
+fn parse(text: &str) -> Option<Index> {
+    serde_json::from_str(text).ok().filter(|index: &Index| index.values().all(Listing::is_confined))
+}
+
+fn index(facts: &Facts, server: &str) -> Option<Index> {
+    parse(facts.get(&index_query(server))?.as_deref()?)
+}
+
+/// The version of one source that a host has, by its answer to [`index_query`].
+pub fn deployed(facts: &Facts, service: &Service, target: &str) -> Option<Listing> {
+    index(facts, &service.name)?.remove(&on_host(&service.name, service.run.as_ref()?, target))
+}
+
+/// The version of one source that a host must have.
+fn wanted(facts: &Facts, service: &Service, target: &str, source: &FileSource) -> Option<Listing> {
+    match &source.contents {
+        SourceContents::Local { listing, .. } => Some(listing.clone()),
+        SourceContents::Deployed(listing) => deployed(facts, service, target).or_else(|| Some(listing.clone())),
+        SourceContents::Unknown => deployed(facts, service, target),
+    }
+}
+
+fn wanted_index(facts: &Facts, service: &Service, run: &Run, server: &str) -> Index {
+    let copy =
+        |(target, source): (&String, _)| Some((on_host(server, run, target), wanted(facts, service, target, source)?));
+    run.sources.iter().filter_map(copy).collect()
+}
+
+fn files(index: &Index) -> BTreeSet<PathBuf> {
+    let entries = index.iter().flat_map(|(root, listing)| listing.under(root));
+    entries.filter(|(_, entry)| **entry != SourceEntry::Directory).map(|(path, _)| path).collect()
+}
+
+/// The paths of the files that a service's sources put on a host.
+pub(super) fn paths(facts: &Facts, service: &Service) -> BTreeSet<PathBuf> {
+    service.run.iter().flat_map(|run| files(&wanted_index(facts, service, run, &service.name))).collect()
+}
+
+/// The index comes last, so that an interrupted step leaves the list of what must still be removed.
+pub(super) fn desired(facts: &Facts, service: &Service, run: &Run, server: &str, restart: &[Touch]) -> Vec<Resource> {
+    let upload = |path, entry| {
+        let touches = if entry == Entry::Directory { vec![] } else { restart.to_vec() };
+        Resource::Upload(Upload { path, entry, touches })
+    };
+    let (before, after) = (index(facts, server), wanted_index(facts, service, run, server));
+    let gone = &before.as_ref().map(files).unwrap_or_default() - &files(&after);
+    let mut resources: Vec<_> = gone.into_iter().map(|path| upload(path, Entry::Removed)).collect();
+    for (target, source) in &run.sources {
+        let root = on_host(server, run, target);
+        let (owner, group, mode) = readers(service, run, source.private);
+        let copy = |entry: &SourceEntry| match entry {
+            SourceEntry::Directory => Some(Entry::Directory),
+            SourceEntry::File { sha256, size, executable } => Some(Entry::File {
+                digest: Digest::from_hex(sha256)?,
+                size: *size,
+                owner: owner.clone(),
+                group: group.clone(),
+                // Whoever can read it can execute it.
+                mode: if *executable { mode | ((mode & 0o444) >> 2) } else { mode },
+            }),
+        };
+        let entries = after.get(&root).into_iter().flat_map(|listing| listing.under(&root));
+        resources.extend(entries.filter_map(|(path, entry)| Some(upload(path, copy(entry)?))));
+    }
+    if !after.is_empty() {
+        resources.push(upload(index_path(server), Entry::Index(serde_json::to_string(&after).unwrap_or_default())));
+    } else if before.is_some() {
+        resources.push(upload(index_path(server), Entry::Removed));
+    }
+    resources
+}
+
+/// Cancels the removal of files that have moved to inline content or to another service on the host.
+pub(super) fn keep_moved(resources: &mut Vec<Resource>) {
+    let kept: BTreeSet<_> = resources.iter().filter(|resource| !resource.removes_file()).map(Resource::key).collect();
+    resources.retain(|resource| !resource.removes_file() || !kept.contains(&resource.key()));
+}
+
+/// The directories of the versions that a host has. They can be removed only after their files.
+pub(super) fn directories_in_use(facts: &Facts) -> Vec<String> {
+    let index = |fact: &Fact| if let Fact::File(Some(text)) = fact { parse(text) } else { None };
+    let mut keys = Vec::new();
+    for (root, listing) in facts.answers.values().filter_map(index).flatten() {
+        let directories = listing.under(&root).filter(|(_, entry)| **entry == SourceEntry::Directory);
+        keys.extend(directories.map(|(path, _)| format!("directory:{}", path.display())));
+    }
+    keys
+}
+
+/// Why a service cannot start on a host: neither this machine nor a reachable host has one of its sources.
+pub(super) fn unavailable(at: At<'_>, service: &Service) -> Option<Note> {
+    let mut sources = service.run.iter().flat_map(|run| &run.sources);
+    let (_, source) = sources.find(|(target, source)| wanted(at.facts, service, target, source).is_none())?;
+    Some(Note::new("source-nowhere").with("service", &service.name).with("path", source.path.display()))
+}
+
+/// A path that is a file in a host's version and a directory in the local one, or the reverse. A rollback could not
+/// restore it.
+pub fn changed_kind(facts: &Facts, service: &Service) -> Option<PathBuf> {
+    let kinds = |index: Index| -> BTreeMap<PathBuf, bool> {
+        let entries = index.iter().flat_map(|(root, listing)| listing.under(root));
+        entries.map(|(path, entry)| (path, *entry == SourceEntry::Directory)).collect()
+    };
+    let before = kinds(index(facts, &service.name)?);
+    let after = kinds(wanted_index(facts, service, service.run.as_ref()?, &service.name));
+    after.into_iter().find(|(path, kind)| before.get(path).is_some_and(|was| was != kind)).map(|(path, _)| path)
+}

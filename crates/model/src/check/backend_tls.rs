@@ -1,0 +1,57 @@
+//! TLS from the gateways to a service: the name and the CAs by which its certificate is verified.
+
+use super::services::{made_of, only_with};
+use super::{Findings, names};
+use crate::service::{BackendTls, BackendTrust};
+use crate::yaml::At;
+use crate::{codes, raw};
+
+/// The CAs are part of the health check's settings, which the agent reads twice a second.
+const MAX_CA_BYTES: usize = 64 << 10;
+const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
+const END: &str = "-----END CERTIFICATE-----";
+
+/// `hosts` are the route's.
+pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Findings) -> BackendTls {
+    let raw = &at.value;
+    let verify = raw.verify.as_ref().is_none_or(|at| at.value);
+    // Neither SNI nor HAProxy's verification accepts an address.
+    let given = raw.server_name.as_ref().map(|at| {
+        let name = At { value: at.value.to_ascii_lowercase(), span: at.span };
+        names::dns_name(&name, found);
+        name.value
+    });
+    let is_name = |host: &&String| !host.starts_with('*') && host.parse::<std::net::IpAddr>().is_err();
+    let server_name = given.or_else(|| hosts.iter().find(is_name).cloned());
+    if verify && server_name.is_none() {
+        found.add(codes::MISSING_KEY.at(at.span.start()).arg("key", "serverName"));
+    }
+    let trust = match &raw.ca {
+        _ if !verify => {
+            only_with("verify: true", [("ca", raw.ca.as_ref().map(|at| at.span))], found);
+            BackendTrust::Any
+        }
+        Some(ca) => BackendTrust::Ca(certificates(&ca.value).unwrap_or_else(|| {
+            // The value is not quoted, because it may be a private key.
+            found.add(codes::BAD_VALUE.at(ca.span.start()).arg("what", "ca").arg("value", "ca"));
+            String::new()
+        })),
+        None => BackendTrust::System,
+    };
+    BackendTls { server_name, trust }
+}
+
+/// The certificates of a PEM text without the remarks between them. `None` if it has none, or any other PEM block.
+fn certificates(text: &str) -> Option<String> {
+    let (mut pem, mut inside) = (String::new(), false);
+    for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
+        match (line, inside) {
+            (BEGIN, false) | (END, true) => inside = !inside,
+            (_, true) if made_of(line, "+/=") => {}
+            (_, false) if !line.contains("-----") => continue,
+            _ => return None,
+        }
+        pem.extend([line, "\n"]);
+    }
+    (!inside && !pem.is_empty() && text.len() <= MAX_CA_BYTES).then_some(pem)
+}

@@ -1,0 +1,55 @@
+//! The entries of a service's `files`: inline content, and sources on the operator's machine.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::run::is_path;
+use super::services::{made_of, value};
+use super::{Findings, paths};
+use crate::file_source::{FileSource, SourceContents};
+use crate::raw::{self, FileEntry, FileValue};
+use crate::yaml::At;
+
+/// Quorate's own, and what would not outlast a boot.
+const RESERVED: [&str; 7] =
+    ["/etc/quorate/", "/var/lib/quorate/", "/usr/local/lib/quorate/", "/run/", "/proc/", "/sys/", "/dev/"];
+
+/// Sorts the entries into `files` and `sources`.
+pub(super) fn separate(run: &mut raw::Run, found: &Findings) {
+    for (path, FileEntry { value: At { value, span }, defined }) in std::mem::take(&mut run.file_entries) {
+        let written = found.written(defined);
+        // The reader also turns `12e4567` and `.Inf` into the text `.inf`.
+        let is_respelled = |text: &str| [".inf", "-.inf", ".nan"].contains(&text) && made_of(written, "+-._");
+        match value {
+            FileValue::Text(value) if !is_respelled(&value) => drop(run.files.insert(path, At { value, span })),
+            FileValue::Text(_) | FileValue::Typed => {
+                run.files.insert(path, At { value: written.to_owned(), span });
+            }
+            FileValue::Source(value) => drop(run.sources.insert(path, At { value, span })),
+        }
+    }
+}
+
+/// Whether a service may have a file at this path. A container has its own filesystem.
+pub(super) fn is_allowed(run: &raw::Run, path: &str) -> bool {
+    is_path(path) && (run.image.is_some() || !RESERVED.iter().any(|reserved| path.starts_with(reserved)))
+}
+
+pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, FileSource> {
+    let mut sources = BTreeMap::new();
+    for (target, At { value: raw, span }) in &run.sources {
+        let contains = |path: &str| Path::new(path).starts_with(target);
+        // A directory could bring files for a reserved one below it.
+        let free = run.image.is_some() || !RESERVED.into_iter().any(contains);
+        value("file", target, *span, is_allowed(run, target) && free, found);
+        // A runtime cannot create a mount point inside a read-only mount.
+        let others = run.files.keys().chain(run.sources.keys()).filter(|path| run.image.is_some() && *path != target);
+        for path in others.filter(|path| contains(path)) {
+            value("nested", path, *span, false, found);
+        }
+        value("source", &raw.source.value, raw.source.span, !raw.source.value.trim().is_empty(), found);
+        let path = paths::here(&raw.source, found);
+        sources.insert(target.clone(), FileSource { path, private: raw.private, contents: SourceContents::Unknown });
+    }
+    sources
+}

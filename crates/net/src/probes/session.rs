@@ -1,0 +1,192 @@
+//! Health checks of a service that speaks TLS or HTTP/2.
+
+use std::io::{self, Read, Write};
+use std::net::{Shutdown, SocketAddr, TcpStream};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rustls::{ClientConnection, StreamOwned};
+use wire::Note;
+use wire::service::{Exchange, Tls};
+
+use super::{LIMIT, http, http2};
+use crate::http::{Fixed, straight};
+use crate::web::{self, TlsFailure, TrustStore};
+
+/// How long a server gets to close its side.
+const LINGER: Duration = Duration::from_millis(50);
+const H2: &[u8] = b"h2";
+/// `HealthCheckResponse.ServingStatus`.
+const SERVING: u8 = 1;
+
+/// Why the server fails the check, if it does. Takes at most [`LIMIT`].
+pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Result<(), Note> {
+    let name = tls.and_then(|tls| tls.server_name.as_deref());
+    let failed = |error: io::Error| match TlsFailure::of(&error) {
+        Some(failure) => {
+            let note = Note::new("service-tls-failed").with("address", address).with("cause", failure.cause());
+            note.with("error", &failure.0)
+        }
+        None if error.kind() == io::ErrorKind::InvalidData => Note::new("service-not-http2").with("address", address),
+        None => Note::new("service-page-silent").with("url", address).with("error", error),
+    };
+    match (exchange, tls) {
+        (Exchange::Http { path, host }, None) => http::healthy(address, path, host.as_deref()),
+        (Exchange::Http { path, host }, Some(tls)) => {
+            let connector = web::connector(TrustStore::of_backend(&tls.trust));
+            let client = ureq::Agent::with_parts(straight(LIMIT).build(), connector, Fixed(address));
+            let authority = name.map_or_else(|| address.to_string(), |name| format!("{name}:{}", address.port()));
+            let url = format!("https://{authority}{path}");
+            http::status(&client, &url, host.as_deref())
+                .map_err(web::plain)
+                .map_err(failed)
+                .and_then(|status| http::judge(&url, status))
+        }
+        (Exchange::Handshake, _) => with_stream(address, tls, None, |_| Ok(())).map_err(failed),
+        (Exchange::Ping, _) => with_stream(address, tls, Some(H2), http2::ping).map_err(failed),
+        (Exchange::Grpc { service, host }, _) => {
+            let authority = host.as_deref().or(name).map_or_else(|| address.to_string(), str::to_owned);
+            let call = |stream: &mut dyn Stream| http2::health(stream, tls.is_some(), &authority, service);
+            match with_stream(address, tls, Some(H2), call).map_err(failed)? {
+                Some(SERVING) => Ok(()),
+                Some(_) => Err(Note::new("service-grpc-not-serving").with("address", address)),
+                None => Err(Note::new("service-grpc-no-status").with("address", address).with("name", service)),
+            }
+        }
+    }
+}
+
+pub(super) trait Stream: Read + Write {}
+impl<T: Read + Write> Stream for T {}
+
+/// Connects, completes the TLS handshake if there is one, and closes properly afterwards: servers log an abrupt end.
+fn with_stream<T>(
+    address: SocketAddr,
+    tls: Option<&Tls>,
+    protocol: Option<&[u8]>,
+    exchange: impl FnOnce(&mut dyn Stream) -> io::Result<T>,
+) -> io::Result<T> {
+    let deadline = Instant::now() + LIMIT;
+    let mut socket = Bounded { socket: TcpStream::connect_timeout(&address, LIMIT)?, deadline };
+    socket.socket.set_nodelay(true)?;
+    let Some(tls) = tls else { return exchange(&mut socket) };
+    let rejected = |error| io::Error::other(TlsFailure(error));
+    let mut config = Arc::new(TrustStore::of_backend(&tls.trust)).client_config().map_err(rejected)?;
+    config.alpn_protocols.extend(protocol.map(<[u8]>::to_vec));
+    // An address is not sent as SNI.
+    let name = web::server_name(&tls.server_name.clone().unwrap_or_else(|| address.ip().to_string()));
+    let mut connection = name.and_then(|name| ClientConnection::new(Arc::new(config), name)).map_err(rejected)?;
+    while connection.is_handshaking() {
+        connection.complete_io(&mut socket).map_err(|error| error.downcast().map_or_else(|other| other, rejected))?;
+    }
+    let mut stream = StreamOwned::new(connection, socket);
+    let result = exchange(&mut stream);
+    stream.conn.send_close_notify();
+    let _ = stream.flush();
+    result
+}
+
+/// A socket with one deadline for all reads, so that a server cannot stretch the check by sending slowly.
+struct Bounded {
+    socket: TcpStream,
+    deadline: Instant,
+}
+
+impl Bounded {
+    fn remaining(&self) -> io::Result<Option<Duration>> {
+        let left = self.deadline.saturating_duration_since(Instant::now());
+        if left.is_zero() { Err(io::ErrorKind::TimedOut.into()) } else { Ok(Some(left)) }
+    }
+}
+
+impl Drop for Bounded {
+    /// Closing with unread data, such as TLS session tickets, would reset the connection.
+    fn drop(&mut self) {
+        self.deadline = self.deadline.min(Instant::now() + LINGER);
+        let _ = self.socket.shutdown(Shutdown::Write).and_then(|()| io::copy(self, &mut io::sink()));
+    }
+}
+
+/// An expired socket timeout is reported as `WouldBlock`, which rustls would take for a non-blocking socket.
+fn timed_out(error: io::Error) -> io::Error {
+    if error.kind() == io::ErrorKind::WouldBlock { io::ErrorKind::TimedOut.into() } else { error }
+}
+
+impl Read for Bounded {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.socket.set_read_timeout(self.remaining()?)?;
+        self.socket.read(buffer).map_err(timed_out)
+    }
+}
+
+impl Write for Bounded {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.socket.set_write_timeout(self.remaining()?)?;
+        self.socket.write(bytes).map_err(timed_out)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+
+    use rustls::pki_types::PrivateKeyDer;
+    use wire::service::Trust;
+
+    use super::*;
+
+    /// An HTTPS server with a self-signed certificate for `web.test`, and that certificate.
+    fn server() -> (SocketAddr, String) {
+        let key = rcgen::KeyPair::generate().unwrap();
+        let certificate = rcgen::CertificateParams::new(["web.test".to_owned()]).unwrap().self_signed(&key).unwrap();
+        let config = rustls::ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(vec![certificate.der().clone()], PrivateKeyDer::Pkcs8(key.serialize_der().into()));
+        let (config, listener) = (Arc::new(config.unwrap()), TcpListener::bind("127.0.0.1:0").unwrap());
+        let address = listener.local_addr().unwrap();
+        std::thread::spawn(move || {
+            for socket in listener.incoming().flatten() {
+                let mut stream = StreamOwned::new(rustls::ServerConnection::new(Arc::clone(&config)).unwrap(), socket);
+                if stream.read(&mut [0; 4096]).is_ok_and(|count| count > 0) {
+                    let _ = stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
+                }
+            }
+        });
+        (address, certificate.pem())
+    }
+
+    #[test]
+    fn the_certificate_is_verified_unless_that_is_disabled() {
+        let ((address, own), (_, other)) = (server(), server());
+        for (name, trust, expected) in [
+            (Some("web.test"), Trust::Ca(own.clone()), None),
+            (Some("other.test"), Trust::Ca(own), Some("name")),
+            (Some("web.test"), Trust::Ca(other), Some("untrusted")),
+            (Some("web.test"), Trust::System, Some("untrusted")),
+            (None, Trust::Any, None),
+        ] {
+            let tls = Tls { server_name: name.map(str::to_owned), trust };
+            for exchange in [Exchange::Handshake, Exchange::Http { path: "/".to_owned(), host: None }] {
+                let cause = passes(address, Some(&tls), &exchange).err().map(|note| note.args["cause"].clone());
+                assert_eq!(cause.as_deref(), expected, "{name:?} {exchange:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn an_http1_server_and_a_frozen_one_fail_the_ping() {
+        let tls = Tls { server_name: None, trust: Trust::Any };
+        assert_eq!(passes(server().0, Some(&tls), &Exchange::Ping).unwrap_err().code, "service-not-http2");
+        let frozen = TcpListener::bind("127.0.0.1:0").unwrap();
+        for tls in [None, Some(&tls)] {
+            let note = passes(frozen.local_addr().unwrap(), tls, &Exchange::Ping).unwrap_err();
+            assert_eq!(note.code, "service-page-silent");
+        }
+    }
+}

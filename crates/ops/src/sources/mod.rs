@@ -1,0 +1,151 @@
+//! Reads the local files and directories under the services' `files`. As with secrets, a source that is missing on this
+//! machine keeps its deployed version, so that a cluster can be recovered with only its file and an SSH key.
+
+mod scan;
+
+use std::path::{Path, PathBuf};
+
+use components::uploads;
+use model::{Cluster, HostName, Service, SourceContents};
+use runner::{FACTS_LIMIT, Fleet, call};
+use wire::Note;
+use wire::note::FILE_KEY;
+
+use crate::failure::Failure;
+use crate::session::Session;
+
+/// A source that does not exist on this machine.
+struct Missing {
+    service: String,
+    target: String,
+    path: PathBuf,
+}
+
+fn key(service: &str, target: &str) -> String {
+    format!("services[{service}].run.files[{target}].source")
+}
+
+impl Missing {
+    fn note(&self, note: Note) -> Note {
+        note.with("path", self.path.display()).with(FILE_KEY, key(&self.service, &self.target))
+    }
+
+    /// The path as it is written in a version of the cluster file.
+    fn written_in<'c>(&self, cluster: &'c Cluster) -> Option<&'c Path> {
+        let service = cluster.services.iter().find(|service| service.name == self.service)?;
+        Some(&service.run.as_ref()?.sources.get(&self.target)?.path)
+    }
+}
+
+/// The result of reading every source on this machine.
+pub struct LocalSources {
+    missing: Vec<Missing>,
+}
+
+impl LocalSources {
+    /// Adds the listings of the sources to `cluster`, which is that of the cluster file at `file`.
+    pub fn read(session: &Session, file: &Path, cluster: &mut Cluster) -> Result<Self, Failure> {
+        let (directory, mut missing) = (file.parent().unwrap_or(Path::new("")), Vec::new());
+        for Service { name, run, .. } in &mut cluster.services {
+            let Some(run) = run else { continue };
+            // Only root can enter the directory with a container's files.
+            let (on_host, mut usage) = (run.runtime().is_none(), scan::Usage::default());
+            for (target, source) in &mut run.sources {
+                let root = directory.join(runner::targets::expand(&source.path, &session.settings.home));
+                if root.try_exists().is_ok_and(|exists| !exists) {
+                    missing.push(Missing { service: name.clone(), target: target.clone(), path: root });
+                    continue;
+                }
+                let refused = |note: Note| Failure::input(note.with(FILE_KEY, key(name, target)));
+                let tree = scan::walk(&root, &mut usage).map_err(refused)?;
+                if let Some(path) = (on_host && !source.private).then(|| tree.private_key()).flatten() {
+                    let note = Note::new("source-public-key").with("path", path.display());
+                    session.warn_once(note.with(FILE_KEY, key(name, target)));
+                }
+                source.contents = SourceContents::Local { listing: tree.listing().map_err(refused)?, root };
+            }
+        }
+        Ok(Self { missing })
+    }
+
+    /// A note on each missing source, for a check without the hosts.
+    pub fn missing(&self) -> impl Iterator<Item = Note> {
+        self.missing.iter().map(|missing| missing.note(Note::new("source-missing-here")))
+    }
+
+    /// Replaces the missing sources with their deployed versions, and refuses changes that could not be rolled back.
+    pub async fn complete(self, session: &Session, cluster: &mut Cluster, fleet: &mut Fleet) -> Result<(), Failure> {
+        if cluster.file_sources().next().is_none() {
+            return Ok(());
+        }
+        let indexes = |host: &HostName| {
+            let services = cluster.services.iter().filter(|service| service.hosts().contains(host));
+            Some(call::facts(services.map(|service| uploads::index_query(&service.name).into()).collect()))
+        };
+        // The run itself reports the hosts that do not answer.
+        let answers = runner::fleet::ask(&fleet.links, FACTS_LIMIT, indexes).await;
+        let facts = answers.into_iter().filter_map(|(host, facts)| Some((host, facts.ok()?))).collect();
+        let state = runner::state::newest(&facts).filter(|state| state.cluster == cluster.name);
+        // Only a majority of the control hosts can show that a source was never deployed.
+        if !self.missing.is_empty() && state.is_none() && runner::lock::obtainable(cluster, fleet).is_err() {
+            return Err(fleet.no_state().into());
+        }
+        let applied = state.and_then(|state| model::parse(&state.file).ok());
+        self.require_deployed(cluster, applied.as_ref())?;
+        for service in &mut cluster.services {
+            if let Some(path) = facts.values().find_map(|facts| uploads::changed_kind(facts, service)) {
+                let note = Note::new("source-changes-kind").with("service", &service.name);
+                return Err(Failure::input(note.with("path", path.display())));
+            }
+            let name = service.name.clone();
+            for missing in self.missing.iter().filter(|missing| missing.service == name) {
+                let listing = facts.values().find_map(|facts| uploads::deployed(facts, service, &missing.target));
+                if let Some(source) = service.run.as_mut().and_then(|run| run.sources.get_mut(&missing.target)) {
+                    source.contents = listing.map_or(SourceContents::Unknown, SourceContents::Deployed);
+                }
+                session.warn_once(missing.note(Note::new("source-kept")));
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if a missing source is new or was edited: the operator then wants something else than the hosts have.
+    fn require_deployed(&self, cluster: &Cluster, applied: Option<&Cluster>) -> Result<(), Failure> {
+        let differs = |missing: &&Missing| applied.and_then(|it| missing.written_in(it)) != missing.written_in(cluster);
+        match self.missing.iter().find(differs) {
+            Some(missing) => Err(Failure::input(missing.note(Note::new("source-missing")))),
+            None => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::session::tests::unattended;
+
+    fn cluster(files: &str) -> Cluster {
+        let service =
+            format!("{{ name: web, role: control, run: {{ command: [/opt/web/server], files: {{ {files} }} }} }}");
+        model::parse(&format!("{}  services: [{service}]\n", model::preset(model::Preset::ThreeNode))).unwrap()
+    }
+
+    #[test]
+    fn a_source_is_relative_to_the_cluster_file_and_may_be_missing_only_if_it_was_applied() {
+        let directory = tempfile::tempdir().unwrap();
+        std::fs::write(directory.path().join("here"), "").unwrap();
+        let mut wanted = cluster("/opt/a: { source: here }, /opt/b: { source: gone }");
+        let local = LocalSources::read(&unattended(), &directory.path().join("cluster.yaml"), &mut wanted).unwrap();
+        let missing: Vec<_> = local.missing().map(|note| note.args[FILE_KEY].clone()).collect();
+        assert_eq!(missing, ["services[web].run.files[/opt/b].source"]);
+        for (applied, accepted) in [
+            (Some("/opt/b: { source: gone }"), true),
+            (Some("/opt/b: { source: other }"), false),
+            (Some("/opt/c: { source: gone }"), false),
+            (Some("/opt/b: inline"), false),
+            (None, false),
+        ] {
+            assert_eq!(local.require_deployed(&wanted, applied.map(cluster).as_ref()).is_ok(), accepted, "{applied:?}");
+        }
+    }
+}
