@@ -67,7 +67,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     checks::start("others", &config.others, checks::METRIC, &board)?;
     reach::start(&config, &board)?;
     witness::start(&config)?;
-    let history = history::start(&config.host, &board);
+    let history = history::start(&config, &board);
     // Its answers come from memory: one thread is enough, and nothing that could hang runs on it.
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()

@@ -17,7 +17,6 @@ use host_database::mariadb::Session;
 use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
 use wire::Note;
 use wire::facts::GaleraPosition;
-use wire::history::Topic;
 
 use crate::config::load;
 use crate::replication::events::{self, Leads};
@@ -180,7 +179,7 @@ impl Recovery {
             Act::Lead => {
                 if self.lock(&entries, Instant::now() + ASK)? {
                     galera::lead(&self.config.flag, &self.config.lead)?;
-                    host_system::history::notice(Topic::Repair, Some("galera"), Note::new("history-galera-recovered"));
+                    host_system::history::notice_repair(Some("galera"), Note::new("history-galera-recovered"));
                 }
             }
         }

@@ -61,6 +61,7 @@ pub use component::{
 pub use database::external::version as external_version;
 pub use database::galera::group::{GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
 pub use database::galera::{DONORS as GALERA_DONORS, advice as galera_advice, answers_late};
+pub use database::mode::uses_maxscale;
 pub use database::replication::replicas::Replicas;
 pub use database::server;
 pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};
@@ -91,7 +92,7 @@ pub use reach::{Published, gateways_of};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
 pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
 pub use shared::addresses::HOSTS_FILE;
-pub use shared::credentials::{AGENT_ACCOUNT, agent_certificate};
+pub use shared::credentials::agent_certificate;
 pub use shared::ids::{FENCE, LEFTOVERS, MOUNT, SERVICE, TIME, VIP, service_leaf};
 pub use shared::services::runs as service_runs;
 pub use shared::units::{AGENT as AGENT_UNIT, GATEWAY as GATEWAY_UNIT};

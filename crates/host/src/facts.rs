@@ -41,6 +41,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         clock_ms: clock::now_ms(),
         interfaces: interfaces(),
         selinux: selinux(),
+        recorder_checksum: host_system::history::recorder_checksum(),
         listening: if of_ports { listening() } else { vec![] },
         root: rustix::process::geteuid().is_root(),
         systemd: fs::exists("/run/systemd/system").unwrap_or(false),

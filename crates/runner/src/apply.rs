@@ -364,9 +364,7 @@ async fn run_locked(
         }
         // The file may have changed in a way that no host has to change for.
         commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
-        if !unchanged {
-            tell(options, crate::history::configure(&options.cluster, &state, fleet).await);
-        }
+        tell(options, crate::history::configure(&options.cluster, &state, fleet, &fleet_facts.facts).await);
     }
     let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };
     if !unchanged && !declined {

@@ -1,6 +1,6 @@
 //! What a run contributes to the history: the operator's action, and the configuration of the recorders.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -8,12 +8,12 @@ use components::history::{Config, recorders};
 use futures_util::future::join_all;
 use model::{Cluster, HostName};
 use tokio::sync::OnceCell;
-use wire::history::{Action, Event};
-use wire::{ClusterState, Note, Request};
+use wire::history::{Action, Event, checksum};
+use wire::{ClusterState, Facts, Note, Request};
 
 use crate::call;
 use crate::fleet::{Fleet, ask};
-use crate::link::WeakLink;
+use crate::link::{Link, WeakLink};
 
 /// Recording never fails a command, and delays it by this time at most.
 pub const LIMIT: Duration = Duration::from_secs(2);
@@ -24,8 +24,8 @@ const COPIES: usize = 3;
 pub struct Audit {
     pub action: Action,
     started: OnceCell<()>,
-    /// Of the latest connection, recorders first.
-    links: Mutex<Vec<WeakLink>>,
+    /// A few links of each connection, recorders first. A workflow can have several connections at a time.
+    links: Mutex<Vec<Vec<WeakLink>>>,
     withdrawn: Mutex<BTreeSet<HostName>>,
 }
 
@@ -40,15 +40,23 @@ impl Audit {
         let mut links: Vec<_> = fleet.links.values().map(|link| link.downgrade()).collect();
         links.sort_by_key(|link| recorders.iter().all(|host| host.name != link.host));
         links.truncate(COPIES);
-        *self.links.lock().unwrap_or_else(PoisonError::into_inner) = links;
+        let mut connections = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        connections.retain(|links| links.iter().any(|link| link.upgrade().is_some()));
+        connections.push(links);
     }
 
     /// The hosts on which to record the result; none if nothing was changed.
     pub fn hosts_for_result(&self) -> Vec<HostName> {
         let withdrawn = self.withdrawn.lock().unwrap_or_else(PoisonError::into_inner);
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        let hosts = links.iter().map(|link| &link.host).filter(|host| !withdrawn.contains(*host));
+        let hosts = links.last().into_iter().flatten().map(|link| &link.host).filter(|host| !withdrawn.contains(*host));
         hosts.filter(|_| self.started.initialized()).cloned().collect()
+    }
+
+    fn open_links(&self) -> Vec<Link> {
+        let connections = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut open = connections.iter().rev().map(|links| Vec::from_iter(links.iter().filter_map(WeakLink::upgrade)));
+        open.find(|links| !links.is_empty()).unwrap_or_default()
     }
 
     pub(crate) async fn before_change(&self, host: &HostName, request: &Request) {
@@ -56,13 +64,7 @@ impl Audit {
             self.withdrawn.lock().unwrap_or_else(PoisonError::into_inner).insert(host.clone());
         }
         let record = async || {
-            let links: Vec<_> = self
-                .links
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .iter()
-                .filter_map(WeakLink::upgrade)
-                .collect();
+            let links = self.open_links();
             let request = call::history_append(Event::ActionStarted(self.action.clone())).request;
             join_all(links.iter().map(|link| link.send(request.clone(), LIMIT))).await;
         };
@@ -70,13 +72,20 @@ impl Audit {
     }
 }
 
-/// Tells each host whether it is a recorder, and what to observe. Returns a warning for each host that could not store that.
-pub(crate) async fn configure(cluster: &Cluster, state: &ClusterState, fleet: &Fleet) -> Vec<Note> {
+/// Updates the hosts whose recorder configuration is outdated. Returns a warning for each that could not store it.
+pub(crate) async fn configure(
+    cluster: &Cluster,
+    state: &ClusterState,
+    fleet: &Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+) -> Vec<Note> {
     let previous = state.previous.as_deref().and_then(|text| model::parse(text).ok());
     let text = serde_json::to_string(&Config::new(state.generation, cluster, previous.as_ref())).ok();
     let recorders = recorders(cluster);
     let configure = |host: &HostName| {
-        Some(call::history_configure(text.clone().filter(|_| recorders.iter().any(|recorder| recorder.name == *host))))
+        let wanted = text.clone().filter(|_| recorders.iter().any(|recorder| recorder.name == *host));
+        let is_current = facts.get(host)?.recorder_checksum == wanted.as_ref().map(|text| checksum(text.as_bytes()));
+        (!is_current).then(|| call::history_configure(wanted))
     };
     let replies = ask(&fleet.links, crate::observe::FACTS_LIMIT, configure).await.into_iter();
     let failures = replies.filter_map(|(host, reply)| Some((host, reply.err().filter(|note| !note.is_disconnect())?)));

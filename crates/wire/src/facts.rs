@@ -61,6 +61,9 @@ pub struct Facts {
     pub progress: Progress,
     #[serde(default)]
     pub maintenance: Maintenance,
+    /// Of [`crate::history::RECORDER_CONFIGURATION`], if the host has one.
+    #[serde(default)]
+    pub recorder_checksum: Option<u64>,
     /// Local accounts and groups by name.
     #[serde(default)]
     pub users: BTreeMap<String, crate::service::AccountId>,

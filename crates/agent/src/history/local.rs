@@ -4,6 +4,7 @@ use std::fs;
 
 use history::record::Snapshot;
 
+use crate::Config;
 use crate::board::{Board, DATABASE};
 use crate::metrics::STALE_MS;
 
@@ -11,14 +12,17 @@ use crate::metrics::STALE_MS;
 const WARM_UP_MS: i64 = 3000;
 
 /// `None` while the agent is starting.
-pub fn snapshot(board: &Board, running_ms: i64) -> Option<Snapshot> {
+pub fn snapshot(config: &Config, board: &Board, running_ms: i64) -> Option<Snapshot> {
     let all = board.all();
     if running_ms < WARM_UP_MS || all.iter().all(|(name, ..)| *name != "others") {
         return None;
     }
+    // Behind MaxScale, no client follows the Galera agents' election.
+    let mut choices = config.reach.iter().flat_map(|reach| &reach.choices);
+    let has_writer = config.writers.len() < 2 || choices.any(|choice| choice.name == history::WRITER);
     let mut snapshot = Snapshot::default();
     for (name, verdict, answer) in all {
-        snapshot.writer |= name == DATABASE && verdict.ok;
+        snapshot.writer |= has_writer && name == DATABASE && verdict.ok;
         for mut report in answer.reports {
             report.ok &= verdict.age_ms <= STALE_MS;
             // The probe runs too seldom to time the move of a virtual IP.

@@ -31,6 +31,7 @@ use self::alerts::Alerts;
 use self::recorder::Recorder;
 use self::shared::{Shared, uptime_ms};
 use self::store::{Store, StoreHandle};
+use crate::Config;
 use crate::board::Board;
 use crate::server::Handoff;
 
@@ -51,15 +52,15 @@ struct Memory {
     last_alert: (i64, u64),
 }
 
-pub fn start(host: &str, board: &Arc<Board>) -> Handoff {
+pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Handoff {
     let (handoff, mut connections) = channel(16);
-    let (host, board) = (host.to_owned(), Arc::clone(board));
+    let (config, board) = (Arc::clone(config), Arc::clone(board));
     let supervise = move || {
         loop {
             let attempt = || {
                 let mut builder = tokio::runtime::Builder::new_current_thread();
                 let runtime = builder.enable_all().max_blocking_threads(PROBE_THREADS).build()?;
-                runtime.block_on(run(&host, &board, &mut connections))
+                runtime.block_on(run(&config, &board, &mut connections))
             };
             let error = catch_unwind(AssertUnwindSafe(attempt)).ok().and_then(Result::err);
             tracing::error!(?error, "history recording has failed and will be restarted");
@@ -72,8 +73,8 @@ pub fn start(host: &str, board: &Arc<Board>) -> Handoff {
     handoff
 }
 
-async fn run(host: &str, board: &Board, connections: &mut Receiver<TcpStream>) -> std::io::Result<()> {
-    let directory = Path::new(DIRECTORY);
+async fn run(config: &Config, board: &Board, connections: &mut Receiver<TcpStream>) -> std::io::Result<()> {
+    let (host, directory) = (config.host.as_str(), Path::new(DIRECTORY));
     let position = position::read(directory);
     let mut saved: Memory = json_file::read(directory.join(MEMORY)).unwrap_or_default();
     let store = StoreHandle::start(|| Store::open(DIRECTORY, INBOX))?;
@@ -96,7 +97,7 @@ async fn run(host: &str, board: &Board, connections: &mut Receiver<TcpStream>) -
         }
         recorder.update();
         let uptime_ms = uptime_ms();
-        let Some(snapshot) = local::snapshot(board, uptime_ms - started_ms) else { continue };
+        let Some(snapshot) = local::snapshot(config, board, uptime_ms - started_ms) else { continue };
         let snapshot = shared.lock().publish(snapshot);
         let Some(now_ms) = shared.lock().time_at(uptime_ms) else { continue };
         let correction_ms = now_ms - clock::now_ms();

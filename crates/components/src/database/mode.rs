@@ -40,7 +40,7 @@ pub(crate) fn primary_vips(cluster: &Cluster) -> impl Iterator<Item = (&model::E
 }
 
 /// Whether connections to the database go through MaxScale.
-pub(crate) fn uses_maxscale(cluster: &Cluster) -> bool {
+pub fn uses_maxscale(cluster: &Cluster) -> bool {
     maxscale_endpoint(cluster).is_some()
 }
 

@@ -86,11 +86,13 @@ pub(super) fn group(entries: &mut [Entry]) -> Vec<Incident> {
 
 /// Also returns each failover with its cause, as indices of entries.
 fn assign(entries: &[Entry]) -> (Vec<Group>, Vec<(usize, Option<usize>)>) {
-    let ended = entries.iter().filter(|entry| entry.kind == Kind::ActionEnded);
-    let action_ends: HashMap<_, _> = ended.map(|entry| (entry.argument("action"), entry.at_ms)).collect();
+    let results = entries.iter().filter(|entry| entry.kind == Kind::ActionEnded);
+    let action_ends: HashMap<_, _> = results.map(|entry| (entry.argument("action"), entry.at_ms)).collect();
     let (mut groups, mut failovers) = (Vec::<Group>::new(), Vec::new());
     // The group and the first entry of each open condition.
     let mut open: BTreeMap<Condition<'_>, (usize, usize)> = BTreeMap::new();
+    // A failover can complete after its cause has ended, as when a partition heals.
+    let mut ended: Vec<(Condition<'_>, usize, i64)> = Vec::new();
     let (mut current, mut action) = (None::<usize>, None::<(usize, i64)>);
     for (place, entry) in entries.iter().enumerate() {
         let host = entry.host.as_deref();
@@ -99,15 +101,21 @@ fn assign(entries: &[Entry]) -> (Vec<Group>, Vec<(usize, Option<usize>)>) {
             action = Some((place, end_ms + DETECTION_MS));
         }
         let running = action.filter(|(_, end_ms)| entry.at_ms <= *end_ms).map(|(place, _)| place);
+        ended.retain(|(.., ended_ms)| entry.at_ms - ended_ms <= AFTERMATH_MS);
         if entry.kind == Kind::Failover {
-            let of_previous = open.iter().filter(|((kind, host, _), _)| {
-                *host == entry.argument("from") && [Kind::HostUnreachable, Kind::MemberFailed].contains(kind)
-            });
-            let causes = of_previous.map(|(_, (_, first))| *first).filter(|first| is_database_cause(&entries[*first]));
+            let recent = ended.iter().map(|(key, first, _)| (key, *first));
+            let of_previous =
+                open.iter().map(|(key, (_, first))| (key, *first)).chain(recent).filter(|((kind, host, _), _)| {
+                    *host == entry.argument("from") && [Kind::HostUnreachable, Kind::MemberFailed].contains(kind)
+                });
+            let causes = of_previous.map(|(_, first)| first).filter(|first| is_database_cause(&entries[*first]));
             failovers.push((place, causes.min_by_key(|first| (entries[*first].kind, *first)).or(running)));
         }
         let within = |limit_ms: i64| current.filter(|group| entry.at_ms - groups[*group].latest_ms <= limit_ms);
         let related = within(RELATED_MS).filter(|group| groups[*group].unresolved > 0).or(within(AFTERMATH_MS));
+        // The loss of a host is no aftermath of an incident from which everything has recovered.
+        let is_over = |group: &usize| groups[*group].unresolved == 0 && groups[*group].resolved_ms > 0;
+        let related = related.filter(|group| entry.kind != Kind::HostUnreachable || !is_over(group));
         let of_host = || open.get(&(Kind::HostUnreachable, host, None)).map(|(group, _)| *group);
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
@@ -132,7 +140,8 @@ fn assign(entries: &[Entry]) -> (Vec<Group>, Vec<(usize, Option<usize>)>) {
                 // The members on a removed host never recover.
                 let ends =
                     |other: &Condition<'_>| *other == key || (entry.kind == Kind::HostRemoved && other.1 == host);
-                for (_, (group, _)) in open.extract_if(.., |other, _| ends(other)) {
+                for (key, (group, first)) in open.extract_if(.., |other, _| ends(other)) {
+                    ended.push((key, first, entry.at_ms));
                     groups[group].unresolved -= 1;
                     groups[group].resolved_ms = entry.at_ms;
                 }

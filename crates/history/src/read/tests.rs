@@ -93,6 +93,8 @@ fn lost_primary_then_partition() -> Simulation {
     cluster.record(0, "a", Event::RoleHeld("writer".into()));
     cluster.run(100, HEALTHY);
     cluster.run(8, World { sides: [None, Some(0), Some(0)], serving: None });
+    cluster.record(0, "a", Event::RoleHeld("vip-platform".into()));
+    cluster.record(99_800, "c", Event::RoleAcquired("vip-platform".into()));
     cluster.record(107_900, "b", Event::RoleAcquired("writer".into()));
     cluster.run(92, World { sides: [None, Some(0), Some(0)], serving: Some(0) });
     cluster.run(20, World { sides: [None, Some(0), Some(1)], serving: None });
@@ -108,6 +110,7 @@ fn each_event_appears_once_and_in_causal_order() {
     let expected = [
         "100 host-unreachable a",
         "100 outage-started database",
+        "100 role-moved c",
         "107 failover b 8s",
         "108 outage-ended database 8s",
         "200 host-partitioned c",
@@ -122,13 +125,25 @@ fn each_event_appears_once_and_in_causal_order() {
     assert_eq!(cluster.database(&[1, 2], 0), [292, 28, 0]);
 
     let Timeline { events, incidents, .. } = timeline(&cluster.read(&[1, 2]), &Filter::default());
-    assert_eq!(events[2].note.inner("cause"), Some(events[0].note.clone()));
+    assert_eq!(events[3].note.inner("cause"), Some(events[0].note.clone()));
     let summary = |it: &Incident| (line(&it.cause), it.outages.len(), it.ended_ms.map(|ms| ms / 1000));
     assert_eq!(
         incidents.iter().map(summary).collect::<Vec<_>>(),
-        [(expected[0].to_owned(), 1, Some(300)), (expected[4].to_owned(), 1, Some(220))]
+        [(expected[0].to_owned(), 1, Some(300)), (expected[5].to_owned(), 1, Some(220))]
     );
-    assert_eq!(events[10].incident, events[0].incident);
+    assert_eq!(events[11].incident, events[0].incident);
+}
+
+#[test]
+fn a_short_outage_counts_only_if_a_host_was_lost() {
+    let mut cluster = Simulation::at(0);
+    for sides in [HEALTHY.sides, [None, Some(0), Some(0)]] {
+        cluster.run(9, HEALTHY);
+        cluster.run(1, World { sides, serving: None });
+        cluster.run(10, World { sides, ..HEALTHY });
+    }
+    let expected = ["29 host-unreachable a", "29 outage-started database", "30 outage-ended database 1s"];
+    assert_eq!(cluster.lines(&[1, 2]), expected);
 }
 
 #[test]
@@ -199,7 +214,7 @@ fn filters_select_by_time_host_and_component() {
         let events = timeline(&cluster.read(&[1, 2]), &filter).events;
         events.iter().map(|entry| entry.at_ms / 1000).collect::<Vec<_>>()
     };
-    assert_eq!(seconds(Filter { hosts: ["a".into()].into(), ..Filter::default() }), [100, 107, 300]);
+    assert_eq!(seconds(Filter { hosts: ["a".into()].into(), ..Filter::default() }), [100, 100, 107, 300]);
     let database = Filter { components: ["database".into()].into(), ..Filter::default() };
     assert_eq!(
         seconds(Filter { since_ms: Some(105_000), until_ms: Some(210_000), ..database.clone() }),

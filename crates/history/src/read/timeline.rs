@@ -16,6 +16,8 @@ use crate::WRITER;
 const NOTABLE_GAP_MS: i64 = 30_000;
 /// A host that records for this long after it became unreachable is running.
 const STILL_RUNNING_MS: i64 = 2000;
+/// By this much, the recorders can date the loss of a host too late.
+const POLLING_MS: i64 = 1500;
 /// A release that an acquisition follows within this time is part of one move.
 const MOVE_MS: i64 = 30_000;
 
@@ -30,8 +32,9 @@ pub struct Timeline {
 
 pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let mut events = from_views(&spans(records));
+    let roles: Vec<_> = from_roles(records).into_iter().map(|entry| after_its_cause(entry, &events)).collect();
+    events.extend(roles);
     events.extend(from_actions(records));
-    events.extend(from_roles(records));
     events.extend(records.sorted.iter().filter_map(|record| from_record(record)));
     events.sort_by_key(|entry| (entry.at_ms, entry.kind));
     let mut incidents = incidents::group(&mut events);
@@ -41,6 +44,14 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let shown: BTreeSet<i64> = events.iter().filter_map(|entry| entry.incident).collect();
     incidents.retain(|incident| shown.contains(&incident.id));
     Timeline { events, incidents, truncated: excess > 0 }
+}
+
+/// A virtual IP moves faster than the recorders notice that its host is lost. `observed` is sorted by time.
+fn after_its_cause(role: Entry, observed: &[Entry]) -> Entry {
+    let later = &observed[observed.partition_point(|entry| entry.at_ms <= role.at_ms)..];
+    let mut soon = later.iter().take_while(|entry| entry.at_ms - role.at_ms <= POLLING_MS);
+    let loss = soon.find(|entry| entry.kind == Kind::HostUnreachable && entry.host.as_deref() == role.argument("from"));
+    Entry { at_ms: loss.map_or(role.at_ms, |loss| loss.at_ms), ..role }
 }
 
 fn from_record(record: &Record) -> Option<Entry> {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use components::Capability;
 use model::{Cluster, HostName};
-use planner::health::{ClusterReports, State, health_from, probes};
+use planner::health::{ClusterReports, Health, State, health_from, leads, probes};
 use wire::{COPYING, HEALING, Probe, ProbeReport};
 
 use super::local::Snapshot;
@@ -23,6 +23,8 @@ pub struct Assessment {
     /// Whether each capability works, and each service as `CAPABILITY/NAME`.
     pub subjects: BTreeMap<String, bool>,
     pub healing: BTreeSet<(String, String)>,
+    /// The hosts whose database accepts writes, according to their latest snapshots.
+    pub writers: BTreeSet<HostName>,
 }
 
 /// The probes by which a recorder connects to the endpoints like a client.
@@ -45,26 +47,32 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     let complete = |host: &model::Host| {
         let mut reports = evidence.snapshots.get(&host.name)?.reports.clone();
         // An agent does not probe itself, or what only root can see. These must not count as failed.
-        let unprobed = |probe: &Probe| reports.iter().all(|report| report.component != probe.component);
-        let passed = |Probe { component, name, .. }| ProbeReport {
-            component,
-            name,
-            ok: true,
-            note: None,
-            readings: BTreeMap::new(),
-            took_ms: 0,
-        };
-        let assumed: Vec<_> = probes(cluster, host).into_iter().filter(unprobed).map(passed).collect();
-        reports.extend(assumed.into_iter().filter(|report| report.component != "endpoint" && !is_service(report)));
+        for component in components::on(cluster, host).map(|component| component.monitoring()) {
+            let of_agent = component.agent_probes(cluster, host);
+            let is_unprobed = |probe: &Probe| of_agent.iter().all(|(_, own)| own.component != probe.component);
+            let unprobed = component.probes(cluster, host).into_iter().filter(is_unprobed);
+            reports.extend(unprobed.filter(|probe| probe.component != "endpoint").map(assume_passed));
+        }
         Some((host.name.clone(), reports))
     };
-    let reports = cluster.hosts.iter().filter_map(complete).collect();
+    let reports: BTreeMap<_, Vec<_>> = cluster.hosts.iter().filter_map(complete).collect();
+    // With LVS, only some hosts can probe an endpoint. Losing them is no outage.
+    let all = || reports.values().flatten().chain(evidence.as_client);
+    let ports = components::published(cluster).into_iter().map(|port| port.probe);
+    let untried = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
+    let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(untried).collect();
     let seen = ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
-    let health = health_from(seen, evidence.as_client);
+    let health = health_from(seen, &as_client);
+    // Standbys name the holder of a singleton service until its lease expires, even if it is dead.
+    let roles: BTreeSet<String> = reports.values().flat_map(|reports| leads(reports)).collect();
+    let is_inactive =
+        |service: &&model::Service| service.runs_once() && !roles.contains(&format!("service-{}", service.name));
+    let inactive: Vec<_> = cluster.services.iter().filter(is_inactive).collect();
 
-    let writable = accepts_writes(cluster, evidence);
+    let writable = accepts_writes(cluster, evidence, &health);
     let scopes = if writable == Some(false) { components::scopes(cluster) } else { vec![] };
-    let mut assessment = Assessment::default();
+    let writers = evidence.snapshots.iter().filter(|(_, snapshot)| snapshot.writer).map(|(host, _)| host.clone());
+    let mut assessment = Assessment { writers: writers.collect(), ..Assessment::default() };
     for whole in &health.capabilities {
         let id = whole.capability.id();
         let needs_writes = |foundation: &BTreeSet<Capability>| {
@@ -73,11 +81,12 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
         let works = match writable {
             Some(writable) if whole.capability == Capability::Database => writable,
             Some(false) if needs_writes(&components::foundation(cluster, whole.capability)) => false,
-            _ => whole.state != State::Lost,
+            _ => whole.state != State::Lost && inactive.iter().all(|service| service.capability != whole.capability),
         };
         assessment.subjects.insert(id.to_owned(), works);
         for (service, part) in whole.parts.iter().filter_map(|part| Some((part.service.as_ref()?, part))) {
-            let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.foundation));
+            let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.foundation))
+                || inactive.iter().any(|inactive| inactive.name == *service);
             assessment.subjects.insert(format!("{id}/{service}"), part.state != State::Lost && !blocked);
         }
     }
@@ -88,16 +97,15 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     assessment
 }
 
-/// Agents probe every service, so one without a report is not deployed yet.
-fn is_service(report: &ProbeReport) -> bool {
-    components::is_part(&report.component, components::SERVICE)
+fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
+    ProbeReport { component, name, ok: true, note: None, readings: BTreeMap::new(), took_ms: 0 }
 }
 
 /// `None` unless the cluster runs its own database.
 ///
 /// The rule of `database` says whether there can be a writer, which is also true throughout a failover. An outage ends
 /// only when there is a writer and the endpoint leads to a server.
-fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>) -> Option<bool> {
+fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: &Health) -> Option<bool> {
     let members = cluster.database_members();
     let writes = |host: &&model::Host| evidence.snapshots.get(&host.name).is_some_and(|snapshot| snapshot.writer);
     let ports = components::published(cluster).into_iter();
@@ -105,16 +113,25 @@ fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>) -> Option<bool> {
         .filter(|port| components::behind(port.endpoint) == Capability::Database)
         .filter_map(|port| evidence.as_client.iter().find(|report| report.name == port.probe.name));
     let reachable = results.map(|report| report.ok).reduce(|a, b| a || b).unwrap_or(true);
-    (!members.is_empty()).then(|| members.iter().any(writes) && reachable)
+    // MaxScale chooses a writer by itself, and ignores the agents' election.
+    let has_writer = match components::uses_maxscale(cluster) {
+        true => health.capabilities.iter().any(|it| it.capability == Capability::Database && it.state != State::Lost),
+        false => members.iter().any(writes),
+    };
+    (!members.is_empty()).then_some(has_writer && reachable)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// All probes pass on these hosts. The first holds the virtual IPs.
     fn down(hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
-        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        down_in(model::preset(model::Preset::ThreeNode), hosts, writer, endpoints_answer)
+    }
+
+    /// All probes pass on these hosts. The first holds the virtual IPs. Standbys of singletons name the writer's host.
+    fn down_in(file: &str, hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
+        let cluster = model::parse(file).unwrap();
         let report = |probe: Probe, ok: bool, holds: bool| {
             let readings = [("holds".to_owned(), if holds { "yes" } else { "no" }.to_owned())].into();
             ProbeReport { component: probe.component, name: probe.name, ok, note: None, readings, took_ms: 0 }
@@ -122,7 +139,12 @@ mod tests {
         let snapshot = |name: &&str| {
             let probes = probes(&cluster, cluster.host(&(*name).into()).unwrap()).into_iter();
             let probes = probes.filter(|probe| probe.component != "agent" && !probe.name.starts_with("reach-"));
-            let reports = probes.map(|probe| report(probe, true, *name == hosts[0])).collect();
+            let mut reports: Vec<_> = probes.map(|probe| report(probe, true, *name == hosts[0])).collect();
+            for report in reports.iter_mut().filter(|report| report.component == "service/job") {
+                let role =
+                    if *name == writer { (wire::LEADS, "service-job") } else { (wire::singleton::STANDBY, writer) };
+                report.readings.insert(role.0.to_owned(), role.1.to_owned());
+            }
             (HostName::from(*name), Arc::new(Snapshot { reports, writer: *name == writer }))
         };
         let as_client: Vec<_> =
@@ -138,5 +160,13 @@ mod tests {
         assert_eq!(down(&["node2", "node3"], "node2", false), ["database", "ingress"]);
         assert_eq!(down(&["node2", "node3"], "node2", true), [""; 0]);
         assert_eq!(down(&["node2"], "node1", true), ["coordination", "database"]);
+    }
+
+    #[test]
+    fn a_singleton_is_down_while_its_dead_host_holds_the_lease() {
+        let job = "  services:\n    - { name: job, role: control, run: { command: [/bin/job], once: true } }\n";
+        let file = model::preset(model::Preset::ThreeNode).to_owned() + job;
+        assert_eq!(down_in(&file, &["node1", "node2", "node3"], "node1", true), [""; 0]);
+        assert_eq!(down_in(&file, &["node2", "node3"], "node1", true), ["control", "control/job", "database"]);
     }
 }

@@ -17,6 +17,9 @@ const ROLE_HOLD_MS: i64 = 1000;
 /// before its recovery is recorded. Otherwise it would push everything else out of the history.
 const FLAPPING_MS: i64 = 600_000;
 
+/// The readings whose values the rules of capabilities use. Of the others, only their presence counts.
+const DECISIVE_READINGS: [&str; 5] = ["holds", wire::LEADS, wire::BEHIND, wire::EMPTY, wire::singleton::STANDBY];
+
 /// The latest results of an agent's probes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Snapshot {
@@ -26,14 +29,14 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
-    /// Changes with the state, but not with measurements such as free space.
+    /// Changes with the state, but not with measurements such as free space or log positions.
     pub fn fingerprint(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         self.writer.hash(&mut hasher);
         for report in &self.reports {
             (&report.component, &report.name, report.ok, report.note.as_ref().map(|note| &note.code)).hash(&mut hasher);
             for (name, value) in &report.readings {
-                (name, Some(value).filter(|value| value.parse::<f64>().is_err())).hash(&mut hasher);
+                (name, DECISIVE_READINGS.contains(&name.as_str()).then_some(value)).hash(&mut hasher);
             }
         }
         hasher.finish()
@@ -45,9 +48,9 @@ impl Snapshot {
         roles
     }
 
-    /// The first failed probe of each component, if any.
-    fn members(&self) -> BTreeMap<&str, Option<&ProbeReport>> {
-        let mut members = BTreeMap::new();
+    /// The failed probes of each component.
+    fn members(&self) -> BTreeMap<&str, Vec<&ProbeReport>> {
+        let mut members = BTreeMap::<_, Vec<_>>::new();
         // Probes of endpoints and of reachability say nothing about a member on this host.
         let is_local = |report: &&ProbeReport| {
             report.component != "endpoint"
@@ -55,8 +58,7 @@ impl Snapshot {
                 && !report.readings.contains_key(AWAITED)
         };
         for report in self.reports.iter().filter(is_local) {
-            let failed: &mut Option<_> = members.entry(report.component.as_str()).or_default();
-            *failed = failed.or((!report.ok).then_some(report));
+            members.entry(report.component.as_str()).or_default().extend((!report.ok).then_some(report));
         }
         members
     }
@@ -133,8 +135,9 @@ impl LocalTracker {
         self.memory.members.retain(|component, _| current.contains_key(component.as_str()));
         self.members.retain(|component, _| current.contains_key(component.as_str()));
         for (name, failed) in current {
+            let works = failed.is_empty();
             // One that has never worked is still being deployed.
-            if failed.is_some() && !self.memory.members.contains_key(name) {
+            if !works && !self.memory.members.contains_key(name) {
                 continue;
             }
             let failed_ms = self.memory.members.entry(name.to_owned()).or_default();
@@ -144,13 +147,10 @@ impl LocalTracker {
                 recovered_ms: None,
                 recovery_hold_ms: MEMBER_HOLD_MS,
             });
-            if !member.works.is_pending() {
-                // A service's health check can print anything, including its secrets.
-                let quotable = failed.filter(|_| !components::is_part(name, components::SERVICE));
-                member.reason = quotable.and_then(|report| report.note.clone());
-            }
-            let hold_ms = if failed.is_some() { MEMBER_HOLD_MS } else { member.recovery_hold_ms };
-            let Some(at_ms) = member.works.update(failed.is_none(), now_ms, now_ms, hold_ms) else { continue };
+            let earlier = member.reason.take().filter(|_| member.works.is_pending());
+            member.reason = earlier.or_else(|| failed.into_iter().find_map(reason));
+            let hold_ms = if works { member.recovery_hold_ms } else { MEMBER_HOLD_MS };
+            let Some(at_ms) = member.works.update(works, now_ms, now_ms, hold_ms) else { continue };
             let component = name.to_owned();
             events.push(match failed_ms.take() {
                 Some(since_ms) => {
@@ -167,6 +167,18 @@ impl LocalTracker {
             });
         }
         events
+    }
+}
+
+fn reason(report: &ProbeReport) -> Option<Note> {
+    // A service's health check can print anything, including its secrets.
+    let note = report.note.clone().filter(|_| !components::is_part(&report.component, components::SERVICE))?;
+    match note.code.as_str() {
+        // Every replica says this, whether or not it works.
+        "agent-other-writes" => None,
+        // The server's error quotes the row.
+        "replication-apply-fails" => Some(note.with("error", "…")),
+        _ => Some(note),
     }
 }
 
@@ -206,6 +218,17 @@ mod tests {
         let events: Vec<_> = (0..3600).flat_map(|second| tracker.observe(&flap(second), second * 1000)).collect();
         assert!((2..10).contains(&events.len()), "{events:?}");
         assert!(!format!("{events:?}").contains("hunter2"));
+    }
+
+    #[test]
+    fn the_fingerprint_ignores_measurements() {
+        let with = |name: &str, value: &str| {
+            let mut snapshot = snapshot("replication", true, true);
+            snapshot.reports[0].readings.insert(name.to_owned(), value.to_owned());
+            snapshot.fingerprint()
+        };
+        assert_eq!(with("position", "0-1-5"), with("position", "0-1-6"));
+        assert_ne!(with("holds", "yes"), with("holds", "no"));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use model::{Capability, HostName};
 use serde::{Deserialize, Serialize};
 use wire::history::{HostState, Origin, View, day_of};
 
@@ -58,12 +59,17 @@ pub struct Observer {
     hosts: BTreeMap<String, Debounced<HostState>>,
     subjects: BTreeMap<String, Debounced<bool>>,
     healing: BTreeMap<(String, String), Debounced<bool>>,
+    /// When the latest host that is confirmed as unreachable fell silent.
+    loss_ms: Option<i64>,
+    /// The end of each subject's latest interruption that was too short to be confirmed.
+    blips: BTreeMap<String, i64>,
+    writers: BTreeSet<HostName>,
 }
 
 impl Observer {
     pub fn new(memory: ObserverMemory, until_ms: Option<i64>) -> Self {
-        let (hosts, subjects, healing) = Default::default();
-        Self { memory, until_ms, recorded: None, hosts, subjects, healing }
+        let (hosts, subjects, healing, blips, writers) = Default::default();
+        Self { memory, until_ms, recorded: None, hosts, subjects, healing, loss_ms: None, blips, writers }
     }
 
     /// Returns the views to record, with their times.
@@ -74,6 +80,7 @@ impl Observer {
         }
         let previous_until_ms = self.until_ms.replace(now_ms);
         let mut changes = self.host_changes(round);
+        changes.extend(self.short_outages(round));
         changes.extend(self.subject_changes(round));
         changes.extend(self.healing_changes(round));
         changes.sort_by_key(|(at_ms, _)| *at_ms);
@@ -120,6 +127,7 @@ impl Observer {
             let state = if joining { HostState::Joining } else { contact.state };
             let began_ms = contact.silent_since_ms.filter(|_| state != HostState::Reachable).unwrap_or(round.now_ms);
             let at_ms = track(&mut self.hosts, host, state, began_ms, round.now_ms);
+            self.loss_ms = self.loss_ms.max(at_ms.filter(|_| state == HostState::Unreachable));
             changes.extend(at_ms.map(|at_ms| (at_ms, Change::Host(host.clone(), state))));
         }
         changes
@@ -142,7 +150,37 @@ impl Observer {
             }
             let began_ms = cause_ms.filter(|_| !works).unwrap_or(now_ms);
             let at_ms = track(&mut self.subjects, subject, works, began_ms, now_ms);
+            // The loss is accounted for.
+            self.loss_ms.take_if(|_| at_ms.is_some() && !works);
             changes.extend(at_ms.map(|at_ms| (at_ms, Change::Subject(subject.clone(), Some(works)))));
+        }
+        changes
+    }
+
+    /// A failover can be over before the loss of its host is confirmed. Such a short interruption was real, not noise.
+    fn short_outages(&mut self, round: &Round<'_>) -> Vec<(i64, Change)> {
+        let Assessment { subjects, writers, .. } = round.assessment;
+        let has_new_writer = !writers.is_subset(&std::mem::replace(&mut self.writers, writers.clone()));
+        let mut changes = Vec::new();
+        for (subject, state) in &self.subjects {
+            if !state.confirmed || subjects.get(subject) != Some(&true) {
+                self.blips.remove(subject);
+                continue;
+            }
+            // The lost writer's last snapshot hides the interruption until its poll times out.
+            if state.is_pending() || (has_new_writer && subject == Capability::Database.id()) {
+                self.blips.insert(subject.clone(), round.now_ms);
+            }
+            if let Some((loss_ms, &end_ms)) = self.loss_ms.zip(self.blips.get(subject))
+                && (1..=DETECTION_MS).contains(&(end_ms - loss_ms))
+            {
+                self.blips.remove(subject);
+                let change = |works| Change::Subject(subject.clone(), Some(works));
+                changes.extend([(loss_ms, change(false)), (end_ms, change(true))]);
+            }
+        }
+        if !changes.is_empty() {
+            self.loss_ms = None;
         }
         changes
     }

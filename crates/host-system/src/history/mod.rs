@@ -4,7 +4,7 @@ mod log;
 pub mod position;
 
 use std::collections::{BTreeSet, HashSet};
-use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 use std::{fs, io};
 
@@ -17,7 +17,7 @@ use wire::history::{
 };
 
 pub use self::log::{Log, MAX_DAY_BYTES, Stamp};
-use crate::{Error, clock, json_file, names, store};
+use crate::{Error, clock, json_file, store};
 
 /// The inbox need only outlast a stopped agent.
 const INBOX_DAYS: usize = 31;
@@ -27,6 +27,11 @@ pub fn notice(topic: Topic, component: Option<&str>, note: Note) {
     if let Err(error) = append(Event::Notice { topic, component: component.map(str::to_owned), note }) {
         tracing::warn!(%error, "cannot add an event to the history");
     }
+}
+
+/// The same for a daemon that repairs the cluster, and must not wait for a disk.
+pub fn notice_repair(component: Option<&'static str>, note: Note) {
+    let _ = std::thread::Builder::new().spawn(move || notice(Topic::Repair, component, note));
 }
 
 /// Adds an event at the current cluster time. Needs root.
@@ -49,15 +54,15 @@ fn now_ms() -> i64 {
     clock::now_ms().saturating_add(position::read(Path::new(DIRECTORY)).map_or(0, |position| position.correction_ms))
 }
 
+/// Before the first deployment. The agent's unit then lets the agent's group read it.
 fn create_inbox() -> io::Result<()> {
-    if !Path::new(INBOX).is_dir() {
-        // Not its parent: a host that was removed from the cluster stays clean.
-        let created = fs::DirBuilder::new().mode(0o750).create(INBOX);
-        created.or_else(|error| if error.kind() == io::ErrorKind::AlreadyExists { Ok(()) } else { Err(error) })?;
-    }
-    fs::set_permissions(INBOX, fs::Permissions::from_mode(0o750))?;
-    // The agent's account does not exist before the first deployment.
-    std::os::unix::fs::chown(INBOX, None, names::number(names::GROUPS, components::AGENT_ACCOUNT))
+    // Not its parent: a host that was removed from the cluster stays clean.
+    let created = fs::DirBuilder::new().mode(0o700).create(INBOX);
+    created.or_else(|error| if Path::new(INBOX).is_dir() { Ok(()) } else { Err(error) })
+}
+
+pub fn recorder_checksum() -> Option<u64> {
+    fs::read(RECORDER_CONFIGURATION).ok().map(|bytes| wire::history::checksum(&bytes))
 }
 
 /// The address from which this process's SSH session was opened. sudo clears the variable, so parents are searched too.
@@ -89,7 +94,6 @@ pub fn answer(request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
                 Some(text) => store::replace(path, text.as_bytes(), 0o644)?,
                 None => store::remove_if_present(path)?,
             }
-            create_inbox().map_err(Error::file("cannot create", INBOX))?;
         }
     }
     Ok(None)

@@ -20,7 +20,6 @@ use host_system::store::Store;
 use host_system::{Error, history, processes, systemd};
 use sd_notify::NotifyState;
 use wire::Note;
-use wire::history::Topic;
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 
 use self::hang::{HangDetector, Thread};
@@ -158,7 +157,7 @@ fn restart(name: &str) -> Result<(), Error> {
         return Ok(());
     }
     tracing::warn!(unit = name, "restarting a hung unit");
-    history::notice(Topic::Repair, None, Note::new("history-hung-unit").with("unit", name));
+    history::notice_repair(None, Note::new("history-hung-unit").with("unit", name));
     // A hung process ignores SIGTERM, and systemd refuses to restart a frozen cgroup.
     command::run("systemctl", &["thaw", name], SHORT)?;
     command::run("systemctl", &["kill", "--signal=KILL", name], SHORT)?;

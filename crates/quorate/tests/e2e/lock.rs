@@ -17,6 +17,7 @@ const SLACK: Duration = Duration::from_secs(25);
 /// Everything that a refused run must leave alone.
 fn state_of_hosts(demo: &Demo) -> Vec<String> {
     let script = "find /etc /usr/local /var/lib/quorate -xdev -type f ! -name lock.json ! -path '*/bin/*' \
+                      ! -path '/var/lib/quorate/history/*' \
                       -printf '%p %i %T@ %C@\\n' | sort
                   systemctl show -p InvocationID --value etcd mariadb quorate-agent haproxy nginx keepalived";
     HOSTS.map(|h| demo.sh(h, script)).into()
