@@ -81,6 +81,13 @@ pub fn started(name: &str) -> Result<(), Error> {
     Ok(())
 }
 
+/// Waits for the end of [`started`] if the gateways may already send to this unit's server. systemd stops a unit that
+/// is still starting without draining it.
+pub fn await_announced(unit: &str) {
+    let Some(name) = wire::service::of_unit(unit) else { return };
+    until(3 * HEARD, || runtime(name, "out").exists() || host_system::systemd::unit(unit).active != "activating");
+}
+
 /// Has the gateways send no more, and waits for the connections at these ports to end.
 ///
 /// # Errors

@@ -100,6 +100,7 @@ impl<'a> Former<'a> {
     fn keep(store: &Store, act: &'a Act) -> Result<Self, Error> {
         let mut running = Vec::new();
         for name in units(act) {
+            host_service::hooks::await_announced(name);
             match systemd::unit(name).active.as_str() {
                 "activating" | "deactivating" => mariadb::systemctl("stop", name)?,
                 state if unit::runs(state) => running.push(name),

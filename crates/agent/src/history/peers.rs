@@ -19,6 +19,7 @@ const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
 const MAX_ROUND_TRIP_MS: i64 = 200;
 /// Endpoints are probed only for this long after a change, or while they fail: each connection fills a server's log.
 const ATTENTION_MS: i64 = 10_000;
+/// While waiting for the end of an outage.
 const PROBE_INTERVAL: Duration = Duration::from_millis(400);
 const SLOW_PROBE_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -116,7 +117,7 @@ pub async fn probe_endpoint(shared: Shared, probe: Probe) {
             let failing = state.as_client.get(&probe.name).is_none_or(|report| !report.ok);
             (failing, uptime_ms() - state.changed_ms <= ATTENTION_MS)
         };
-        let pause = sleep(if failing && !recent { SLOW_PROBE_INTERVAL } else { PROBE_INTERVAL });
+        let pause = sleep(if failing && recent { PROBE_INTERVAL } else { SLOW_PROBE_INTERVAL });
         if failing || recent {
             let probes = [probe.clone()];
             let reports = tokio::task::spawn_blocking(move || host::probes::run_all(&probes)).await.unwrap_or_default();
