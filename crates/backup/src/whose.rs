@@ -68,12 +68,12 @@ impl Own<'_> {
 pub fn latest<'b>(until: &Until, backups: &'b [ListedBackup]) -> Option<&'b ListedBackup> {
     let usable = |b: &&ListedBackup| {
         let in_time = !matches!(until, Until::Time(at_s) if b.record.ended_s > *at_s);
-        in_time && !is_past(&b.record, until) && b.failed.is_none() && !b.record.is_safety()
+        in_time && b.failed.is_none() && !b.record.is_safety()
     };
-    let last = |of_another: bool| {
-        backups.iter().filter(usable).filter(|b| b.of_another == of_another).max_by_key(|b| b.record.begun_s)
-    };
-    last(false).or_else(|| last(true))
+    // Every cluster numbers its transactions from one, so a GTID must not decide whose backup is restored.
+    let of_another = backups.iter().filter(usable).all(|b| b.of_another);
+    let candidates = backups.iter().filter(usable).filter(|b| b.of_another == of_another);
+    candidates.filter(|b| !is_past(&b.record, until)).max_by_key(|b| b.record.begun_s)
 }
 
 #[cfg(test)]
@@ -98,6 +98,22 @@ mod tests {
         // After the loss of all hosts only the lost cluster's are there.
         assert_eq!(name(&Until::Latest, &all[2..]), Some(30));
         assert_eq!(name(&Until::Latest, &all[3..]), None);
+    }
+
+    #[test]
+    fn a_gtid_before_all_own_backups_does_not_select_another_clusters() {
+        let mut all = [10, 20].map(|at_s| backup(at_s, false));
+        all[0].of_another = true;
+        all[0].record.gtid = "0-1-3".into();
+        all[1].record.gtid = "0-1-9".into();
+        for (gtid, backups, expected) in [
+            ("0-1-5", &all[..], None),
+            ("0-1-9", &all[..], Some(20)),
+            ("0-1-5", &all[..1], Some(10)),
+            ("0-1-2", &all[..1], None),
+        ] {
+            assert_eq!(latest(&Until::Gtid(gtid.into()), backups).map(|b| b.record.begun_s), expected, "{gtid}");
+        }
     }
 
     #[test]

@@ -5,7 +5,7 @@
 //! (MariaDB Knowledge Base, "Replication Protocol") only the frame of events is needed, and the event that begins a
 //! transaction. It has been the same since MariaDB 10.0.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
 use wire::backup::{BackupRecord, Until};
@@ -24,7 +24,7 @@ const ROTATE: u8 = 4;
 pub(crate) const FORMAT: u8 = 15;
 const CHECKPOINT: u8 = 161;
 pub(crate) const GTID: u8 = 162;
-const GTID_LIST: u8 = 163;
+pub(crate) const GTID_LIST: u8 = 163;
 pub(crate) const ENCRYPTION: u8 = 164;
 
 /// Where the binary logs stand that a copy is as of, as `mariabackup` notes it in the copy.
@@ -61,6 +61,14 @@ impl std::fmt::Display for Gtid {
     }
 }
 
+/// The last transaction of each domain.
+pub(crate) type GtidPosition = BTreeMap<u32, Gtid>;
+
+/// As `--until` takes it.
+pub(crate) fn position_text(position: &GtidPosition) -> String {
+    position.values().map(Gtid::to_string).collect::<Vec<_>>().join(",")
+}
+
 /// Whether a backup's data already includes transactions after a GTID target.
 pub(crate) fn is_past(record: &BackupRecord, until: &Until) -> bool {
     Window::new(&Position { at: None, gtid: record.gtid.clone() }, false, until).is_err()
@@ -82,7 +90,13 @@ pub struct Window {
     before_s: Option<i64>,
     /// By domain the last transaction that is wanted, until it was seen.
     last: Option<BTreeMap<u32, u64>>,
-    reached: BTreeMap<u32, Gtid>,
+    /// The whole GTID target. A domain keeps its limit while others have yet to reach theirs.
+    limits: BTreeMap<u32, u64>,
+    /// Whether the logs had a transaction beyond a limit.
+    passed: bool,
+    /// The domains of the transactions that were handed on.
+    replayed: BTreeSet<u32>,
+    reached: GtidPosition,
     ended: bool,
     /// Time of the last transaction, in seconds since 1970.
     pub reached_s: Option<i64>,
@@ -103,6 +117,7 @@ impl Window {
             Until::Gtid(wanted) => Some(gtids(wanted).map(|g| (g.domain, g.number)).collect::<BTreeMap<_, _>>()),
             _ => None,
         };
+        let limits = last.clone().unwrap_or_default();
         if let Some(last) = &mut last {
             if last.iter().any(|(domain, number)| has.get(domain).is_some_and(|has| has > number)) {
                 return Err(Gap::Before);
@@ -115,6 +130,9 @@ impl Window {
             has: if own && position.at.is_some() { BTreeMap::new() } else { has },
             before_s: if let Until::Time(at_s) = until { Some(*at_s) } else { None },
             last,
+            limits,
+            passed: false,
+            replayed: BTreeSet::new(),
             reached_s: None,
             transactions: 0,
         })
@@ -126,14 +144,17 @@ impl Window {
     }
 
     /// Whether a transaction was asked for that the logs did not hold.
+    ///
+    /// A position may name the local domain of a Galera member, which the logs of the others lack. Such a domain does not
+    /// count once the logs have passed the target in another one.
     pub fn missed(&self) -> bool {
-        self.last.is_some() && !self.ended
+        let counts = |domain: &u32| !self.passed || self.replayed.contains(domain);
+        !self.ended && self.last.iter().flat_map(BTreeMap::keys).any(counts)
     }
 
     /// The last transaction of each domain, the copy's own included.
     pub fn gtid(&self) -> String {
-        let parts: Vec<_> = self.reached.values().map(Gtid::to_string).collect();
-        parts.join(",")
+        position_text(&self.reached)
     }
 
     /// Whether the transaction that begins here is to be applied.
@@ -147,17 +168,19 @@ impl Window {
         }
         // From here on the log's order counts: members of a group may number a few transactions in another one.
         self.has.remove(&gtid.domain);
+        let limit = self.limits.get(&gtid.domain).copied();
         if let Some(last) = &mut self.last
-            && let Some(number) = last.get(&gtid.domain).copied()
+            && limit.is_some_and(|limit| gtid.number >= limit)
         {
-            if gtid.number >= number {
-                last.remove(&gtid.domain);
-                self.ended = last.is_empty();
-            }
-            if gtid.number > number {
-                return false;
-            }
+            last.remove(&gtid.domain);
+            self.ended = last.is_empty();
         }
+        // A domain that the target does not name ends where the first of the others does.
+        if limit.map_or(self.passed, |limit| gtid.number > limit) {
+            self.passed = true;
+            return false;
+        }
+        self.replayed.insert(gtid.domain);
         self.reached.insert(gtid.domain, gtid);
         self.reached_s = Some(at_s);
         self.transactions += 1;
@@ -349,6 +372,23 @@ mod tests {
         assert!(until(Until::Gtid("0-1-70".into())).2.missed());
         let before = Window::new(&Position::parse("a.000004\t500\t0-1-7"), true, &Until::Gtid("0-1-6".into()));
         assert_eq!(before.err(), Some(Gap::Before));
+    }
+
+    #[test]
+    fn no_domain_is_replayed_beyond_its_target() {
+        for (target, expected, missed) in [
+            ("0-1-7,1-2-3", "1-2-3", false),
+            ("0-1-8,1-2-2", "0-1-8", false),
+            ("0-1-8,1-2-4", "0-1-8 1-2-3", true),
+            // Domain 5 is local to another member.
+            ("0-1-7,5-1-2", "", false),
+            ("0-1-8,1-2-3,5-1-2", "0-1-8 1-2-3", false),
+            ("0-2-9,5-1-2", "0-1-8 1-2-3 0-2-9", true),
+            ("5-1-2", "0-1-8 1-2-3 0-2-9", true),
+        ] {
+            let (names, _, window) = through("a.000004\t500\t0-1-7", false, &Until::Gtid(target.into()), 0);
+            assert_eq!((names.join(" ").as_str(), window.missed()), (expected, missed), "{target}");
+        }
     }
 
     #[test]

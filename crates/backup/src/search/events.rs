@@ -1,14 +1,15 @@
 //! Extracts the statements from the bytes of a binary log as they arrive. Row events are skipped without being read, so
 //! memory is bounded and row data can never match.
 //!
-//! The layout is that of the MariaDB Knowledge Base: `QUERY_EVENT`, `GTID_EVENT` and `FORMAT_DESCRIPTION_EVENT`.
+//! The layout is that of the MariaDB Knowledge Base: `QUERY_EVENT`, `GTID_EVENT`, `GTID_LIST_EVENT` and
+//! `FORMAT_DESCRIPTION_EVENT`.
 
 use std::io::{self, Read, Write};
 
 use flate2::read::ZlibDecoder;
 
 use super::tokens::Quoting;
-use crate::window::{ENCRYPTION, FORMAT, GTID, Gtid, HEADER, MAGIC, odd};
+use crate::window::{ENCRYPTION, FORMAT, GTID, GTID_LIST, Gtid, GtidPosition, HEADER, MAGIC, odd};
 
 const QUERY: u8 = 2;
 /// With `log_bin_compress`.
@@ -16,6 +17,10 @@ const COMPRESSED_QUERY: u8 = 165;
 /// Thread, duration, length of the schema's name, error code, length of the status variables.
 const QUERY_HEADER: usize = 13;
 const CHECKSUM: usize = 4;
+/// The upper four bits of a GTID list's count are flags.
+const LIST_COUNT: u64 = (1 << 28) - 1;
+/// Domain, server, number.
+const LIST_ENTRY: usize = 16;
 /// Only this much of an event is examined. It holds a `DROP TABLE` of thousands of tables.
 const KEPT: usize = 1 << 20;
 
@@ -27,12 +32,13 @@ const NO_BACKSLASH_ESCAPES: u64 = 1 << 20;
 pub(super) struct Transaction {
     pub at_s: i64,
     pub gtid: Gtid,
-    /// The preceding position in the same domain. A replay stops there, whether or not a transaction has that number.
-    pub previous: Gtid,
 }
 
 pub(super) struct Query<'e> {
     pub transaction: Transaction,
+    /// The position just before the transaction. Its own domain has the preceding number: a replay stops there, whether
+    /// or not a transaction has that number.
+    pub before: &'e GtidPosition,
     pub schema: &'e str,
     pub sql: &'e str,
     pub quoting: Quoting,
@@ -49,6 +55,7 @@ pub(super) struct Scanner<F> {
     has_magic: bool,
     has_checksums: bool,
     transaction: Option<Transaction>,
+    before: GtidPosition,
 }
 
 fn number(bytes: &[u8], from: usize, length: usize) -> Option<u64> {
@@ -57,8 +64,8 @@ fn number(bytes: &[u8], from: usize, length: usize) -> Option<u64> {
 
 impl<F: FnMut(Query<'_>)> Scanner<F> {
     pub fn new(on_query: F) -> Self {
-        let (event, needed) = (Vec::new(), MAGIC.len());
-        Self { on_query, event, needed, skip: 0, has_magic: false, has_checksums: false, transaction: None }
+        let (event, needed, before) = (Vec::new(), MAGIC.len(), GtidPosition::new());
+        Self { on_query, event, needed, skip: 0, has_magic: false, has_checksums: false, transaction: None, before }
     }
 
     pub fn finish(self) -> io::Result<()> {
@@ -74,7 +81,7 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
             let (length, kind) =
                 length.zip(self.event.get(4).copied()).ok_or_else(|| odd("an event is shorter than its header"))?;
             let wanted = match kind {
-                FORMAT | GTID | QUERY | COMPRESSED_QUERY => length.min(KEPT),
+                FORMAT | GTID_LIST | GTID | QUERY | COMPRESSED_QUERY => length.min(KEPT),
                 ENCRYPTION => return Err(odd("the server encrypted it (encrypt_binlog)")),
                 _ => HEADER,
             };
@@ -94,15 +101,23 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
 
     fn examine(&mut self, kind: u8, length: usize) -> Option<()> {
         let event = self.event.as_slice();
+        let word = |from| u32::try_from(number(event, from, 4)?).ok();
         match kind {
             // It ends with the algorithm and a checksum, even if the other events have none.
             FORMAT => self.has_checksums = *event.get(length - CHECKSUM - 1)? == 1,
+            // The state at the start of the log. Of a domain's servers, the one that wrote last is listed last.
+            GTID_LIST => {
+                for index in 0..usize::try_from(number(event, HEADER, 4)? & LIST_COUNT).ok()? {
+                    let at = HEADER + 4 + index * LIST_ENTRY;
+                    let gtid = Gtid { domain: word(at)?, server: word(at + 4)?, number: number(event, at + 8, 8)? };
+                    self.before.insert(gtid.domain, gtid);
+                }
+            }
             GTID => {
-                let word = |from| u32::try_from(number(event, from, 4)?).ok();
                 let gtid = Gtid { domain: word(HEADER + 8)?, server: word(5)?, number: number(event, HEADER, 8)? };
-                let last = self.transaction.map(|last| last.gtid).filter(|last| last.domain == gtid.domain);
-                let previous = Gtid { number: gtid.number.saturating_sub(1), ..last.unwrap_or(gtid) };
-                self.transaction = Some(Transaction { at_s: word(0)?.into(), gtid, previous });
+                self.before.extend(self.transaction.map(|last| (last.gtid.domain, last.gtid)));
+                self.before.entry(gtid.domain).or_insert(gtid).number = gtid.number.saturating_sub(1);
+                self.transaction = Some(Transaction { at_s: word(0)?.into(), gtid });
             }
             QUERY | COMPRESSED_QUERY => {
                 let Some(transaction) = self.transaction else { return Some(()) };
@@ -116,7 +131,13 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
                 let inflated = if kind == COMPRESSED_QUERY { Some(inflate(logged)?) } else { None };
                 let sql = String::from_utf8_lossy(inflated.as_deref().unwrap_or(logged));
                 let schema = String::from_utf8_lossy(schema);
-                (self.on_query)(Query { transaction, schema: &schema, sql: &sql, quoting: quoting(variables) });
+                (self.on_query)(Query {
+                    transaction,
+                    before: &self.before,
+                    schema: &schema,
+                    sql: &sql,
+                    quoting: quoting(variables),
+                });
             }
             _ => {}
         }

@@ -13,7 +13,7 @@ use wire::backup::{FoundStatement, ListedBackup, Period, SearchFilter, SearchRes
 
 use self::events::{Query, Scanner, Transaction};
 use self::statement::{Object, Statement};
-use crate::window::is_past;
+use crate::window::{Gtid, GtidPosition, is_past, position_text};
 use crate::{Binlog, Own, replay};
 
 /// Keeps the result well within one message from a host.
@@ -32,8 +32,24 @@ struct Key {
     cluster: Option<String>,
 }
 
+struct Match {
+    gtid: Gtid,
+    before: GtidPosition,
+}
+
 /// The latest matches. One more than the limit is kept, to know whether there are earlier ones.
-type Matches = BTreeMap<Key, Transaction>;
+type Matches = BTreeMap<Key, Match>;
+
+/// Each Galera member knows only its own local domain exactly. With an older number, that member's backups would seem to
+/// be past the statement.
+fn add_match(matches: &mut Matches, key: Key, Match { gtid, before }: Match) {
+    let known = &mut matches.entry(key).or_insert(Match { gtid, before: GtidPosition::new() }).before;
+    for (domain, last) in before {
+        if known.get(&domain).is_none_or(|known| known.number < last.number) {
+            known.insert(domain, last);
+        }
+    }
+}
 
 fn keep_latest(matches: &mut Matches, limit: usize) {
     while matches.len() > limit + 1 {
@@ -82,16 +98,18 @@ impl<'s> Search<'s> {
         let cluster = log.cluster.as_deref().or(self.own.cluster);
         let mut scanner = Scanner::new(|query: Query<'_>| {
             if let Some(statement) = matching(filter, &query) {
-                let Transaction { at_s, gtid, .. } = query.transaction;
+                let Transaction { at_s, gtid } = query.transaction;
                 let cluster = cluster.map(str::to_owned);
                 let key = Key { at_s, domain: gtid.domain, number: gtid.number, statement, cluster };
-                found.insert(key, query.transaction);
+                found.insert(key, Match { gtid, before: query.before.clone() });
                 keep_latest(&mut found, limit);
             }
         });
         read(&mut scanner)?;
         scanner.finish()?;
-        self.matches.append(&mut found);
+        for (key, found) in found {
+            add_match(&mut self.matches, key, found);
+        }
         keep_latest(&mut self.matches, limit);
         self.searched.push(Period { from_s: log.from_s, to_s: log.to_s });
         Ok(())
@@ -104,11 +122,11 @@ impl<'s> Search<'s> {
             self.matches.pop_first();
         }
         let own = self.own;
-        let found = |(key, transaction): (Key, Transaction)| {
-            let until = transaction.previous.to_string();
+        let found = |(key, Match { gtid, before }): (Key, Match)| {
+            let until = position_text(&before);
             FoundStatement {
                 at_s: key.at_s,
-                gtid: transaction.gtid.to_string(),
+                gtid: gtid.to_string(),
                 backup: base_backup(&key, &Until::Gtid(until.clone()), own, backups, logs),
                 until,
                 of_another: key.cluster.as_deref() != own.cluster,

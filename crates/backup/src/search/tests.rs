@@ -4,7 +4,7 @@ use flate2::write::ZlibEncoder;
 use proptest::prelude::*;
 
 use super::*;
-use crate::window::{FORMAT, GTID, HEADER, MAGIC};
+use crate::window::{FORMAT, GTID, GTID_LIST, HEADER, MAGIC};
 use crate::{Position, Sieve, Window, latest, parse_until};
 
 const OWN: Own<'static> = Own { cluster: Some("this"), unproven: false };
@@ -96,6 +96,48 @@ fn the_recovery_target_keeps_the_earlier_transactions_of_the_same_second() {
     let mut window = Window::new(&position, false, &parse_until(&found.until).unwrap()).unwrap();
     Sieve::new(io::sink(), &mut window, 0).write_all(&example()).unwrap();
     assert_eq!((window.gtid().as_str(), window.transactions, window.missed()), ("0-1-8", 2, false));
+}
+
+fn in_domain(domain: u32, number: u64, sql: &str) -> Vec<u8> {
+    let gtid = [&number.to_le_bytes()[..], &domain.to_le_bytes(), &[0; 7]].concat();
+    [event(170, GTID, &gtid), event(170, 2, &query(sql.as_bytes()))].concat()
+}
+
+/// With a flag set in its count.
+fn gtid_list(entries: &[(u32, u32, u64)]) -> Vec<u8> {
+    let mut body = (entries.len() as u32 | (1 << 28)).to_le_bytes().to_vec();
+    for (domain, server, number) in entries {
+        body.extend([&domain.to_le_bytes()[..], &server.to_le_bytes(), &number.to_le_bytes()].concat());
+    }
+    event(100, GTID_LIST, &body)
+}
+
+#[test]
+fn the_recovery_target_has_the_last_transaction_of_every_domain() {
+    let write = |domain, number| in_domain(domain, number, "DO 0");
+    let drop = |domain, number| in_domain(domain, number, "DROP TABLE t");
+    for (events, until, replayed) in [
+        (vec![write(200, 1), write(100, 6), write(100, 7), drop(200, 2), write(100, 8)], "100-1-7,200-1-1", 3),
+        (vec![write(100, 6), drop(200, 1), write(100, 7)], "100-1-6,200-1-0", 1),
+        (vec![gtid_list(&[(100, 3, 2), (100, 2, 5)]), drop(200, 1), write(100, 6)], "100-2-5,200-1-0", 0),
+        (vec![gtid_list(&[(100, 2, 5)]), write(200, 1), drop(100, 6)], "100-2-5,200-1-1", 1),
+    ] {
+        let bytes = file(&events);
+        assert_eq!(search(&ALL, &[(log("a", 100, 200), bytes.clone())], &[]).statements[0].until, until);
+        let position = Position { at: None, gtid: "100-2-5".into() };
+        let mut window = Window::new(&position, false, &parse_until(until).unwrap()).unwrap();
+        Sieve::new(io::sink(), &mut window, 0).write_all(&bytes).unwrap();
+        assert_eq!((window.transactions, window.missed()), (replayed, false), "{until}");
+    }
+}
+
+#[test]
+fn the_recovery_target_combines_the_local_domains_of_all_members() {
+    let of = |host, list: &[(u32, u32, u64)]| {
+        (log(host, 100, 200), file(&[gtid_list(list), in_domain(100, 6, "DROP TABLE t")]))
+    };
+    let files = [of("a", &[(200, 1, 9)]), of("b", &[(200, 1, 3), (201, 2, 4)])];
+    assert_eq!(search(&ALL, &files, &[]).statements[0].until, "100-1-5,200-1-9,201-2-4");
 }
 
 #[test]

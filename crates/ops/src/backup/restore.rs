@@ -113,7 +113,9 @@ fn choose(name: &str, until: &Until, backups: &[ListedBackup]) -> Result<String,
         "latest" => backup::latest(until, backups),
         _ => backups.iter().find(|b| b.record.name == name),
     };
-    let first = backups.iter().filter(|b| b.failed.is_none()).map(|b| b.record.ended_s).min();
+    // A GTID target is compared only with this cluster's backups, if it has any.
+    let rank = |b: &ListedBackup| (b.of_another && matches!(until, Until::Gtid(_)), b.record.ended_s);
+    let first = backups.iter().filter(|b| b.failed.is_none()).map(rank).min().map(|(_, ended_s)| ended_s);
     found.map(|b| b.record.name.clone()).ok_or_else(|| match (name, first) {
         ("latest", Some(at_s)) => Note::new("backup-none-before").with("first", backup::written(at_s)),
         ("latest", None) => Note::new("backup-none-yet"),
