@@ -59,7 +59,7 @@ pub use component::{
     UpgradePath, VipRoles, quorum, succession, unit_failures,
 };
 pub use database::external::version as external_version;
-pub use database::galera::group::{GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
+pub use database::galera::group::{FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
 pub use database::galera::{DONORS as GALERA_DONORS, advice as galera_advice, answers_late};
 pub use database::mode::uses_maxscale;
 pub use database::replication::replicas::Replicas;

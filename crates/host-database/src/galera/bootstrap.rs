@@ -12,6 +12,7 @@ use host_system::resources::{set_owner, unit};
 use host_system::{Error, store, systemd};
 use wire::{GaleraSeed, Note};
 
+use super::position_lock::PositionLock;
 use crate::mariadb;
 use crate::mariadb::{DATA, UNIT, foreign_schemas};
 
@@ -22,6 +23,7 @@ pub fn formed() -> bool {
 
 /// Marks this stopped member as one that a cluster may be led from.
 pub fn lead() -> Result<(), Error> {
+    PositionLock::of_host().wait();
     if runs(&systemd::unit(UNIT).active) {
         // It came up meanwhile, with a cluster or without: it bootstraps nothing.
         return Ok(());
@@ -40,6 +42,7 @@ pub fn lead() -> Result<(), Error> {
 /// such a member would be sent only what comes after those: both would be synced, with different rows.
 pub fn lead_again() -> Result<(), Error> {
     const CHANCE: &str = "/proc/sys/kernel/random/uuid";
+    PositionLock::of_host().wait();
     if runs(&systemd::unit(UNIT).active) {
         return Ok(());
     }

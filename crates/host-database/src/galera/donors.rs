@@ -6,16 +6,15 @@ use std::path::Path;
 use std::thread;
 
 use components::GALERA_DONORS;
+use host_system::Error;
 use host_system::resources::file::write_flag;
-use host_system::{Error, chroot};
 use net::probes::http;
 use wire::AGENT_PORT;
 
 use crate::agent;
 
 /// Runs before each start of the member.
-pub fn choose_donors() -> Result<(), Error> {
-    chroot::leave();
+pub(super) fn choose_donors() -> Result<(), Error> {
     let members = agent::galera_members();
     let peers: Vec<_> = thread::scope(|scope| {
         let requests: Vec<_> = (members.iter().skip(1))

@@ -6,6 +6,7 @@ mod bootstrap;
 mod divergence;
 mod donors;
 mod hindrance;
+mod position_lock;
 mod recovery;
 mod status;
 mod transfer;
@@ -16,11 +17,10 @@ pub use arbitrator::counted;
 pub use bootstrap::{lead as mark_leader, lead_again, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
-pub use donors::choose_donors;
 pub use hindrance::{could_write, is_doubtful, note_switched_off, was_switched_off};
 pub use recovery::{
-    Doing, comes_back, doing, facts, group, hold, is_held, join, lead, position, rejoin, say, stop_without_peers,
-    waits_for_peers,
+    Doing, comes_back, doing, facts, group, hold, is_held, join, lead, position, rejoin, say, starting,
+    stop_without_peers, waits_for_peers,
 };
 pub use status::{Membership, Status, member, position as known_position, silent};
 pub use verify::verify;

@@ -9,12 +9,13 @@ use std::time::{Duration, Instant};
 use failover::galera::CatchUp;
 use host_system::resources::file::write_flag;
 use host_system::resources::unit;
-use host_system::{Error, command, json_file, network, processes, systemd};
+use host_system::{Error, chroot, command, json_file, network, processes, systemd};
 use wire::Note;
 use wire::facts::GaleraPosition;
 
+use super::position_lock::PositionLock;
 use super::status::{self, Status, is_uuid};
-use super::{GROUP_PORT, bootstrap, writer};
+use super::{GROUP_PORT, bootstrap, donors, writer};
 use crate::mariadb;
 use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas};
 
@@ -140,8 +141,17 @@ pub fn lead(flag: &Path, content: &str) -> Result<(), Error> {
 
 /// Starts the member.
 pub fn join() -> Result<(), Error> {
+    // Some packages' units open the data before they call `starting`.
+    PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
     let _ = command::run("systemctl", &["reset-failed", UNIT], command::SHORT);
     command::succeed("systemctl", &["start", "--no-block", UNIT], command::SHORT).map(drop)
+}
+
+/// Runs in the member's unit before each start, whoever requested it.
+pub fn starting() -> Result<(), Error> {
+    chroot::leave();
+    PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
+    donors::choose_donors()
 }
 
 /// Ends a server that is in no group, and starts it again.
@@ -193,7 +203,7 @@ pub fn comes_back() -> bool {
     false
 }
 
-fn held() -> Option<GaleraPosition> {
+pub(super) fn held() -> Option<GaleraPosition> {
     json_file::read(HELD)
 }
 

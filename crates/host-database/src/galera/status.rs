@@ -12,6 +12,7 @@ use wire::facts::GaleraPosition;
 use wire::{HOLDS_UP, Note};
 
 use super::bootstrap::formed;
+use super::position_lock::PositionLock;
 use super::{hindrance, recovery, transfer, writer};
 use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
 
@@ -196,21 +197,26 @@ pub fn position() -> GaleraPosition {
             ..GaleraPosition::default()
         };
     }
-    let state = unit::state(UNIT).unwrap_or_default();
-    let unit_active = !matches!(state.as_str(), "inactive" | "failed" | "unknown" | "");
+    let unit_state = || unit::state(UNIT).unwrap_or_default();
+    let mut state = unit_state();
     let data = Path::new(DATA);
     let Saved { mut uuid, mut seqno, given_up } = saved();
     let initialised = data.join("mysql").is_dir();
     // Cut off while it wrote its position down, it may have lost the name of its group with it.
     let asked = !given_up && seqno.is_none() && (uuid.is_some() || formed());
-    if asked && initialised && !unit_active {
-        let recovered = recover();
+    if asked && initialised && is_stopped(&state) {
+        let held = || held_position(recovery::held(), uuid.as_deref());
+        let recovered = held().or_else(|| {
+            PositionLock::of_host().while_stopped(|| is_stopped(&unit_state()), || held().or_else(recover))
+        });
+        // A start may have begun meanwhile.
+        state = unit_state();
         seqno = recovered.as_ref().map(|(_, seqno)| *seqno);
         uuid = recovered.map(|(uuid, _)| uuid).or(uuid);
     }
     GaleraPosition {
         running: false,
-        unit_active,
+        unit_active: !is_stopped(&state),
         primary: false,
         cluster_size: 0,
         uuid,
@@ -221,6 +227,16 @@ pub fn position() -> GaleraPosition {
         start_seqno: (asked && state == "activating").then(start_seqno).flatten(),
         ..GaleraPosition::default()
     }
+}
+
+fn is_stopped(unit_state: &str) -> bool {
+    matches!(unit_state, "inactive" | "failed" | "unknown" | "")
+}
+
+/// The position that the recovery daemon found when it stopped the member, unless the data is now another cluster's.
+fn held_position(held: Option<GaleraPosition>, saved_uuid: Option<&str>) -> Option<(String, i64)> {
+    let held = held?;
+    held.uuid.filter(|uuid| saved_uuid.is_none_or(|saved| saved == uuid)).zip(held.seqno)
 }
 
 /// A starting server has its data open, so no recovery run is possible. Its unit made one, and passed it the result.
@@ -267,9 +283,6 @@ fn read_saved(grastate: &str) -> Saved {
 }
 
 fn recover() -> Option<(String, i64)> {
-    // Otherwise the recovery daemon would find the data in use by the run of a `db status`, and record no position.
-    let lock = fs::File::create(Path::new(wire::RUNTIME_DIR).join("galera-position.lock"));
-    let _turn = lock.and_then(|file| file.lock().map(|()| file));
     if neighbours::data_in_use() {
         return None;
     }
@@ -368,6 +381,20 @@ mod tests {
             (String::new(), None),
         ] {
             assert_eq!(start_position(&format!("/usr/sbin/mariadbd\0{arguments}\0")), expected, "{arguments}");
+        }
+    }
+
+    #[test]
+    fn a_held_member_needs_no_second_recovery_run() {
+        let held = |seqno| Some(GaleraPosition { uuid: Some(UUID.to_owned()), seqno, ..GaleraPosition::default() });
+        for (held, saved, expected) in [
+            (held(Some(7)), Some(UUID), Some(7)),
+            (held(Some(7)), None, Some(7)),
+            (held(Some(7)), Some("another"), None),
+            (held(None), Some(UUID), None),
+            (None, Some(UUID), None),
+        ] {
+            assert_eq!(held_position(held, saved).map(|(_, seqno)| seqno), expected, "{saved:?}");
         }
     }
 

@@ -139,7 +139,7 @@ fn run_hook(hook: &Hook) -> Result<ExitCode, Failure> {
         Hook::EtcdStarting { unit } => integrity::starting(unit),
         Hook::EtcdStopped { unit } => integrity::stopped(unit),
         Hook::EtcdMonitor { unit } => integrity::monitor(unit),
-        Hook::GaleraStarting => host_database::galera::choose_donors(),
+        Hook::GaleraStarting => host_database::galera::starting(),
     };
     done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::failed(error.note()))
 }

@@ -19,7 +19,7 @@ pub(crate) const TIMES: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_p
 /// The server's settings as a member.
 const SETTINGS: &str = "90-quorate-galera.cnf";
 /// Tells one start of the unit something, and what tells it to lead.
-pub(crate) const FLAG: &str = "/run/quorate/galera-bootstrap.env";
+pub const FLAG: &str = "/run/quorate/galera-bootstrap.env";
 pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
 
 /// Traffic is encrypted, and only holders of the cluster's certificates get in.
