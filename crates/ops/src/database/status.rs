@@ -194,7 +194,8 @@ async fn servers(
     // A member that lags may still name the previous writer.
     let latest = facts.keys().filter_map(position).filter(|it| it.primary).max_by_key(|it| it.seqno);
     let writer = latest.and_then(|position| position.writer.as_deref()).map(HostName::from);
-    (Topology::Galera(Box::new(GaleraStatus { writer, hosts, recovery: galera_advice::recovery(view) })), silent)
+    let recovery = galera_advice::recovery(view, &silent);
+    (Topology::Galera(Box::new(GaleraStatus { writer, hosts, recovery })), silent)
 }
 
 fn state_of(position: &GaleraPosition, galera: bool) -> ServerState {

@@ -1,10 +1,12 @@
 //! Advises the operator how to recover Galera after a full outage. The host is chosen by the code that `apply` and the
 //! recovery daemon use, so the advice cannot contradict them.
 
-use model::{Host, HostName};
+use std::collections::BTreeMap;
+
+use model::{Cluster, Host, HostName};
 use serde::Serialize;
-use wire::Note;
 use wire::facts::GaleraPosition;
+use wire::{Note, code};
 
 use super::membership::{Reached, can_lead, leader, reached, waits};
 use crate::component::ClusterFacts;
@@ -29,8 +31,8 @@ pub fn seqno(position: &GaleraPosition) -> Option<i64> {
     position.seqno.or(position.start_seqno)
 }
 
-/// `None` while a reachable member is in a primary component.
-pub fn recovery(view: ClusterFacts<'_>) -> Option<Recovery> {
+/// `None` while a reachable member is in a primary component. `silent` has the reason for each member without facts.
+pub fn recovery(view: ClusterFacts<'_>, silent: &BTreeMap<HostName, Note>) -> Option<Recovery> {
     // A recovery stops the waiting members, and then finds the positions that they started with.
     let positions: Vec<_> =
         reached(view).into_iter().map(|(host, p)| (host, GaleraPosition { seqno: seqno(p), ..p.clone() })).collect();
@@ -38,22 +40,34 @@ pub fn recovery(view: ClusterFacts<'_>) -> Option<Recovery> {
     if reached.iter().any(|(_, p)| p.primary) {
         return None;
     }
-    let absent = names(view.absent(&mode::galera_members(view.cluster)));
+    let absent = view.absent(&mode::galera_members(view.cluster));
+    // A host that refuses the login or has another host key is running, and its member may be serving clients.
+    let refuses = |host: &&Host| silent.get(&host.name).is_some_and(|note| note.code == code::HOST_REFUSES);
+    if let Some(hosts) = names(absent.iter().copied().filter(refuses)) {
+        let advice = Note::new("galera-advice-refused").with("hosts", hosts);
+        return Some(Recovery { most_advanced: None, recover_with: None, advice, risks: vec![] });
+    }
+    let absent = names(absent);
     let select = |wanted: &dyn Fn(&Host, &GaleraPosition) -> bool| {
         names(reached.iter().filter(|(host, p)| wanted(host, p)).map(|(host, _)| *host))
     };
     let is_unranked = |p: &GaleraPosition| can_lead(p) && (p.uuid.is_none() || p.seqno.is_none());
     let empty = select(&|host, p| !p.formed && !p.given_up && view.came_up(&host.name, UNIT));
     let unranked = select(&|_, p| is_unranked(p));
-    let partitioned = select(&|_, p| p.running).map(|hosts| Note::new("galera-risk-partition").with("hosts", hosts));
-    let mut risks = Vec::from_iter(partitioned);
+    let running = select(&|_, p| p.running);
+    let mut risks =
+        Vec::from_iter(running.as_ref().map(|hosts| Note::new("galera-risk-partition").with("hosts", hosts)));
 
     if absent.is_none() && empty.is_none() {
+        // A plain `apply` does not stop a running member, and only a stopped one can bootstrap.
+        let stop = running.map(|hosts| Note::new("galera-advice-stop").with("hosts", hosts));
         let advice = match leader(view, &reached) {
-            Ok(host) => Some((Note::new("galera-advice-apply").with("host", &host), Some(host))),
+            Ok(host) => {
+                Some((stop.unwrap_or_else(|| Note::new("galera-advice-apply").with("host", &host)), Some(host)))
+            }
             Err(_) if reached.iter().all(|(_, p)| !p.formed) => Some((Note::new("galera-advice-deploy"), None)),
             Err(_) if unranked.is_some() && reached.iter().all(|(_, p)| !is_unranked(p) || waits(p)) => {
-                Some((Note::new("galera-advice-compare"), None))
+                Some((stop.unwrap_or_else(|| Note::new("galera-advice-compare")), None))
             }
             Err(_) => None,
         };
@@ -70,7 +84,20 @@ pub fn recovery(view: ClusterFacts<'_>) -> Option<Recovery> {
         Ok(host) => (Note::new("galera-advice-recover-with").with("host", &host), Some(host)),
         Err(note) => (note, None),
     };
+    risks.extend(host.as_ref().and_then(|host| etcd_risk(view.cluster, host)));
     Some(Recovery { most_advanced: host.clone(), recover_with: host, advice, risks })
+}
+
+/// `--recover-with` also names the source of an etcd that has lost its quorum. The Galera positions say nothing about that.
+fn etcd_risk(cluster: &Cluster, host: &HostName) -> Option<Note> {
+    let members = cluster.etcd_members();
+    let is_member = members.iter().any(|member| member.name == *host);
+    let members = names(members)?;
+    Some(if is_member {
+        Note::new("galera-risk-etcd-forced").with("host", host)
+    } else {
+        Note::new("galera-risk-etcd-elsewhere").with("host", host).with("members", members)
+    })
 }
 
 fn forced_leader(view: ClusterFacts<'_>, ranked: &Reached<'_>) -> Result<HostName, Note> {
@@ -84,8 +111,6 @@ fn names<'h>(hosts: impl IntoIterator<Item = &'h Host>) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use wire::{Fact, FactQuery, Facts};
 
     use super::super::membership::decide;
@@ -98,12 +123,12 @@ mod tests {
         let seqno = word.trim_start_matches(['w', 'r', 'o']).parse().ok();
         let stopped = GaleraPosition { formed: true, uuid: Some("u".into()), seqno, ..GaleraPosition::default() };
         Some(match word {
-            "absent" => return None,
+            "absent" | "refuses" => return None,
             "empty" => GaleraPosition::default(),
             "discarded" => GaleraPosition { given_up: true, uuid: None, ..stopped },
             "primary" => GaleraPosition { running: true, unit_active: true, primary: true, ..stopped },
             _ if word.starts_with('w') => {
-                GaleraPosition { unit_active: true, seqno: None, start_seqno: seqno, ..stopped }
+                GaleraPosition { unit_active: true, seqno: None, start_seqno: seqno, waiting_ms: u64::MAX, ..stopped }
             }
             _ if word.starts_with('r') => GaleraPosition { running: true, unit_active: true, ..stopped },
             _ if word.starts_with('o') => GaleraPosition { uuid: Some("v".into()), ..stopped },
@@ -128,7 +153,11 @@ mod tests {
             ("7 7 discarded", "advice-apply host=node1"),
             ("w5 w6 w7", "advice-apply host=node3"),
             ("5 w? 6", "advice-compare"),
-            ("r5 r5 r5", "advice-apply host=node1; risk-partition hosts=node1, node2, node3"),
+            ("r5 r5 r5", "advice-stop hosts=node1, node2, node3; risk-partition hosts=node1, node2, node3"),
+            ("5 r7 w6", "advice-stop hosts=node2; risk-partition hosts=node2"),
+            ("r7 w? 6", "advice-stop hosts=node1; risk-partition hosts=node1"),
+            ("5 refuses absent", "advice-refused hosts=node2"),
+            ("primary refuses 5", ""),
             ("5 7 absent", "advice-recover-with host=node2; risk-unreachable hosts=node3"),
             ("w5 w7 absent", "advice-recover-with host=node2; risk-unreachable hosts=node3"),
             ("empty 7 8", "advice-recover-with host=node3; risk-empty hosts=node1"),
@@ -142,29 +171,69 @@ mod tests {
             ("absent absent absent", "advice-none; risk-unreachable hosts=node1, node2, node3"),
         ] {
             let facts = facts(&cluster, members);
-            let recovery = recovery(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None });
+            let reason = |(host, word): (&Host, &str)| match word {
+                "absent" => Some((host.name.clone(), Note::new(code::HOST_UNREACHABLE))),
+                "refuses" => Some((host.name.clone(), Note::new(code::HOST_REFUSES))),
+                _ => None,
+            };
+            let silent = cluster.hosts.iter().zip(members.split(' ')).filter_map(reason).collect();
+            let recovery = recovery(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None }, &silent);
+            let forced = recovery.as_ref().is_some_and(|it| it.recover_with.is_some());
+            assert_eq!(forced, expected.starts_with("advice-recover-with"), "{members}");
             let notes = recovery.iter().flat_map(|it| std::iter::once(&it.advice).chain(&it.risks));
+            let notes = notes.filter(|note| !note.code.starts_with("galera-risk-etcd"));
             let said = notes.map(Note::to_string).collect::<Vec<_>>().join("; ");
             assert_eq!(said.replace("galera-", ""), expected, "{members}");
         }
     }
 
     #[test]
+    fn a_forced_recovery_states_its_effect_on_etcd() {
+        let mut cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        cluster.hosts[0].roles.retain(|role| !matches!(role, model::Role::Control | model::Role::Etcd));
+        for (members, expected) in [
+            ("5 7 absent", Some("galera-risk-etcd-forced host=node2")),
+            ("7 5 absent", Some("galera-risk-etcd-elsewhere host=node1 members=node2, node3")),
+            ("5 7 6", None),
+        ] {
+            let facts = facts(&cluster, members);
+            let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None };
+            let risks = recovery(view, &BTreeMap::new()).unwrap().risks;
+            assert_eq!(risks.last().map(Note::to_string).as_deref(), expected, "{members}");
+        }
+    }
+
+    #[test]
     fn following_the_advice_bootstraps_from_the_advised_host() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let words = ["5", "7", "o9", "?", "empty", "discarded", "absent"];
+        let words = ["5", "7", "r5", "r7", "r?", "w5", "w7", "w?", "o9", "?", "empty", "discarded", "absent"];
         let mut followed = 0;
         for index in 0..words.len().pow(3) {
-            let members = [0, 1, 2].map(|place| words[index / words.len().pow(place) % words.len()]).join(" ");
-            let facts = facts(&cluster, &members);
-            let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None };
-            let Recovery { most_advanced, recover_with, risks, .. } = recovery(view).unwrap();
+            let mut states = [0, 1, 2].map(|place| words[index / words.len().pow(place) % words.len()]);
+            let members = states.join(" ");
+            let view = ClusterFacts { cluster: &cluster, facts: &facts(&cluster, &members), recover_with: None };
+            let Recovery { most_advanced, recover_with, advice, risks } = recovery(view, &BTreeMap::new()).unwrap();
             let Some(host) = most_advanced else { continue };
-            assert_eq!(recover_with.is_some(), !risks.is_empty(), "{members}");
-            let starts = decide(ClusterFacts { recover_with: recover_with.as_ref(), ..view }).starts;
+            let may_lose_writes = risks.iter().any(|risk| risk.code != "galera-risk-partition");
+            assert_eq!(recover_with.is_some(), may_lose_writes, "{members}");
+
+            // The operator stops the members that the advice names, and the first pass of `apply` those that it clears.
+            let mut stop = |stops: &dyn Fn(&HostName) -> bool| {
+                for (_, state) in cluster.hosts.iter().zip(&mut states).filter(|(host, _)| stops(&host.name)) {
+                    *state = state.trim_start_matches(['r', 'w']);
+                }
+                let facts = facts(&cluster, &states.join(" "));
+                let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: recover_with.as_ref() };
+                let is_stopped = reached(view).iter().any(|(member, p)| member.name == host && !p.unit_active);
+                (decide(view).starts, is_stopped)
+            };
+            let (first, _) =
+                stop(&|name| advice.code == "galera-advice-stop" && advice.args["hosts"].contains(name.as_str()));
+            let (starts, is_stopped) = stop(&|name| matches!(first.get(name), Some(Start::Clear(_))));
+            assert!(is_stopped, "a member that runs cannot bootstrap: {members}");
             assert!(matches!(&starts[&host], Start::With { flags, .. } if !flags.is_empty()), "{members}");
             followed += 1;
         }
-        assert!(followed > 100, "{followed}");
+        assert!(followed > 1000, "{followed}");
     }
 }
