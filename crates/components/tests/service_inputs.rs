@@ -52,6 +52,19 @@ fn having(names: &[&str]) -> Facts {
 }
 
 #[test]
+fn the_private_files_of_a_host_are_known_without_the_local_source() {
+    for (private, names, expected) in [
+        (true, &["/", "a", "keys/", "keys/b"][..], &["/opt/a", "/opt/keys/b"][..]),
+        (true, &[""][..], &["/opt"][..]),
+        (false, &["/", "a"][..], &[][..]),
+    ] {
+        let cluster = uploading(&format!("/opt: {{ source: dist, private: {private} }}"), &SourceContents::Unknown);
+        let files = uploads::private_files(&having(names), &cluster.services[0]);
+        assert_eq!(Vec::from_iter(files.iter().map(|(_, path)| path.to_str().unwrap())), expected);
+    }
+}
+
+#[test]
 fn a_host_gets_the_local_version_or_keeps_its_own() {
     const SOURCE: &str = "/opt: { source: dist }";
     let show = |resource| {

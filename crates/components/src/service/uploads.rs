@@ -42,6 +42,21 @@ pub fn deployed(facts: &Facts, service: &Service, target: &str) -> Option<Listin
     index(facts, &service.name)?.remove(&on_host(&service.name, service.run.as_ref()?, target))
 }
 
+/// The size and path of each file that a host has from the service's private sources, by its answer to [`index_query`].
+pub fn private_files(facts: &Facts, service: &Service) -> Vec<(u64, PathBuf)> {
+    let (Some(run), Some(index)) = (&service.run, index(facts, &service.name)) else { return vec![] };
+    let mut files = Vec::new();
+    for (target, _) in run.sources.iter().filter(|(_, source)| source.private) {
+        let root = on_host(&service.name, run, target);
+        for (path, entry) in index.get(&root).into_iter().flat_map(|listing| listing.under(&root)) {
+            if let SourceEntry::File { size, .. } = entry {
+                files.push((*size, path));
+            }
+        }
+    }
+    files
+}
+
 /// The version of one source that a host must have.
 fn wanted(facts: &Facts, service: &Service, target: &str, source: &FileSource) -> Option<Listing> {
     match &source.contents {

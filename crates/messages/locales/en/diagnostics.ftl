@@ -51,4 +51,6 @@ note-support-truncated = { $files ->
 note-support-too-large = the bundle has reached its limit of { $mib } MiB. Select a shorter period with --since
 note-support-no-state = no control host supplied the cluster's secrets. Only the values in the reachable hosts' secret files, those on this machine, and common patterns were redacted; review the logs carefully
 note-support-logs-withheld = the secrets in these logs cannot be redacted, because neither a control host nor this host supplied them. Restore access to a control host, then retry
+note-support-private-withheld = this host did not supply its copies of private file sources, so their contents cannot be redacted from its logs. Retry when the host responds
+note-support-private-unread = files from private sources that are unreadable or exceed the limits: { $count }. Their contents may not be redacted. Review the logs of their services before you share the bundle
 note-support-unreadable-revision = this version of Quorate cannot parse the revision, so it cannot remove its secrets

@@ -45,6 +45,8 @@ note-support-truncated = { $files } 个日志文件缺少较早的条目，详�
 note-support-too-large = 支持包已达到 { $mib } MiB 的上限。请用 --since 指定更短的时间范围
 note-support-no-state = 没有控制主机提供集群的机密信息。脱敏只覆盖可连接主机上机密文件中的值、本机上的值和常见模式，请仔细检查日志
 note-support-logs-withheld = 控制主机和该主机都未能提供机密信息，因此无法对这些日志脱敏。请恢复对控制主机的访问后重试
+note-support-private-withheld = 该主机未能提供私有文件来源的副本，因此无法从其日志中移除这些内容。请在主机恢复响应后重试
+note-support-private-unread = 私有来源中有 { $count } 个文件无法读取或超出限制，其内容可能未被脱敏。分享支持包前请检查相关服务的日志
 note-support-unreadable-revision = 此版本的 Quorate 无法解析该配置版本，因此无法移除其中的机密信息
 
 ## 命令行帮助

@@ -56,7 +56,15 @@ pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
             let fields = value.as_object_mut().into_iter().flatten();
             // A string under `env` is the name of the variable that supplies a secret.
             for (key, opaque) in fields.filter(|(key, value)| OPAQUE.contains(&key.as_str()) && !value.is_string()) {
-                hide(opaque, &mut |text| removed.extend((key == "files").then_some(Removed::File(text))));
+                match opaque.as_object_mut().filter(|_| key == "files") {
+                    // A source has only a path. As a secret, a name such as `server` would be redacted all over the logs.
+                    Some(files) => {
+                        for content in files.values_mut().filter(|file| file.get("source").is_none()) {
+                            hide(content, &mut |text| removed.push(Removed::File(text)));
+                        }
+                    }
+                    None => hide(opaque, &mut |text| removed.extend((key == "files").then_some(Removed::File(text)))),
+                }
             }
         });
     }
@@ -85,6 +93,24 @@ fn hide(value: &mut Value, removed: &mut impl FnMut(String)) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn inline_files_are_removed_and_the_paths_of_sources_are_kept() {
+        let service = "  services:
+    - name: web
+      role: control
+      run:
+        command: [/opt/server]
+        env: { source: planted }
+        files: { /opt/server: { source: server, private: true }, /etc/web.conf: inline }
+";
+        let (document, removed) = split(&(model::preset(model::Preset::ThreeNode).to_owned() + service)).unwrap();
+        let run = &document["spec"]["services"][0]["run"];
+        let source = serde_json::json!({ "source": "server", "private": true });
+        assert_eq!(run["files"], serde_json::json!({ "/opt/server": source, "/etc/web.conf": REDACTED }));
+        assert_eq!(run["env"]["source"], REDACTED);
+        assert_eq!(removed, [Removed::File("inline".to_owned())]);
+    }
 
     #[test]
     fn every_example_is_converted_and_keeps_its_hosts() {
