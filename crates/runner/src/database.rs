@@ -8,7 +8,7 @@ use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth};
 use wire::database::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Verification};
 use wire::transfer::{Kind, PROGRESS_PREFIX};
-use wire::{Facts, Note, query};
+use wire::{FactQuery, Facts, Note};
 
 use crate::call::Call;
 use crate::fleet::{self, Fleet};
@@ -59,10 +59,14 @@ pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostNa
     members.into_iter().map(verification).collect()
 }
 
-/// The facts of the database hosts with the position of each server, and the reason for each host that did not answer.
+/// The facts of the database hosts with the answer to a query for their position, and the reason for each host that did not answer.
 /// Neither the servers nor etcd need to run.
-pub async fn positions(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, Note>) {
-    ask_members(cluster, fleet, CRASH_RECOVERY, || call::facts(vec![query::galera().into()])).await
+pub async fn positions(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    query: FactQuery,
+) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, Note>) {
+    ask_members(cluster, fleet, CRASH_RECOVERY, || call::facts(vec![query.clone()])).await
 }
 
 /// The part of the cluster's health that concerns the database.

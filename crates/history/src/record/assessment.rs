@@ -165,7 +165,8 @@ mod tests {
     #[test]
     fn a_singleton_is_down_while_its_dead_host_holds_the_lease() {
         let job = "  services:\n    - { name: job, role: control, run: { command: [/bin/job], once: true } }\n";
-        let file = model::preset(model::Preset::ThreeNode).to_owned() + job;
+        let storage = "  storage: { glusterfs: { replicas: 3 }, mounts: [{ path: /shared }] }\n";
+        let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + storage + job;
         assert_eq!(down_in(&file, &["node1", "node2", "node3"], "node1", true), [""; 0]);
         assert_eq!(down_in(&file, &["node2", "node3"], "node1", true), ["control", "control/job", "database"]);
     }

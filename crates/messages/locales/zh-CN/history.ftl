@@ -3,7 +3,7 @@
 note-history-action-started = { $operator }（{ $address }）开始执行 `{ $command }`
 note-history-action-succeeded = `{ $command }` 执行成功
 note-history-action-degraded = `{ $command }` 已完成，集群处于降级状态
-note-history-action-down = `{ $command }` 已完成，但有能力不可用
+note-history-action-down = `{ $command }` 已完成，但有功能不可用
 note-history-action-failed = `{ $command }` 执行失败
 note-history-action-interrupted = `{ $command }` 被中断
 note-history-exec = { $operator }（{ $address }）以 root 身份运行了 `{ $command }`
@@ -64,7 +64,7 @@ incident-outage-open = 中断：{ $subject }，尚未结束
 history-truncated = 仅显示最近 { $count } 条事件。使用 --since 或 --lines 查看更早的事件。
 history-empty = 没有符合条件的事件。
 availability-title = { $cluster }：{ $since } 至 { $until }
-availability-columns = 能力|中断次数|停机时间|预测停机时间|可用性|预测可用性|未知
+availability-columns = 功能|中断次数|停机时间|预测停机时间|可用性|预测可用性|未知
 availability-legend = 没有任何主机在记录的时间为未知，既不计为可用，也不计为停机。预测值是按当前集群文件计算的长期平均值。
 
 ## 错误与警告
@@ -77,4 +77,4 @@ note-history-not-recording = 所有主机上都没有历史记录。运行 `quor
 note-history-not-configured = 无法在 { $host } 上配置历史记录：{ $error }
 note-history-empty-period = 时间范围为空：`--since` 必须早于 `--until` 和当前时间
 note-history-unknown-host = 没有符合条件的事件，且 { $host } 不是集群中的主机。现有主机：{ $hosts }
-note-history-unknown-component = 没有符合条件的事件，且集群中没有名为 { $name } 的组件、能力或服务。可用名称：{ $names }
+note-history-unknown-component = 没有符合条件的事件，且集群中没有名为 { $name } 的组件、功能或服务。可用名称：{ $names }
