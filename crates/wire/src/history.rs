@@ -79,6 +79,9 @@ pub struct View {
     /// The hosts that are not simply reachable.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub hosts: BTreeMap<String, HostState>,
+    /// When the hosts that are `Removed` left the configuration. A recorder may notice that only after its restart.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub removed_ms: Option<i64>,
     /// The members that are receiving data, as component and host.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub healing: BTreeSet<(String, String)>,

@@ -106,7 +106,10 @@ impl<'a> Recorder<'a> {
             let evidence = Evidence { snapshots: &snapshots.collect(), as_client: &as_client };
             (inputs, assess(&config.cluster, config.previous.as_ref().filter(|_| changing), evidence))
         });
-        let round = Round { now_ms: state.clock.at(uptime_ms), contacts: &contacts, assessment, changing };
+        let age = self.modified.and_then(|modified| modified.elapsed().ok()).unwrap_or_default();
+        let now_ms = state.clock.at(uptime_ms);
+        let configured_ms = now_ms - i64::try_from(age.as_millis()).unwrap_or_default();
+        let round = Round { now_ms, contacts: &contacts, assessment, changing, configured_ms };
         observer.observe(&round).into_iter().map(|(at_ms, view)| (at_ms, Event::View(Box::new(view)))).collect()
     }
 }

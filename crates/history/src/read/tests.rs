@@ -54,7 +54,13 @@ impl Simulation {
                 }
                 let subjects = [("database".to_owned(), world.serving == side)].into();
                 let assessment = Assessment { subjects, ..Assessment::default() };
-                let round = Round { now_ms, contacts: &contacts, assessment: &assessment, changing: false };
+                let round = Round {
+                    now_ms,
+                    contacts: &contacts,
+                    assessment: &assessment,
+                    changing: false,
+                    configured_ms: 299_000,
+                };
                 for (at_ms, view) in self.observers[me].observe(&round) {
                     self.record(at_ms, HOSTS[me], Event::View(Box::new(view)));
                 }
@@ -119,7 +125,7 @@ fn each_event_appears_once_and_in_causal_order() {
         "220 host-reachable c 20s",
         "220 outage-ended database 20s",
         "220 host-reachable b 20s",
-        "300 host-removed a",
+        "299 host-removed a",
     ];
     assert_eq!(cluster.lines(&[1, 2]), expected);
     assert_eq!(cluster.database(&[1, 2], 0), [292, 28, 0]);
@@ -129,7 +135,7 @@ fn each_event_appears_once_and_in_causal_order() {
     let summary = |it: &Incident| (line(&it.cause), it.outages.len(), it.ended_ms.map(|ms| ms / 1000));
     assert_eq!(
         incidents.iter().map(summary).collect::<Vec<_>>(),
-        [(expected[0].to_owned(), 1, Some(300)), (expected[5].to_owned(), 1, Some(220))]
+        [(expected[0].to_owned(), 1, Some(299)), (expected[5].to_owned(), 1, Some(220))]
     );
     assert_eq!(events[11].incident, events[0].incident);
 }
@@ -214,7 +220,7 @@ fn filters_select_by_time_host_and_component() {
         let events = timeline(&cluster.read(&[1, 2]), &filter).events;
         events.iter().map(|entry| entry.at_ms / 1000).collect::<Vec<_>>()
     };
-    assert_eq!(seconds(Filter { hosts: ["a".into()].into(), ..Filter::default() }), [100, 100, 107, 300]);
+    assert_eq!(seconds(Filter { hosts: ["a".into()].into(), ..Filter::default() }), [100, 100, 107, 299]);
     let database = Filter { components: ["database".into()].into(), ..Filter::default() };
     assert_eq!(
         seconds(Filter { since_ms: Some(105_000), until_ms: Some(210_000), ..database.clone() }),

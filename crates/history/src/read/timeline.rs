@@ -202,6 +202,7 @@ fn from_views(spans: &[Span<'_>]) -> Vec<Entry> {
             open.entries.push(Entry::new(from_ms, Kind::NotRecorded, note));
         }
     });
+    open.entries.sort_by_key(|entry| entry.at_ms);
     open.entries
 }
 
@@ -228,7 +229,10 @@ impl<'a> Conditions<'_, 'a> {
                 (HostState::Removed, _) if !listed.contains(host) => drop(self.hosts.remove(host)),
                 (HostState::Removed, _) => {}
                 (_, HostState::Removed) => {
-                    self.begin(entry(Kind::HostRemoved, Note::new("history-host-removed")));
+                    let removals = views.all().filter(|view| view.hosts.get(host) == Some(&state));
+                    let at_ms = removals.filter_map(|view| view.removed_ms).min().unwrap_or(now_ms);
+                    let at_ms = at_ms.max(since_ms.unwrap_or(at_ms));
+                    self.begin(Entry { at_ms, ..entry(Kind::HostRemoved, Note::new("history-host-removed")) });
                     self.hosts.insert(host, (state, None));
                 }
                 (HostState::Unreachable | HostState::Unresponsive, HostState::Reachable) => {

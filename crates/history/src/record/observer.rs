@@ -33,6 +33,8 @@ pub struct Round<'a> {
     pub assessment: &'a Assessment,
     /// Whether a change is being applied.
     pub changing: bool,
+    /// When the recorder received its configuration.
+    pub configured_ms: i64,
 }
 
 /// What has ever worked. The rest is still being deployed.
@@ -45,6 +47,7 @@ pub struct ObserverMemory {
 
 enum Change {
     Host(String, HostState),
+    Removed(String, i64),
     /// `None`: it is no longer in the cluster file.
     Subject(String, Option<bool>),
     Healing((String, String), bool),
@@ -88,7 +91,7 @@ impl Observer {
         let Some((mut last_ms, mut view)) = self.recorded.take() else {
             let mut view = View { origin: Origin::Resumed { previous_until_ms }, ..View::default() };
             changes.into_iter().for_each(|(_, change)| apply(&mut view, change));
-            self.recorded = Some((now_ms, view.clone()));
+            self.recorded = Some((now_ms, without_removals(view.clone())));
             return vec![(now_ms, view)];
         };
         let mut views = Vec::new();
@@ -103,7 +106,7 @@ impl Observer {
             if changes.peek().is_none_or(|(next_ms, _)| *next_ms != at_ms) {
                 last_ms = at_ms.max(last_ms + 1);
                 views.push((last_ms, view.clone()));
-                view.hosts.retain(|_, state| *state != HostState::Removed);
+                view = without_removals(view);
             }
         }
         self.recorded = Some((last_ms, view));
@@ -117,7 +120,7 @@ impl Observer {
         for host in removed {
             self.memory.hosts.remove(&host);
             self.hosts.remove(&host);
-            changes.push((round.now_ms, Change::Host(host, HostState::Removed)));
+            changes.push((round.now_ms, Change::Removed(host, round.configured_ms.min(round.now_ms))));
         }
         for (host, contact) in round.contacts {
             if contact.silent_since_ms.is_none() && !self.memory.hosts.contains(host) {
@@ -217,10 +220,20 @@ fn track<T: PartialEq>(
     }
 }
 
+/// A removal is listed in one view only.
+fn without_removals(mut view: View) -> View {
+    view.hosts.retain(|_, state| *state != HostState::Removed);
+    View { removed_ms: None, ..view }
+}
+
 fn apply(view: &mut View, change: Change) {
     match change {
         Change::Host(host, HostState::Reachable) => drop(view.hosts.remove(&host)),
         Change::Host(host, state) => drop(view.hosts.insert(host, state)),
+        Change::Removed(host, at_ms) => {
+            view.hosts.insert(host, HostState::Removed);
+            view.removed_ms = Some(at_ms);
+        }
         Change::Subject(subject, works) => {
             view.up.remove(&subject);
             view.down.remove(&subject);

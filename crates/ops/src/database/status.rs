@@ -171,7 +171,7 @@ async fn servers(
     fleet: &Fleet,
     galera: bool,
 ) -> (Topology, BTreeMap<HostName, Note>) {
-    let mut positions = std::pin::pin!(runner::database::positions(cluster, fleet, wire::query::galera().into()));
+    let mut positions = std::pin::pin!(runner::database::positions(cluster, fleet, query::galera().into()));
     let (facts, silent) = match tokio::time::timeout(QUIET, &mut positions).await {
         Ok(answers) => answers,
         Err(_) => {
