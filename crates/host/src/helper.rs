@@ -264,7 +264,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Engines { bytes, whole }
         }
         Request::Bootstrap(ask) => Reply::Bootstrap(host_registry::answer(ask)?),
-        Request::History(request) => history::answer(request)?.map_or(Reply::Noted, Reply::History),
+        Request::History(request) => history::answer(store, request)?.map_or(Reply::Noted, Reply::History),
         Request::Upload(ask) => Reply::Upload(host_system::resources::upload::answer(store, ask)?),
         Request::Residue => Reply::Residue(faults::residue(store)?),
         Request::HangUp { token, address } => {

@@ -364,7 +364,7 @@ async fn run_locked(
         }
         // The file may have changed in a way that no host has to change for.
         commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
-        tell(options, crate::history::configure(&options.cluster, &state, fleet, &fleet_facts.facts).await);
+        tell(options, crate::history::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }
     let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };
     if !unchanged && !declined {

@@ -103,7 +103,7 @@ calls! {
     pub history_read(days: Vec<i64>): History[HistoryRequest::Read { days }]
         => History(HistoryReply::Days(days)) -> Vec<String> = days;
     pub history_append(event: Event): History[HistoryRequest::Append(event)] => Noted;
-    pub history_configure(configuration: Option<String>): History[HistoryRequest::Configure(configuration)] => Noted;
+    pub history_configure(token: u64, text: Option<String>): History[HistoryRequest::Configure { token, text }] => Noted;
 
     pub database_status(): Database[replication::Ask::Status {}]
         => Database(replication::Told::Status(status)) -> Status = *status;

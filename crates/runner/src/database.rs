@@ -34,10 +34,10 @@ async fn ask_members<R: Send + 'static>(
     cluster: &Cluster,
     fleet: &Fleet,
     limit: Duration,
-    request: fn() -> Call<R>,
+    request: impl Fn() -> Call<R>,
 ) -> (BTreeMap<HostName, R>, BTreeMap<HostName, Note>) {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
-    let answers = fleet::ask(&fleet.links, limit, |host| members.contains(host).then(request)).await;
+    let answers = fleet::ask(&fleet.links, limit, |host| members.contains(host).then(&request)).await;
     let mut silent: BTreeMap<HostName, Note> =
         fleet.absent.iter().filter(|(h, _)| members.contains(h)).map(|(h, n)| (h.clone(), n.clone())).collect();
     (fleet::partition(answers, &mut silent), silent)

@@ -78,6 +78,7 @@ pub(crate) async fn configure(
     state: &ClusterState,
     fleet: &Fleet,
     facts: &BTreeMap<HostName, Facts>,
+    token: u64,
 ) -> Vec<Note> {
     let previous = state.previous.as_deref().and_then(|text| model::parse(text).ok());
     let text = serde_json::to_string(&Config::new(state.generation, cluster, previous.as_ref())).ok();
@@ -85,7 +86,7 @@ pub(crate) async fn configure(
     let configure = |host: &HostName| {
         let wanted = text.clone().filter(|_| recorders.iter().any(|recorder| recorder.name == *host));
         let is_current = facts.get(host)?.recorder_checksum == wanted.as_ref().map(|text| checksum(text.as_bytes()));
-        (!is_current).then(|| call::history_configure(wanted))
+        (!is_current).then(|| call::history_configure(token, wanted))
     };
     let replies = ask(&fleet.links, crate::observe::FACTS_LIMIT, configure).await.into_iter();
     let failures = replies.filter_map(|(host, reply)| Some((host, reply.err().filter(|note| !note.is_disconnect())?)));

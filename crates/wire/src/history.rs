@@ -217,7 +217,10 @@ pub enum HistoryRequest {
     },
     Append(Event),
     /// The content of [`RECORDER_CONFIGURATION`], or `None` if this host is no recorder.
-    Configure(Option<String>),
+    Configure {
+        token: u64,
+        text: Option<String>,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

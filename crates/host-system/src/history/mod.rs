@@ -17,7 +17,8 @@ use wire::history::{
 };
 
 pub use self::log::{Log, MAX_DAY_BYTES, Stamp};
-use crate::{Error, clock, json_file, store};
+use crate::store::{self, Store};
+use crate::{Error, clock, json_file, lock};
 
 /// The inbox need only outlast a stopped agent.
 const INBOX_DAYS: usize = 31;
@@ -79,7 +80,7 @@ fn ssh_client() -> Option<String> {
 }
 
 /// `None` acknowledges a change.
-pub fn answer(request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
+pub fn answer(store: &Store, request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
     let logs = [Log::new(DIRECTORY), Log::new(INBOX)];
     match request {
         HistoryRequest::Index { first_day } => return Ok(Some(HistoryReply::Index(index(&logs, first_day)))),
@@ -88,9 +89,10 @@ pub fn answer(request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
             return Ok(Some(HistoryReply::Days(days.map_err(Error::file("cannot read", DIRECTORY))?)));
         }
         HistoryRequest::Append(event) => append(event).map_err(Error::file("cannot write to", INBOX))?,
-        HistoryRequest::Configure(configuration) => {
+        HistoryRequest::Configure { token, text } => {
+            lock::admit(store, token)?;
             let path = Path::new(RECORDER_CONFIGURATION);
-            match configuration {
+            match text {
                 Some(text) => store::replace(path, text.as_bytes(), 0o644)?,
                 None => store::remove_if_present(path)?,
             }

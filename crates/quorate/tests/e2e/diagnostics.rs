@@ -138,8 +138,8 @@ fn elsewhere(demo: &Demo, home: &Path, words: &[&str]) -> Ended {
 
 #[test]
 fn the_cluster_file_is_recovered_through_any_host() {
-    let compute = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [compute] }\n";
-    let demo = Demo::with("e2e-config", &model::preset(model::Preset::ThreeNode).replace("  hosts:\n", compute), 4);
+    let extra = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [build] }\n";
+    let demo = Demo::with("e2e-config", &model::preset(model::Preset::ThreeNode).replace("  hosts:\n", extra), 4);
     demo.apply().expect(0);
     let first = fs::read_to_string(demo.file()).unwrap();
     demo.sh("node1", "cp -p /var/lib/quorate/state.json /root/first.json");

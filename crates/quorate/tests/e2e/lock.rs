@@ -14,10 +14,10 @@ use crate::support::{Demo, Ended, HOSTS, eventually};
 const EXPIRY: Duration = Duration::from_secs(20);
 const SLACK: Duration = Duration::from_secs(25);
 
-/// Everything that a refused run must leave alone.
+/// Everything that a refused run must leave alone. The history records it, and is written all the time.
 fn state_of_hosts(demo: &Demo) -> Vec<String> {
     let script = "find /etc /usr/local /var/lib/quorate -xdev -type f ! -name lock.json ! -path '*/bin/*' \
-                      ! -path '/var/lib/quorate/history/*' \
+                      ! -path '/var/lib/quorate/history*' \
                       -printf '%p %i %T@ %C@\\n' | sort
                   systemctl show -p InvocationID --value etcd mariadb quorate-agent haproxy nginx keepalived";
     HOSTS.map(|h| demo.sh(h, script)).into()

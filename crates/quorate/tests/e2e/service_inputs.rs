@@ -89,13 +89,18 @@ fn a_directory_is_uploaded_updated_rolled_back_and_not_needed_afterwards() {
 
 /// Each instance is an etcd of its own: a real gRPC server with the health service, and with HTTPS on its TLS port.
 const KV: &str = r#"  services:
+    - name: page
+      hosts: [node1, node2]
+      health: { http: / }
+      publish: [{ port: 8080 }]
+      run: { command: [/usr/bin/python3, -m, http.server, "8080"], drainSeconds: 1 }
     - name: kv
       hosts: [node2, node3]
       health: { http: /health, port: 3479 }
       publish:
         - { port: 3379, protocol: grpc, path: /etcdserverpb.Maintenance }
         - { port: 3479, protocol: grpc, backendTls: &tls { serverName: kv.test, ca: @CA@ } }
-        - { port: 3479, backendTls: *tls }
+        - { port: 3479, path: /version, backendTls: *tls }
       run:
         command: [/usr/bin/etcd, --cert-file=/etc/kv/tls.crt, --key-file=/etc/kv/tls.key]
         env:
