@@ -20,6 +20,8 @@ struct Notification {
     seen_from: String,
     at_s: i64,
     alerts: BTreeSet<String>,
+    /// The subject, and then the findings, the likely cause first.
+    notes: Vec<Note>,
 }
 
 pub struct Alerts {
@@ -49,10 +51,14 @@ impl Alerts {
         let mut events = Vec::new();
         for event in ledger.events.into_iter().filter(is_new) {
             self.last = (self.last.0.max(event.at_s), self.last.1.max(event.number));
-            let note = match event.alerts.is_empty() {
-                true => Note::new("history-alerts-cleared"),
-                false => Note::new("history-alerts").with("alerts", Vec::from_iter(event.alerts).join(", ")),
+            let note = match &event.notes[..] {
+                [] => continue,
+                [subject] => Note::new("history-alert").with_note("subject", subject),
+                [subject, first, ..] => {
+                    Note::new("history-alert-finding").with_note("subject", subject).with_note("finding", first)
+                }
             };
+            let note = note.with("alerts", Vec::from_iter(event.alerts).join(", "));
             let at_ms = event.at_s.saturating_mul(1000).saturating_add(correction_ms);
             events.push((at_ms, Event::Notice { topic: Topic::Alert, component: None, note }));
         }
@@ -66,7 +72,7 @@ mod tests {
 
     #[test]
     fn only_the_host_that_raised_an_alert_copies_it_and_only_once() {
-        let text = r#"{"events":[{"number":1,"seenFrom":"a","atS":5,"alerts":["X"]},{"number":2,"seenFrom":"b","atS":9,"alerts":[]}]}"#;
+        let text = r#"{"events":[{"number":1,"seenFrom":"a","atS":5,"alerts":["X"],"notes":[{"code":"event-down"}]},{"number":2,"seenFrom":"b","atS":9,"alerts":[],"notes":[{"code":"event-well"}]}]}"#;
         let mut alerts = Alerts::after((0, 0));
         let mut times =
             || Vec::from_iter(alerts.take_new(serde_json::from_str(text).unwrap(), "a", 7).iter().map(|it| it.0));

@@ -10,7 +10,7 @@ use survival::diagram::{Analysis, Limits};
 use survival::{Grain, capability_tree};
 
 use super::Records;
-use super::consensus::{spans, sweep};
+use super::consensus::{MERGE_MS, spans, sweep};
 
 /// The three times add up to the period.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -33,13 +33,15 @@ pub struct Availability {
 
 /// For each capability and service of the cluster.
 pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>) -> Vec<Availability> {
-    let mut observed: BTreeMap<&str, (Availability, bool)> = BTreeMap::new();
+    let mut observed: BTreeMap<&str, (Availability, Option<i64>)> = BTreeMap::new();
     sweep(&spans(records), |from_ms, until_ms, views| {
         let overlap_ms = until_ms.min(period.end) - from_ms.max(period.start);
         for (subject, works) in views.subjects().into_iter().filter(|_| overlap_ms > 0) {
-            let (row, was_down) = observed.entry(subject).or_default();
+            let (row, down_until_ms) = observed.entry(subject).or_default();
             *(if works { &mut row.up_ms } else { &mut row.down_ms }) += overlap_ms;
-            row.outages += usize::from(!std::mem::replace(was_down, !works) && !works);
+            if !works {
+                row.outages += usize::from(down_until_ms.replace(until_ms).is_none_or(|ms| from_ms - ms >= MERGE_MS));
+            }
         }
     });
     let scopes = components::scopes(cluster);

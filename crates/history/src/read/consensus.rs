@@ -14,6 +14,9 @@ const POSITION_SPREAD_MS: i64 = 5000;
 /// A running recorder writes its daily view within this time after midnight.
 const DAILY_GRACE_MS: i64 = 10_000;
 
+/// Outages that are closer than this count as one. Recorders confirm changes one by one, which leaves such seams.
+pub(super) const MERGE_MS: i64 = 1000;
+
 /// The time for which a recorder's view holds.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Span<'a> {

@@ -1,6 +1,7 @@
 //! From the records of all hosts to one timeline, its incidents and the observed availability.
 
 mod availability;
+mod causes;
 mod consensus;
 mod entry;
 mod follow;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use wire::history::{Action, DAY_MS, Event, HostState, Outcome, Record};
+use wire::history::{Action, DAY_MS, Event, HostState, Outcome, Record, View};
 
 use super::*;
 use crate::record::{Assessment, Contact, Observer, ObserverMemory, Round};
@@ -153,6 +153,30 @@ fn a_short_outage_counts_only_if_a_host_was_lost() {
 }
 
 #[test]
+fn outages_with_only_a_seam_between_them_are_one() {
+    let mut cluster = Simulation::at(0);
+    for (at_ms, works) in [(0, true), (2000, false), (4000, true), (4001, false), (7000, true)] {
+        let (mut view, database) = (View::default(), "database".to_owned());
+        if works { &mut view.up } else { &mut view.down }.insert(database);
+        cluster.record(at_ms, "a", Event::View(Box::new(view)));
+    }
+    cluster.observers[0].until_ms = Some(9000);
+    assert_eq!(cluster.lines(&[0]), ["2 outage-started database", "7 outage-ended database 5s"]);
+}
+
+#[test]
+fn a_failure_after_a_command_is_an_incident_of_its_own() {
+    let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
+    let (mut cluster, component) = (Simulation::at(0), || "service/web".to_owned());
+    cluster.record(1000, "a", Event::ActionStarted(action.clone()));
+    cluster.record(9000, "a", Event::ActionEnded { action, outcome: Outcome::Succeeded });
+    cluster.record(9700, "a", Event::MemberFailed { component: component(), reason: None });
+    cluster.record(38_000, "a", Event::MemberRecovered { component: component(), down_ms: 28_300 });
+    let incidents = timeline(&cluster.read(&[0]), &Filter::default()).incidents;
+    assert_eq!(Vec::from_iter(incidents.iter().map(|it| line(&it.cause))), ["9 member-failed a"]);
+}
+
+#[test]
 fn an_isolated_recorder_causes_no_outage() {
     let mut cluster = Simulation::at(0);
     cluster.run(10, HEALTHY);
@@ -171,9 +195,11 @@ fn time_without_a_recorder_is_unknown() {
     cluster.run(10, World { serving: None, ..HEALTHY });
     cluster.run(50, HEALTHY);
     assert_eq!(cluster.database(&[0, 1, 2], 0), [90, 10, 160]);
+    let incidents = timeline(&cluster.read(&[0, 1, 2]), &Filter::default()).incidents;
+    assert_eq!(Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len()))), [(Kind::NotRecorded, 1)]);
     assert_eq!(
         cluster.lines(&[0, 1, 2]),
-        ["99 not-recorded ", "200 outage-started database", "210 outage-ended database 10s"]
+        ["99 not-recorded  100s", "200 outage-started database", "210 outage-ended database 10s"]
     );
 }
 
@@ -197,20 +223,37 @@ fn a_command_appears_once_and_explains_what_happens_during_it() {
         cluster.record(at_ms, host, Event::ActionStarted(action.clone()));
     }
     cluster.record(3_602_000, "a", Event::RoleReleased("writer".into()));
-    cluster.record(3_602_000, "a", Event::MemberFailed { component: "backup".into(), reason: None });
+    cluster.record(3_602_000, "a", Event::MemberFailed { component: "replication".into(), reason: None });
     cluster.record(3_603_000, "b", Event::RoleAcquired("writer".into()));
-    cluster.record(3_604_000, "a", Event::MemberRecovered { component: "backup".into(), down_ms: 2000 });
+    cluster.record(3_604_000, "a", Event::MemberRecovered { component: "replication".into(), down_ms: 2000 });
     cluster.record(3_605_000, "c", Event::ActionEnded { action, outcome: Outcome::Succeeded });
     let expected = [
         "3601 action-started ",
-        "3602 member-failed a",
-        "3603 failover b",
+        "3602 member-stopped a",
+        "3603 switchover b",
         "3604 member-recovered a 2s",
         "3605 action-succeeded  4s",
     ];
     assert_eq!(cluster.lines(&[0]), expected);
     let Timeline { events, incidents, .. } = timeline(&cluster.read(&[0]), &Filter::default());
-    assert_eq!((events[2].note.inner("cause"), incidents), (Some(events[0].note.clone()), vec![]));
+    assert_eq!((events[2].argument("command"), incidents), (Some("db switchover"), vec![]));
+}
+
+#[test]
+fn a_restart_is_not_blamed_for_the_loss_of_a_host() {
+    let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
+    let mut cluster = Simulation::at(0);
+    cluster.record(1000, "a", Event::ActionStarted(action.clone()));
+    cluster.record(2000, "a", Event::MemberFailed { component: "service/web".into(), reason: None });
+    cluster.record(9000, "a", Event::ActionEnded { action, outcome: Outcome::Succeeded });
+    cluster.run(10, HEALTHY);
+    cluster.run(10, World { sides: [None, Some(0), Some(0)], serving: None });
+    let incidents = timeline(&cluster.read(&[1, 2]), &Filter::default()).incidents;
+    let summary = |it: &Incident| (it.cause.kind, it.during.is_some(), it.outages.len());
+    assert_eq!(
+        incidents.iter().map(summary).collect::<Vec<_>>(),
+        [(Kind::ActionStarted, false, 0), (Kind::HostUnreachable, false, 1)]
+    );
 }
 
 #[test]

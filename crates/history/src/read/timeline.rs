@@ -6,10 +6,10 @@ use serde::Serialize;
 use wire::Note;
 use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
 
-use super::Records;
-use super::consensus::{Span, Views, spans, sweep};
-use super::entry::{Entry, Filter, Kind, duration_text};
+use super::consensus::{MERGE_MS, Span, Views, spans, sweep};
+use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
+use super::{Records, causes};
 use crate::WRITER;
 
 /// A shorter gap in the observation, such as a restart of the only agent, gets no entry.
@@ -37,7 +37,9 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     events.extend(from_actions(records));
     events.extend(records.sorted.iter().filter_map(|record| from_record(record)));
     events.sort_by_key(|entry| (entry.at_ms, entry.kind));
-    let mut incidents = incidents::group(&mut events);
+    let commands = causes::running_commands(&events);
+    causes::explain(&mut events, &commands);
+    let mut incidents = incidents::group(&mut events, &commands);
     events.retain(|entry| filter.matches(entry));
     let excess = filter.limit.map_or(0, |limit| events.len().saturating_sub(limit));
     events.drain(..excess);
@@ -198,8 +200,8 @@ fn from_views(spans: &[Span<'_>]) -> Vec<Entry> {
             open.update_outages(views);
             open.update_healing(views);
         } else if until_ms - from_ms >= NOTABLE_GAP_MS {
-            let note = Note::new("history-not-recorded").with("duration", duration_text(until_ms - from_ms));
-            open.entries.push(Entry::new(from_ms, Kind::NotRecorded, note));
+            let entry = Entry::new(from_ms, Kind::NotRecorded, Note::new("history-not-recorded"));
+            open.entries.push(entry.lasting(Some(until_ms - from_ms)));
         }
     });
     open.entries.sort_by_key(|entry| entry.at_ms);
@@ -272,6 +274,12 @@ impl<'a> Conditions<'_, 'a> {
                 Entry::new(now_ms, kind, note.with(components::AFFECTED, &id)).of(&id)
             };
             match (works, self.outages.get(subject).copied()) {
+                (false, None)
+                    if let Some(end) =
+                        self.take_recent_end(&entry(Kind::OutageEnded, Note::new("history-outage-ended"))) =>
+                {
+                    self.outages.insert(subject, (true, end.duration_ms.map(|duration_ms| end.at_ms - duration_ms)));
+                }
                 (false, None) => {
                     // A capability is down whenever one of its services is, and that entry is more precise.
                     let is_part = |other: &str| other.split_once('/').is_some_and(|(whole, _)| whole == subject);
@@ -289,6 +297,13 @@ impl<'a> Conditions<'_, 'a> {
                 _ => {}
             }
         }
+    }
+
+    /// Removes an entry like `end` that was added just now, so that its outage continues.
+    fn take_recent_end(&mut self, end: &Entry) -> Option<Entry> {
+        let mut recent = self.entries.iter().enumerate().rev().take_while(|(_, it)| end.at_ms - it.at_ms < MERGE_MS);
+        let (place, _) = recent.find(|(_, it)| it.note == end.note)?;
+        Some(self.entries.remove(place))
     }
 
     fn update_healing(&mut self, views: &Views<'a>) {

@@ -13,9 +13,10 @@ use crate::WRITER;
 /// Longer than two rounds of probes, so that one late probe is no event.
 const MEMBER_HOLD_MS: i64 = 3000;
 const ROLE_HOLD_MS: i64 = 1000;
-/// A member that fails again within this time is flapping. Each time, it must then work twice as long, up to this time,
-/// before its recovery is recorded. Otherwise it would push everything else out of the history.
+/// A member that fails again within this time is flapping. After a few times, it must work twice as long each time, up to
+/// this time, before its recovery is recorded. Otherwise it would push everything else out of the history.
 const FLAPPING_MS: i64 = 600_000;
+const TOLERATED_FLAPS: u32 = 8;
 
 /// The readings whose values the rules of capabilities use. Of the others, only their presence counts.
 const DECISIVE_READINGS: [&str; 5] = ["holds", wire::LEADS, wire::BEHIND, wire::EMPTY, wire::singleton::STANDBY];
@@ -80,7 +81,13 @@ struct Member {
     /// From the first failed probe: later ones describe the restart.
     reason: Option<Note>,
     recovered_ms: Option<i64>,
-    recovery_hold_ms: i64,
+    flaps: u32,
+}
+
+impl Member {
+    fn recovery_hold_ms(&self) -> i64 {
+        (MEMBER_HOLD_MS << self.flaps.saturating_sub(TOLERATED_FLAPS).min(16)).min(FLAPPING_MS)
+    }
 }
 
 pub struct LocalTracker {
@@ -145,11 +152,11 @@ impl LocalTracker {
                 works: Debounced::new(failed_ms.is_none()),
                 reason: None,
                 recovered_ms: None,
-                recovery_hold_ms: MEMBER_HOLD_MS,
+                flaps: 0,
             });
             let earlier = member.reason.take().filter(|_| member.works.is_pending());
             member.reason = earlier.or_else(|| failed.into_iter().find_map(reason));
-            let hold_ms = if works { member.recovery_hold_ms } else { MEMBER_HOLD_MS };
+            let hold_ms = if works { member.recovery_hold_ms() } else { MEMBER_HOLD_MS };
             let Some(at_ms) = member.works.update(works, now_ms, now_ms, hold_ms) else { continue };
             let component = name.to_owned();
             events.push(match failed_ms.take() {
@@ -159,8 +166,7 @@ impl LocalTracker {
                 }
                 None => {
                     let flapping = member.recovered_ms.is_some_and(|recovered_ms| at_ms - recovered_ms < FLAPPING_MS);
-                    member.recovery_hold_ms =
-                        if flapping { (2 * member.recovery_hold_ms).min(FLAPPING_MS) } else { MEMBER_HOLD_MS };
+                    member.flaps = if flapping { member.flaps + 1 } else { 0 };
                     *failed_ms = Some(at_ms);
                     (at_ms, Event::MemberFailed { component, reason: member.reason.take() })
                 }
@@ -216,7 +222,7 @@ mod tests {
         let mut tracker = LocalTracker::new(LocalMemory::default());
         let flap = |second: i64| snapshot("service/web", second / 10 % 2 == 0, false);
         let events: Vec<_> = (0..3600).flat_map(|second| tracker.observe(&flap(second), second * 1000)).collect();
-        assert!((2..10).contains(&events.len()), "{events:?}");
+        assert!((2..30).contains(&events.len()), "{events:?}");
         assert!(!format!("{events:?}").contains("hunter2"));
     }
 

@@ -15,6 +15,7 @@ note-history-host-removed = { $host } was removed from the cluster
 note-history-agent-unresponsive = the agent on { $host } is unresponsive
 note-history-member-failed = { $component } failed
 note-history-member-failed-because = { $component } failed: { $reason }
+note-history-member-stopped = { $component } went down during `{ $command }`
 note-history-member-recovered = { $component } recovered
 note-history-outage-started = outage: { $capability } is down
 note-history-outage-ended = outage ended: { $capability } is available again
@@ -36,13 +37,14 @@ note-history-role-released = { $type ->
        *[other] { $from } no longer leads { $component }
     }
 note-history-failover = failover: the database primary moved from { $from } to { $to }; cause: { $cause }
+note-history-switchover = switchover: the database primary moved from { $from } to { $to } during `{ $command }`
 history-downtime = ; writes were unavailable for { $duration }
-note-history-not-recorded = no host was recording for { $duration }
+note-history-not-recorded = no host was recording
 note-history-database-backup = created database backup { $name }
 note-history-files-backup = created storage backup { $name }
 note-history-snapshot = created etcd snapshot { $name }
-note-history-alerts = notification: { $alerts }
-note-history-alerts-cleared = notification: no alert is firing
+note-history-alert = notification: { $subject }
+note-history-alert-finding = notification: { $subject }: { $finding }
 note-history-drill-kill = drill: killing { $unit }
 note-history-drill-freeze = drill: freezing { $unit }
 note-history-drill-stop = drill: stopping { $unit }

@@ -13,13 +13,14 @@ note-history-host-partitioned = { $host } 仍在运行，但被网络分区隔�
 note-history-host-reachable = { $host } 恢复可达
 note-history-host-removed = { $host } 已从集群中移除
 note-history-agent-unresponsive = { $host } 上的 agent 无响应
-note-history-member-failed = { $component } 发生故障
-note-history-member-failed-because = { $component } 发生故障：{ $reason }
-note-history-member-recovered = { $component } 已恢复
-note-history-outage-started = 服务中断：{ $capability } 不可用
-note-history-outage-ended = 中断结束：{ $capability } 恢复可用
-note-history-healing-started = { $component } 正在从其他副本同步数据
-note-history-healing-ended = { $component } 已完成同步
+note-history-member-failed = 成员故障：{ $component }
+note-history-member-failed-because = 成员故障：{ $component }：{ $reason }
+note-history-member-stopped = 成员在 `{ $command }` 执行期间停止：{ $component }
+note-history-member-recovered = 成员恢复：{ $component }
+note-history-outage-started = 服务中断：{ $capability }
+note-history-outage-ended = 中断结束：{ $capability }
+note-history-healing-started = 正在从其他副本同步数据：{ $component }
+note-history-healing-ended = 同步完成：{ $component }
 note-history-role-acquired = { $type ->
         [writer] { $to } 成为数据库主库
         [address] { $to } 持有 { $name } 的虚拟 IP
@@ -36,13 +37,14 @@ note-history-role-released = { $type ->
        *[other] { $from } 不再是 { $component } 的 leader
     }
 note-history-failover = 故障切换：数据库主库从 { $from } 切换到 { $to }；原因：{ $cause }
+note-history-switchover = 主从切换：`{ $command }` 执行期间，数据库主库从 { $from } 切换到 { $to }
 history-downtime = ；写入中断了 { $duration }
-note-history-not-recorded = 有 { $duration } 没有任何主机在记录
+note-history-not-recorded = 没有任何主机在记录
 note-history-database-backup = 已创建数据库备份 { $name }
 note-history-files-backup = 已创建存储备份 { $name }
 note-history-snapshot = 已创建 etcd 快照 { $name }
-note-history-alerts = 通知：{ $alerts }
-note-history-alerts-cleared = 通知：当前没有告警
+note-history-alert = 通知：{ $subject }
+note-history-alert-finding = 通知：{ $subject }：{ $finding }
 note-history-drill-kill = 演练：强制终止 { $unit }
 note-history-drill-freeze = 演练：冻结 { $unit }
 note-history-drill-stop = 演练：停止 { $unit }

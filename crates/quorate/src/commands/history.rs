@@ -67,7 +67,7 @@ pub async fn run(args: &HistoryArgs, texts: &Texts) -> Result<ExitCode, Failure>
             if args.json {
                 printer.json_lines(entries)
             } else {
-                printer.lines(entries, &[])
+                printer.lines(entries, false)
             }
             !output::closed()
         };

@@ -11,7 +11,9 @@ pub fn show(report: &Report<Period>, texts: &Texts) {
     let period = [("cluster", report.cluster.clone()), ("since", clock(*since_ms)), ("until", clock(*until_ms))];
     println!("{BOLD}{}{BOLD:#}\n", texts.get("availability-title", &period));
     let header = texts.plain("availability-columns").split('|').map(str::to_owned).collect();
-    let rows: Vec<Vec<String>> = [header].into_iter().chain(capabilities.iter().map(|it| row(it, texts))).collect();
+    let mut rows: Vec<Vec<String>> = [header].into_iter().chain(capabilities.iter().map(|it| row(it, texts))).collect();
+    // A capability that consists of one service has that service's name.
+    rows.dedup_by(|service, capability| service[0].trim_start() == capability[0]);
     table(&rows).iter().for_each(|line| println!("{line}"));
     println!("\n{DIM}{}{DIM:#}", texts.plain("availability-legend"));
 }

@@ -9,6 +9,7 @@ use model::Cluster;
 use ops::history::{Entry, Incident, Kind, Report, Timeline, duration_text};
 use serde::Serialize;
 use wire::Note;
+use wire::history::DAY_MS;
 use wire::text::printable;
 
 use super::time::format_time;
@@ -50,22 +51,21 @@ impl<'a> Printer<'a> {
         } else if events.is_empty() {
             eprintln!("{}", self.texts.plain("history-empty"));
         }
-        self.lines(events, incidents);
+        self.lines(events, !incidents.is_empty());
         let mut text = String::new();
-        for (number, incident) in (1..).zip(incidents) {
-            self.incident(&mut text, number, incident);
+        for incident in incidents {
+            self.incident(&mut text, incident);
         }
         print!("{text}");
     }
 
-    /// Each entry is marked with the number of its incident among these.
-    pub fn lines(&mut self, entries: &[Entry], incidents: &[Incident]) {
-        let mark_width = if incidents.is_empty() { 0 } else { incidents.len().to_string().len() + 3 };
+    pub fn lines(&mut self, entries: &[Entry], with_incidents: bool) {
+        let mark_width = if with_incidents { "#HHMMSS  ".len() } else { 0 };
         for batch in entries.chunks(BATCH) {
             let mut text = String::new();
             for entry in batch {
-                let place = entry.incident.and_then(|id| incidents.binary_search_by_key(&id, |it| it.id).ok());
-                let mark = place.map(|place| format!("#{}", place + 1)).unwrap_or_default();
+                let mark =
+                    entry.incident.filter(|_| with_incidents).map(|id| format!("#{}", number(id))).unwrap_or_default();
                 let (time, host) = (format_time(entry.at_ms), printable(entry.host.as_deref().unwrap_or("-")));
                 let (style, width, message) = (style(entry.kind), self.host_width, self.message(entry));
                 let _ = writeln!(text, "{time}  {mark:mark_width$}{host:width$}  {style}{message}{style:#}");
@@ -74,7 +74,7 @@ impl<'a> Printer<'a> {
         }
     }
 
-    fn incident(&mut self, text: &mut String, number: usize, incident: &Incident) {
+    fn incident(&mut self, text: &mut String, incident: &Incident) {
         let texts = self.texts;
         let state = match incident.ended_ms {
             Some(ended_ms) => {
@@ -82,7 +82,7 @@ impl<'a> Printer<'a> {
             }
             None => texts.plain("incident-open"),
         };
-        let title = [("number", number.to_string()), ("time", format_time(incident.started_ms)), ("state", state)];
+        let title = [("number", number(incident.id)), ("time", format_time(incident.started_ms)), ("state", state)];
         let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", texts.get("incident-title", &title));
         let cause = &incident.cause;
         let host = cause.host.as_ref().filter(|_| !cause.note.args.contains_key("host"));
@@ -104,7 +104,8 @@ impl<'a> Printer<'a> {
         let mut message = self.messages.get(&entry.note).cloned().unwrap_or_else(|| {
             let whole = self.texts.note(&entry.note);
             // The advice that follows a probe's finding is of no use later.
-            let has_advice = matches!(entry.kind, Kind::MemberFailed | Kind::Failover);
+            let has_advice = ["history-member-failed-because", "history-failover", "history-alert-finding"]
+                .contains(&entry.note.code.as_str());
             let end = [". ", "。", "\n"].iter().filter_map(|mark| whole.find(mark)).min().filter(|_| has_advice);
             let message = printable(&whole[..end.unwrap_or(whole.len())]).into_owned();
             self.messages.insert(entry.note.clone(), message.clone());
@@ -142,6 +143,12 @@ impl<'a> Printer<'a> {
             println!("{}", serde_json::to_string(&self.with_message(entry)).unwrap_or_default());
         }
     }
+}
+
+/// The time of day at which an incident began, which does not depend on what else is listed.
+fn number(id: i64) -> String {
+    let second = id.rem_euclid(DAY_MS) / 1000;
+    format!("{:02}{:02}{:02}", second / 3600, second / 60 % 60, second % 60)
 }
 
 fn style(kind: Kind) -> Style {

@@ -1,5 +1,6 @@
 //! Makes this process's command line an action in the cluster's history.
 
+use std::borrow::Cow;
 use std::ffi::OsString;
 use std::process::ExitCode;
 use std::sync::OnceLock;
@@ -16,7 +17,8 @@ static ACTION: OnceLock<Action> = OnceLock::new();
 
 /// No option takes a secret as its value, so the words can be recorded as they are.
 pub fn begin(words: &[OsString]) {
-    let words: Vec<_> = words.iter().skip(1).map(|word| word.to_string_lossy()).collect();
+    let quoted = |word: Cow<'_, str>| if word.contains(' ') { format!("'{word}'") } else { word.into_owned() };
+    let words: Vec<_> = words.iter().skip(1).map(|word| word.to_string_lossy()).map(quoted).collect();
     let _ = COMMAND.set(format!("quorate {}", words.join(" ")));
 }
 

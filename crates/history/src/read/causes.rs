@@ -1,0 +1,102 @@
+//! Explains failovers, and the failures that an operator's command causes on purpose.
+
+use std::collections::HashMap;
+
+use wire::Note;
+
+use super::entry::{Entry, Kind};
+
+/// Hosts detect one event at different times, so an effect can be dated this much before or after its cause.
+pub(super) const DETECTION_MS: i64 = 3000;
+/// For how long a command without a recorded end counts as running.
+const ABANDONED_MS: i64 = 600_000;
+/// A failover can complete this long after its cause has ended, as when a partition heals.
+const AFTERMATH_MS: i64 = 10_000;
+/// By this much, the end of an outage can follow its failover.
+const RECOVERY_MS: i64 = 60_000;
+
+/// For each entry, the index of the start of the command that was running.
+pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
+    let results = entries.iter().filter(|entry| entry.kind == Kind::ActionEnded);
+    let ends: HashMap<_, _> = results.map(|entry| (entry.argument("action"), entry.at_ms)).collect();
+    let mut running: Vec<(usize, i64)> = Vec::new();
+    let command = |(place, entry): (usize, &Entry)| {
+        if entry.kind == Kind::ActionStarted {
+            let end_ms = ends.get(&entry.argument("action")).copied();
+            // A command that was killed has certainly ended when the next one starts.
+            running.retain(|(earlier, _)| ends.contains_key(&entries[*earlier].argument("action")));
+            running.push((place, end_ms.unwrap_or(entry.at_ms + ABANDONED_MS)));
+        }
+        // What a command has stopped can be seen to return just after its end. What fails after its end is not its doing.
+        let lag_ms = if entry.kind <= Kind::OutageStarted { 0 } else { DETECTION_MS };
+        running.retain(|(_, end_ms)| entry.at_ms <= end_ms + DETECTION_MS);
+        running.iter().rfind(|(_, end_ms)| entry.at_ms <= end_ms + lag_ms).map(|(place, _)| *place)
+    };
+    entries.iter().enumerate().map(command).collect()
+}
+
+/// Rewrites the notes of the entries that it can explain. `commands` is the result of [`running_commands`].
+pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
+    // The latest failure of each host and of its database's components, and when that ended.
+    let mut failures: HashMap<(String, Option<String>), (usize, Option<i64>)> = HashMap::new();
+    let mut fault_ms = i64::MIN;
+    for (place, command) in commands.iter().enumerate() {
+        let entry = &entries[place];
+        let key = || (entry.host.clone().unwrap_or_default(), entry.component.clone());
+        // What fails during a drill, or after the loss of a host, is no doing of the command itself.
+        let planned = command.filter(|start| entries[*start].at_ms > fault_ms);
+        let command = planned.and_then(|start| entries[start].argument("command")).map(str::to_owned);
+        match (entry.kind, command) {
+            (Kind::Fault, _) => fault_ms = entry.at_ms,
+            (Kind::HostUnreachable, _) => {
+                fault_ms = entry.at_ms;
+                failures.insert(key(), (place, None));
+            }
+            (Kind::MemberFailed, Some(command)) => {
+                entries[place].note = reworded(entry, Note::new("history-member-stopped")).with("command", command);
+            }
+            (Kind::MemberFailed, None) if affects_primary(entry) => drop(failures.insert(key(), (place, None))),
+            (Kind::HostReachable | Kind::HostRemoved | Kind::MemberRecovered, _) if !failures.is_empty() => {
+                failures.entry(key()).and_modify(|(_, end_ms)| *end_ms = Some(entry.at_ms));
+            }
+            (Kind::Failover, _) => {
+                let is_recent = |end_ms: &Option<i64>| end_ms.is_none_or(|ms| entry.at_ms - ms <= AFTERMATH_MS);
+                let candidates = failures.iter().filter(|((host, _), (_, end_ms))| {
+                    Some(host.as_str()) == entry.argument("from") && is_recent(end_ms)
+                });
+                let cause = candidates.map(|(_, (first, _))| *first).min_by_key(|first| (entries[*first].kind, *first));
+                let command = commands[place].and_then(|start| entries[start].argument("command"));
+                let note = match (cause, command) {
+                    (Some(cause), _) => {
+                        reworded(entry, Note::new("history-failover")).with_note("cause", &entries[cause].note)
+                    }
+                    (None, Some(command)) => reworded(entry, Note::new("history-switchover")).with("command", command),
+                    (None, None) => entry.note.clone(),
+                };
+                (entries[place].duration_ms, entries[place].note) = (downtime_ms(entries, place), note);
+            }
+            _ => {}
+        }
+    }
+}
+
+fn reworded(entry: &Entry, note: Note) -> Note {
+    Note { args: entry.note.args.clone(), ..note }
+}
+
+/// A failed backup or service on the previous primary is no reason for a failover.
+fn affects_primary(entry: &Entry) -> bool {
+    entry.component.as_deref().is_some_and(|id| ["galera", "replication", "mariadb", "etcd"].contains(&id))
+}
+
+/// The duration of the database's outage around a failover.
+fn downtime_ms(entries: &[Entry], place: usize) -> Option<i64> {
+    let Entry { at_ms, component, .. } = &entries[place];
+    let earlier = entries[..place].iter().rev().take_while(|entry| at_ms - entry.at_ms <= DETECTION_MS);
+    let later = entries[place..].iter().take_while(|entry| entry.at_ms - at_ms <= RECOVERY_MS);
+    let covers = |entry: &&Entry| {
+        (entry.kind, &entry.component) == (Kind::OutageEnded, component)
+            && entry.duration_ms.is_some_and(|duration_ms| entry.at_ms - duration_ms <= *at_ms)
+    };
+    later.chain(earlier).find(covers)?.duration_ms
+}
