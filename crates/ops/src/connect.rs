@@ -132,8 +132,8 @@ impl Session {
         let Some((cluster, state)) = differing_version(file, &mut fleet).await else {
             return Ok((file.clone(), fleet));
         };
-        if report_difference {
-            self.report(Level::Notice, Note::new("file-differs").with("generation", state.generation));
+        if report_difference && let Some(note) = difference(&file.text, &state.file, state.generation) {
+            self.report(Level::Notice, note);
         }
         let same_hosts = hosts(&cluster).eq(hosts(&file.cluster));
         let mut applied = file.version(with_logins_of(cluster, &file.cluster), state.file);
@@ -162,6 +162,11 @@ impl Session {
         let applied = Cluster { engines: file.cluster.engines.clone(), ..with_logins_of(applied, &file.cluster) };
         if applied == file.cluster { Ok(()) } else { Err(not_applied(&state)) }
     }
+}
+
+/// The SSH settings are each operator's own, so they are not a difference.
+fn difference(text: &str, applied: &str, generation: u64) -> Option<Note> {
+    (!runner::state::is_equivalent(text, applied)).then(|| Note::new("file-differs").with("generation", generation))
 }
 
 fn not_applied(state: &ClusterState) -> Failure {
@@ -209,5 +214,18 @@ mod tests {
         assert!(was_destroyed(directory.path()));
         std::fs::write(directory.path().join("known_hosts"), "").unwrap();
         assert!(!was_destroyed(directory.path()), "applied again, and a host is new");
+    }
+
+    #[test]
+    fn other_ssh_settings_are_not_reported_as_a_difference() {
+        let preset = model::preset(model::Preset::ThreeNode);
+        let with_login = |user: &str| {
+            let mut document = model::read::<serde_json::Value>(preset).unwrap();
+            document["spec"]["ssh"] = serde_json::json!({ "keyFile": format!("/home/{user}/key") });
+            document.to_string()
+        };
+        assert_ne!(model::parse(&with_login("li")).unwrap(), model::parse(&with_login("wang")).unwrap());
+        assert_eq!(difference(&with_login("li"), &with_login("wang"), 1), None);
+        assert!(difference(model::preset(model::Preset::Single), preset, 1).is_some());
     }
 }
