@@ -16,7 +16,7 @@ mod window;
 
 pub use freshness::{Freshness, binlogs_late, freshness};
 pub use keep::{Kept, retention};
-pub use moment::{parse_time, parse_until, written};
+pub use moment::{parse_until, written};
 pub use names::{BackupName, Binlog, stamp, unstamp};
 pub use replay::{Gap, holes, reach, replay};
 pub use turn::{Maker, choose, is_due, patience};

@@ -27,17 +27,6 @@ pub fn parse_until(text: &str) -> Option<Until> {
     text.split(',').all(is_gtid).then(|| Until::Gtid(text.to_owned()))
 }
 
-/// A time as [`parse_until`] reads it, or an age such as `90s`, `30m`, `12h` or `7d`. In seconds since 1970.
-pub fn parse_time(text: &str, now_s: i64) -> Option<i64> {
-    if let Some(Until::Time(at_s)) = parse_until(text) {
-        return Some(at_s);
-    }
-    let age = |(unit, seconds): (char, i64)| {
-        now_s.checked_sub(i64::from(text.trim().strip_suffix(unit)?.parse::<u32>().ok()?) * seconds)
-    };
-    [('s', 1), ('m', 60), ('h', 3600), ('d', 86_400)].into_iter().find_map(age)
-}
-
 /// A second since 1970 as [`parse_until`] reads it back.
 pub fn written(at_s: i64) -> String {
     let format = format_description!("[year]-[month]-[day] [hour]:[minute]:[second]");
@@ -47,16 +36,6 @@ pub fn written(at_s: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_time_may_be_an_age() {
-        for (text, expected) in [("90s", 910), ("2m", 880), ("1h", -2600), ("1970-01-01 00:00:07", 7)] {
-            assert_eq!(parse_time(text, 1000), Some(expected), "{text}");
-        }
-        for text in ["", "h", "-1h", "1.5h", "5", "latest", "0-1-7", "99999999999d"] {
-            assert_eq!(parse_time(text, 1000), None, "{text}");
-        }
-    }
 
     #[test]
     fn times_and_transactions_are_told_apart() {

@@ -24,17 +24,16 @@ pub struct SearchOptions {
     pub schema: Option<String>,
     /// `TABLE` or `SCHEMA.TABLE`. With `schema`, a dot is part of the table's name.
     pub table: Option<String>,
-    /// A UTC time or an age such as `2h`; inclusive.
-    pub since: Option<String>,
-    /// The same; exclusive.
-    pub before: Option<String>,
+    /// Both ends of the period are inclusive.
+    pub since_ms: Option<i64>,
+    pub until_ms: Option<i64>,
     pub limit: usize,
     /// A file with the backup key, if neither the cluster nor this machine has it.
     pub key_file: Option<PathBuf>,
 }
 
 pub async fn search(session: &Session, file: &ClusterFile, options: &SearchOptions) -> Result<SearchResult, Failure> {
-    let filter = filter(options, runner::observe::now_ms() / 1000).map_err(Failure::input)?;
+    let filter = filter(options).map_err(Failure::input)?;
     runner::backup::makers(&file.cluster).map_err(not_configured)?;
     let fleet = session.connect_with(file, Required::AnyHost, Limits::default()).await?;
     for (host, error) in &fleet.absent {
@@ -55,26 +54,28 @@ pub async fn search(session: &Session, file: &ClusterFile, options: &SearchOptio
     }
 }
 
-fn filter(options: &SearchOptions, now_s: i64) -> Result<SearchFilter, Note> {
-    let time = |text: &String| {
-        backup::parse_time(text, now_s).ok_or_else(|| Note::new("search-bad-time").with("value", printable(text)))
-    };
-    let (since_s, before_s) =
-        (options.since.as_ref().map(time).transpose()?, options.before.as_ref().map(time).transpose()?);
-    if since_s.zip(before_s).is_some_and(|(since_s, before_s)| since_s >= before_s) {
+fn filter(options: &SearchOptions) -> Result<SearchFilter, Note> {
+    if options.since_ms.zip(options.until_ms).is_some_and(|(since_ms, until_ms)| since_ms > until_ms) {
         return Err(Note::new("search-empty-period"));
     }
     if !(1..=MAX_MATCHES).contains(&options.limit) {
         return Err(Note::new("search-bad-limit").with("max", MAX_MATCHES));
+    }
+    if let Some(table) = options.table.as_ref().filter(|table| table.matches('.').count() > 1) {
+        return Err(Note::new("search-bad-table").with("value", printable(table)));
     }
     let (schema, table) = match (&options.schema, options.table.as_ref().and_then(|table| table.split_once('.'))) {
         (None, Some((schema, table))) => (Some(schema.to_owned()), Some(table.to_owned())),
         (Some(given), Some((schema, table))) if given == schema => (Some(given.clone()), Some(table.to_owned())),
         _ => (options.schema.clone(), options.table.clone()),
     };
+    // The command prints names in backticks, and operators copy them.
+    let [schema, table] = [schema, table].map(|name| name.map(|name| name.trim_matches('`').to_owned()));
     if let Some(name) = schema.iter().chain(&table).find(|name| !(1..=MAX_NAME).contains(&name.chars().count())) {
         return Err(Note::new("search-bad-name").with("value", printable(name)).with("max", MAX_NAME));
     }
+    // Binary logs have whole seconds.
+    let (since_s, before_s) = (options.since_ms.map(|ms| ms / 1000), options.until_ms.map(|ms| ms / 1000 + 1));
     Ok(SearchFilter { schema, table, since_s, before_s, limit: options.limit })
 }
 
@@ -83,7 +84,7 @@ mod tests {
     use super::*;
 
     const ALL: SearchOptions =
-        SearchOptions { schema: None, table: None, since: None, before: None, limit: 1, key_file: None };
+        SearchOptions { schema: None, table: None, since_ms: None, until_ms: None, limit: 1, key_file: None };
 
     fn some(text: &str) -> Option<String> {
         Some(text.to_owned())
@@ -93,11 +94,12 @@ mod tests {
     fn a_table_may_name_its_schema() {
         for (schema, table, expected) in [
             (None, "shop.orders", (some("shop"), some("orders"))),
+            (None, "`shop`.`orders`", (some("shop"), some("orders"))),
             (None, "orders", (None, some("orders"))),
             (some("shop"), "shop.orders", (some("shop"), some("orders"))),
             (some("shop"), "v1.orders", (some("shop"), some("v1.orders"))),
         ] {
-            let filter = filter(&SearchOptions { schema, table: some(table), ..ALL }, 0).unwrap();
+            let filter = filter(&SearchOptions { schema, table: some(table), ..ALL }).unwrap();
             assert_eq!((filter.schema, filter.table), expected);
         }
     }
@@ -105,14 +107,20 @@ mod tests {
     #[test]
     fn invalid_options_are_refused() {
         for (options, code) in [
-            (SearchOptions { since: some("yesterday"), ..ALL }, "search-bad-time"),
-            (SearchOptions { since: some("1h"), before: some("2h"), ..ALL }, "search-empty-period"),
+            (SearchOptions { table: some("a.b.c"), ..ALL }, "search-bad-table"),
+            (SearchOptions { since_ms: Some(2000), until_ms: Some(1000), ..ALL }, "search-empty-period"),
             (SearchOptions { limit: 0, ..ALL }, "search-bad-limit"),
             (SearchOptions { limit: MAX_MATCHES + 1, ..ALL }, "search-bad-limit"),
             (SearchOptions { table: some("shop."), ..ALL }, "search-bad-name"),
             (SearchOptions { schema: Some("s".repeat(65)), ..ALL }, "search-bad-name"),
         ] {
-            assert_eq!(filter(&options, 100_000).unwrap_err().code, code, "{options:?}");
+            assert_eq!(filter(&options).unwrap_err().code, code, "{options:?}");
         }
+    }
+
+    #[test]
+    fn the_period_includes_its_last_second() {
+        let filter = filter(&SearchOptions { since_ms: Some(7000), until_ms: Some(7000), ..ALL }).unwrap();
+        assert_eq!((filter.since_s, filter.before_s), (Some(7), Some(8)));
     }
 }

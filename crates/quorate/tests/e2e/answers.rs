@@ -97,7 +97,7 @@ fn db_search_finds_the_restore_that_stops_just_before_a_drop() {
     let shown = search(&["--table", "orders", "--since", "1h"], 0).stdout;
     assert!(shown.contains(&format!("quorate db restore {backup} --until {until}")), "{shown}");
     assert!(!shown.contains("carts") && !format!("{all}{shown}").contains("planted"), "{shown}");
-    assert!(search(&["--before", "1h"], 0).stdout.says(msg!("search-none")));
+    assert!(search(&["--until", "1h"], 0).stdout.says(msg!("search-none")));
 
     // `latest` skips the backup from after the DROP.
     let restore = ["db", "restore", "latest", "--until", until, "--table", "platform.orders", "--yes", "--json"];

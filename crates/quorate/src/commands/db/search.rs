@@ -12,6 +12,7 @@ use wire::backup::{FoundStatement, SearchResult};
 use wire::text::printable;
 
 use crate::args::FileArgs;
+use crate::args::time::parse_time;
 use crate::render::{BOLD, DIM};
 use crate::terminal::{self, View};
 use crate::{exit, render};
@@ -26,12 +27,12 @@ pub struct SearchArgs {
     /// Only statements that affect this table, including a DROP DATABASE
     #[arg(long, value_name = "[SCHEMA.]TABLE")]
     pub table: Option<String>,
-    /// Only statements from this time on: a UTC time such as '2026-11-20 14:05:00', or an age such as 30m, 12h or 7d
-    #[arg(long, value_name = "TIME")]
-    pub since: Option<String>,
-    /// Only statements before this time, in the same format
-    #[arg(long, value_name = "TIME")]
-    pub before: Option<String>,
+    /// Start at this time, such as 1h, '2 hours ago', yesterday or '2026-11-20 14:05' (UTC)
+    #[arg(long, value_name = "TIME", value_parser = parse_time, allow_hyphen_values = true)]
+    pub since: Option<i64>,
+    /// End at this time
+    #[arg(long, value_name = "TIME", value_parser = parse_time, allow_hyphen_values = true)]
+    pub until: Option<i64>,
     /// Show at most this many of the latest matches, up to 1000
     #[arg(long, value_name = "COUNT", default_value_t = 20)]
     pub limit: usize,
@@ -47,8 +48,8 @@ pub async fn run(args: &SearchArgs, texts: &Texts) -> Result<ExitCode, Failure> 
     let options = SearchOptions {
         schema: args.schema.clone(),
         table: args.table.clone(),
-        since: args.since.clone(),
-        before: args.before.clone(),
+        since_ms: args.since,
+        until_ms: args.until,
         limit: args.limit,
         key_file: args.key.clone(),
     };
