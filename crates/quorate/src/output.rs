@@ -4,7 +4,10 @@
 
 use std::fmt::Arguments;
 use std::io::{Error, ErrorKind, Write};
+use std::os::fd::{AsFd, BorrowedFd};
 use std::sync::OnceLock;
+
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 /// Why standard output takes nothing any more.
 static CLOSED: OnceLock<Error> = OnceLock::new();
@@ -29,7 +32,7 @@ macro_rules! eprintln {
 
 /// To standard output, as long as it takes anything.
 pub fn out(text: Arguments<'_>) {
-    if !closed()
+    if CLOSED.get().is_none()
         && let Err(error) = anstream::stdout().lock().write_fmt(text)
     {
         let _ = CLOSED.set(error);
@@ -41,9 +44,19 @@ pub fn err(text: Arguments<'_>) {
     let _ = anstream::stderr().lock().write_fmt(text);
 }
 
-/// Whether what is printed still goes anywhere.
+/// Whether standard output takes nothing any more. A closed pipe is noticed without a write.
 pub fn closed() -> bool {
+    if has_no_reader(std::io::stdout().as_fd()) {
+        let _ = CLOSED.set(ErrorKind::BrokenPipe.into());
+    }
     CLOSED.get().is_some()
+}
+
+/// A pipe reports `POLLERR`, and a socket or a terminal `POLLHUP`. Neither has to be requested.
+fn has_no_reader(output: BorrowedFd<'_>) -> bool {
+    let mut polled = [PollFd::new(output, PollFlags::empty())];
+    poll(&mut polled, PollTimeout::ZERO).is_ok()
+        && polled[0].revents().is_some_and(|events| events.intersects(PollFlags::POLLERR | PollFlags::POLLHUP))
 }
 
 /// What kept the output from being complete. A reader that has had enough is no mishap, a full disk is one.
@@ -58,4 +71,18 @@ pub fn mishap() -> Option<&'static Error> {
 pub fn log() {
     let lines = tracing_subscriber::fmt().with_writer(std::io::stderr).with_ansi(false).without_time().compact();
     lines.log_internal_errors(false).init();
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_closed_pipe_is_noticed_without_a_write() {
+        let (reader, writer) = std::io::pipe().unwrap();
+        assert!(!has_no_reader(writer.as_fd()));
+        drop(reader);
+        assert!(has_no_reader(writer.as_fd()));
+        assert!(!has_no_reader(tempfile::tempfile().unwrap().as_fd()));
+    }
 }

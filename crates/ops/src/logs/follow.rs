@@ -34,7 +34,7 @@ const PENDING_PAGES: usize = 64;
 
 #[derive(Debug)]
 pub enum Update {
-    /// Oldest first.
+    /// Oldest first. Sent in every round, even if empty, so that the sink can stop while the units are quiet.
     Entries(Vec<LogLine>),
     /// Reported once for each outage.
     Unreachable(HostName, Note),
@@ -133,7 +133,7 @@ fn batch(reports: impl Iterator<Item = Report>) -> Vec<Update> {
             Report::Change(update) => updates.push(update),
         }
     }
-    updates.extend((!entries.is_empty()).then(|| Update::Entries(merge::by_time(entries))));
+    updates.push(Update::Entries(merge::by_time(entries)));
     updates
 }
 
@@ -198,5 +198,15 @@ impl Reader<'_> {
         self.link = fleet.links.remove(&self.host);
         let absent = || Note::new("host-absent").with("host", &self.host);
         self.link.clone().ok_or_else(|| (fleet.absent.remove(&self.host).unwrap_or_else(absent), RECONNECT))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_quiet_round_reaches_the_sink() {
+        assert!(matches!(&batch(std::iter::empty())[..], [Update::Entries(lines)] if lines.is_empty()));
     }
 }
