@@ -24,7 +24,7 @@ use crate::link::Link;
 use crate::lock::Renewer;
 use crate::secrets::{self, Identities};
 use crate::transfers::{self, Reporter};
-use crate::{call, uploads, validate};
+use crate::{call, redact, uploads, validate};
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
 const GUARD_PATIENCE: Duration = Duration::from_secs(45);
@@ -344,8 +344,13 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
     let outcome = match answer {
         Ok(result) => match result.failure {
             None => StepOutcome::Done { changed: result.changed, took_ms: result.took_ms },
-            Some(note) if step.rolls_back() || note.is_rollback() || note.is_rejected_config() => {
-                StepOutcome::Failed(secrets::scrub(note, &run.secrets))
+            Some(note)
+                if step.rolls_back()
+                    || note.is_rollback()
+                    || note.is_rejected_config()
+                    || redact::quotes_output(&note) =>
+            {
+                StepOutcome::Failed(redact::failure(note, &run.cluster, &run.secrets, &run.links, &step.host).await)
             }
             Some(note) => StepOutcome::Failed(note),
         },

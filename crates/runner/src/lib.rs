@@ -34,6 +34,7 @@ pub mod outside;
 mod passes;
 pub mod platform;
 mod progress;
+pub mod redact;
 pub mod registry;
 pub mod remove;
 pub mod renew;

@@ -10,7 +10,7 @@ use secret::Secret;
 use time::OffsetDateTime;
 use wire::backup::Credentials;
 use wire::resource::Certificate;
-use wire::service::{Escape, Piece};
+use wire::service::Piece;
 use wire::state::{BackupSecrets, ClusterSecrets};
 use wire::{ExternalServer, FactQuery, Note, Resource, SqlAuth};
 
@@ -208,27 +208,6 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
     filled
 }
 
-/// A note without the cluster's passwords: a service that fails may print its own.
-pub fn scrub(mut note: Note, secrets: &ClusterSecrets) -> Note {
-    let passwords = secrets.passwords.values().map(Secret::expose).filter(|password| password.len() > 3);
-    for written in passwords.flat_map(|password| [Escape::None, Escape::Url].map(|escape| escape.of(password))) {
-        let texts = note.args.iter_mut().filter(|(name, _)| !name.ends_with(".code"));
-        texts.for_each(|(_, text)| *text = without(text, &written));
-    }
-    note
-}
-
-/// Hosts cut long lines short, also in the middle of a password.
-fn without(text: &str, password: &str) -> String {
-    let repaired = |part: &str| {
-        let Some(cut) = part.strip_suffix('…') else { return part.to_owned() };
-        let beginnings = password.char_indices().skip(3).map(|(end, _)| &password[..end]);
-        let kept = beginnings.filter_map(|beginning| cut.strip_suffix(beginning)).last();
-        kept.map_or_else(|| part.to_owned(), |kept| format!("{kept}***…"))
-    };
-    text.replace(password, "***").split_inclusive('…').map(repaired).collect()
-}
-
 /// A query as a host needs it: with the password of the database's account.
 pub fn fill_query(mut query: FactQuery, passwords: &BTreeMap<String, Secret>) -> FactQuery {
     if let FactQuery::External { server, .. } = &mut query {
@@ -263,14 +242,4 @@ pub fn fill_and_issue(
         certificate.issued = Some(issued);
     }
     Ok(filled)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_password_is_hidden_also_where_its_line_was_cut() {
-        assert_eq!(without("a:abab密码 b:abab密…; and so… c:aba…", "abab密码"), "a:*** b:***…; and so… c:***…");
-    }
 }

@@ -42,7 +42,7 @@ pub async fn plan(
     for (host, answer) in answers {
         match answer {
             Err(note) if note.is_rejected_config() => {
-                let note = explain_certificate(cluster, secrets, secrets::scrub(note, secrets));
+                let note = crate::redact::scrub(explain_certificate(cluster, secrets, note), cluster, secrets, &[]);
                 return Err(Error::AtHost { host, note });
             }
             // Another step may install the validator. If it still cannot run then, the step that needs it warns.

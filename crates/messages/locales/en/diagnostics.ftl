@@ -33,6 +33,19 @@ note-config-no-control-host = { $host } does not store the cluster file, and no 
 note-config-no-revision = revision { $generation } is not stored on the reachable control hosts. Choose one of: { $stored }
 note-config-incomplete = some control hosts were not read. They may store revisions that are missing here, including a newer one
 note-config-key-missing = the file uses the SSH key { $path }, which does not exist on this machine. Set ssh.keyFile to your own key before you use the file
+note-config-ssh-login-refused = login as { $user } { $with ->
+        [password] with a password
+        [key] with the key { $keys }
+       *[keys] with the keys { $keys }
+    } was refused; the server { $left ->
+        [none] offers no other authentication method. Check the user name, and select a key with -i FILE or a password with --ask-password
+        [second] requires { $methods } as a second factor, which is not supported
+       *[other] accepts { $methods }. Check the user name, and select a key with -i FILE or a password with --ask-password
+    }
+note-config-ssh-key-missing = file not found. Specify your key with -i FILE, add it to ssh-agent with `ssh-add`, or use --ask-password
+note-config-ssh-key-encrypted = it requires a passphrase, but this session is not interactive. Run in a terminal, or add the key to ssh-agent with `ssh-add`
+note-config-ssh-login-cut = the server disconnected while authenticating { $user }: too many attempts, or the account is locked. If ssh-agent holds many keys, select one with -i FILE
+note-config-ssh-sudo-password-needed = a password is required; add --ask-sudo-password, or NOPASSWD in sudoers
 
 ## quorate support-bundle
 
@@ -53,4 +66,6 @@ note-support-no-state = no control host supplied the cluster's secrets. Only the
 note-support-logs-withheld = the secrets in these logs cannot be redacted, because neither a control host nor this host supplied them. Restore access to a control host, then retry
 note-support-private-withheld = this host did not supply its copies of private file sources, so their contents cannot be redacted from its logs. Retry when the host responds
 note-support-private-unread = files from private sources that are unreadable or exceed the limits: { $count }. Their contents may not be redacted. Review the logs of their services before you share the bundle
+note-support-rotated = `quorate secret rotate` ran at { $at }. Quorate no longer knows the old values, so earlier log entries may still contain them. Review the logs before you share the bundle, or use a later --since
+note-source-empty = the directory { $path } contains no files, so `quorate apply` removes all files that were deployed from it on every host. If that is not intended, restore or rebuild its contents first
 note-support-unreadable-revision = this version of Quorate cannot parse the revision, so it cannot remove its secrets

@@ -33,6 +33,19 @@ note-config-no-control-host = { $host } 不保存集群文件，用相同的登�
 note-config-no-revision = 可连接的控制主机上没有配置版本 { $generation }。可选：{ $stored }
 note-config-incomplete = 部分控制主机未能读取。它们可能保存着此处缺少的配置版本，包括更新的版本
 note-config-key-missing = 该文件使用的 SSH 密钥 { $path } 在本机不存在。使用该文件前，请把 ssh.keyFile 改为您自己的密钥
+note-config-ssh-login-refused = { $user } { $with ->
+        [password] 用密码
+        [key] 用密钥 { $keys }
+       *[keys] 用密钥 { $keys }
+    } 登录被拒绝；服务器{ $left ->
+        [none] 没有给出其他登录方式。请检查用户名，并用 -i FILE 指定密钥，或用 --ask-password 输入密码
+        [second] 还要求第二重验证 { $methods }，目前不支持
+       *[other] 接受 { $methods }。请检查用户名，并用 -i FILE 指定密钥，或用 --ask-password 输入密码
+    }
+note-config-ssh-key-missing = 没有这个文件；请用 -i FILE 指定您的密钥，或用 `ssh-add` 把密钥加入 ssh-agent，或使用 --ask-password
+note-config-ssh-key-encrypted = 密钥需要口令，但当前为非交互式会话；请在终端中运行，或用 `ssh-add` 把密钥加入 ssh-agent
+note-config-ssh-login-cut = { $user } 登录时服务器断开了连接；可能是尝试次数过多（ssh-agent 中密钥很多时，请用 -i FILE 指定一个），或账号已锁定
+note-config-ssh-sudo-password-needed = 需要密码；请加上 --ask-sudo-password，或在 sudoers 中设置 NOPASSWD
 
 ## quorate support-bundle
 
@@ -47,6 +60,8 @@ note-support-no-state = 没有控制主机提供集群的机密信息。脱敏�
 note-support-logs-withheld = 控制主机和该主机都未能提供机密信息，因此无法对这些日志脱敏。请恢复对控制主机的访问后重试
 note-support-private-withheld = 该主机未能提供私有文件来源的副本，因此无法从其日志中移除这些内容。请在主机恢复响应后重试
 note-support-private-unread = 私有来源中有 { $count } 个文件无法读取或超出限制，其内容可能未被脱敏。分享支持包前请检查相关服务的日志
+note-support-rotated = { $at } 运行过 `quorate secret rotate`。Quorate 已不知道旧值，因此更早的日志中可能仍含有它们。分享支持包前请检查日志，或使用更晚的 --since
+note-source-empty = 目录 { $path } 中没有文件，因此 `quorate apply` 会在每台主机上删除从它部署的所有文件。如非本意，请先恢复或重新构建其内容
 note-support-unreadable-revision = 此版本的 Quorate 无法解析该配置版本，因此无法移除其中的机密信息
 
 ## 命令行帮助

@@ -29,6 +29,8 @@ pub struct Manifest {
     pub missing: Vec<Omission>,
     /// Files that lack their older entries because of a limit.
     pub truncated: Vec<String>,
+    /// Why the bundle may still contain a secret.
+    pub warnings: Vec<Note>,
 }
 
 #[derive(Debug, Serialize)]
@@ -59,7 +61,8 @@ impl<'a> Archive<'a> {
         describe: &'a (dyn Fn(&Note) -> String + Sync),
     ) -> Self {
         let cluster = cluster.name.clone();
-        let manifest = Manifest { cluster, created_at_ms, files: vec![], missing: vec![], truncated: vec![] };
+        let manifest =
+            Manifest { cluster, created_at_ms, files: vec![], missing: vec![], truncated: vec![], warnings: vec![] };
         Self { name, manifest, contents: vec![], capacity: MAX_BYTES, redactor, describe }
     }
 
@@ -88,6 +91,10 @@ impl<'a> Archive<'a> {
     pub fn omit(&mut self, item: &str, host: Option<&HostName>, mut reason: Note) {
         reason.args.values_mut().for_each(|text| *text = self.redactor.redact(text));
         self.manifest.missing.push(Omission { item: item.to_owned(), host: host.cloned(), reason });
+    }
+
+    pub fn warn(&mut self, warning: Note) {
+        self.manifest.warnings.push(warning);
     }
 
     pub fn mark_truncated(&mut self, path: &str) {

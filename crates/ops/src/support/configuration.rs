@@ -40,6 +40,8 @@ pub(super) enum Removed {
     File(String),
     /// The value of a key with a sensitive name.
     Secret(String),
+    /// The name and value of a parameter in the query of a URL or a path.
+    Parameter(String, String),
 }
 
 /// Separates a file from the values that may be secrets. `None` if it is invalid, because its secrets are then unknown.
@@ -74,7 +76,29 @@ pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
             hide(secret, &mut |text| removed.push(Removed::Secret(text)));
         }
     });
+    visit(&mut document, &mut |value| {
+        if let Value::String(text) = value {
+            *text = text.split_inclusive([' ', '\n', '"', '\'']).map(|word| hide_query(word, &mut removed)).collect();
+        }
+    });
     Some((document, removed))
+}
+
+/// Replaces the values in the query of a URL or a path. Their names do not show which of them are secrets.
+fn hide_query(word: &str, removed: &mut Vec<Removed>) -> String {
+    let url = word.trim_end_matches([' ', '\n', '"', '\'']);
+    let Some((path, query)) = url.split_once('?').filter(|(path, _)| path.contains('/')) else {
+        return word.to_owned();
+    };
+    let hide = |parameter: &str| {
+        let (name, value) = parameter.split_once('=').unwrap_or(("", parameter));
+        if value.is_empty() {
+            return parameter.to_owned();
+        }
+        removed.push(Removed::Parameter(name.to_owned(), value.to_owned()));
+        format!("{}{REDACTED}", &parameter[..parameter.len() - value.len()])
+    };
+    format!("{path}?{}{}", query.split('&').map(hide).collect::<Vec<_>>().join("&"), &word[url.len()..])
 }
 
 /// Replaces every scalar, and passes the strings to `removed`.
@@ -120,5 +144,14 @@ mod tests {
             assert!(document["spec"]["hosts"][0]["address"].is_string(), "{}", path.display());
         }
         assert_eq!(split("kind: Other\n"), None);
+    }
+
+    #[test]
+    fn only_the_values_of_a_query_are_hidden() {
+        for (word, expected) in
+            [("http://a/b?k=v&e=&bare'", "http://a/b?k=#&e=&#'"), ("/a?", "/a?"), ("why?a", "why?a")]
+        {
+            assert_eq!(hide_query(word, &mut vec![]).replace(REDACTED, "#"), expected);
+        }
     }
 }

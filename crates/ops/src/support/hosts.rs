@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::path::PathBuf;
 use std::time::Duration;
 
 use components::logs::LogSource;
-use components::uploads;
 use futures_util::future::join_all;
-use model::{Cluster, Host, HostName, Service};
+use model::{Cluster, Host, HostName};
 use runner::link::Link;
+use runner::redact::files;
 use runner::{Fleet, call};
 use secret::Secret;
 use serde_json::json;
@@ -22,11 +21,6 @@ use crate::logs::tail::{self, Tail, Window};
 
 /// Each command on the host has 30 seconds.
 const LIMIT: Duration = Duration::from_secs(40);
-/// How much of each secret file is read.
-const SECRET_FILE_BYTES: u64 = 256 << 10;
-/// How much of a host's copies of private sources is read. The host starts a process for each file.
-const PRIVATE_FILES: usize = 200;
-const PRIVATE_BYTES: u64 = 4 << 20;
 
 /// File names and commands. None lists the arguments or the environment of processes, which may hold unknown secrets.
 const COMMANDS: [(&str, &str); 7] = [
@@ -79,47 +73,14 @@ pub(super) async fn inspect(cluster: &Cluster, fleet: &Fleet) -> Inspections {
 
 async fn inspect_host(cluster: &Cluster, host: &Host, link: &Link) -> Result<Inspection, Note> {
     let paths = components::logs::secret_files(cluster, host);
-    let read = |path: &PathBuf| {
-        let command = ["head", "-c", &SECRET_FILE_BYTES.to_string(), "--", &path.to_string_lossy()].map(str::to_owned);
-        query::printed(command.into(), None)
-    };
-    let content = |facts: &Facts, path: &PathBuf| facts.get(&read(path))?.clone().ok().map(Secret::new);
     let commands = COMMANDS.iter().map(|(_, command)| printed(command)).chain([installed_version()]);
-    let mut queries: Vec<FactQuery> = commands.chain(paths.iter().map(read)).map(Into::into).collect();
+    let mut queries: Vec<FactQuery> =
+        commands.chain(paths.iter().map(|path| files::read_query(path))).map(Into::into).collect();
     queries.push(packages(cluster, host).into());
-    queries.extend(with_private_sources(cluster).map(|service| FactQuery::from(uploads::index_query(&service.name))));
     let facts = link.call(call::facts(queries), LIMIT).await?;
-    let mut secret_files: Vec<_> = paths.iter().filter_map(|path| content(&facts, path)).collect();
-
-    // The host's index lists them, because this machine may lack the sources or have other versions.
-    let private: Vec<_> = cluster.services.iter().flat_map(|service| uploads::private_files(&facts, service)).collect();
-    let mut unread = private.len();
-    if unread > 0 {
-        let files = within_limits(private);
-        let queries: Vec<FactQuery> = files.iter().map(|(_, path)| read(path).into()).collect();
-        let answers = link.call(call::facts(queries), LIMIT).await?;
-        for (size, path) in &files {
-            let Some(text) = content(&answers, path) else { continue };
-            secret_files.push(text);
-            unread -= usize::from(*size <= SECRET_FILE_BYTES);
-        }
-    }
+    let (mut secret_files, unread) = files::private_on_host(cluster, link, LIMIT).await?;
+    secret_files.extend(paths.iter().filter_map(|path| files::content(&facts, path)));
     Ok(Inspection { facts, secret_files, unread })
-}
-
-fn with_private_sources(cluster: &Cluster) -> impl Iterator<Item = &Service> {
-    cluster.services.iter().filter(|it| it.run.iter().flat_map(|run| run.sources.values()).any(|source| source.private))
-}
-
-/// Smallest first, because keys and configuration files are smaller than programs and assets.
-fn within_limits(mut files: Vec<(u64, PathBuf)>) -> Vec<(u64, PathBuf)> {
-    files.sort();
-    let mut total = 0;
-    let fits = |(size, _): &(u64, PathBuf)| {
-        total += SECRET_FILE_BYTES.min(*size);
-        total <= PRIVATE_BYTES
-    };
-    files.into_iter().take(PRIVATE_FILES).take_while(fits).collect()
 }
 
 pub(super) fn add_facts(
@@ -202,7 +163,7 @@ pub(super) async fn add_logs(
                 archive.omit(&directory, Some(host), Note::new("support-logs-withheld"));
             }
             // The cluster state has no copy of private sources.
-            Some(_) if inspection.is_err() && with_private_sources(cluster).next().is_some() => {
+            Some(_) if inspection.is_err() && files::with_private_sources(cluster).next().is_some() => {
                 archive.omit(&directory, Some(host), Note::new("support-private-withheld"));
             }
             Some(link) => reads.push(read_logs(link, &sources, window)),
@@ -261,19 +222,6 @@ fn text(entries: &[LogEntry]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_smallest_private_files_are_read_within_the_limits() {
-        for (sizes, expected) in [
-            (vec![9, 5], (2, Some(5))),
-            (vec![1; PRIVATE_FILES + 1], (PRIVATE_FILES, Some(1))),
-            ([vec![1 << 30; 20], vec![32]].concat(), (16, Some(32))),
-            (vec![], (0, None)),
-        ] {
-            let files = within_limits(sizes.into_iter().map(|size| (size, PathBuf::from("/key"))).collect());
-            assert_eq!((files.len(), files.first().map(|(size, _)| *size)), expected);
-        }
-    }
 
     #[test]
     fn the_newest_entries_that_fit_are_kept_and_each_line_has_a_prefix() {

@@ -88,6 +88,19 @@ pub async fn create(
     // Regardless of the start of the period: the cause of a failure is often older than its logs.
     let filter = history::Filter { until_ms: options.until_ms, limit: Some(HISTORY_EVENTS), ..Default::default() };
     let events = history::read(session, file, &filter).await.map(|report| report.content.events);
+    // A rotation after the end of the period has also replaced a value that the logs may contain.
+    let mut later = Vec::new();
+    if options.until_ms.is_some() && events.is_ok() {
+        let filter = history::Filter { since_ms: options.until_ms, ..Default::default() };
+        match history::read(session, file, &filter).await {
+            Ok(report) => later = report.content.events,
+            Err(failure) => archive.omit("history.jsonl", None, failure.to_note()),
+        }
+    }
+    let notes = events.iter().flatten().chain(&later).map(|event| (event.at_ms, &event.note));
+    if let Some(at_ms) = last_rotation(notes, options.since_ms) {
+        archive.warn(Note::new("support-rotated").with("at_ms", at_ms));
+    }
     let described = |event: history::Entry| DescribedEvent { message: describe(&event.note), event };
     archive.add_records("history.jsonl", events.map(|events| events.into_iter().map(described).collect()));
     session.checkpoint()?;
@@ -102,4 +115,31 @@ pub async fn create(
     session.checkpoint()?;
     let (manifest, bytes) = archive.write(&path)?;
     Ok(Bundle { path, bytes, manifest })
+}
+
+/// The time of the last `secret rotate` among these events since `since_ms`. Even a failed one may have replaced a value.
+fn last_rotation<'e>(events: impl Iterator<Item = (i64, &'e Note)>, since_ms: i64) -> Option<i64> {
+    // Global options may precede either word.
+    let rotates =
+        |command: &String| command.split(' ').skip_while(|word| *word != "secret").any(|word| word == "rotate");
+    let rotations = events.filter(|(_, note)| note.args.get("command").is_some_and(rotates));
+    rotations.map(|(at_ms, _)| at_ms).max().filter(|at_ms| *at_ms >= since_ms)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rotation_counts_from_the_start_of_the_logs() {
+        for (command, at_ms, expected) in [
+            ("quorate secret rotate platform", 10, Some(10)),
+            ("quorate --lang en secret rotate platform --yes", 11, Some(11)),
+            ("quorate secret rotate platform", 9, None),
+            ("quorate service restart rotate", 11, None),
+        ] {
+            let note = Note::new("history-action-started").with("command", command);
+            assert_eq!(last_rotation([(at_ms, &note)].into_iter(), 10), expected, "{command}");
+        }
+    }
 }

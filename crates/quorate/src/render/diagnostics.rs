@@ -78,8 +78,10 @@ pub fn bundle(bundle: &Bundle, json: bool, texts: &Texts) {
         for (index, omission) in manifest.missing.iter().enumerate() {
             value["missing"][index]["reason"] = note_json(&omission.reason, texts);
         }
+        value["warnings"] = manifest.warnings.iter().map(|warning| note_json(warning, texts)).collect();
         return print_json(&value);
     }
+    manifest.warnings.iter().for_each(|warning| super::warning(warning, texts));
     for omission in &manifest.missing {
         warn(&omission.item, &Note::new("support-missing").with_note("error", &omission.reason), texts);
     }

@@ -65,7 +65,7 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     demo.edit("VERSION: one", "VERSION: broken");
     let failed = demo.apply().expect(1);
     let said = failed.stdout + &failed.stderr;
-    assert!(said.contains("cannot make sense of of ***") && said.says(msg!("note-rollback-beside")), "{said}");
+    assert!(said.contains("cannot make sense of of [redacted]") && said.says(msg!("note-rollback-beside")), "{said}");
     demo.edit("VERSION: broken", "VERSION: one");
     demo.apply().expect(0);
     assert_eq!(demo.invocation("node2", UNIT), first, "neither the spare port nor a bad version has cost a restart");

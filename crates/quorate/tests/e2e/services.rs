@@ -101,7 +101,7 @@ fn rolled_back(demo: &Demo, password: &str) {
     let others = || ["node2", "node3"].map(|host| demo.invocation(host, UNIT));
     let before = others();
     for (sound, wrong, words) in [
-        ("VERSION: two", "VERSION: broken", "cannot make sense of mysql://platform:***@".into()),
+        ("VERSION: two", "VERSION: broken", "cannot make sense of mysql://platform:[redacted]@".into()),
         ("http: /ping", "http: /missing", "404".into()),
         (
             "{ port: 8080, hosts: [platform.example.com], path",

@@ -1,0 +1,172 @@
+//! Decides which parts of a service's files and variables are redacted.
+
+use std::collections::BTreeSet;
+
+use model::Cluster;
+use secret::{Redactor, is_sensitive_name};
+
+use super::LINE_SEPARATOR;
+
+/// Shorter values under a harmless name, such as `true` or `8080`, would be redacted all over the logs.
+const SHORTEST_PLAIN: usize = 6;
+/// A word of this length with letters and digits in a service's file is probably a key.
+const SHORTEST_KEY: usize = 12;
+
+pub struct Collector {
+    pub redactor: Redactor,
+    public: BTreeSet<String>,
+}
+
+impl Collector {
+    pub fn new<'c>(redactor: Redactor, clusters: impl IntoIterator<Item = &'c Cluster>) -> Self {
+        Self { redactor, public: clusters.into_iter().flat_map(public_names).collect() }
+    }
+
+    /// Also adds the value as a host quotes it: with spaces for tabs, and indistinguishable from several joined lines.
+    pub fn secret(&mut self, value: &str) {
+        self.redactor.add(value);
+        if value.contains('\t') || value.contains(LINE_SEPARATOR) {
+            value.replace('\t', " ").split(LINE_SEPARATOR).for_each(|part| self.redactor.add(part));
+        }
+    }
+
+    pub fn variable(&mut self, name: &str, value: &str) {
+        self.redactor.learn(value);
+        if is_sensitive_name(name) && value.contains(char::is_alphanumeric) {
+            self.secret(value);
+        } else if !self.plain(value) {
+            self.redactor.add(&format!("{name}={value}"));
+        }
+    }
+
+    /// Adds a value that is not known to be a secret, unless that would do more harm than good.
+    fn plain(&mut self, value: &str) -> bool {
+        let value = value.trim();
+        let adds = value.len() >= SHORTEST_PLAIN && !self.public.contains(value) && !value.ends_with("://");
+        if adds {
+            self.secret(value);
+        }
+        adds
+    }
+
+    /// A program may print its whole file, one line, or one value.
+    pub fn file(&mut self, content: &str) {
+        self.redactor.learn(content);
+        let lines = content.lines().map(str::trim).filter(|line| !line.starts_with("-----"));
+        for value in lines.flat_map(values).collect::<BTreeSet<_>>() {
+            self.plain(value);
+            if value.contains(['\\', '&']) {
+                self.plain(&unescaped(value));
+            }
+        }
+    }
+}
+
+/// Names that appear throughout the logs. Redacting them because a variable has the same value would protect nothing.
+fn public_names(cluster: &Cluster) -> BTreeSet<String> {
+    let hosts = cluster.hosts.iter().flat_map(|host| [host.name.to_string(), host.address.to_string()]);
+    let endpoints = cluster.endpoints.iter().flat_map(|endpoint| endpoint.names.iter().chain([&endpoint.name]));
+    let schemas = cluster.database.iter().flat_map(|database| &database.schemas).flat_map(|it| [&it.name, &it.user]);
+    let names = cluster.services.iter().map(|service| &service.name).chain(endpoints).chain(schemas);
+    hosts.chain(names.chain([&cluster.name]).cloned()).collect()
+}
+
+/// The line, and each part of it that is a value in some common format. The file's format is not known.
+fn values(line: &str) -> Vec<&str> {
+    let code = [" #", "\t#", " ;", " //"].iter().fold(line, |code, mark| code.split(mark).next().unwrap_or(code));
+    let mut bare = Vec::new();
+    // A comment mark may also be part of a value.
+    for text in [line, code] {
+        bare.extend(["=", ": "].iter().filter_map(|separator| Some(text.split_once(separator)?.1)));
+        bare.extend(text.strip_prefix("- "));
+    }
+    match code.split_whitespace().collect::<Vec<_>>()[..] {
+        // As in .pgpass.
+        [word] if !word.contains("://") => bare.extend(word.rsplit(':').next().filter(|_| !word.starts_with('['))),
+        [name, value] if !name.starts_with(['#', ';', '/', '<']) => bare.push(value),
+        _ => {}
+    }
+    // Several assignments, as in a connection string or a query.
+    bare.extend(code.split([' ', '\t', ';', '&', ',']).filter_map(|word| Some(word.split_once('=')?.1)));
+    // The elements of a list without quotes, and CDATA. An INI section is not a value.
+    let lists = code.split('[').skip(1).filter(|_| !code.starts_with('['));
+    bare.extend(lists.filter_map(|list| list.split_once(']')).flat_map(|(list, _)| list.split(',')));
+
+    let mut found = vec![line];
+    found.extend(bare.into_iter().map(|value| value.trim_matches([' ', '\t', '"', '\'', ',', ';'])));
+    found.extend(['"', '\''].into_iter().flat_map(|quote| quoted(line, quote)));
+    if line.contains("</") || line.starts_with('<') {
+        // XML text, which may begin or end on another line.
+        found.extend(line.split('<').map(|part| part.split_once('>').map_or(part, |(_, text)| text)));
+    }
+    let is_key = |word: &&str| {
+        word.len() >= SHORTEST_KEY && word.contains(char::is_numeric) && word.contains(char::is_alphabetic)
+    };
+    found.extend(line.split(|c: char| !c.is_ascii_alphanumeric() && !"+_-".contains(c)).filter(is_key));
+    found
+}
+
+/// The quoted strings of a line, except the keys of an object.
+fn quoted(line: &str, quote: char) -> Vec<&str> {
+    let (mut found, mut start, mut is_escaped) = (Vec::new(), None, false);
+    for (at, c) in line.char_indices() {
+        if c == quote && !is_escaped {
+            match start.take() {
+                None => start = Some(at + 1),
+                Some(_) if line[at + 1..].trim_start().starts_with(':') => {}
+                Some(start) => found.push(&line[start..at]),
+            }
+        }
+        is_escaped = c == '\\' && !is_escaped;
+    }
+    found
+}
+
+/// The value after the program has parsed it as JSON or XML.
+fn unescaped(value: &str) -> String {
+    let entities = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&apos;", "'"), ("&amp;", "&")];
+    let text = serde_json::from_str(&format!("\"{value}\"")).unwrap_or_else(|_| value.to_owned());
+    entities.iter().fold(text, |text: String, (entity, plain)| text.replace(entity, plain))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn redacted(file: &str, log: &str) -> String {
+        let mut collector = Collector::new(Redactor::default(), []);
+        collector.file(file);
+        collector.redactor.redact(log)
+    }
+
+    #[test]
+    fn a_value_is_redacted_when_it_is_logged_alone() {
+        for file in [
+            "export FOO=planted # note",
+            "export FOO='planted' # it's a note",
+            "foo: planted # a=b",
+            "  - planted",
+            "foo: [first, planted]",
+            r#"{"list":["first","planted"]}"#,
+            "[\n  \"planted\",\n]",
+            r#"<db user="a" word="planted"/>"#,
+            "<a><b>planted</b></a>",
+            "<a>planted\n</a>",
+            "<a><![CDATA[planted]]></a>",
+            "Server=db;Word=planted;Port=1",
+            "licence planted;",
+            "db:5432:*:shop:planted",
+        ] {
+            assert_eq!(redacted(file, "got planted."), "got [redacted].", "{file}");
+        }
+        assert_eq!(redacted(r#"["pla\"nted"]"#, "pla\"nted"), secret::REDACTED);
+        assert_eq!(redacted("<a>pla&amp;nted</a>", "pla&nted"), secret::REDACTED);
+    }
+
+    #[test]
+    fn names_and_the_words_of_comments_are_kept() {
+        let file = "# the server failed\n[database]\n{\"listen\": 1}\n<connection timeout=\"5\"/>";
+        let log = "server failed database listen connection timeout";
+        assert_eq!(redacted(file, log), log);
+    }
+}
