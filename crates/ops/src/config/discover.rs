@@ -12,7 +12,7 @@ use runner::{Fleet, call};
 use ssh::{Keys, OnUnknownKey, Target, Trust};
 use wire::{ClusterState, Note, query};
 
-use super::{Revisions, STATE_LIMIT, collect, newest, states};
+use super::{Revisions, STATE_LIMIT, collect, hints, newest, states};
 use crate::connect::Required;
 use crate::failure::{Failure, Kind};
 use crate::session::Session;
@@ -33,6 +33,15 @@ pub struct Login {
 
 /// Reads the revisions of the cluster to which a host belongs. New host keys are pinned in that cluster's directory.
 pub async fn read_through(session: &Session, login: &Login) -> Result<Revisions, Failure> {
+    let mut result = discover(session, login).await;
+    match &mut result {
+        Ok(revisions) => revisions.unreachable.values_mut().for_each(hints::name_options),
+        Err(failure) => hints::name_options_in(failure),
+    }
+    result
+}
+
+async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure> {
     let entry = target(session, login).await?;
     let staging = Staging(session.settings.state_directory.join(format!(".first-contact-{}", std::process::id())));
     let (checked_in, mut fleet) = first_contact(session, &entry, &staging).await?;

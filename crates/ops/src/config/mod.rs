@@ -4,6 +4,7 @@
 //! that they have only looked at, and `apply` must still refuse it.
 
 mod discover;
+mod hints;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
