@@ -58,6 +58,10 @@ impl LocalSources {
                 }
                 let refused = |note: Note| Failure::input(note.with(FILE_KEY, key(name, target)));
                 let tree = scan::walk(&root, &mut usage).map_err(refused)?;
+                if !tree.has_files() {
+                    let note = Note::new("source-empty").with("path", root.display());
+                    session.warn_once(note.with(FILE_KEY, key(name, target)));
+                }
                 if let Some(path) = (on_host && !source.private).then(|| tree.private_key()).flatten() {
                     let note = Note::new("source-public-key").with("path", path.display());
                     session.warn_once(note.with(FILE_KEY, key(name, target)));

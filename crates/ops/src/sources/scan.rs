@@ -93,6 +93,10 @@ impl Tree {
         self.0.iter().map(|(name, found)| Ok((name.clone(), entry(found)?))).collect::<Result<_, _>>().map(Listing)
     }
 
+    pub(super) fn has_files(&self) -> bool {
+        self.0.values().any(|(_, metadata)| metadata.is_file())
+    }
+
     /// The first file that contains a private key in PEM.
     pub(super) fn private_key(&self) -> Option<&Path> {
         let small = self.0.values().filter(|(_, metadata)| metadata.is_file() && metadata.len() <= MAX_KEY_BYTES);
@@ -155,5 +159,16 @@ mod tests {
         assert_eq!(refusal(&|root| many(root, FileSource::MAX_ENTRIES - 2)), "source-too-large");
         let sparse = |root: &Path| File::create(root.join("big")).unwrap().set_len(FileSource::MAX_BYTES).unwrap();
         assert_eq!(refusal(&sparse), "source-too-large");
+    }
+
+    #[test]
+    fn a_source_with_only_directories_has_no_files() {
+        let root = tempfile::tempdir().unwrap();
+        let has_files = |path: &Path| walk(path, &mut Usage::default()).unwrap().has_files();
+        assert!(!has_files(root.path()));
+        fs::create_dir(root.path().join("static")).unwrap();
+        assert!(!has_files(root.path()));
+        fs::write(root.path().join("static/empty"), "").unwrap();
+        assert!(has_files(root.path()) && has_files(&root.path().join("static/empty")));
     }
 }
