@@ -19,15 +19,14 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use components::Capability;
-
-use crate::history::History;
-use recorder::Recorder;
-
 pub use error::Error;
 pub use pace::Pace;
+use recorder::Recorder;
 pub use targets::{Bootstrap, Coordination, Database, Found, Ingress, Kubernetes, Targets};
 pub(crate) use targets::{api, bootstrap, service, storage};
 pub use traces::Traces;
+
+use crate::history::History;
 
 /// Clients at work, until they are stopped.
 pub struct Workload {
@@ -63,19 +62,19 @@ impl Workload {
         }
         if let Some((capability, target)) = &targets.service {
             // A server's page costs more than a gateway's.
-            let pace = Pace { probe: 5 * pace.probe, ..pace.clone() };
+            let pace = pace.for_costly_probe(5);
             work.push(probes::clients(&recorder, ("service", *capability), target, &pace)?);
         }
         if !targets.storage.is_empty() {
-            let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
+            let pace = pace.for_costly_probe(10);
             work.push(probes::any(&recorder, ("storage-write", Capability::Storage), &targets.storage, &pace)?);
         }
         if let Some(target) = &targets.bootstrap {
-            let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
+            let pace = pace.for_costly_probe(10);
             work.push(probes::fetches(&recorder, target, &pace)?);
         }
         if let Some(target) = &targets.kubernetes {
-            let pace = Pace { probe: 10 * pace.probe, ..pace.clone() };
+            let pace = pace.for_costly_probe(10);
             work.push(probes::writes(&recorder, target, &pace)?);
         }
         let mut workload = Self { recorder, threads: Vec::new() };

@@ -54,6 +54,12 @@ impl Pace {
         }
         pace
     }
+
+    /// The pace of a probe that costs `factor` times as much as a gateway's page. The factor applies to the default
+    /// interval only: the conductor takes a second without a successful request for an outage.
+    pub(super) fn for_costly_probe(&self, factor: u32) -> Self {
+        Self { probe: self.probe.max(factor * Self::default().probe), ..self.clone() }
+    }
 }
 
 /// The times at which a client is due.
@@ -103,5 +109,14 @@ mod tests {
         assert_eq!(Pace::at_most_every(ms(20)), Pace::default());
         let slower = Pace::at_most_every(ms(80));
         assert_eq!([slower.probe, slower.visit, slower.member, slower.patience], [80, 80, 100, 1000].map(ms));
+    }
+
+    #[test]
+    fn a_longer_interval_is_not_multiplied_for_costly_probes() {
+        let ms = Duration::from_millis;
+        for (interval, factor, expected) in [(20, 5, 100), (20, 10, 200), (80, 10, 200), (200, 10, 200), (250, 5, 250)]
+        {
+            assert_eq!(Pace::at_most_every(ms(interval)).for_costly_probe(factor).probe, ms(expected), "{interval}");
+        }
     }
 }
