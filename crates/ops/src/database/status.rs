@@ -129,11 +129,30 @@ pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseSta
             (Topology::External { address: format!("{host}:{port}") }, BTreeMap::new())
         }
     };
-    let problems: Vec<_> = components.into_iter().flat_map(|component| component.notes).collect();
+    let is_joining = |host: &HostName| matches!(&topology, Topology::Galera(it) if it.hosts.get(host).is_some_and(|it| it.state == ServerState::Joining));
+    let problems = distinct_problems(components.into_iter().flat_map(|component| component.notes), is_joining);
     let unserved = if state == State::Lost { notes.clone() } else { vec![] };
     // As in `status`, a failed member counts even if the failure tolerance is unchanged.
     let state = if problems.is_empty() && unreachable.is_empty() { state } else { state.max(State::Degraded) };
     Ok(DatabaseStatus { topology, state, margin, notes, unserved, problems, transfers, unreachable })
+}
+
+/// Several probes of a host can fail for one reason. A joiner that accepts no connections yet needs no repair.
+fn distinct_problems(
+    faults: impl IntoIterator<Item = (HostName, Note)>,
+    is_joining: impl Fn(&HostName) -> bool,
+) -> Vec<(HostName, Note)> {
+    let mut problems = Vec::new();
+    for (host, mut note) in faults {
+        if note.code == "database-silent" && is_joining(&host) {
+            note = Note::new("galera-joining").with("state", "Joining");
+        }
+        let problem = (host, note);
+        if !problems.contains(&problem) {
+            problems.push(problem);
+        }
+    }
+    problems
 }
 
 async fn replication(
@@ -181,8 +200,12 @@ async fn servers(
     };
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
     let position = |host: &HostName| view.fact(host, &query::galera());
+    let joining = galera && starting_members_are_joining(&facts.keys().filter_map(position).collect::<Vec<_>>());
     let server = |host: &HostName| Server {
-        state: position(host).map_or(ServerState::Unreachable, |position| state_of(position, galera)),
+        state: match position(host).map_or(ServerState::Unreachable, |position| state_of(position, galera)) {
+            ServerState::Starting if joining => ServerState::Joining,
+            state => state,
+        },
         uuid: position(host).filter(|_| galera).and_then(|position| position.uuid.clone()),
         seqno: position(host).filter(|_| galera).and_then(galera_advice::seqno),
         silent: silent.get(host).cloned(),
@@ -196,6 +219,13 @@ async fn servers(
     let writer = latest.and_then(|position| position.writer.as_deref()).map(HostName::from);
     let recovery = galera_advice::recovery(view, &silent);
     (Topology::Galera(Box::new(GaleraStatus { writer, hosts, recovery })), silent)
+}
+
+/// A joiner may accept no connections during its state transfer, so only its donor can show the transfer. A backup also
+/// desyncs a member, so the donor's component must be large enough to include the starting members.
+fn starting_members_are_joining(positions: &[&GaleraPosition]) -> bool {
+    let members = positions.iter().filter(|it| it.primary || state_of(it, true) == ServerState::Starting).count();
+    positions.iter().any(|it| state_of(it, true) == ServerState::Donor && it.cluster_size >= members)
 }
 
 fn state_of(position: &GaleraPosition, galera: bool) -> ServerState {
@@ -252,6 +282,39 @@ mod tests {
         ] {
             assert_eq!(state_of(&position, galera), expected, "{position:?}");
         }
+    }
+
+    #[test]
+    fn a_starting_member_is_joining_if_a_donor_has_it_in_its_component() {
+        let starting = GaleraPosition { unit_active: true, ..GaleraPosition::default() };
+        for (peer, cluster_size, expected) in
+            [("Donor/Desynced", 3, true), ("Donor/Desynced", 2, false), ("Synced", 3, false)]
+        {
+            let running = |state: &str| GaleraPosition {
+                running: true,
+                primary: true,
+                cluster_size,
+                local_state: Some(state.to_owned()),
+                ..GaleraPosition::default()
+            };
+            let joining = starting_members_are_joining(&[&running("Synced"), &running(peer), &starting]);
+            assert_eq!(joining, expected, "{peer} in a component of {cluster_size}");
+        }
+    }
+
+    #[test]
+    fn each_problem_is_listed_once_and_a_joiner_is_not_called_stopped() {
+        let faults = [
+            ("node2", "database-silent"),
+            ("node2", "probe-hangs"),
+            ("node3", "database-silent"),
+            ("node2", "probe-hangs"),
+            ("node2", "database-silent"),
+        ];
+        let faults = faults.map(|(host, code)| (HostName::from(host), Note::new(code)));
+        let problems = distinct_problems(faults, |host| host.as_str() == "node2");
+        let problems: Vec<_> = problems.iter().map(|(host, note)| (host.as_str(), note.code.as_str())).collect();
+        assert_eq!(problems, [("node2", "galera-joining"), ("node2", "probe-hangs"), ("node3", "database-silent")]);
     }
 
     #[test]
