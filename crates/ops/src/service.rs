@@ -134,6 +134,9 @@ impl Request<'_> {
         if needs_consent || current.restart.hosts().iter().any(is_new) {
             return Err(Failure::failed(Note::new("restart-outdated")));
         }
+        if let Some(note) = order_change(&shown.restart.hosts(), &current.restart.hosts()) {
+            self.session.report(Level::Notice, note);
+        }
         Ok(current)
     }
 
@@ -177,6 +180,11 @@ impl Request<'_> {
     }
 }
 
+/// The current order is the one that runs: the guard may refuse the previewed one after a change in health.
+fn order_change(shown: &[HostName], current: &[HostName]) -> Option<Note> {
+    (shown != current).then(|| Note::new("restart-order-changed").with("hosts", comma_separated(current)))
+}
+
 async fn forward(session: &Session, mut events: UnboundedReceiver<runner::Event>) {
     while let Some(mut event) = events.recv().await {
         if let runner::Event::Ended { outcome: StepOutcome::Failed(note) | StepOutcome::Blocked(note), .. } = &mut event
@@ -210,5 +218,18 @@ mod tests {
             assert_eq!(refusal.as_deref(), expected, "{name} on {host}");
         }
         assert_eq!(find(&model::parse(plain).unwrap(), "web", &[]).unwrap_err().code, "restart-no-services");
+    }
+
+    #[test]
+    fn any_difference_from_the_previewed_order_is_reported() {
+        let hosts = |names: &str| names.split(' ').map(HostName::from).collect::<Vec<_>>();
+        for (current, expected) in [
+            ("node3 node1 node2", None),
+            ("node1 node2 node3", Some("restart-order-changed hosts=node1, node2, node3")),
+            ("node2", Some("restart-order-changed hosts=node2")),
+        ] {
+            let note = order_change(&hosts("node3 node1 node2"), &hosts(current));
+            assert_eq!(note.map(|note| note.to_string()).as_deref(), expected);
+        }
     }
 }

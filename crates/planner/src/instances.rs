@@ -65,7 +65,7 @@ pub struct Instance {
     pub restarts: Option<u32>,
     /// Whether the host is in maintenance. A drained host is not.
     pub maintenance: bool,
-    /// Why it is not healthy.
+    /// Why it is not healthy, or else that its singleton has no active instance.
     pub note: Option<Note>,
 }
 
@@ -131,6 +131,29 @@ pub fn instances(
             note,
         }
     };
-    let placed = seen.cluster.services.iter().flat_map(|s| s.hosts().iter().map(move |host| (s, host)));
-    placed.map(|(service, host)| instance(service, host)).collect()
+    let of_service = |service: &Service| {
+        let mut all: Vec<_> = service.hosts().iter().map(|host| instance(service, host)).collect();
+        if service.runs_once() {
+            note_missing_active(&mut all);
+        }
+        all
+    };
+    seen.cluster.services.iter().flat_map(of_service).collect()
+}
+
+/// Standbys pass their health check while a singleton is down, so their rows alone would hide the outage.
+fn note_missing_active(instances: &mut [Instance]) {
+    if instances.iter().any(|it| it.role == Some(SingletonRole::Active)) {
+        return;
+    }
+    let unknown: Vec<_> =
+        instances.iter().filter(|it| it.state == UnitState::Unknown).map(|it| it.host.as_str()).collect();
+    let note = if unknown.is_empty() {
+        Note::new("instance-none-active")
+    } else {
+        Note::new("instance-none-known-active").with("hosts", unknown.join(", "))
+    };
+    for instance in instances.iter_mut().filter(|it| it.state != UnitState::Unknown) {
+        instance.note.get_or_insert_with(|| note.clone());
+    }
 }

@@ -17,6 +17,8 @@ instance-unmanaged = unmanaged
 instance-unhealthy = unhealthy
 instance-active = active
 instance-standby = standby
+note-instance-none-active = no instance is active, so the service is down. Check `quorate status`
+note-instance-none-known-active = no instance is known to be active (unknown state: { $hosts }). Check `quorate status`
 
 ## quorate service restart
 
@@ -24,6 +26,7 @@ restart-question = Restart { $service }? [y/N]
 restart-done = Restarted { $service } on { $hosts }.
 restart-skipped = Skipped { $hosts }. Use --host to restart { $service } there later.
 note-restart-order = { $service } will restart one instance at a time, in this order: { $hosts }
+note-restart-order-changed = the state of the instances changed after the preview. Now restarting, in this order: { $hosts }
 note-restart-unhealthy-first = Unhealthy instances restart first: { $hosts }
 note-restart-skips = { $host } will be skipped: { $why }
 note-restart-in-maintenance = it is in maintenance. Use `--host { $host }` to include it

@@ -17,6 +17,8 @@ instance-unmanaged = 外部管理
 instance-unhealthy = 不健康
 instance-active = 活动
 instance-standby = 备用
+note-instance-none-active = 没有活动实例，服务不可用。请查看 `quorate status`
+note-instance-none-known-active = 未发现活动实例（状态未知：{ $hosts }）。请查看 `quorate status`
 
 ## quorate service restart
 
@@ -24,6 +26,7 @@ restart-question = 重启 { $service }？[y/N]
 restart-done = 已在 { $hosts } 上重启 { $service }。
 restart-skipped = 已跳过 { $hosts }。稍后可用 --host 重启其上的 { $service }。
 note-restart-order = 将按以下顺序逐个重启 { $service } 的实例：{ $hosts }
+note-restart-order-changed = 实例的状态在预览之后发生了变化。现在按以下顺序重启：{ $hosts }
 note-restart-unhealthy-first = 不健康的实例优先重启：{ $hosts }
 note-restart-skips = 将跳过 { $host }：{ $why }
 note-restart-in-maintenance = 它处于维护模式。如需包含它，请使用 `--host { $host }`

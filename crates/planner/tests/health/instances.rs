@@ -40,10 +40,14 @@ fn healthy() -> Probed {
 
 /// All units run, and `store` is active on node1.
 fn listed(probed: &Probed, in_maintenance: &str) -> Vec<Instance> {
+    listed_with_active(probed, in_maintenance, "node1")
+}
+
+fn listed_with_active(probed: &Probed, in_maintenance: &str, active: &str) -> Vec<Instance> {
     let store = probed.cluster.services.iter().find(|service| service.name == "store").unwrap();
     let entry = Maintained { host: in_maintenance.to_owned(), since_ms: 0, by: String::new(), quiet: true };
     let facts = |host: &HostName| Facts {
-        answers: [(FactQuery::from(holds_lease(store)).key(), Fact::Exists(host.as_str() == "node1"))].into(),
+        answers: [(FactQuery::from(holds_lease(store)).key(), Fact::Exists(host.as_str() == active))].into(),
         maintenance: Maintenance { changed_ms: 1, hosts: vec![entry.clone()] },
         ..Facts::default()
     };
@@ -73,6 +77,22 @@ fn each_instance_has_a_state_a_health_and_a_role() {
     assert_eq!(of("web", "node3"), (UnitState::Unknown, InstanceHealth::Unknown, None, None, None));
     assert_eq!(of("store", "node1"), (UnitState::Running, Unhealthy, Some(SingletonRole::Active), Some(2), None));
     assert_eq!(of("store", "node2"), (UnitState::Running, Healthy, Some(SingletonRole::Standby), Some(1), None));
+}
+
+#[test]
+fn a_standby_reports_that_no_instance_is_active() {
+    for (probed, active, expected) in [
+        (healthy(), "node1", None),
+        (healthy(), "", Some("instance-none-active")),
+        (healthy().without("node1"), "node1", Some("instance-none-known-active hosts=node1")),
+    ] {
+        let all = listed_with_active(&probed, "", active);
+        let note = |service: &str| {
+            let it = all.iter().find(|it| it.service == service && it.host.as_str() == "node2").unwrap();
+            it.note.as_ref().map(ToString::to_string)
+        };
+        assert_eq!((note("store").as_deref(), note("web")), (expected, None));
+    }
 }
 
 #[test]
