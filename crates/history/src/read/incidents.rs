@@ -11,6 +11,8 @@ use super::entry::{Entry, Kind};
 const RELATED_MS: i64 = 60_000;
 /// The same for one that is resolved.
 const AFTERMATH_MS: i64 = 10_000;
+/// What fails this soon after a boot has not started yet.
+const STARTUP_MS: i64 = 20_000;
 /// Notifications wait for up to five minutes.
 const ALERT_DELAY_MS: i64 = 360_000;
 
@@ -97,7 +99,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let related = related.filter(|group| entry.kind != Kind::HostUnreachable || may_lose_host(group));
         let of_host = || open.get(&(Kind::HostUnreachable, host, None)).copied();
         let starting =
-            boots.get(&host).filter(|(_, ms)| entry.kind != Kind::HostUnreachable && entry.at_ms - ms <= RELATED_MS);
+            boots.get(&host).filter(|(_, ms)| entry.kind != Kind::HostUnreachable && entry.at_ms - ms <= STARTUP_MS);
         let of_boot = starting.map(|(group, _)| *group);
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
