@@ -93,7 +93,7 @@ const KV: &str = r#"  services:
       hosts: [node1, node2]
       health: { http: / }
       publish: [{ port: 8080 }]
-      run: { command: [/usr/bin/python3, -m, http.server, "8080"], drainSeconds: 1 }
+      run: { command: [/usr/bin/python3, -m, http.server, --protocol, HTTP/1.1, "8080"], drainSeconds: 1 }
     - name: kv
       hosts: [node2, node3]
       health: { http: /health, port: 3479 }
