@@ -85,7 +85,7 @@ fn reworded(entry: &Entry, note: Note) -> Note {
 }
 
 /// A failed backup or service on the previous primary is no reason for a failover.
-fn affects_primary(entry: &Entry) -> bool {
+pub(super) fn affects_primary(entry: &Entry) -> bool {
     entry.component.as_deref().is_some_and(|id| ["galera", "replication", "mariadb", "etcd"].contains(&id))
 }
 

@@ -51,11 +51,14 @@ pub struct Entry {
     pub incident: Option<i64>,
     #[serde(flatten)]
     pub note: Note,
+    /// The index of its record, while the note still lacks its arguments.
+    #[serde(skip)]
+    pub(super) deferred: Option<usize>,
 }
 
 impl Entry {
     pub(super) fn new(at_ms: i64, kind: Kind, note: Note) -> Self {
-        Self { at_ms, kind, host: None, component: None, duration_ms: None, incident: None, note }
+        Self { at_ms, kind, host: None, component: None, duration_ms: None, incident: None, note, deferred: None }
     }
 
     pub(super) fn on(self, host: &str) -> Self {

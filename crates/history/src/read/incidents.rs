@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::causes::DETECTION_MS;
-use super::entry::{Entry, Kind};
+use super::entry::{Entry, Filter, Kind};
 
 /// An unresolved incident takes in what happens this soon after its latest entry.
 const RELATED_MS: i64 = 60_000;
@@ -66,11 +66,15 @@ struct Group {
     during: Option<usize>,
 }
 
-/// Sets the incident of each entry. `commands` has the command that was running at each.
-pub(super) fn group(entries: &mut [Entry], commands: &[Option<usize>]) -> Vec<Incident> {
+/// Returns the incidents with an entry that the filter selects, and marks their entries.
+/// `commands` has the command that was running at each.
+pub(super) fn group(entries: &mut [Entry], commands: &[Option<usize>], filter: &Filter) -> Vec<Incident> {
     let groups = assign(entries, commands);
     let mut incidents: Vec<Incident> = Vec::new();
     for group in groups {
+        if !group.members.iter().any(|place| filter.matches(&entries[*place])) {
+            continue;
+        }
         let Some(mut incident) = summarize(entries, &group, commands) else { continue };
         incident.id = incident.id.max(incidents.last().map_or(0, |last| last.id + 1));
         group.members.iter().for_each(|place| entries[*place].incident = Some(incident.id));

@@ -174,6 +174,7 @@ fn a_failure_after_a_command_is_an_incident_of_its_own() {
     cluster.record(38_000, "a", Event::MemberRecovered { component: component(), down_ms: 28_300 });
     let incidents = timeline(&cluster.read(&[0]), &Filter::default()).incidents;
     assert_eq!(Vec::from_iter(incidents.iter().map(|it| line(&it.cause))), ["9 member-failed a"]);
+    assert_eq!(incidents[0].cause.argument("component"), Some("service/web"));
 }
 
 #[test]

@@ -35,16 +35,19 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let roles: Vec<_> = from_roles(records).into_iter().map(|entry| after_its_cause(entry, &events)).collect();
     events.extend(roles);
     events.extend(from_actions(records));
-    events.extend(records.sorted.iter().filter_map(|record| from_record(record)));
+    events.extend(records.sorted.iter().enumerate().filter_map(|(place, record)| from_record(place, record)));
     events.sort_by_key(|entry| (entry.at_ms, entry.kind));
+    events.iter_mut().filter(|entry| causes::affects_primary(entry)).for_each(|entry| complete(entry, records));
     let commands = causes::running_commands(&events);
     causes::explain(&mut events, &commands);
-    let mut incidents = incidents::group(&mut events, &commands);
+    let mut incidents = incidents::group(&mut events, &commands, filter);
     events.retain(|entry| filter.matches(entry));
     let excess = filter.limit.map_or(0, |limit| events.len().saturating_sub(limit));
     events.drain(..excess);
     let shown: BTreeSet<i64> = events.iter().filter_map(|entry| entry.incident).collect();
     incidents.retain(|incident| shown.contains(&incident.id));
+    let causes = incidents.iter_mut().map(|incident| &mut incident.cause);
+    events.iter_mut().chain(causes).for_each(|entry| complete(entry, records));
     Timeline { events, incidents, truncated: excess > 0 }
 }
 
@@ -56,20 +59,32 @@ fn after_its_cause(role: Entry, observed: &[Entry]) -> Entry {
     Entry { at_ms: loss.map_or(role.at_ms, |loss| loss.at_ms), ..role }
 }
 
-fn from_record(record: &Record) -> Option<Entry> {
+/// Most of a long history is members' events, and building their notes is most of the work. So only those that are shown
+/// get their arguments.
+fn complete(entry: &mut Entry, records: &Records<'_>) {
+    let (component, reason) = match entry.deferred.take().map(|place| &records.sorted[place].event) {
+        Some(Event::MemberFailed { component, reason }) => (component, reason.as_ref()),
+        Some(Event::MemberRecovered { component, .. }) => (component, None),
+        _ => return,
+    };
+    let note = std::mem::replace(&mut entry.note, Note::new("history-member-failed")).with("component", component);
+    entry.note = reason.into_iter().fold(note, |note, reason| note.with_note("reason", reason));
+}
+
+fn from_record(place: usize, record: &Record) -> Option<Entry> {
     let entry = |kind, note| Entry::new(record.at_ms, kind, note).on(&record.host);
     Some(match &record.event {
         Event::Booted => entry(Kind::HostBooted, Note::new("history-booted")),
         Event::MemberFailed { component, reason } => {
             let note = match reason {
-                Some(reason) => Note::new("history-member-failed-because").with_note("reason", reason),
+                Some(_) => Note::new("history-member-failed-because"),
                 None => Note::new("history-member-failed"),
             };
-            entry(Kind::MemberFailed, note.with("component", component)).of(component)
+            Entry { deferred: Some(place), ..entry(Kind::MemberFailed, note).of(component) }
         }
         Event::MemberRecovered { component, down_ms } => {
-            let note = Note::new("history-member-recovered").with("component", component);
-            entry(Kind::MemberRecovered, note).of(component).lasting(Some(*down_ms))
+            let note = Note::new("history-member-recovered");
+            Entry { deferred: Some(place), ..entry(Kind::MemberRecovered, note).of(component).lasting(Some(*down_ms)) }
         }
         Event::Exec(action) => entry(Kind::Exec, describe(Note::new("history-exec"), action)),
         Event::Notice { topic, component, note } => {

@@ -132,11 +132,11 @@ fn grpc_and_https_reach_servers_whose_certificates_are_verified() {
     demo.nothing_to_do();
     assert_eq!(demo.sh("node2", "stat -c '%a %G' /etc/kv/tls.key"), "640 svc-kv\n");
 
-    // gRPC with and without TLS, and HTTP, at the same ports. `endpoint status` uses the route without `backendTls`.
+    // gRPC with and without TLS, and HTTP, at the same ports. `alarm list` uses the route without `backendTls`.
     let etcdctl = |endpoint: &str| format!("ETCDCTL_API=3 etcdctl --endpoints {endpoint}");
     let plain = etcdctl(&format!("http://{vip}:80"));
     for client in [&plain, &etcdctl(&format!("https://{vip}:443 --cacert /etc/quorate/etcd/ca.crt"))] {
-        assert!(demo.sh("node1", &format!("{client} put key value && {client} endpoint status")).starts_with("OK"));
+        assert!(demo.sh("node1", &format!("{client} put key value && {client} alarm list")).starts_with("OK"));
     }
     assert!(ask(&format!("{vip}:80"), "GET /version", HOST).1.contains("etcdserver"));
 
