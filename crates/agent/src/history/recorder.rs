@@ -110,6 +110,7 @@ impl<'a> Recorder<'a> {
         let now_ms = state.clock.at(uptime_ms);
         let configured_ms = now_ms - i64::try_from(age.as_millis()).unwrap_or_default();
         let round = Round { now_ms, contacts: &contacts, assessment, changing, configured_ms };
+        observer.inherit(config.previous.iter().flat_map(|previous| &previous.hosts).map(|host| host.name.to_string()));
         observer.observe(&round).into_iter().map(|(at_ms, view)| (at_ms, Event::View(Box::new(view)))).collect()
     }
 }

@@ -97,8 +97,12 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let may_lose_host = |group: &usize| {
             let Group { members, unresolved, resolved_ms, .. } = &groups[*group];
             let first = &entries[members[0]];
-            let is_over = *unresolved == 0 && *resolved_ms > 0;
-            !is_over && (first.kind <= Kind::HostUnreachable || entry.at_ms - first.at_ms <= DETECTION_MS)
+            match first.kind {
+                Kind::Fault | Kind::HostUnreachable => *unresolved > 0 || *resolved_ms == 0,
+                // Hosts that have not come back.
+                Kind::NotRecorded | Kind::HostBooted => *resolved_ms == 0,
+                _ => entry.at_ms - first.at_ms <= DETECTION_MS,
+            }
         };
         let related = related.filter(|group| entry.kind != Kind::HostUnreachable || may_lose_host(group));
         let of_host = || open.get(&(Kind::HostUnreachable, host, None)).copied();

@@ -178,6 +178,34 @@ fn a_failure_after_a_command_is_an_incident_of_its_own() {
 }
 
 #[test]
+fn a_loss_precedes_its_outage_although_it_is_dated_later() {
+    let mut cluster = Simulation::at(0);
+    let down = View { down: ["database".into()].into(), ..View::default() };
+    let lost = View { hosts: [("b".into(), HostState::Unreachable)].into(), ..down.clone() };
+    for (at_ms, view) in [(0, View::default()), (2000, down), (2001, lost)] {
+        cluster.record(at_ms, "a", Event::View(Box::new(view)));
+    }
+    cluster.observers[0].until_ms = Some(9000);
+    assert_eq!(cluster.lines(&[0]), ["2 host-unreachable b", "2 outage-started database"]);
+}
+
+#[test]
+fn a_new_recorder_does_not_revive_a_removed_host() {
+    let mut cluster = Simulation::at(0);
+    cluster.run(10, World { sides: [Some(0), Some(0), None], ..HEALTHY });
+    cluster.run(280, World { sides: [None, Some(0), None], ..HEALTHY });
+    cluster.run(10, World { sides: [None; 3], ..HEALTHY });
+    cluster.configured.remove(0);
+    cluster.observers[2].inherit(["a", "b"].map(str::to_owned).into_iter());
+    // The other recorder is still restarting.
+    cluster.run(10, World { sides: [None, None, Some(0)], ..HEALTHY });
+    cluster.run(1, World { sides: [None, Some(0), Some(0)], ..HEALTHY });
+    let mut lines = cluster.lines(&[1, 2]);
+    lines.retain(|line| line.contains(" a"));
+    assert_eq!(lines, ["10 host-unreachable a", "299 host-removed a"]);
+}
+
+#[test]
 fn an_isolated_recorder_causes_no_outage() {
     let mut cluster = Simulation::at(0);
     cluster.run(10, HEALTHY);

@@ -219,8 +219,18 @@ fn from_views(spans: &[Span<'_>]) -> Vec<Entry> {
             open.entries.push(entry.lasting(Some(until_ms - from_ms)));
         }
     });
-    open.entries.sort_by_key(|entry| entry.at_ms);
-    open.entries
+    let mut entries = open.entries;
+    entries.sort_by_key(|entry| entry.at_ms);
+    // A loss and its outage are voted on separately, so the loss can come out a little later. It was first.
+    for place in 0..entries.len() {
+        let Entry { at_ms, kind: Kind::HostUnreachable, .. } = entries[place] else { continue };
+        let recent = entries[..place].iter().rev().take_while(|entry| at_ms - entry.at_ms <= POLLING_MS);
+        let outages =
+            recent.take_while(|entry| entry.kind != Kind::HostReachable).filter(|it| it.kind == Kind::OutageStarted);
+        entries[place].at_ms = outages.last().map_or(at_ms, |outage| outage.at_ms);
+    }
+    entries.sort_by_key(|entry| entry.at_ms);
+    entries
 }
 
 impl<'a> Conditions<'_, 'a> {
@@ -249,7 +259,12 @@ impl<'a> Conditions<'_, 'a> {
                     let removals = views.all().filter(|view| view.hosts.get(host) == Some(&state));
                     let at_ms = removals.filter_map(|view| view.removed_ms).min().unwrap_or(now_ms);
                     let at_ms = at_ms.max(since_ms.unwrap_or(at_ms));
-                    self.begin(Entry { at_ms, ..entry(Kind::HostRemoved, Note::new("history-host-removed")) });
+                    // Each recorder reports it when it gets to it.
+                    let is_removal = |it: &&Entry| it.kind == Kind::HostRemoved && it.host.as_deref() == Some(host);
+                    if self.entries.iter().rfind(is_removal).is_none_or(|it| (at_ms - it.at_ms).abs() > NOTABLE_GAP_MS)
+                    {
+                        self.begin(Entry { at_ms, ..entry(Kind::HostRemoved, Note::new("history-host-removed")) });
+                    }
                     self.hosts.insert(host, (state, None));
                 }
                 (HostState::Unreachable | HostState::Unresponsive, HostState::Reachable) => {

@@ -75,6 +75,14 @@ impl Observer {
         Self { memory, until_ms, recorded: None, hosts, subjects, healing, loss_ms: None, blips, writers }
     }
 
+    /// Tells a new recorder the hosts of the previous revision. Without that, it would not report their removal, and its
+    /// silence about a lost host would count as a vote that this host is reachable.
+    pub fn inherit(&mut self, hosts: impl Iterator<Item = String>) {
+        if self.memory.hosts.is_empty() {
+            self.memory.hosts.extend(hosts);
+        }
+    }
+
     /// Returns the views to record, with their times.
     pub fn observe(&mut self, round: &Round<'_>) -> Vec<(i64, View)> {
         let now_ms = round.now_ms;
