@@ -45,13 +45,13 @@ fn await_event(demo: &Demo, from_ms: i64, wanted: &str) -> Value {
     found.unwrap()
 }
 
-/// Waits until the history agrees with `status` that all is well, and returns that time and the primary.
+/// Waits until the incident of the hosts' boot is over, and returns that time and the primary.
 fn settled(demo: &Demo) -> (i64, &'static str) {
     let from_ms = now_ms();
     eventually("the database has been observed working", LIMIT, || {
         let report = demo.run(&["history", "--availability", "--json", &since(from_ms - 1)]).expect(0).json();
         let rows = report["capabilities"].as_array().unwrap();
-        rows.iter().any(|row| row["capability"] == "database" && row["upMs"].as_i64() > Some(5000))
+        rows.iter().any(|row| row["capability"] == "database" && row["upMs"].as_i64() > Some(11_000))
     });
     let is_primary = |host: &&str| demo.try_sh(host, &format!("{} verdict database", wire::PROGRAM)).0 == 0;
     (now_ms(), HOSTS.into_iter().find(is_primary).unwrap())
