@@ -16,10 +16,10 @@ macro_rules! catalogue {
     };
 }
 
-const OF_ENGLISH: [(&str, &str); 23] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "counted" "diagnostics"
+const OF_ENGLISH: [(&str, &str); 26] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics"
     "drill" "engines" "firewall" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach"
     "restore" "survive" "terminal" "typed");
-const OF_CHINESE: [(&str, &str); 23] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "diagnostics"
+const OF_CHINESE: [(&str, &str); 26] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "diagnostics"
     "drill" "engines" "firewall" "help" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems"
     "reach" "restore" "survive" "terminal" "typed");
 

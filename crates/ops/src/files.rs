@@ -2,7 +2,7 @@
 //! have. What is too large is refused by its size, or where that is not known (a pipe, a device) when there is too much.
 
 use std::fs::File;
-use std::io::Read;
+use std::io::{Read, Write};
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::Path;
 
@@ -94,6 +94,17 @@ pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
     };
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
     replaced().map_err(|e| Failure::failed(unwritable(e)))
+}
+
+/// Creates a cluster file. `false`: it exists already, and stays as it is.
+pub fn create(path: &Path, text: &str) -> Result<bool, Failure> {
+    let unwritable = |e| Failure::failed(Note::new("file-unwritable").with("path", path.display()).with("error", e));
+    let mut file = match File::create_new(path) {
+        Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => return Ok(false),
+        other => other.map_err(unwritable)?,
+    };
+    let written = file.write_all(text.as_bytes()).and_then(|()| file.sync_all());
+    written.inspect_err(|_| drop(std::fs::remove_file(path))).map(|()| true).map_err(unwritable)
 }
 
 /// Writes a report's page.

@@ -89,6 +89,7 @@ fn changes_cluster(command: &Command) -> bool {
 fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
     match cli.command {
         Command::Init(args) => commands::init::run(&args, texts),
+        Command::Console(args) => block_on(commands::console::run(args, texts)),
         Command::Check(args) => commands::check::run(&args, texts),
         Command::Plan(args) => block_on(commands::plan::run(args, texts)),
         Command::Apply(args) => block_on(commands::apply::run(args, texts)),

@@ -11,6 +11,7 @@ mod svg;
 #[cfg(test)]
 mod tests;
 mod tree;
+pub mod warnings;
 pub mod words;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};

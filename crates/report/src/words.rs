@@ -1,5 +1,7 @@
 //! Words that both pages share, from the catalogue.
 
+use std::collections::BTreeSet;
+
 use components::Capability;
 use messages::Texts;
 use survival::Loss;
@@ -56,4 +58,21 @@ pub fn capabilities(texts: &Texts, which: impl IntoIterator<Item = Capability>) 
 /// What to do about a single point of failure in this component.
 pub fn remedy(texts: &Texts, component: &str) -> Option<String> {
     known(texts, &format!("page-remedy-{component}"))
+}
+
+/// How to remove a single point of failure. `components` run only on the lost host.
+pub fn remedies(texts: &Texts, loss: &Loss, components: &BTreeSet<String>) -> Vec<String> {
+    let of = |component: &String| remedy(texts, component);
+    match loss {
+        Loss::Host(_) => {
+            let found: BTreeSet<String> = components.iter().filter_map(of).collect();
+            if found.is_empty() { vec![texts.plain("page-remedy-host")] } else { found.into_iter().collect() }
+        }
+        Loss::Component { component, .. } => {
+            vec![of(component).unwrap_or_else(|| texts.plain("page-remedy-component"))]
+        }
+        Loss::Domain { kind, .. } => vec![texts.get("page-remedy-domain", &[("kind", kind.clone())])],
+        Loss::Cut { kind, .. } => vec![texts.get("page-remedy-cut", &[("kind", kind.clone())])],
+        Loss::Outside(_) => vec![texts.plain("page-remedy-outside")],
+    }
 }

@@ -17,6 +17,7 @@ const LAYERS: &[&[&str]] = &[
     &["drill", "host"],
     &["agent", "report"],
     &["ops"],
+    &["web-console"],
     &["quorate"],
 ];
 

@@ -91,6 +91,15 @@ help-apply--no-backup = Kubernetes 升级到下一个次版本之前不保存快
 help-apply--plan = 执行已保存的计划；计划过期则报错
 help-apply--engines = 使用指定的引擎镜像，或用 `packages` 选择发行版软件包；默认沿用当前来源
 help-apply--recover-with = Galera 全部停机或 etcd 失去多数派后，从此主机的数据恢复。只存在于缺失成员上的写入将被丢弃，仅在这些成员永久丢失时使用
+help-console = 在浏览器中设计、部署和运维集群
+help-console-after =
+    示例：
+      # 设计集群；文件可以尚不存在
+      quorate console
+      # 使用固定端口，便于建立 SSH 隧道
+      quorate console --port 9350 shop.yaml
+help-console--port = 127.0.0.1 上的端口；默认自动选择空闲端口
+help-console--openapi = 输出控制台 API 的 OpenAPI 文档后退出
 help-status = 显示健康状态、当前可容忍故障数和存在的问题
 help-status-after =
     示例：

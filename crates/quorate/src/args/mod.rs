@@ -37,6 +37,9 @@ pub enum Command {
     /// Generate a cluster file from a preset
     #[command(after_help = examples::INIT)]
     Init(InitArgs),
+    /// Design, deploy and operate the cluster in a browser
+    #[command(after_help = crate::commands::console::EXAMPLES)]
+    Console(crate::commands::console::ConsoleArgs),
     /// Validate a cluster file and, with --hosts, its hosts
     #[command(after_help = examples::CHECK)]
     Check(CheckArgs),

@@ -139,7 +139,7 @@ fn create(
             edited: false,
         })))
     })?;
-    render::file::show_warnings(&render::file::doubts(&doubts, texts), texts);
+    render::file::show_warnings(&report::warnings::doubts(&doubts, texts), texts);
     let (home, is_new) = (ops::Settings::from_environment().home, !key_file.exists());
     if is_new && former.is_some() {
         return Err(Failure::input(Note::new(code::BUNDLE_FORMER_SIGNER)));

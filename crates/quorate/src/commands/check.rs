@@ -125,8 +125,7 @@ fn foreseen(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<S
     let certificate = certificates.err().and_then(|failure| Some(texts.note(failure.note()?)));
     let refused = clash.is_some() || certificate.is_some();
     let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
-    let found = components::all().iter().flat_map(|component| component.preflight().file_findings(cluster));
-    let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
+    let warnings = report::warnings::of_components(cluster, texts);
     (refused, refusals.chain(warnings).chain(of_clients.iter().map(|note| texts.note(note))).collect())
 }
 

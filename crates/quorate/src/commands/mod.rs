@@ -6,6 +6,7 @@ pub mod bootstrap;
 pub mod bundle;
 pub mod check;
 pub mod config;
+pub mod console;
 pub mod db;
 pub mod destroy;
 pub mod drill;

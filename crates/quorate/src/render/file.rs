@@ -9,13 +9,10 @@ use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use messages::Texts;
 use model::{Cluster, Problem, Problems, Span};
+use report::warnings::{FEW, listed};
 
 use super::WARN;
 
-/// So many of one kind are shown.
-const FEW: usize = 5;
-/// So many places of further ones are named.
-const PLACES: usize = 10;
 /// A line with more bytes is not shown whole: so much before and behind the place is.
 const LONG: usize = 600;
 const NEAR: usize = 60;
@@ -143,63 +140,10 @@ fn lines(problems: &[&Problem]) -> String {
     listed(lines.iter().map(ToString::to_string))
 }
 
-/// The first few, with a sign that there are more.
-fn listed(words: impl ExactSizeIterator<Item = String>) -> String {
-    let more = if words.len() > PLACES { ", …" } else { "" };
-    words.take(PLACES).collect::<Vec<_>>().join(", ") + more
-}
-
-/// What is odd about a file that is right: beside the result, which may be read by a program.
+/// The warnings about a valid file, including those that depend on this machine.
 pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
-    let mut warnings = Vec::new();
-    let mut respelled: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
-    for r in &cluster.respelled {
-        respelled.entry((&r.written, &r.taken_for)).or_default().push(r.host.as_str());
-    }
-    if !respelled.is_empty() {
-        let mut warning = texts.plain("failure-domains-respelled");
-        for ((written, taken), hosts) in respelled.iter().take(FEW) {
-            let hosts = listed(hosts.iter().map(|host| (*host).to_owned()));
-            let arguments = [("written", (*written).to_owned()), ("taken", (*taken).to_owned()), ("hosts", hosts)];
-            warning += &format!("\n    {}", texts.get("failure-domain-respelled", &arguments));
-        }
-        if let Some(count) = respelled.len().checked_sub(FEW).filter(|more| *more > 0) {
-            let arguments = [("count", count.to_string())];
-            warning += &format!("\n    {}", texts.get("failure-domains-respelled-more", &arguments));
-        }
-        warnings.push(warning);
-    }
-    warnings.extend(missing_public_key(cluster).map(|path| texts.get("key-public-missing", &[("path", path)])));
-    warnings
-        .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
-    warnings.extend(doubts(&cluster.doubts, texts));
-    let apart = cluster.kinds_apart();
-    if !apart.is_empty() {
-        let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
-        warnings.push(texts.get("failure-domain-kinds", &[("kinds", kinds)]));
-    }
-    warnings
-}
-
-/// The first few warnings of each kind, and the number of the others.
-pub fn doubts(doubts: &[model::Doubt], texts: &Texts) -> Vec<String> {
-    let (mut warnings, mut counts) = (Vec::new(), BTreeMap::<String, usize>::new());
-    for doubt in doubts {
-        let (id, arguments) = match doubt {
-            model::Doubt::EmptyTls(endpoint) => ("tls-empty".to_owned(), vec![("endpoint", endpoint.clone())]),
-            model::Doubt::NoAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
-            model::Doubt::NoValue(key, line) => {
-                ("no-value".to_owned(), vec![("key", key.clone()), ("line", line.to_string())])
-            }
-            model::Doubt::Misread { kind, args } => (format!("misread-{kind}"), args.clone()),
-        };
-        let count = counts.entry(id.clone()).or_default();
-        *count += 1;
-        warnings.extend((*count <= FEW).then(|| texts.get(&id, &arguments)));
-    }
-    let more = doubts.len() - warnings.len();
-    warnings.extend((more > 0).then(|| texts.get("doubts-more", &[("count", more.to_string())])));
-    warnings
+    let missing_key = missing_public_key(cluster).map(|path| texts.get("key-public-missing", &[("path", path)]));
+    report::warnings::of_file(cluster, texts).into_iter().chain(missing_key).collect()
 }
 
 /// A public key stands for one that ssh-agent holds. One that is not even there was named in place of the private one.

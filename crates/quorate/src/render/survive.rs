@@ -143,24 +143,8 @@ fn single_points(survey: &Survey, texts: &Texts) {
         if !survey.without.is_empty() {
             continue;
         }
-        let mut components: Vec<&String> = points.iter().flat_map(|p| &p.components).collect();
-        components.sort_unstable();
-        components.dedup();
-        if let Loss::Component { component, .. } = loss {
-            components.push(component);
-        }
-        let mut remedies: Vec<String> = components.iter().filter_map(|c| words::remedy(texts, c)).collect();
-        if remedies.is_empty() {
-            let (id, kind) = match loss {
-                Loss::Host(_) => ("page-remedy-host", ""),
-                Loss::Component { .. } => ("page-remedy-component", ""),
-                Loss::Domain { kind, .. } => ("page-remedy-domain", kind.as_str()),
-                Loss::Cut { kind, .. } => ("page-remedy-cut", kind.as_str()),
-                Loss::Outside(_) => ("page-remedy-outside", ""),
-            };
-            remedies.push(texts.get(id, &[("kind", kind.to_owned())]));
-        }
-        for remedy in remedies {
+        let components = points.iter().flat_map(|point| point.components.clone()).collect();
+        for remedy in words::remedies(texts, loss, &components) {
             println!("    {DIM}→ {remedy}{DIM:#}");
         }
     }

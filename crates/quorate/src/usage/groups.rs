@@ -5,7 +5,7 @@ use messages::Texts;
 
 /// Catalogue key, English heading and commands. A command that is in no group is listed last.
 const GROUPS: [(&str, &str, &[&str]); 6] = [
-    ("deploy", "Plan and deploy", &["init", "check", "survive", "plan", "apply", "config", "destroy"]),
+    ("deploy", "Plan and deploy", &["init", "console", "check", "survive", "plan", "apply", "config", "destroy"]),
     (
         "monitor",
         "Monitor and test",

@@ -20,7 +20,7 @@ macro_rules! sources {
 }
 
 static CATALOGUE: LazyLock<BTreeMap<&str, Pattern<&str>>> = LazyLock::new(|| {
-    let own = sources!("backup" "bundle" "change" "cli" "codes" "counted" "diagnostics" "drill" "engines" "firewall"
+    let own = sources!("backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics" "drill" "engines" "firewall"
         "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore" "survive"
         "terminal" "typed");
     let sources = own.into_iter().chain(components::words().map(|words| words.english));

@@ -91,7 +91,7 @@ pub fn single_points(survey: &Survey, texts: &Texts) -> Markup {
                         " " (texts.get("page-single-runs", &[("components", names(&components, texts))]))
                     }
                     @if survey.without.is_empty() {
-                        @for remedy in remedies(loss, &components, texts) { div class="remedy" { (remedy) } }
+                        @for remedy in words::remedies(texts, loss, &components) { div class="remedy" { (remedy) } }
                     }
                 }
             }
@@ -107,20 +107,4 @@ fn components(points: &[&SinglePoint]) -> BTreeSet<String> {
 fn names(components: &BTreeSet<String>, texts: &Texts) -> String {
     let names: Vec<_> = components.iter().map(|c| words::component(texts, c)).collect();
     words::list(texts, &names, names.len())
-}
-
-fn remedies(loss: &Loss, components: &BTreeSet<String>, texts: &Texts) -> Vec<String> {
-    let of = |component: &String| words::remedy(texts, component);
-    match loss {
-        Loss::Host(_) => {
-            let found: BTreeSet<String> = components.iter().filter_map(of).collect();
-            if found.is_empty() { vec![texts.plain("page-remedy-host")] } else { found.into_iter().collect() }
-        }
-        Loss::Component { component, .. } => {
-            vec![of(component).unwrap_or_else(|| texts.plain("page-remedy-component"))]
-        }
-        Loss::Domain { kind, .. } => vec![texts.get("page-remedy-domain", &[("kind", kind.clone())])],
-        Loss::Cut { kind, .. } => vec![texts.get("page-remedy-cut", &[("kind", kind.clone())])],
-        Loss::Outside(_) => vec![texts.plain("page-remedy-outside")],
-    }
 }

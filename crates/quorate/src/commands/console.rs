@@ -1,0 +1,74 @@
+//! `quorate console`: the web console on this machine.
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use clap::Args;
+use messages::Texts;
+use ops::{Failure, Settings};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::mpsc;
+use web_console::api::Mode;
+use web_console::operator::Console;
+
+use crate::{exit, render};
+
+pub const EXAMPLES: &str = "Examples:
+  # Design a cluster; the file need not exist yet
+  quorate console
+  # Use a fixed port, for an SSH tunnel
+  quorate console --port 9350 shop.yaml";
+
+#[derive(Debug, Args)]
+pub struct ConsoleArgs {
+    /// The cluster file
+    #[arg(value_name = "CLUSTER.YAML", default_value = "cluster.yaml")]
+    pub file: PathBuf,
+    /// Port on 127.0.0.1; defaults to a free one
+    #[arg(long)]
+    pub port: Option<u16>,
+    /// Print the OpenAPI document of the console's API and exit
+    #[arg(long)]
+    pub openapi: bool,
+}
+
+pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    if args.openapi {
+        render::json(&web_console::server::openapi(Mode::Operator));
+        return Ok(ExitCode::SUCCESS);
+    }
+    let listen = |kind| signal(kind).map_err(|error| Failure::failed(error.to_string()));
+    let (mut interrupt, mut terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
+    let console = Console::start(args.file.clone(), Settings::from_environment(), args.port.unwrap_or(0)).await?;
+    eprintln!("{}", texts.get("console-started", &[("path", args.file.display().to_string())]));
+    let mut lines = entered_lines();
+    loop {
+        println!("{}", console.new_link().expose());
+        eprintln!("{}", texts.plain("console-keys"));
+        tokio::select! {
+            Some(()) = lines.recv() => {}
+            _ = interrupt.recv() => break,
+            _ = terminate.recv() => break,
+        }
+    }
+    let Some(command) = console.running() else { return Ok(ExitCode::SUCCESS) };
+    eprintln!("{}", texts.get("console-stopping", &[("command", command)]));
+    tokio::select! {
+        () = console.stop() => Ok(ExitCode::from(exit::INTERRUPTED)),
+        // Returning would wait for the run's thread.
+        _ = interrupt.recv() => std::process::exit(i32::from(exit::INTERRUPTED)),
+    }
+}
+
+/// Reads on a thread of its own, because the runtime would wait for a blocked read when it shuts down.
+fn entered_lines() -> mpsc::Receiver<()> {
+    let (sender, receiver) = mpsc::channel(1);
+    // A background job that reads from its terminal would be stopped.
+    let is_background =
+        rustix::termios::tcgetpgrp(std::io::stdin()).is_ok_and(|group| group != rustix::process::getpgrp());
+    if !is_background {
+        let lines = move || std::io::stdin().lines().map_while(Result::ok).try_for_each(|_| sender.blocking_send(()));
+        std::thread::spawn(lines);
+    }
+    receiver
+}

@@ -1,0 +1,76 @@
+//! The warnings about a valid cluster file, as the CLI and the web console word them.
+
+use std::collections::BTreeMap;
+
+use components::Severity;
+use messages::Texts;
+use model::Cluster;
+
+/// How many warnings or problems of one kind are shown.
+pub const FEW: usize = 5;
+/// How many items [`listed`] names.
+const PLACES: usize = 10;
+
+/// Likely mistakes in a valid file.
+pub fn of_file(cluster: &Cluster, texts: &Texts) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let mut respelled: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
+    for r in &cluster.respelled {
+        respelled.entry((&r.written, &r.taken_for)).or_default().push(r.host.as_str());
+    }
+    if !respelled.is_empty() {
+        let mut warning = texts.plain("failure-domains-respelled");
+        for ((written, taken), hosts) in respelled.iter().take(FEW) {
+            let hosts = listed(hosts.iter().map(|host| (*host).to_owned()));
+            let arguments = [("written", (*written).to_owned()), ("taken", (*taken).to_owned()), ("hosts", hosts)];
+            warning += &format!("\n    {}", texts.get("failure-domain-respelled", &arguments));
+        }
+        if let Some(count) = respelled.len().checked_sub(FEW).filter(|more| *more > 0) {
+            let arguments = [("count", count.to_string())];
+            warning += &format!("\n    {}", texts.get("failure-domains-respelled-more", &arguments));
+        }
+        warnings.push(warning);
+    }
+    warnings
+        .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
+    warnings.extend(doubts(&cluster.doubts, texts));
+    let apart = cluster.kinds_apart();
+    if !apart.is_empty() {
+        let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
+        warnings.push(texts.get("failure-domain-kinds", &[("kinds", kinds)]));
+    }
+    warnings
+}
+
+/// The first few warnings of each kind, and the number of the others.
+pub fn doubts(doubts: &[model::Doubt], texts: &Texts) -> Vec<String> {
+    let (mut warnings, mut counts) = (Vec::new(), BTreeMap::<String, usize>::new());
+    for doubt in doubts {
+        let (id, arguments) = match doubt {
+            model::Doubt::EmptyTls(endpoint) => ("tls-empty".to_owned(), vec![("endpoint", endpoint.clone())]),
+            model::Doubt::NoAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
+            model::Doubt::NoValue(key, line) => {
+                ("no-value".to_owned(), vec![("key", key.clone()), ("line", line.to_string())])
+            }
+            model::Doubt::Misread { kind, args } => (format!("misread-{kind}"), args.clone()),
+        };
+        let count = counts.entry(id.clone()).or_default();
+        *count += 1;
+        warnings.extend((*count <= FEW).then(|| texts.get(&id, &arguments)));
+    }
+    let more = doubts.len() - warnings.len();
+    warnings.extend((more > 0).then(|| texts.get("doubts-more", &[("count", more.to_string())])));
+    warnings
+}
+
+/// What the components' preflight finds without hosts.
+pub fn of_components(cluster: &Cluster, texts: &Texts) -> Vec<String> {
+    let found = components::all().iter().flat_map(|component| component.preflight().file_findings(cluster));
+    found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note)).collect()
+}
+
+/// The first few, with a sign that there are more.
+pub fn listed(words: impl ExactSizeIterator<Item = String>) -> String {
+    let more = if words.len() > PLACES { ", …" } else { "" };
+    words.take(PLACES).collect::<Vec<_>>().join(", ") + more
+}

@@ -1,0 +1,263 @@
+//! Operations and their progress.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::{Message, Named, Tone};
+
+/// A workflow to run on the saved cluster file.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(tag = "type", rename_all = "camelCase")]
+pub enum Operation {
+    /// Confirms host keys and asks for passphrases, so that the views can connect. Changes nothing.
+    Connect,
+    /// Confirms host keys, runs preflight, shows the plan, and executes that plan once it is confirmed.
+    Apply,
+    /// The files and steps for the platform's installer.
+    Handover,
+    EnterMaintenance {
+        hosts: Vec<String>,
+    },
+    ExitMaintenance {
+        hosts: Vec<String>,
+    },
+    Switchover {
+        to: Option<String>,
+    },
+    AddHost {
+        name: String,
+        address: String,
+        roles: Vec<String>,
+    },
+    /// `lost` if the old host is permanently unreachable.
+    ReplaceHost {
+        old: String,
+        name: String,
+        address: String,
+        lost: bool,
+    },
+    Backup,
+    #[serde(rename_all = "camelCase")]
+    Restore {
+        backup: String,
+        until: Option<String>,
+        schemas: Vec<String>,
+        new_name: Option<String>,
+        replace: bool,
+    },
+    /// Without `faults`, all single faults are tried.
+    #[serde(rename_all = "camelCase")]
+    Drill {
+        faults: Vec<String>,
+        expect_loss: bool,
+    },
+}
+
+/// The CLI command that is equivalent to an operation.
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct CommandLine {
+    pub command: String,
+}
+
+/// The choices for the forms of operations.
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct OperationChoices {
+    pub roles: Vec<String>,
+    /// Such as `stop etcd node1`.
+    pub faults: Vec<String>,
+    /// Empty if the database has no switchover.
+    pub switchover_targets: Vec<String>,
+    pub has_backups: bool,
+    pub has_platform: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum RunState {
+    Running,
+    /// It waits for the answer to `question`.
+    Waiting,
+    Succeeded,
+    /// It completed, and the cluster is degraded or down.
+    Degraded,
+    Failed,
+    /// It was declined or stopped.
+    Cancelled,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RunSummary {
+    pub id: u64,
+    pub operation: Operation,
+    pub command: String,
+    pub state: RunState,
+    pub started_ms: i64,
+    pub ended_ms: Option<i64>,
+}
+
+/// The complete state of a run. Its event stream sends it on every change.
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RunView {
+    pub summary: RunSummary,
+    /// A stop was requested, and takes effect at the next safe point.
+    pub stopping: bool,
+    /// The phases that have started and not ended, outermost first.
+    pub phases: Vec<Named>,
+    /// In the order in which they are to be read.
+    pub blocks: Vec<Block>,
+    pub question: Option<QuestionView>,
+    pub errors: Vec<Message>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(tag = "type", rename_all = "camelCase")]
+pub enum Block {
+    Title {
+        text: String,
+    },
+    Message {
+        tone: Tone,
+        message: Message,
+    },
+    /// Its steps show their progress once it runs.
+    Plan {
+        steps: Vec<StepView>,
+        remarks: Vec<Message>,
+    },
+    Tolerance {
+        capabilities: Vec<ToleranceChange>,
+    },
+    /// Observations are added as the trials end.
+    #[serde(rename_all = "camelCase")]
+    Drill {
+        trials: Vec<TrialView>,
+        not_tested: Vec<Message>,
+    },
+    Transfer {
+        text: String,
+        bytes: u64,
+        total: Option<u64>,
+    },
+    /// The files may contain passwords.
+    Handover {
+        steps: Vec<Message>,
+        files: Vec<HandoverFile>,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum StepState {
+    Pending,
+    Running,
+    Done,
+    Failed,
+    Skipped,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct StepView {
+    pub id: String,
+    pub component: Named,
+    pub host: String,
+    pub disruptive: bool,
+    pub state: StepState,
+    /// What it is doing or waiting for, or why it failed.
+    pub detail: Option<String>,
+    pub took_ms: Option<u64>,
+    pub changes: Vec<ChangeView>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ChangeView {
+    /// `create`, `change`, `start`, `stop`, `restart`, `reload`, `enable` or `remove`.
+    pub kind: Named,
+    pub resource: String,
+    /// It was changed on the host, outside Quorate.
+    pub drift: bool,
+    pub details: Vec<String>,
+    /// A unified diff.
+    pub diff: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ToleranceChange {
+    pub capability: Named,
+    pub before: Option<String>,
+    pub after: Option<String>,
+    pub tone: Tone,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct TrialView {
+    pub fault: String,
+    pub state: StepState,
+    pub detail: Option<String>,
+    pub capabilities: Vec<TrialCapability>,
+    pub differences: Vec<String>,
+    pub recovered_after_ms: Option<u64>,
+    pub acknowledged_writes: Option<u64>,
+    pub lost_writes: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct TrialCapability {
+    pub capability: Named,
+    pub predicted: String,
+    pub observed: Option<String>,
+    pub gap_ms: Option<f64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct HandoverFile {
+    pub name: String,
+    pub content: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum QuestionKind {
+    Confirm,
+    /// It causes an outage or replaces data.
+    ConfirmDangerous,
+    HostKeys,
+    Secret,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct QuestionView {
+    /// An answer must repeat it, so that it cannot confirm anything but what was shown.
+    pub id: u64,
+    pub kind: QuestionKind,
+    pub text: String,
+    pub host_keys: Vec<HostKeyView>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct HostKeyView {
+    pub host: String,
+    pub algorithm: String,
+    pub fingerprint: String,
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Answer {
+    pub question: u64,
+    pub confirmed: bool,
+    /// For a question of the kind `secret`.
+    #[serde(default)]
+    pub secret: Option<String>,
+}

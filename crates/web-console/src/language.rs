@@ -1,0 +1,59 @@
+//! The language of a request, and the translation of notes into it.
+
+use std::convert::Infallible;
+
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, header};
+use messages::Texts;
+use wire::Note;
+
+use crate::api::{Message, Named};
+
+/// The catalogue of the first language in `Accept-Language`.
+#[derive(Clone)]
+pub struct Language(pub Texts);
+
+impl Language {
+    pub fn of(headers: &HeaderMap) -> Self {
+        let accepted = headers.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
+        Self(Texts::choose(Some(accepted.unwrap_or("en"))))
+    }
+}
+
+impl<S: Sync> FromRequestParts<S> for Language {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Infallible> {
+        Ok(Self::of(&parts.headers))
+    }
+}
+
+impl Message {
+    pub fn of(note: &Note, texts: &Texts) -> Self {
+        let commands = note.args.get("lines").into_iter().flat_map(|lines| lines.lines()).map(str::to_owned).collect();
+        Self { code: note.code.clone(), text: texts.note(note), host: None, commands }
+    }
+
+    pub fn plain(text: impl Into<String>) -> Self {
+        Self { code: String::new(), text: text.into(), host: None, commands: vec![] }
+    }
+
+    #[must_use]
+    pub fn on(self, host: impl ToString) -> Self {
+        Self { host: Some(host.to_string()), ..self }
+    }
+}
+
+impl Named {
+    /// A component, or a service as `service/NAME`.
+    pub fn component(id: &str, texts: &Texts) -> Self {
+        let title = if id.contains('/') { texts.subject(id) } else { report::words::component(texts, id) };
+        Self { id: id.to_owned(), title }
+    }
+
+    /// A capability, or a service as `CAPABILITY/NAME`.
+    pub fn capability(id: &str, texts: &Texts) -> Self {
+        Self { id: id.to_owned(), title: texts.capability(id) }
+    }
+}

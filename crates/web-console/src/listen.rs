@@ -1,0 +1,96 @@
+//! Accepts connections, with limits that keep one client from exhausting the server.
+
+use std::collections::HashMap;
+use std::convert::Infallible;
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use axum::{Extension, Router};
+use hyper::server::conn::http1;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use hyper_util::service::TowerToHyperService;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpListener;
+use tokio::time::{sleep, timeout};
+use tokio_rustls::TlsAcceptor;
+
+const MAX_CONNECTIONS: usize = 256;
+/// A browser opens six. Several users may share an address.
+const MAX_PER_CLIENT: usize = 64;
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+/// Also ends idle connections.
+const HEADER_TIMEOUT: Duration = Duration::from_secs(15);
+/// Ends the connection of a client that has stopped reading.
+const LIFETIME: Duration = Duration::from_secs(900);
+const MAX_HEADER_BYTES: usize = 32 * 1024;
+
+/// The client's address, as an extension of each request.
+#[derive(Clone, Copy)]
+pub struct Peer(pub IpAddr);
+
+/// Supplies the TLS configuration for each connection, so that a renewed certificate needs no restart.
+pub type Tls = Arc<dyn Fn() -> TlsAcceptor + Send + Sync>;
+
+type Counts = Arc<Mutex<HashMap<IpAddr, usize>>>;
+
+/// One of the limited connections.
+struct Slot(Counts, IpAddr);
+
+impl Slot {
+    fn take(counts: &Counts, client: IpAddr) -> Option<Self> {
+        let mut open = counts.lock().unwrap_or_else(PoisonError::into_inner);
+        if open.values().sum::<usize>() >= MAX_CONNECTIONS || open.get(&client) >= Some(&MAX_PER_CLIENT) {
+            return None;
+        }
+        *open.entry(client).or_default() += 1;
+        Some(Self(Arc::clone(counts), client))
+    }
+}
+
+impl Drop for Slot {
+    fn drop(&mut self) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).retain(|client, count| {
+            *count -= usize::from(*client == self.1);
+            *count > 0
+        });
+    }
+}
+
+pub async fn serve(listener: TcpListener, router: Router, tls: Option<Tls>) -> Infallible {
+    let counts = Counts::default();
+    loop {
+        let Ok((stream, address)) = listener.accept().await else {
+            // Such as too many open files.
+            sleep(Duration::from_millis(50)).await;
+            continue;
+        };
+        let client = address.ip().to_canonical();
+        let Some(slot) = Slot::take(&counts, client) else { continue };
+        let _ = stream.set_nodelay(true);
+        let (router, tls) = (router.clone(), tls.clone());
+        tokio::spawn(async move {
+            let _slot = slot;
+            match tls {
+                None => answer(stream, router, client).await,
+                Some(tls) => {
+                    if let Ok(Ok(stream)) = timeout(HANDSHAKE_TIMEOUT, tls().accept(stream)).await {
+                        answer(stream, router, client).await;
+                    }
+                }
+            }
+        });
+    }
+}
+
+async fn answer(stream: impl AsyncRead + AsyncWrite + Unpin, router: Router, client: IpAddr) {
+    let service = TowerToHyperService::new(Router::new().fallback_service(router).layer(Extension(Peer(client))));
+    let mut builder = http1::Builder::new();
+    builder.timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT).max_buf_size(MAX_HEADER_BYTES);
+    let mut connection = std::pin::pin!(builder.serve_connection(TokioIo::new(stream), service));
+    if timeout(LIFETIME, connection.as_mut()).await.is_err() {
+        // Lets a response or an event stream end.
+        connection.as_mut().graceful_shutdown();
+        let _ = timeout(LIFETIME, connection).await;
+    }
+}

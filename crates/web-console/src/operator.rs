@@ -1,0 +1,75 @@
+//! The console on the operator's machine.
+
+use std::convert::Infallible;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use ops::{Failure, Settings};
+use secret::Secret;
+use tokio::net::TcpListener;
+use tokio::task::JoinHandle;
+use wire::Note;
+
+use crate::api::{Mode, SessionInfo};
+use crate::guard::Guard;
+use crate::runs::Runs;
+use crate::server::OperatorParts;
+use crate::session::Sessions;
+use crate::ssh_source::SshSource;
+use crate::views::Monitor;
+use crate::workspace::Workspace;
+use crate::{listen, server};
+
+/// Serves until it is dropped.
+pub struct Console {
+    address: SocketAddr,
+    sessions: Arc<Sessions>,
+    runs: Arc<Runs>,
+    server: JoinHandle<Infallible>,
+}
+
+impl Console {
+    /// Listens on loopback only. Port 0 selects a free one. The file need not exist yet.
+    pub async fn start(file: PathBuf, settings: Settings, port: u16) -> Result<Self, Failure> {
+        crate::design::check_path(&file)?;
+        let unusable =
+            |error| Failure::input(Note::new("console-cannot-listen").with("port", port).with("error", error));
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.map_err(unusable)?;
+        let address = listener.local_addr().map_err(unusable)?;
+        let sessions = Arc::new(Sessions::with_links(SessionInfo {
+            mode: Mode::Operator,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            served_by: settings.operator.clone(),
+            file: Some(file.display().to_string()),
+        }));
+        let workspace = Arc::new(Workspace::new(file, settings));
+        let source = Arc::new(SshSource::new(Arc::clone(&workspace)));
+        let monitor = Monitor::start(source, workspace.settings.operator.clone());
+        let runs = Runs::new(Arc::clone(&workspace));
+        let guard = Guard { sessions: Arc::clone(&sessions), hosts: ["127.0.0.1", "localhost"].map(Into::into).into() };
+        let router = server::router(guard, monitor, Some(OperatorParts { workspace, runs: Arc::clone(&runs) }));
+        Ok(Self { address, sessions, runs, server: tokio::spawn(listen::serve(listener, router, None)) })
+    }
+
+    /// A link that signs in once. Browsers keep a fragment out of requests and referrers.
+    pub fn new_link(&self) -> Secret {
+        Secret::new(format!("http://{}/#token={}", self.address, self.sessions.new_link_token().expose()))
+    }
+
+    /// The command that is equivalent to the operation in progress.
+    pub fn running(&self) -> Option<String> {
+        self.runs.running()
+    }
+
+    /// Refuses new operations, stops the current one at its next safe point, and waits for it.
+    pub async fn stop(&self) {
+        self.runs.shut_down().await;
+    }
+}
+
+impl Drop for Console {
+    fn drop(&mut self) {
+        self.server.abort();
+    }
+}

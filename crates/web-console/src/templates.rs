@@ -1,0 +1,38 @@
+//! The cluster files that a design can start from: the presets of `quorate init`, and one for each vendor's guide.
+
+use messages::Texts;
+use model::{Preset, Role};
+
+use crate::api::{Template, Templates};
+
+const PRESETS: [(&str, Preset); 4] = [
+    ("three-node", Preset::ThreeNode),
+    ("five-node", Preset::FiveNode),
+    ("kubernetes", Preset::Kubernetes),
+    ("single", Preset::Single),
+];
+
+const GUIDES: [(&str, &str); 5] = [
+    ("rainbond-5-17", include_str!("../../../examples/rainbond-5.17-external.yaml")),
+    ("rainbond-5-1", include_str!("../../../examples/rainbond-5.1-shared.yaml")),
+    ("rancher", include_str!("../../../examples/rancher-1.6.yaml")),
+    ("dce", include_str!("../../../examples/dce-5.yaml")),
+    ("cloudpods", include_str!("../../../examples/cloudpods-3.yaml")),
+];
+
+pub fn all(texts: &Texts) -> Templates {
+    let preset = if texts.is_english() { model::preset } else { model::preset_in_chinese };
+    let presets = PRESETS.map(|(id, which)| (id, preset(which), false));
+    let template = |(id, text, is_guide): (&str, &str, bool)| Template {
+        id: id.to_owned(),
+        title: texts.plain(&format!("console-template-{id}")),
+        description: texts.plain(&format!("console-template-{id}-about")),
+        is_guide,
+        hosts: model::parse(text).map_or(0, |cluster| cluster.hosts.len()),
+        text: text.to_owned(),
+    };
+    Templates {
+        templates: presets.into_iter().chain(GUIDES.map(|(id, text)| (id, text, true))).map(template).collect(),
+        roles: Role::ALL.map(|role| role.word().to_owned()).into(),
+    }
+}
