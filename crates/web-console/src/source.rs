@@ -7,10 +7,10 @@ use futures_util::future::BoxFuture;
 use history::read::{Filter, Timeline};
 use model::{Cluster, HostName};
 use ops::Failure;
+use ops::backup::Listing;
 use ops::history::Report;
 use planner::health::Health;
 use wire::ProbeReport;
-use wire::backup::Listing;
 
 /// The cluster at one moment.
 pub struct Observation {

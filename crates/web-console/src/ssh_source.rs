@@ -24,7 +24,7 @@ impl Source for SshSource {
     ) -> BoxFuture<'_, Result<ops::history::Report<history::read::Timeline>, Failure>> {
         Box::pin(std::future::pending())
     }
-    fn backups(&self) -> BoxFuture<'_, Result<Option<wire::backup::Listing>, Failure>> {
+    fn backups(&self) -> BoxFuture<'_, Result<Option<ops::backup::Listing>, Failure>> {
         Box::pin(std::future::pending())
     }
 }
