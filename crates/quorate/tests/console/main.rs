@@ -1,1 +1,8 @@
 //! The web console without hosts, through its HTTP API.
+
+#![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::panic)]
+
+mod design;
+mod security;
+mod support;
+mod what_if;

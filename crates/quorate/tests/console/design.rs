@@ -1,0 +1,73 @@
+//! Checking and saving the cluster file.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::support::{Console, EXAMPLE, Reply};
+
+fn save(console: &Console, text: &str, based_on: &Value) -> Reply {
+    console.call("PUT", "/api/file", json!({ "text": text, "basedOn": based_on }))
+}
+
+#[test]
+fn every_template_is_valid_and_has_a_title() {
+    let console = Console::start();
+    for language in ["en", "zh-CN"] {
+        let headers = [("authorization", console.authorization.as_str()), ("accept-language", language)];
+        let all = console.send("GET", "/api/templates", &headers, String::new()).expect(200);
+        let templates = all["templates"].as_array().unwrap();
+        assert_eq!(templates.iter().filter(|template| template["isGuide"] == true).count(), 5);
+        for template in templates {
+            assert!(!template.to_string().contains("console-template"), "{template}");
+            let analysis = console.call("POST", "/api/analysis", json!({ "text": template["text"] })).expect(200);
+            assert_eq!(analysis["problems"], json!([]));
+            assert_eq!(template["hosts"], analysis["topology"]["hosts"].as_array().unwrap().len());
+            assert!(!analysis["survey"]["capabilities"].as_array().unwrap().is_empty());
+        }
+    }
+}
+
+#[test]
+fn saving_never_overwrites_an_edit_made_elsewhere() {
+    let console = Console::start();
+    assert_eq!(console.get("/api/file").expect(200)["text"], Value::Null);
+    let first = save(&console, EXAMPLE, &Value::Null).expect(200)["version"].clone();
+    assert_eq!(fs::read_to_string(console.file()).unwrap(), EXAMPLE);
+
+    let (elsewhere, mine) = (format!("{EXAMPLE}# elsewhere\n"), format!("{EXAMPLE}# mine\n"));
+    fs::write(console.file(), &elsewhere).unwrap();
+    for based_on in [&first, &Value::Null] {
+        assert_eq!(save(&console, &mine, based_on).refusal(409), "console-file-changed");
+    }
+    let current = console.get("/api/file").expect(200)["version"].clone();
+    save(&console, "kind: [", &current).expect(422);
+    assert_eq!(fs::read_to_string(console.file()).unwrap(), elsewhere);
+
+    save(&console, &mine, &current).expect(200);
+    assert_eq!(fs::read_to_string(console.file()).unwrap(), mine);
+}
+
+#[test]
+fn a_file_from_windows_keeps_its_encoding_and_line_endings() {
+    let console = Console::start();
+    let utf16 = |text: &str| -> Vec<u8> {
+        format!("\u{feff}{}", text.replace('\n', "\r\n")).encode_utf16().flat_map(u16::to_le_bytes).collect()
+    };
+    fs::write(console.file(), utf16(EXAMPLE)).unwrap();
+    let file = console.get("/api/file").expect(200);
+    assert_eq!(file["text"], EXAMPLE);
+    let edited = format!("{EXAMPLE}# 机房\n");
+    let saved = save(&console, &edited, &file["version"]).expect(200);
+    assert_eq!(fs::read(console.file()).unwrap(), utf16(&edited));
+    assert_eq!(console.get("/api/file").expect(200), saved);
+}
+
+#[test]
+fn problems_are_located_as_a_browser_counts_characters() {
+    let text = format!("# 集群 😀\n{}", EXAMPLE.replace("10.88.0.12", "10.88.0.312"));
+    let analysis = Console::start().call("POST", "/api/analysis", json!({ "text": text })).expect(200);
+    let [from, to] = ["from", "to"].map(|end| analysis["problems"][0][end].as_u64().unwrap() as usize);
+    assert_eq!(String::from_utf16(&text.encode_utf16().collect::<Vec<_>>()[from..to]).unwrap(), "10.88.0.312");
+    assert_eq!(analysis["survey"], Value::Null);
+}
