@@ -1,0 +1,1 @@
+export default { title: 'Operate' } as const;

@@ -1,0 +1,3 @@
+export function ActiveRunBanner() {
+  return null;
+}

@@ -1,0 +1,5 @@
+import { useDocumentTitle } from '@mantine/hooks';
+
+export function usePageTitle(page: string): void {
+  useDocumentTitle(`${page} · Quorate`);
+}
