@@ -36,4 +36,4 @@ export default {
     h: '{{value}} h',
     d: '{{value}} d',
   },
-} as const;
+};
