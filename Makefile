@@ -3,14 +3,19 @@
 
 SHELL := /bin/bash
 CARGO ?= cargo
+# For the tests of the web console.
+BROWSER_PACKAGES := chromium fonts-noto-cjk
 
-.PHONY: protocol help build package docs docs-generate deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
+.PHONY: protocol help build web package docs docs-generate deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
 
 help: ## Show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 15
 
 build: ## The program, ready for hosts: target/x86_64-unknown-linux-gnu/release/quorate
 	$(CARGO) build --release --locked --package quorate
+
+web: ## Rebuild the console's embedded front end from web/; needs Node.js
+	scripts/web build
 
 package: build ## A tarball for any Linux and a package for Debian, in target/package
 	scripts/package
@@ -28,14 +33,14 @@ demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
 test: ## The core test set; SUITE=NAME runs one suite instead. Without a lab it runs the rest and lists what it omitted
-	@scripts/deps qemu-system-x86 || [ -z "$$CI" ]
+	@scripts/deps qemu-system-x86 $(BROWSER_PACKAGES) || [ -z "$$CI" ]
 	@scripts/test
 
 suites: ## List the suites
 	@scripts/suites.py
 
 proof: ## Every case of every test, a soak of HOURS (1), a long fuzz; goes on where it was stopped; PARTS="…" for some
-	@scripts/deps qemu-system-x86
+	@scripts/deps qemu-system-x86 $(BROWSER_PACKAGES)
 	scripts/proof
 
 kubernetes: ## Releases of Kubernetes for lab hosts, from conda-forge; tests otherwise fetch them on first use
@@ -54,7 +59,7 @@ soak: deps build ## Break lab hosts at random for HOURS (1), again as SEED did; 
 	scripts/soak
 
 bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, growth, failover times, the cost of safety
-	@scripts/deps scram skopeo sysbench wrk qemu-system-x86
+	@scripts/deps scram skopeo sysbench wrk qemu-system-x86 $(BROWSER_PACKAGES)
 	@failed=(); run() { echo "$$*"; env "$$@" || failed+=("$$*"); }; \
 	run bench/run.py; \
 	run bench/engines.py; \
@@ -68,6 +73,7 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	run bench/open_psa.py; \
 	run bench/survive.py; \
 	run bench/history.py; \
+	run bench/web_console.py; \
 	run bench/failover.py; \
 	run bench/replication.py; \
 	run bench/replication.py --timing fast; \

@@ -61,6 +61,20 @@ def shell(lab: Lab, host: str, script: str) -> str:
     return str(done.stdout)
 
 
+def install_history(program: Path, lab: Lab, file: Path) -> None:
+    """One host gets the files, and the others copy them from it."""
+    folder = file.parent
+    source = folder / "history"
+    source.mkdir()
+    write_history(source, list(lab.hosts))
+    first = next(iter(lab.hosts))
+    upload = f"tar -C {source} -c . | {program} exec -f {file} {first} tar -C {DIRECTORY} -x --no-overwrite-dir"
+    measured(["sh", "-c", upload], env=environment(folder), cwd=folder, log=folder / "log", limit=60).expect_success()
+    shell(lab, first, f"chown -R quorate: {DIRECTORY}")
+    for host in lab.hosts:
+        shell(lab, host, f"until [ $(cat {DIRECTORY}/*.jsonl | wc -l) -ge {EVENTS} ]; do sleep 2; done")
+
+
 def agent_mb(lab: Lab) -> float:
     """The largest resident memory of an agent, after it has had time to settle."""
     time.sleep(20)
@@ -93,16 +107,7 @@ def main() -> int:
         run(program, ["apply", "--yes"])
         memory["with an empty history"] = agent_mb(lab)
 
-        # One host gets the files, and the others copy them from it.
-        source = folder / "history"
-        source.mkdir()
-        write_history(source, list(lab.hosts))
-        first = next(iter(lab.hosts))
-        upload = f"tar -C {source} -c . | {program} exec -f {file} {first} tar -C {DIRECTORY} -x --no-overwrite-dir"
-        measured(["sh", "-c", upload], env=environment(folder), cwd=folder, log=folder / "log", limit=60).expect_success()
-        shell(lab, first, f"chown -R quorate: {DIRECTORY}")
-        for host in lab.hosts:
-            shell(lab, host, f"until [ $(cat {DIRECTORY}/*.jsonl | wc -l) -ge {EVENTS} ]; do sleep 2; done")
+        install_history(program, lab, file)
         memory["with 100,000 events"] = agent_mb(lab)
         for _ in range(chosen.rounds):
             for name, words in COMMANDS.items():

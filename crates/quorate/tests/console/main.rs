@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::panic)]
 
 mod design;
+mod openapi;
 mod security;
 mod support;
 mod what_if;
