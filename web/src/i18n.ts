@@ -19,6 +19,8 @@ function toLanguage(tag: string | undefined): Language {
   return tag?.toLowerCase().startsWith('zh') ? 'zh-CN' : 'en';
 }
 
+i18next.on('languageChanged', (language) => globalThis.document?.documentElement.setAttribute('lang', language));
+
 void i18next.use(initReactI18next).init({
   resources,
   lng: toLanguage(readStored(KEY) ?? globalThis.navigator?.language),

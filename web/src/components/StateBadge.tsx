@@ -27,10 +27,10 @@ interface ToneBadgeProps {
   children: ReactNode;
 }
 
-export function ToneBadge({ tone, icon: Icon = ICONS[tone], state, children }: ToneBadgeProps) {
+export function ToneBadge({ tone, icon: Icon, state, children }: ToneBadgeProps) {
   return (
-    <span className={classes.badge} data-tone={tone} data-state={state}>
-      <Icon size={13} strokeWidth={2.4} aria-hidden />
+    <span className={Icon ? classes.badge : `${classes.badge} tone-mark`} data-tone={tone} data-state={state}>
+      {Icon && <Icon size={13} strokeWidth={2.4} aria-hidden />}
       {children}
     </span>
   );

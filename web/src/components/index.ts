@@ -1,5 +1,7 @@
 export { Command, CopyButton } from './Command';
 export { DataTable } from './DataTable';
+export { Facts } from './Facts';
+export { Limited } from './Limited';
 export { MessageList, RichText } from './MessageList';
 export { Notice } from './Notice';
 export { PageHeader } from './PageHeader';

@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query';
-import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react';
+import { useCallback, useEffect, useMemo, useRef, useState, type ReactNode } from 'react';
 
 import type { Live, Message } from '../api/types';
 import { useEventStream } from '../api/useEventStream';
@@ -11,8 +11,11 @@ const NO_ERRORS: Message[] = [];
 export function LiveProvider({ children }: { children: ReactNode }) {
   const [snapshot, setSnapshot] = useState<Snapshot | null>(null);
   const [at, setAt] = useState(() => performance.now());
+  const clockOffset = useRef(performance.timeOrigin);
+  const readClock = useCallback(() => Math.round(performance.now() + clockOffset.current), []);
   const { connection, error } = useEventStream<Live>('/api/status/events', (event) => {
     const receivedAt = performance.now();
+    clockOffset.current = event.nowMs - receivedAt;
     setSnapshot((previous) => applyEvent(previous, event, receivedAt));
     setAt(receivedAt);
   });
@@ -42,11 +45,11 @@ export function LiveProvider({ children }: { children: ReactNode }) {
   }, [connection, queries]);
 
   const stale = isStale(snapshot, connection, at);
-  const { stage = 'connecting', cluster = null, servedBy = null } = snapshot ?? {};
+  const { stage = 'connecting', cluster = null, servedBy = null, staleAfterMs = 0 } = snapshot ?? {};
   const errors = error?.messages ?? snapshot?.errors ?? NO_ERRORS;
   const live = useMemo(
-    () => ({ stage, cluster, stale, connection, servedBy, errors }),
-    [stage, cluster, stale, connection, servedBy, errors],
+    () => ({ stage, cluster, stale, connection, servedBy, errors, staleAfterMs, readClock }),
+    [stage, cluster, stale, connection, servedBy, errors, staleAfterMs, readClock],
   );
 
   const second = Math.floor((at + (snapshot?.clockOffset ?? performance.timeOrigin)) / 1000);

@@ -23,3 +23,10 @@ export function hostState(host: HostStatus): State {
   if (host.maintenance) return 'maintenance';
   return host.reachable ? host.state : 'unreachable';
 }
+
+const SEVERITY = { down: 0, degraded: 1, healthy: 2 };
+
+/** Sorts the worst first. */
+export function bySeverity(a: { state: Condition }, b: { state: Condition }): number {
+  return SEVERITY[a.state] - SEVERITY[b.state];
+}

@@ -11,6 +11,9 @@ export interface LiveStatus {
   connection: Connection;
   servedBy: string | null;
   errors: Message[];
+  staleAfterMs: number;
+  /** Reads the server's time without subscribing to the clock. */
+  readClock: () => number;
 }
 
 export interface Clock {

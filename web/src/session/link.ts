@@ -49,3 +49,7 @@ function subscribe(listener: () => void) {
 export function useLinkExchange(): LinkExchange {
   return useSyncExternalStore(subscribe, () => exchange);
 }
+
+export function forgetLinkError(): void {
+  update({ pending: false });
+}

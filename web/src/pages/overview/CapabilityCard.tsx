@@ -1,0 +1,94 @@
+import { Trans, useTranslation } from 'react-i18next';
+
+import type { CapabilityStatus } from '../../api/types';
+import { Limited, MessageList, StateBadge } from '../../components';
+import { bySeverity, shownState, STATE_TONES } from '../../live/state';
+import { formatTolerance } from '../../survey/tolerance';
+import { ToleranceMeter } from '../../survey/ToleranceMeter';
+import { Since } from '../shared/Since';
+import classes from './overview.module.css';
+
+interface CapabilityCardProps {
+  capability: CapabilityStatus;
+  services: CapabilityStatus[];
+  stale: boolean;
+}
+
+function Services({ services, stale }: Omit<CapabilityCardProps, 'capability'>) {
+  const { t } = useTranslation('views');
+  return (
+    <div className={classes.cardDetails}>
+      <Limited items={services.toSorted(bySeverity)} limit={4}>
+        {(shown) => (
+          <ul className={classes.services}>
+            {shown.map(({ id, title, state, tolerance, messages }) => (
+              <li key={id} data-capability={id} data-state={shownState(state, stale)}>
+                <span>{title}</span>
+                {tolerance != null && (
+                  <span className="muted">{t('tolerance.short', { value: formatTolerance(tolerance) })}</span>
+                )}
+                <StateBadge state={state} stale={stale} />
+                <MessageList messages={messages} />
+              </li>
+            ))}
+          </ul>
+        )}
+      </Limited>
+    </div>
+  );
+}
+
+export function CapabilityCard({ capability, services, stale }: CapabilityCardProps) {
+  const { t } = useTranslation('views');
+  const { id, title, tolerance, plannedTolerance, external, downSinceMs, messages } = capability;
+  const state = shownState(capability.state, stale);
+  const tone = stale && state !== 'down' ? 'neutral' : STATE_TONES[state];
+  const now = tolerance ?? 0;
+  const planned = plannedTolerance ?? now;
+
+  let figure = <strong className={classes.word}>{t('tolerance.external')}</strong>;
+  let note = <>{t('tolerance.externalText')}</>;
+  if (state === 'down') {
+    figure = <strong className={classes.word}>{t('tolerance.outage')}</strong>;
+    note = <>{downSinceMs != null && <Since ms={downSinceMs} />}</>;
+  } else if (!external) {
+    const value = tolerance == null ? '–' : formatTolerance(tolerance);
+    figure = (
+      <Trans t={t} i18nKey="tolerance.remaining" count={now} values={{ value }} components={{ n: <strong /> }} />
+    );
+    const comparison = now < planned ? (now === 0 ? 'exhausted' : 'reduced') : now === 0 ? 'none' : 'asPlanned';
+    note = <>{t(`tolerance.${stale ? 'lastKnown' : comparison}`)}</>;
+  }
+
+  return (
+    <li
+      className={classes.card}
+      aria-label={title}
+      data-capability={id}
+      data-state={state}
+      data-tolerance={tolerance ?? undefined}
+      data-tone={tone}
+    >
+      <div className={classes.cardHeader}>
+        <h3>{title}</h3>
+        <StateBadge state={state} />
+      </div>
+      <div className={classes.figure}>{figure}</div>
+      <div className={classes.cardNote}>{note}</div>
+      {!external && (
+        <div className={classes.cardMeter}>
+          <ToleranceMeter now={now} planned={planned} tone={tone} size={20} />
+          {t('tolerance.planned', { value: formatTolerance(planned) })}
+        </div>
+      )}
+      {messages.length > 0 && (
+        <div className={classes.cardDetails}>
+          <Limited items={messages} limit={2}>
+            {(shown) => <MessageList messages={shown} />}
+          </Limited>
+        </div>
+      )}
+      {services.length > 0 && <Services services={services} stale={stale} />}
+    </li>
+  );
+}

@@ -1,0 +1,118 @@
+import { Button, Stack, Title } from '@mantine/core';
+import { FlaskConical, History } from 'lucide-react';
+import { useTranslation } from 'react-i18next';
+import { Link } from 'react-router';
+
+import { useHistory } from '../../api/records';
+import type { ClusterStatus } from '../../api/types';
+import { EmptyState, Limited, MessageList, PageHeader, Panel } from '../../components';
+import { useLive } from '../../live/useLive';
+import { TopologyDiagram } from '../../topology/TopologyDiagram';
+import { ComponentsTable } from '../components/ComponentsPage';
+import { useHostCount } from '../hosts/HostsPage';
+import { IncidentList } from '../incidents/IncidentList';
+import { OperationButton } from '../operate/OperationButton';
+import layout from '../shared/layout.module.css';
+import { Loaded } from '../shared/Loaded';
+import { WithCluster } from '../shared/StageState';
+import { CapabilityCard } from './CapabilityCard';
+import classes from './overview.module.css';
+import { Summary } from './Summary';
+
+/** Larger clusters would push everything else off the screen. */
+const MAX_DRAWN_HOSTS = 100;
+const RECENT_MS = 7 * 86_400_000;
+
+function RecentIncidents() {
+  const { t } = useTranslation('views');
+  const query = useHistory({ rangeMs: RECENT_MS });
+  return (
+    <Panel title={t('overview.recentIncidents')} actions={<Link to="/incidents">{t('viewAll')}</Link>} flush>
+      <Loaded query={query} inset>
+        {({ incidents }) =>
+          incidents.length === 0 ? (
+            <EmptyState icon={History} title={t('overview.noIncidents')} />
+          ) : (
+            <IncidentList incidents={incidents.slice(0, 3)} />
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+function Overview({ cluster }: { cluster: ClusterStatus }) {
+  const { t } = useTranslation(['views', 'shell']);
+  const { stale } = useLive();
+  const { capabilities, hosts, components, remarks } = cluster;
+  const hostCount = useHostCount(hosts);
+  const ids = new Set(capabilities.map(({ id }) => id));
+  const actions = (
+    <>
+      <Button
+        component={Link}
+        to="/what-if"
+        variant="default"
+        size="xs"
+        leftSection={<FlaskConical size={14} aria-hidden />}
+      >
+        {t('overview.simulate')}
+      </Button>
+      {cluster.state === 'healthy' && (
+        <OperationButton initial={{ type: 'drill' }} variant="default" size="xs">
+          {t('overview.drill')}
+        </OperationButton>
+      )}
+    </>
+  );
+  return (
+    <>
+      <PageHeader title={t('shell:nav.overview')} actions={actions} />
+      <Stack>
+        <Summary cluster={cluster} stale={stale} />
+        <section aria-label={t('tolerance.title')}>
+          <Title order={2} fz="sm" mb={8}>
+            {t('tolerance.title')}
+          </Title>
+          <ul className={classes.cards}>
+            {capabilities
+              .filter(({ parent }) => !parent || !ids.has(parent))
+              .map((capability) => (
+                <CapabilityCard
+                  key={capability.id}
+                  capability={capability}
+                  services={capabilities.filter(({ parent }) => parent === capability.id)}
+                  stale={stale}
+                />
+              ))}
+          </ul>
+        </section>
+        {remarks.length > 0 && (
+          <Panel title={t('overview.remarks')}>
+            <Limited items={remarks} limit={4}>
+              {(shown) => <MessageList messages={shown} tone="info" />}
+            </Limited>
+          </Panel>
+        )}
+        <Panel title={t('shell:nav.topology')} actions={<Link to="/hosts">{hostCount}</Link>}>
+          {hosts.length <= MAX_DRAWN_HOSTS ? (
+            <TopologyDiagram cluster={cluster} stale={stale} />
+          ) : (
+            <Link to="/topology">{t('overview.openTopology')}</Link>
+          )}
+        </Panel>
+        <div className={layout.columns}>
+          <Panel title={t('shell:nav.components')} flush>
+            <ComponentsTable components={components} brief />
+          </Panel>
+          <RecentIncidents />
+        </div>
+      </Stack>
+    </>
+  );
+}
+
+export function OverviewPage() {
+  const { t } = useTranslation('shell');
+  return <WithCluster title={t('nav.overview')}>{(cluster) => <Overview cluster={cluster} />}</WithCluster>;
+}

@@ -1,0 +1,66 @@
+// Selects what the overview reports. A root cause is listed once, not once per symptom.
+
+import type { CapabilityStatus, ClusterStatus, Message } from '../../api/types';
+import { componentPath, hostPath } from '../../links';
+import { bySeverity, hostState, type State } from '../../live/state';
+
+export interface Failure {
+  key: string;
+  title: string;
+  /** The host, if this is one member of a component. */
+  host?: string;
+  to?: string;
+  state: State;
+  sinceMs?: number | null;
+  messages: Message[];
+}
+
+/** Capabilities that are down, then failed hosts, then failed members of the remaining hosts. */
+export function listFailures({ capabilities, hosts, components }: ClusterStatus): Failure[] {
+  const absent = new Set(hosts.filter((host) => !host.reachable || host.maintenance).map((host) => host.name));
+  const members = components.flatMap(({ id, title, members }) =>
+    members
+      .filter(({ host, state }) => state !== 'healthy' && !absent.has(host))
+      .map(({ host, state, downSinceMs, messages }) => ({
+        key: `member ${id} ${host}`,
+        title,
+        host,
+        to: componentPath(id),
+        state,
+        sinceMs: downSinceMs,
+        messages,
+      })),
+  );
+  const explained = new Set(members.map(({ host }) => host));
+  return [
+    ...capabilities
+      .filter(({ state }) => state === 'down')
+      .map(({ id, title, state, downSinceMs }) => ({
+        key: `capability ${id}`,
+        title,
+        state,
+        sinceMs: downSinceMs,
+        messages: [],
+      })),
+    ...hosts
+      .filter(({ name, state }) => absent.has(name) || (state !== 'healthy' && !explained.has(name)))
+      .toSorted(bySeverity)
+      .map((host) => ({
+        key: `host ${host.name}`,
+        title: host.name,
+        to: hostPath(host.name),
+        state: hostState(host),
+        sinceMs: host.downSinceMs,
+        messages: host.messages,
+      })),
+    ...members.toSorted(bySeverity),
+  ];
+}
+
+/** The lowest tolerance of any working capability, and the capabilities that have it. */
+export function weakest(capabilities: CapabilityStatus[]): { tolerance: number; titles: string[] } | null {
+  const values = capabilities.flatMap(({ tolerance }) => tolerance ?? []);
+  if (values.length === 0) return null;
+  const tolerance = Math.min(...values);
+  return { tolerance, titles: capabilities.filter((item) => item.tolerance === tolerance).map(({ title }) => title) };
+}
