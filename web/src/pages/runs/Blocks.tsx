@@ -1,0 +1,69 @@
+// The output of a run, in the server's order.
+
+import { Group, Progress, Text, Title } from '@mantine/core';
+import { useTranslation } from 'react-i18next';
+
+import type { Block, ToleranceChange } from '../../api/types';
+import { DataTable, MessageList, Panel, ToneIcon } from '../../components';
+import { formatBytes } from '../../format';
+import { Handover } from './Handover';
+import { Plan } from './Plan';
+import { Trials } from './Trials';
+
+function Tolerance({ capabilities }: { capabilities: ToleranceChange[] }) {
+  const { t } = useTranslation('operate');
+  const columns = [t('tolerance.capability'), t('tolerance.before'), t('tolerance.after')];
+  return (
+    <Panel title={t('tolerance.title')} flush>
+      <DataTable label={t('tolerance.title')} columns={columns}>
+        {capabilities.map(({ capability, before, after, tone }) => (
+          <tr key={capability.id}>
+            <th scope="row">{capability.title}</th>
+            <td className="muted">{before ?? '—'}</td>
+            <td>
+              <Group gap={6} wrap="nowrap">
+                <ToneIcon tone={tone} labelled />
+                {after ?? '—'}
+              </Group>
+            </td>
+          </tr>
+        ))}
+      </DataTable>
+    </Panel>
+  );
+}
+
+function Transfer({ text, bytes, total }: Extract<Block, { type: 'transfer' }>) {
+  return (
+    <div>
+      <Group justify="space-between" mb={4}>
+        <Text>{text}</Text>
+        <Text c="dimmed">{total ? `${formatBytes(bytes)} / ${formatBytes(total)}` : formatBytes(bytes)}</Text>
+      </Group>
+      {total ? <Progress aria-label={text} value={Math.min(100, (100 * bytes) / total)} /> : null}
+    </div>
+  );
+}
+
+function BlockView({ block }: { block: Block }) {
+  switch (block.type) {
+    case 'title':
+      return <Title order={2}>{block.text}</Title>;
+    case 'message':
+      return <MessageList messages={[block.message]} tone={block.tone} />;
+    case 'plan':
+      return <Plan steps={block.steps} remarks={block.remarks} />;
+    case 'tolerance':
+      return <Tolerance capabilities={block.capabilities} />;
+    case 'drill':
+      return <Trials trials={block.trials} notTested={block.notTested} />;
+    case 'transfer':
+      return <Transfer {...block} />;
+    case 'handover':
+      return <Handover steps={block.steps} files={block.files} />;
+  }
+}
+
+export function Blocks({ blocks }: { blocks: Block[] }) {
+  return blocks.map((block, index) => <BlockView key={index} block={block} />);
+}

@@ -1,0 +1,49 @@
+// How a run ended, and what to do next.
+
+import { Button, Group, Stack } from '@mantine/core';
+import { useTranslation } from 'react-i18next';
+import { Link } from 'react-router';
+
+import type { RunView } from '../../api/types';
+import { ErrorState, MessageList, Notice } from '../../components';
+import { OperationButton } from '../operate/OperationButton';
+import { useChoices } from '../operate/queries';
+import { RUN_LOOKS } from './badges';
+import { useStartRun } from './queries';
+
+export function Outcome({ run: { summary, errors } }: { run: RunView }) {
+  const { t } = useTranslation('operate');
+  const start = useStartRun();
+  const hasPlatform = useChoices().data?.hasPlatform;
+  const { state, operation } = summary;
+  if (state === 'running' || state === 'waiting') return null;
+  const isComplete = state === 'succeeded' || state === 'degraded';
+  const isDeployed = state === 'succeeded' && operation.type === 'apply';
+  const hasHandover = isDeployed && hasPlatform;
+  return (
+    <Notice tone={RUN_LOOKS[state].tone} title={t(isDeployed ? 'outcome.deployed' : `outcome.${state}`)}>
+      <Stack gap="xs" mt={4}>
+        {isDeployed && t(hasHandover ? 'outcome.nextHandover' : 'outcome.next')}
+        <MessageList messages={errors} />
+        {start.error && <ErrorState error={start.error} />}
+        <Group gap="xs">
+          {hasHandover && (
+            <Button loading={start.isPending} onClick={() => start.mutate({ type: 'handover' })}>
+              {t('run.handover')}
+            </Button>
+          )}
+          {!isComplete && <OperationButton initial={operation}>{t('run.retry')}</OperationButton>}
+          {!isComplete && operation.type === 'apply' ? (
+            <Button component={Link} to="/design" variant="default">
+              {t('run.edit')}
+            </Button>
+          ) : (
+            <Button component={Link} to="/" variant={isComplete && !hasHandover ? 'filled' : 'default'}>
+              {t('run.overview')}
+            </Button>
+          )}
+        </Group>
+      </Stack>
+    </Notice>
+  );
+}
