@@ -5,6 +5,7 @@
 
 mod architecture;
 pub mod drill;
+pub mod monitoring;
 pub mod numbers;
 pub mod survive;
 mod svg;

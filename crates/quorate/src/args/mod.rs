@@ -107,7 +107,7 @@ pub enum Command {
     /// Restart hung proxies and remove stray virtual IPs on this host
     #[command(hide = true)]
     Watchdog,
-    /// Print a load balancer configuration or a StorageClass
+    /// Print configuration for Prometheus, Grafana, a load balancer or Kubernetes
     #[command(subcommand)]
     Export(Export),
     /// Monitor from outside, and notify if all hosts are unreachable

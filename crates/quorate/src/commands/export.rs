@@ -1,4 +1,4 @@
-//! `quorate export`: what the keepers of other systems need, from the cluster file alone.
+//! `quorate export`: configuration for other systems, from the cluster file alone.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -12,6 +12,18 @@ use crate::terminal;
 
 #[derive(Debug, Subcommand)]
 pub enum Export {
+    /// Print a Prometheus configuration that scrapes the agents
+    Prometheus {
+        /// The cluster file
+        #[arg(default_value = "cluster.yaml", value_name = "CLUSTER.YAML")]
+        file: PathBuf,
+    },
+    /// Print a Grafana dashboard for the cluster
+    Grafana {
+        /// The cluster file
+        #[arg(default_value = "cluster.yaml", value_name = "CLUSTER.YAML")]
+        file: PathBuf,
+    },
     /// Print a load balancer configuration for the external endpoints
     Balancer {
         /// Load balancer type
@@ -40,9 +52,14 @@ pub enum Kind {
 }
 
 pub fn run(what: &Export, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (Export::Balancer { file, .. } | Export::StorageClass { file, .. }) = what;
+    let (Export::Prometheus { file }
+    | Export::Grafana { file }
+    | Export::Balancer { file, .. }
+    | Export::StorageClass { file, .. }) = what;
     let cluster = terminal::load(file, texts)?.cluster;
     let text = match what {
+        Export::Prometheus { .. } => Ok(report::monitoring::prometheus(&cluster, texts)),
+        Export::Grafana { .. } => Ok(format!("{:#}\n", report::monitoring::grafana(&cluster, texts))),
         Export::Balancer { kind: Kind::Haproxy, .. } => components::export(&cluster, Balancer::Haproxy),
         Export::Balancer { kind: Kind::Nginx, .. } => components::export(&cluster, Balancer::Nginx),
         Export::Balancer { kind: Kind::F5, .. } => components::export(&cluster, Balancer::F5),

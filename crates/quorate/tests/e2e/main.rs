@@ -34,6 +34,7 @@ mod beside;
 mod block;
 mod bootstrap;
 mod comes_back;
+mod dashboard;
 mod deploy;
 mod diagnostics;
 mod drift;

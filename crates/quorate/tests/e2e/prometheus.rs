@@ -13,6 +13,12 @@ use crate::support::{Demo, Ended, eventually};
 const HOLD: &str = "2s";
 const LIMIT: Duration = Duration::from_secs(90);
 
+/// Runs a command that only reads the cluster file.
+pub fn printed(demo: &Demo, words: &[&str]) -> Ended {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
+    Ended::from(command.args(words).arg(demo.file()).args(["--lang", "en"]).output().unwrap()).expect(0)
+}
+
 pub struct Prometheus {
     server: Child,
     address: String,
@@ -20,8 +26,7 @@ pub struct Prometheus {
 
 impl Prometheus {
     pub fn watch(demo: &Demo) -> Self {
-        let printed = Command::new(env!("CARGO_BIN_EXE_quorate")).arg("alerts").arg(demo.file()).output().unwrap();
-        let mut rules = Ended::from(printed).expect(0).json();
+        let mut rules = printed(demo, &["alerts"]).json();
         rules["groups"][0]["rules"].as_array_mut().unwrap().iter_mut().for_each(|rule| rule["for"] = HOLD.into());
         let targets: Vec<_> = demo.cluster().hosts.iter().map(|host| format!("{}:9346", host.address)).collect();
         let settings = json!({
@@ -31,6 +36,19 @@ impl Prometheus {
         });
         fs::write(demo.directory().join("rules.yml"), rules.to_string()).unwrap();
         fs::write(demo.directory().join("prometheus.yml"), settings.to_string()).unwrap();
+        Self::start(demo)
+    }
+
+    /// Runs the output of `quorate export prometheus` and `quorate alerts` unchanged.
+    pub fn exported(demo: &Demo) -> Self {
+        let rules = format!("quorate-{}.rules.yml", demo.cluster().name);
+        fs::write(demo.directory().join(rules), printed(demo, &["alerts"]).stdout).unwrap();
+        fs::write(demo.directory().join("prometheus.yml"), printed(demo, &["export", "prometheus"]).stdout).unwrap();
+        Self::start(demo)
+    }
+
+    fn start(demo: &Demo) -> Self {
+        let hosts = demo.cluster().hosts.len();
         let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
         let server = Command::new("prometheus")
             .args(["--config.file=prometheus.yml", "--storage.tsdb.path=series", "--log.level=error"])
@@ -42,12 +60,12 @@ impl Prometheus {
         let started = Self { server, address };
         // Until then it would find no alert, or all of them.
         eventually("Prometheus has scraped every agent", LIMIT, || {
-            started.series("up==1").is_some_and(|up| up.len() == targets.len())
+            started.series("up==1").is_some_and(|up| up.len() == hosts)
         });
         started
     }
 
-    fn series(&self, query: &str) -> Option<Vec<Value>> {
+    pub fn series(&self, query: &str) -> Option<Vec<Value>> {
         let client = ureq::Agent::from(ureq::Agent::config_builder().proxy(None).build());
         let mut answer =
             client.get(format!("http://{}/api/v1/query", self.address)).query("query", query).call().ok()?;

@@ -17,6 +17,7 @@ mod completion;
 mod earlier;
 mod language;
 mod matching;
+mod monitoring;
 mod output;
 mod refused;
 mod run;
