@@ -181,9 +181,9 @@ pub(super) fn mappings(states: &[State], texts: &Texts) -> Value {
     let entry = |(value, tone, text): &State| {
         (value.to_string(), json!({ "text": format!("{} {text}", tone.sign()), "color": colour(*tone) }))
     };
-    let null = json!({ "match": "null+nan", "result": { "text": no_data, "color": colour(Tone::Plain) } });
+    let absent = json!({ "match": "null+nan", "result": { "text": no_data, "color": colour(Tone::Plain) } });
     json!([
         { "type": "value", "options": missing.iter().chain(states).map(entry).collect::<Map<_, _>>() },
-        { "type": "special", "options": null },
+        { "type": "special", "options": absent },
     ])
 }
