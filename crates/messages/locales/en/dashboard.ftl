@@ -33,7 +33,7 @@ dashboard-tolerance-history = Failure tolerance over time
 dashboard-hosts = Hosts
     .about = A host is unreachable if Prometheus cannot scrape its agent, and degraded if one of its probes fails or reports a problem.
 dashboard-members = Working members of each component
-    .about = Members that pass all their probes, and members in the cluster file. Members on unreachable hosts count as failed.
+    .about = Members that pass the agent's probes, as the alerts count them, and members in the cluster file. Members on unreachable hosts count as failed.
 
 dashboard-vip = Virtual IP holders
     .about = The host whose agent reports that it holds the address. There must be exactly one.

@@ -33,7 +33,7 @@ dashboard-tolerance-history = 可容忍故障数的变化
 dashboard-hosts = 主机
     .about = Prometheus 无法采集某主机的 agent 时，该主机为不可达；有探测失败或报告问题时为降级。
 dashboard-members = 各组件的正常成员数
-    .about = 通过全部探测的成员数，以及集群文件中的成员数。不可达主机上的成员计为故障。
+    .about = 通过 agent 探测的成员数（与告警的计数一致），以及集群文件中的成员数。不可达主机上的成员计为故障。
 
 dashboard-vip = 虚拟 IP 持有者
     .about = 其 agent 报告持有该地址的主机。必须有且只有一台。

@@ -18,6 +18,12 @@ struct Dashboard {
 }
 
 impl Dashboard {
+    fn of(demo: &Demo) -> Self {
+        let mut panels = printed(demo, &["export", "grafana"]).json()["panels"].as_array().unwrap().clone();
+        panels.retain(|panel| panel["type"] != "row");
+        Self { panels, prometheus: Prometheus::exported(demo), texts: Texts::choose(Some("en")) }
+    }
+
     /// The text that Grafana shows for each series of a panel, by its legend.
     fn read(&self, title: &str) -> BTreeMap<String, String> {
         let panel = self.panels.iter().find(|panel| panel["title"] == title).unwrap();
@@ -64,7 +70,9 @@ impl Dashboard {
             pairs.push((hosts[host["host"].as_str().unwrap()].clone(), format!("{sign} {}", texts.plain(state))));
         }
         let members = self.panel("dashboard-members");
-        for component in list("components") {
+        // The agents check that HAProxy runs, whereas `status` also requires it to have a writer.
+        let comparable = |component: &&Value| status["state"] != "lost" || component["component"] != "balancer";
+        for component in list("components").iter().filter(comparable) {
             let name = report::words::component(texts, component["component"].as_str().unwrap());
             pairs.extend(members.get(&name).map(|shown| (shown.clone(), component["healthy"].to_string())));
         }
@@ -96,27 +104,42 @@ impl Dashboard {
             status["state"] == state && margin == database && differences.is_empty()
         });
     }
+
+    /// Every query has a result, except those of the tables, which list problems. -1 stands for a missing series.
+    fn has_all_data(&self) {
+        for panel in &self.panels {
+            let has_data = |series: Vec<Value>| match panel["type"] == "table" {
+                true => series.is_empty(),
+                false => !series.is_empty() && series.iter().all(|series| series["value"][1] != "-1"),
+            };
+            for query in panel["targets"].as_array().unwrap().iter().map(|target| target["expr"].as_str().unwrap()) {
+                eventually(query, LIMIT, || has_data(self.prometheus.series(query).unwrap()));
+            }
+        }
+    }
+
+    /// Kills the writer and returns its name. Its readings, and only those, must change to "no data".
+    fn follows_the_loss_of_the_writer(&self, demo: &mut Demo) -> String {
+        let writer = self.panel("dashboard-writer").into_keys().next().unwrap();
+        demo.lab.kill(&writer).unwrap();
+        self.agrees_with_status(demo, "degraded", Some(0));
+        for id in ["dashboard-database-members", "dashboard-disk-free", "dashboard-certificate-cluster"] {
+            let shown = self.panel(id);
+            let is_missing = |text: &String| text.ends_with(&self.texts.plain("dashboard-no-data"));
+            assert!(shown.values().any(is_missing), "{shown:?}");
+            assert!(shown.iter().all(|(name, text)| name.starts_with(&writer) == is_missing(text)), "{shown:?}");
+        }
+        writer
+    }
 }
 
 #[test]
 fn the_dashboard_agrees_with_status_while_hosts_fail() {
     let mut demo = Demo::deployed("e2e-dashboard");
-    let panels = printed(&demo, &["export", "grafana"]).json()["panels"].as_array().unwrap().clone();
-    let panels = panels.into_iter().filter(|panel| panel["type"] != "row").collect();
-    let dashboard = Dashboard { panels, prometheus: Prometheus::exported(&demo), texts: Texts::choose(Some("en")) };
-    let Dashboard { panels, prometheus, texts } = &dashboard;
-
+    let dashboard = Dashboard::of(&demo);
+    let Dashboard { prometheus, texts, .. } = &dashboard;
     dashboard.agrees_with_status(&demo, "healthy", Some(1));
-    for panel in panels {
-        // The tables list problems, and -1 stands for a missing series.
-        let has_data = |series: Vec<Value>| match panel["type"] == "table" {
-            true => series.is_empty(),
-            false => !series.is_empty() && series.iter().all(|series| series["value"][1] != "-1"),
-        };
-        for query in panel["targets"].as_array().unwrap().iter().map(|target| target["expr"].as_str().unwrap()) {
-            eventually(query, LIMIT, || has_data(prometheus.series(query).unwrap()));
-        }
-    }
+    dashboard.has_all_data();
 
     // Every agent reports the host in maintenance, and the scrape configuration must not relabel that.
     demo.run(&["maintenance", "enter", "node3", "--yes"]).expect(0);
@@ -127,15 +150,7 @@ fn the_dashboard_agrees_with_status_while_hosts_fail() {
     demo.run(&["maintenance", "exit", "node3"]).expect(0);
     dashboard.agrees_with_status(&demo, "healthy", Some(1));
 
-    let writer = dashboard.panel("dashboard-writer").into_keys().next().unwrap();
-    demo.lab.kill(&writer).unwrap();
-    dashboard.agrees_with_status(&demo, "degraded", Some(0));
-    for id in ["dashboard-database-members", "dashboard-disk-free", "dashboard-certificate-cluster"] {
-        let shown = dashboard.panel(id);
-        let is_missing = |text: &String| text.ends_with(&texts.plain("dashboard-no-data"));
-        assert!(shown.values().any(is_missing), "{shown:?}");
-        assert!(shown.iter().all(|(name, text)| name.starts_with(&writer) == is_missing(text)), "{shown:?}");
-    }
+    let writer = dashboard.follows_the_loss_of_the_writer(&mut demo);
 
     demo.lab.kill(HOSTS.iter().find(|host| **host != writer).unwrap()).unwrap();
     dashboard.agrees_with_status(&demo, "lost", None);
@@ -144,4 +159,28 @@ fn the_dashboard_agrees_with_status_while_hosts_fail() {
     for table in ["dashboard-alerts", "dashboard-probes"] {
         assert!(!dashboard.panel(table).is_empty(), "{table}");
     }
+}
+
+#[test]
+fn the_dashboard_shows_replication_and_backups() {
+    let mut demo = Demo::with("e2e-dashboard-replicas", include_str!("../../../../examples/replication.yaml"), 3);
+    demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:");
+    demo.sh("node3", "mkdir /mnt/backup");
+    demo.apply().expect(0);
+    let dashboard = Dashboard::of(&demo);
+    dashboard.agrees_with_status(&demo, "healthy", Some(1));
+    dashboard.has_all_data();
+
+    let text = |id: &str| format!("✓ {}", dashboard.texts.plain(id));
+    let mut roles: Vec<_> = dashboard.panel("dashboard-database-members").into_values().collect();
+    roles.sort();
+    assert_eq!(roles, ["primary", "replica", "replica"].map(|role| text(&format!("dashboard-member-{role}"))));
+    assert_eq!(dashboard.panel("component-backup")["node3"], text("dashboard-backup-current"));
+
+    if dashboard.follows_the_loss_of_the_writer(&mut demo) != "node3" {
+        demo.lab.kill("node3").unwrap();
+    }
+    eventually("the backup host's last result is no longer shown", LIMIT, || {
+        dashboard.panel("component-backup")["node3"].ends_with(&dashboard.texts.plain("dashboard-no-data"))
+    });
 }
