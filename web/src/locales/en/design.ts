@@ -1,7 +1,7 @@
 export default {
   title: 'Design',
   gallery: {
-    intro: 'Choose a starting point, then enter your own hosts. No host is contacted until you deploy.',
+    intro: 'Choose a starting point, then enter your own hosts. No host is changed until you deploy.',
     presets: 'Presets',
     guides: 'Platform guides',
     guidesAbout: "The topologies of the vendors' high availability guides.",
@@ -93,8 +93,7 @@ export default {
     addNetwork: 'Add network',
     removeNetwork: 'Remove network {{name}}',
     hosts: 'Hosts',
-    hostsAbout:
-      'Replace the example addresses with those of your hosts. Hosts in one rack are expected to fail together.',
+    hostsAbout: 'Enter your own hosts. Hosts in one rack may fail together.',
     host: 'Host {{name}}',
     hostName: 'Name',
     hostAddress: 'Address',
@@ -127,7 +126,7 @@ export default {
       service: 'Address of {{name}}',
     },
     more: 'The database, services, backups and all other settings are in the YAML tab.',
-    page: 'Page {{number}}',
+    page: 'Page {{number, number}}',
     next: 'Next page',
     previous: 'Previous page',
   },
@@ -148,7 +147,7 @@ export default {
     valid: 'The file is valid',
     problems_one: '{{count}} problem',
     problems_other: '{{count}} problems',
-    line: 'Line {{line}}',
+    line: 'Line {{line, number}}',
     failed: 'The draft could not be checked',
     warnings: 'Warnings',
     topology: 'Topology',

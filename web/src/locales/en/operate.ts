@@ -49,7 +49,7 @@ export default {
     title: 'Add a host',
     about: 'Add a prepared host to the cluster.',
     effect:
-      'Quorate adds the host to the cluster file and shows the plan. etcd and Galera need an odd number of members: add their hosts in pairs on the Design page.',
+      'Quorate adds the host to the cluster file and shows the plan, which you apply in a second step. etcd and Galera need an odd number of members: add their hosts in pairs on the Design page.',
     start: 'Add the host',
   },
   replaceHost: {
@@ -136,7 +136,7 @@ export default {
     notStarted: 'The operation did not start',
     openDraft: 'Open the draft',
     filter: 'Filter',
-    narrow: 'Showing {{shown}} of {{total}}. Use the filter to find the others.',
+    narrow: 'Showing {{shown, number}} of {{total, number}}. Use the filter to find the others.',
   },
   runs: {
     title: 'Runs',
@@ -175,6 +175,7 @@ export default {
     stopText:
       'The run stops at the next safe point. Steps that have started are completed, and no change is rolled back. To resume, run the operation again.',
     stopConfirm: 'Stop the run',
+    apply: 'Apply the cluster file',
     keepRunning: 'Keep running',
     retry: 'Run again',
     edit: 'Edit the cluster file',
@@ -189,6 +190,7 @@ export default {
     failed: 'The operation failed',
     cancelled: 'The operation was cancelled',
     next: 'The overview shows how many host failures each capability tolerates.',
+    added: 'The host is in the cluster file, but is not deployed yet',
     nextHandover: "Next, generate the configuration for the platform's installer.",
   },
   stages: {
@@ -230,11 +232,10 @@ export default {
     changes_one: '{{count}} change',
     changes_other: '{{count}} changes',
     disruptive: 'Disruptive',
-    disruptiveAbout:
-      'Disruptive steps interrupt a member. They run one at a time, and only if the quorum guard allows it.',
+    disruptiveAbout: 'These steps interrupt a member. They run one at a time, and only if the quorum guard allows it.',
     drift: 'Drift',
-    driftAbout: 'Drift is a change that was made on a host outside Quorate. This plan overwrites it.',
-    progress: '{{done}} of {{total}} steps done',
+    driftAbout: 'These resources were changed outside Quorate. The plan overwrites those changes.',
+    progress: '{{done, number}} of {{total, number}} steps done',
     progressLabel: 'Progress',
     active: 'Running and failed steps',
     groupBy: 'Group by',
@@ -245,7 +246,7 @@ export default {
     diff: 'Show the diff',
     diffOf: 'Diff of {{resource}}',
   },
-  more: 'Show more ({{remaining}} remaining)',
+  more: 'Show more ({{remaining, number}} remaining)',
   step: {
     pending: 'Pending',
     running: 'Running',
@@ -265,9 +266,9 @@ export default {
     observed: 'Observed',
     downtime: 'Downtime',
     recovered: 'Recovered after {{time}}',
-    writes: 'Acknowledged writes: {{acknowledged}}, lost: {{lost}}',
+    writes: 'Acknowledged writes: {{acknowledged, number}}, lost: {{lost, number}}',
     notTested: 'Not tested',
-    summary: 'Tests: {{total}}, passed: {{passed}}, failed: {{failed}}',
+    summary: 'Tests: {{total, number}}, passed: {{passed, number}}, failed: {{failed, number}}',
   },
   files: {
     steps: 'Steps',

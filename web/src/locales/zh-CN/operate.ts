@@ -50,7 +50,7 @@ export default {
     title: '添加主机',
     about: '把一台准备好的主机加入集群。',
     effect:
-      'Quorate 会把主机写入集群文件并显示计划。etcd 和 Galera 的成员数必须为奇数：这类主机请在“设计”页面成对添加。',
+      'Quorate 会把主机写入集群文件并显示计划，之后还需应用该计划。etcd 和 Galera 的成员数必须为奇数：这类主机请在“设计”页面成对添加。',
     start: '添加主机',
   },
   replaceHost: {
@@ -134,7 +134,7 @@ export default {
     notStarted: '操作未能开始',
     openDraft: '打开草稿',
     filter: '筛选',
-    narrow: '共 {{total}} 项，已显示 {{shown}} 项。请使用筛选查找其余项。',
+    narrow: '共 {{total, number}} 项，已显示 {{shown, number}} 项。请使用筛选查找其余项。',
   },
   runs: {
     title: '运行记录',
@@ -171,6 +171,7 @@ export default {
     stopTitle: '停止此次运行？',
     stopText: '运行将在下一个安全点停止。已开始的步骤会执行完毕，已做的更改不会回滚。再次执行该操作即可继续。',
     stopConfirm: '停止运行',
+    apply: '应用集群文件',
     keepRunning: '继续运行',
     retry: '重新运行',
     edit: '编辑集群文件',
@@ -185,6 +186,7 @@ export default {
     failed: '操作失败',
     cancelled: '操作已取消',
     next: '概览页会显示每项功能还能容忍几台主机故障。',
+    added: '主机已写入集群文件，但尚未部署',
     nextHandover: '下一步：生成平台安装程序所需的配置。',
   },
   stages: {
@@ -222,10 +224,10 @@ export default {
     hosts_other: '{{count}} 台主机',
     changes_other: '{{count}} 项变更',
     disruptive: '有中断',
-    disruptiveAbout: '有中断的步骤会暂停某个成员。它们逐个执行，且必须通过 quorum 保护的检查。',
+    disruptiveAbout: '这些步骤会中断某个成员。它们逐个执行，且必须通过 quorum 保护的检查。',
     drift: '配置漂移',
-    driftAbout: '配置漂移指绕过 Quorate 在主机上所做的更改，本计划会将其覆盖。',
-    progress: '已完成 {{done}} / {{total}} 个步骤',
+    driftAbout: '这些资源在 Quorate 之外被修改过，本计划会覆盖这些修改。',
+    progress: '已完成 {{done, number}} / {{total, number}} 个步骤',
     progressLabel: '进度',
     active: '运行中和失败的步骤',
     groupBy: '分组方式',
@@ -236,7 +238,7 @@ export default {
     diff: '查看差异',
     diffOf: '{{resource}} 的差异',
   },
-  more: '显示更多（还有 {{remaining}} 项）',
+  more: '显示更多（还有 {{remaining, number}} 项）',
   step: {
     pending: '未开始',
     running: '进行中',
@@ -256,9 +258,9 @@ export default {
     observed: '实测',
     downtime: '中断时间',
     recovered: '{{time}}后恢复',
-    writes: '已确认写入 {{acknowledged}} 次，丢失 {{lost}} 次',
+    writes: '已确认写入 {{acknowledged, number}} 次，丢失 {{lost, number}} 次',
     notTested: '未测试',
-    summary: '共 {{total}} 项测试，通过 {{passed}} 项，失败 {{failed}} 项',
+    summary: '共 {{total, number}} 项测试，通过 {{passed, number}} 项，失败 {{failed, number}} 项',
   },
   files: {
     steps: '步骤',

@@ -42,12 +42,12 @@ const Findings = memo(function Findings({ result }: { result: DraftAnalysis }) {
           <MessageList messages={result.warnings} tone="warning" />
         </Panel>
       )}
+      {result.survey && <SurveyPanel survey={result.survey} />}
       {result.topology && (
         <Panel title={t('results.topology')}>
           <TopologyDiagram topology={result.topology} />
         </Panel>
       )}
-      {result.survey && <SurveyPanel survey={result.survey} />}
     </>
   );
 });
@@ -57,7 +57,7 @@ export function Results({ analysis: { problems, lastValid, error, isCurrent, ret
   const isOutdated = problems.length > 0 || error !== undefined;
   const verdict = problems.length > 0 ? t('results.problems', { count: problems.length }) : t('results.valid');
   return (
-    <section aria-label={t('results.label')} className={classes.results}>
+    <div role="region" tabIndex={0} aria-label={t('results.label')} className={classes.results}>
       <Group justify="space-between" className={classes.verdict}>
         <Text fw={600}>{t('results.label')}</Text>
         <Group gap="xs" role="status">
@@ -88,6 +88,6 @@ export function Results({ analysis: { problems, lastValid, error, isCurrent, ret
           <Findings result={lastValid} />
         </Stack>
       )}
-    </section>
+    </div>
   );
 }

@@ -67,7 +67,13 @@ export function Workbench({ source, path, text, onBrowse }: Props) {
       <Button {...quiet} leftSection={<Download size={16} />} onClick={() => download(path, source.current().text)}>
         {t('download')}
       </Button>
-      <Button {...quiet} leftSection={<Undo2 size={16} />} disabled={!isDirty} onClick={() => setDiscarding(true)}>
+      <Button
+        {...quiet}
+        leftSection={<Undo2 size={16} />}
+        bg={isDirty ? undefined : 'transparent'}
+        disabled={!isDirty}
+        onClick={() => setDiscarding(true)}
+      >
         {t('discard.button')}
       </Button>
       <Button variant="default" aria-keyshortcuts="Control+S" onClick={() => save()}>

@@ -8,6 +8,7 @@ import { DataTable, MessageList, Panel, ToneIcon } from '../../components';
 import { formatBytes } from '../../format';
 import { Handover } from './Handover';
 import { Plan } from './Plan';
+import classes from './runs.module.css';
 import { Trials } from './Trials';
 
 function Tolerance({ capabilities }: { capabilities: ToleranceChange[] }) {
@@ -50,7 +51,11 @@ function BlockView({ block }: { block: Block }) {
     case 'title':
       return <Title order={2}>{block.text}</Title>;
     case 'message':
-      return <MessageList messages={[block.message]} tone={block.tone} />;
+      return (
+        <div className={classes.message}>
+          <MessageList messages={[block.message]} tone={block.tone} />
+        </div>
+      );
     case 'plan':
       return <Plan steps={block.steps} remarks={block.remarks} />;
     case 'tolerance':

@@ -20,16 +20,20 @@ export function Outcome({ run: { summary, errors } }: { run: RunView }) {
   const isComplete = state === 'succeeded' || state === 'degraded';
   const isDeployed = state === 'succeeded' && operation.type === 'apply';
   const hasHandover = isDeployed && hasPlatform;
+  // Like `quorate node add`, this operation only edits the file.
+  const needsApply = isComplete && operation.type === 'addHost';
+  const next = hasHandover ? 'handover' : needsApply && 'apply';
+  const title = isDeployed ? 'deployed' : needsApply ? 'added' : state;
   return (
-    <Notice tone={RUN_LOOKS[state].tone} title={t(isDeployed ? 'outcome.deployed' : `outcome.${state}`)}>
+    <Notice tone={RUN_LOOKS[state].tone} title={t(`outcome.${title}`)}>
       <Stack gap="xs" mt={4}>
         {isDeployed && t(hasHandover ? 'outcome.nextHandover' : 'outcome.next')}
         <MessageList messages={errors} />
         {start.error && <ErrorState error={start.error} />}
         <Group gap="xs">
-          {hasHandover && (
-            <Button loading={start.isPending} onClick={() => start.mutate({ type: 'handover' })}>
-              {t('run.handover')}
+          {next && (
+            <Button loading={start.isPending} onClick={() => start.mutate({ type: next })}>
+              {t(`run.${next}`)}
             </Button>
           )}
           {!isComplete && <OperationButton initial={operation}>{t('run.retry')}</OperationButton>}
@@ -38,7 +42,7 @@ export function Outcome({ run: { summary, errors } }: { run: RunView }) {
               {t('run.edit')}
             </Button>
           ) : (
-            <Button component={Link} to="/" variant={isComplete && !hasHandover ? 'filled' : 'default'}>
+            <Button component={Link} to="/" variant={isComplete && !next ? 'filled' : 'default'}>
               {t('run.overview')}
             </Button>
           )}

@@ -49,7 +49,7 @@ function Summary({ steps, hasStarted }: { steps: StepView[]; hasStarted: boolean
         <b>{t('plan.steps', { count: steps.length })}</b>
         <b>{t('plan.hosts', { count: new Set(steps.map((step) => step.host)).size })}</b>
         <b>{t('plan.changes', { count: changes.length })}</b>
-        <Text c="dimmed">{[...kinds].map(([kind, count]) => `${kind} ${count}`).join(' · ')}</Text>
+        <Text c="dimmed">{[...kinds].map(([kind, count]) => `${kind} × ${count}`).join(' · ')}</Text>
       </Group>
       {!hasStarted && steps.some((step) => step.disruptive) && (
         <div>

@@ -63,6 +63,10 @@ function Run({ id }: { id: number | null }) {
 
   const { summary, question, stopping, phases } = run;
   const activity = stopping ? t('run.stopping') : phases.map((phase) => phase.title).join(' › ') || t('run.working');
+  // The footer stays in view, unless it is the page's content or would only cover the result.
+  const isPinned = question
+    ? question.kind !== 'hostKeys'
+    : summary.state !== 'succeeded' || summary.operation.type === 'apply' || summary.operation.type === 'addHost';
   const badge = (
     <span role="status" data-run-state={summary.state}>
       <RunBadge state={summary.state} />
@@ -92,7 +96,7 @@ function Run({ id }: { id: number | null }) {
         {stop.error && <ErrorState error={stop.error} />}
         {summary.operation.type === 'apply' && <Stages run={run} />}
         <Blocks blocks={run.blocks} />
-        <div className={classes.footer} data-pinned={question?.kind !== 'hostKeys' || undefined}>
+        <div className={classes.footer} data-pinned={isPinned || undefined}>
           {question && <Question key={question.id} run={summary.id} question={question} />}
           {!question && isActive(summary) && (
             <Group gap="xs" className={classes.activity}>

@@ -7,25 +7,9 @@ import type { RunView } from '../../api/types';
 import { useChoices } from '../operate/queries';
 import { isActive } from './queries';
 import classes from './runs.module.css';
+import { currentStage, STAGES } from './stage';
 
-const STAGES = ['hostKeys', 'preflight', 'plan', 'deploy', 'handover'] as const;
-type Stage = (typeof STAGES)[number];
 const ICONS = { done: Check, failed: X, skipped: Minus, running: undefined, pending: undefined };
-
-function currentStage({ summary, blocks, phases, question }: RunView): Stage {
-  if (summary.state === 'succeeded' || summary.state === 'degraded') return 'handover';
-  const plans = blocks.filter((block) => block.type === 'plan');
-  if (
-    plans.some((plan) =>
-      plan.steps.some((step) => step.state === 'running' || step.state === 'done' || step.state === 'failed'),
-    )
-  )
-    return 'deploy';
-  if (phases.some((phase) => phase.id === 'execute')) return 'deploy';
-  if (plans.length > 0) return 'plan';
-  if (question?.kind === 'hostKeys' || phases.some((phase) => phase.id === 'connect')) return 'hostKeys';
-  return phases.length > 0 || blocks.length > 0 ? 'preflight' : 'hostKeys';
-}
 
 export function Stages({ run }: { run: RunView }) {
   const { t } = useTranslation('operate');

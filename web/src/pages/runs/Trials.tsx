@@ -26,9 +26,9 @@ function Trial({ trial }: { trial: TrialView }) {
         {typeof recoveredAfterMs === 'number' && (
           <Text c="dimmed">{t('trials.recovered', { time: formatDuration(recoveredAfterMs) })}</Text>
         )}
-        {typeof acknowledgedWrites === 'number' && (
+        {typeof acknowledgedWrites === 'number' && typeof lostWrites === 'number' && (
           <Text c={lostWrites ? 'red' : 'dimmed'}>
-            {t('trials.writes', { acknowledged: acknowledgedWrites, lost: lostWrites ?? '—' })}
+            {t('trials.writes', { acknowledged: acknowledgedWrites, lost: lostWrites })}
           </Text>
         )}
         <MessageList tone="bad" messages={differences.map(plainMessage)} />

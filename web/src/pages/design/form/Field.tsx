@@ -4,6 +4,7 @@ import { TextInput } from '@mantine/core';
 import type { TextInputProps } from '@mantine/core';
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 
+import { RichText } from '../../../components';
 import { setText } from '../source/cluster';
 import type { Path } from '../source/tree';
 import { fieldId, useFormContext, useProblemAt } from './context';
@@ -61,7 +62,7 @@ export function Field({ path, value, write, whenComplete, refuse, ...input }: Pr
       ref={element}
       id={fieldId(path)}
       value={text}
-      error={refusal ?? problem}
+      error={refusal ?? (problem && <RichText text={problem} />)}
       autoComplete="off"
       autoCapitalize="off"
       spellCheck={false}

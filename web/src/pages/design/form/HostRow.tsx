@@ -1,6 +1,7 @@
 import { Text } from '@mantine/core';
 import { useTranslation } from 'react-i18next';
 
+import { RichText } from '../../../components';
 import classes from '../design.module.css';
 import { RolePicker } from '../RolePicker';
 import { renameHost, setRack, setWords } from '../source/cluster';
@@ -53,7 +54,7 @@ export function HostRow({ host: { index, name, address, rack, roles }, hosts, on
       />
       {others.map((problem, position) => (
         <Text key={position} c="red" size="xs" mt={6}>
-          {problem.message}
+          <RichText text={problem.message} />
         </Text>
       ))}
     </div>

@@ -6,7 +6,7 @@ import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { useTranslation } from 'react-i18next';
 
-import { Panel } from '../../../components';
+import { Panel, RichText } from '../../../components';
 import classes from '../design.module.css';
 import { addHost, removeHost } from '../source/cluster';
 import { HOSTS, type HostValues } from '../source/read';
@@ -67,7 +67,7 @@ export function HostsSection({ hosts, target }: { hosts: HostValues[]; target: P
     <Panel title={t('form.hosts')} description={t('form.hostsAbout')} actions={actions} flush>
       {listProblem && (
         <Text c="red" className={classes.row}>
-          {listProblem.message}
+          <RichText text={listProblem.message} />
         </Text>
       )}
       {hosts.length > PAGE_SIZE && (

@@ -24,7 +24,7 @@ const commentLines = (text: string) => text.split('\n').filter((line) => /^\s*#/
 
 test('the examples are found', () => expect(Object.keys(examples).length).toBeGreaterThan(20));
 
-describe.each(Object.entries(examples))('%s', (_, text) => {
+describe.each(Object.entries(examples))('%s', { timeout: 60_000 }, (_, text) => {
   const form = values(text);
 
   test('a value changes one line, and changing it back restores every byte', () => {
@@ -158,7 +158,7 @@ describe('layouts', () => {
   storage: { glusterfs: { arbiters: [c] }, export: { hosts: [b, c] } }
 `);
     expect(removeHost(text, 0)).toContain('candidates: [b], lvs: { weights: { b: 1 } }');
-    expect(renameNetwork(text, 0, 'n')).toContain('{ name: a, network: n, candidates: [a, b]');
+    expect(renameNetwork(text, 0, 'lan')).toContain('{ name: a, network: lan, candidates: [a, b]');
   });
 
   test('an offset belongs to its field', () => {

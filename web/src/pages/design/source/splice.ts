@@ -15,7 +15,7 @@ export interface Splice {
 type Collection = YAMLMap | YAMLSeq;
 type Item = Node | Entry;
 
-const PADDED_COMMENT = /^((?:"(?:[^"\\]|\\.)*"|'[^']*'|[^"'#])*?)( {2,})#/;
+const TRAILING_COMMENT = /^((?:"(?:[^"\\]|\\.)*"|'[^']*'|[^"'#])*?)( +)#/;
 
 const lineStart = (text: string, offset: number) => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
 const itemStart = (item: Item) => startOf(isNode(item) ? item : item.key);
@@ -35,12 +35,17 @@ export function applySplices(text: string, splices: Splice[]): string {
   return backwards.reduce(applySplice, text);
 }
 
+function isAligned(text: string, comment: number): boolean {
+  const column = comment - lineStart(text, comment);
+  return text[comment - 2] === ' ' || text.split('\n').filter((line) => line.startsWith(' #', column - 1)).length > 1;
+}
+
 /** An aligned comment on the changed line stays in its column. */
 function applySplice(text: string, { from, to, insert }: Splice): string {
   let rest = text.slice(to);
   const isWithinLine = !insert.includes('\n') && !text.slice(from, to).includes('\n');
-  const [, content, padding] = (isWithinLine && PADDED_COMMENT.exec(rest.split('\n', 1)[0] ?? '')) || [];
-  if (content !== undefined && padding !== undefined) {
+  const [, content, padding] = (isWithinLine && TRAILING_COMMENT.exec(rest.split('\n', 1)[0] ?? '')) || [];
+  if (content !== undefined && padding !== undefined && isAligned(text, to + content.length + padding.length)) {
     const width = Math.max(1, padding.length + (to - from) - insert.length);
     rest = content + ' '.repeat(width) + rest.slice(content.length + padding.length);
   }
