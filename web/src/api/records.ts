@@ -44,7 +44,7 @@ export function useHistory({ rangeMs, ...filter }: Subject & { rangeMs?: number;
     const query = { ...filter, sinceMs: rangeMs && readClock() - rangeMs };
     return unwrap(api.GET('/api/history', { params: { query }, signal }));
   };
-  return useRecords(['history', filter, rangeMs], load, 5000);
+  return useRecords(['history', filter, rangeMs], load, 10_000);
 }
 
 export function useLogs({ rangeMs, ...filter }: Subject & { rangeMs: number; lines: number }, follow: boolean) {

@@ -25,7 +25,9 @@ function OutlookRow({ outlook, before = outlook }: { outlook: CapabilityOutlook;
   const downtime = (ms: number) => (ms < 1000 ? t('survey.lessThanSecond') : formatDuration(ms, 1));
   return (
     <tr data-capability={outlook.id} data-state={state} data-tolerance={works ? now : undefined}>
-      <th scope="row">{outlook.title}</th>
+      <th scope="row" className={classes.capability}>
+        {outlook.title}
+      </th>
       <td>
         <ToneBadge tone={works ? 'good' : 'bad'}>{works ? t('survey.works') : t('common:state.down')}</ToneBadge>
       </td>

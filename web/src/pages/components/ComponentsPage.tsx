@@ -15,7 +15,11 @@ export function ComponentsTable({ components, brief }: { components: ComponentSt
   const { stale } = useLive();
   const columns = [t('column.component'), t('column.state'), t('column.members')];
   return (
-    <DataTable label={t('shell:nav.components')} columns={brief ? columns : [...columns, t('components.affected')]}>
+    <DataTable
+      narrow={brief}
+      label={t('shell:nav.components')}
+      columns={brief ? columns : [...columns, t('components.affected')]}
+    >
       {components.toSorted(bySeverity).map(({ id, title, state, healthy, total, members }) => (
         <tr key={id} data-component={id}>
           <th scope="row">

@@ -58,7 +58,7 @@ export function IncidentList({ incidents, selected }: { incidents: IncidentView[
             <RichText text={cause} />
             {during && (
               <div className="muted">
-                {t('incidents.during')} <RichText text={during} />
+                <RichText text={t('incidents.during', { command: during })} />
               </div>
             )}
             <Outages incident={incident} />

@@ -42,7 +42,9 @@ export function CapabilityCard({ capability, services, stale }: CapabilityCardPr
   const { t } = useTranslation('views');
   const { id, title, tolerance, plannedTolerance, external, downSinceMs, messages } = capability;
   const state = shownState(capability.state, stale);
-  const tone = stale && state !== 'down' ? 'neutral' : STATE_TONES[state];
+  // A tolerance of zero is not good news, even if it was planned.
+  const isNeutral = stale ? state !== 'down' : state === 'healthy' && tolerance === 0;
+  const tone = isNeutral ? 'neutral' : STATE_TONES[state];
   const now = tolerance ?? 0;
   const planned = plannedTolerance ?? now;
 

@@ -1,4 +1,4 @@
-import { Button, Stack, Title } from '@mantine/core';
+import { Box, Button, Stack, Title } from '@mantine/core';
 import { FlaskConical, History } from 'lucide-react';
 import { useTranslation } from 'react-i18next';
 import { Link } from 'react-router';
@@ -13,7 +13,7 @@ import { useHostCount } from '../hosts/HostsPage';
 import { IncidentList } from '../incidents/IncidentList';
 import { OperationButton } from '../operate/OperationButton';
 import layout from '../shared/layout.module.css';
-import { Loaded } from '../shared/Loaded';
+import { Loaded, Warnings } from '../shared/Loaded';
 import { WithCluster } from '../shared/StageState';
 import { CapabilityCard } from './CapabilityCard';
 import classes from './overview.module.css';
@@ -29,13 +29,22 @@ function RecentIncidents() {
   return (
     <Panel title={t('overview.recentIncidents')} actions={<Link to="/incidents">{t('viewAll')}</Link>} flush>
       <Loaded query={query} inset>
-        {({ incidents }) =>
-          incidents.length === 0 ? (
-            <EmptyState icon={History} title={t('overview.noIncidents')} />
-          ) : (
+        {({ incidents, warnings }, stale) => (
+          <>
+            {warnings.length > 0 && (
+              <Box m="sm">
+                <Warnings messages={warnings.slice(0, 1)} />
+              </Box>
+            )}
+            {incidents.length === 0 && (
+              <EmptyState
+                icon={History}
+                title={t(stale || warnings.length > 0 ? 'overview.noKnownIncidents' : 'overview.noIncidents')}
+              />
+            )}
             <IncidentList incidents={incidents.slice(0, 3)} />
-          )
-        }
+          </>
+        )}
       </Loaded>
     </Panel>
   );

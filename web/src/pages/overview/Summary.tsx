@@ -18,7 +18,7 @@ function FailureRow({ failure }: { failure: Failure }) {
   return (
     <li>
       <div className={classes.failure}>
-        <b>{to ? <Link to={to}>{name}</Link> : name}</b>
+        <b className={to ? undefined : classes.capability}>{to ? <Link to={to}>{name}</Link> : name}</b>
         <StateBadge state={state} />
         {sinceMs != null && (
           <span className={classes.since}>
@@ -67,7 +67,7 @@ export function Summary({ cluster, stale }: { cluster: ClusterStatus; stale: boo
         <ToneIcon tone={tone} size={22} />
         <div>
           <h2>{headline}</h2>
-          {stale ? t('overview.lastKnown') : down.length === 0 && `${t('overview.stillWorking')} ${outlook}`}
+          {stale ? t('overview.lastKnown') : down.length === 0 && t('overview.stillWorking', { outlook })}
         </div>
       </div>
       <div className={classes.problemColumns}>
@@ -84,7 +84,7 @@ export function Summary({ cluster, stale }: { cluster: ClusterStatus; stale: boo
             )}
           </Limited>
         </div>
-        <div role="group" aria-label={t('overview.whatToDo')}>
+        <div className={classes.advice} role="group" aria-label={t('overview.whatToDo')}>
           <h3>{t('overview.whatToDo')}</h3>
           <Limited items={advice} limit={4}>
             {(shown) => <MessageList messages={shown} />}

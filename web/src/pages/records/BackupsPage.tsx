@@ -54,9 +54,7 @@ function BackupRow({ backup: { id, kind, takenMs, host, bytes, verified, schemas
       <td className="nowrap">{bytes != null && formatBytes(bytes)}</td>
       <td>
         {verified != null && (
-          <ToneBadge tone={verified ? 'good' : 'warning'}>
-            {t(verified ? 'backups.verified' : 'backups.unverified')}
-          </ToneBadge>
+          <ToneBadge tone={verified ? 'good' : 'bad'}>{t(verified ? 'backups.verified' : 'backups.failed')}</ToneBadge>
         )}
       </td>
       {isOperator && (
