@@ -238,6 +238,7 @@ export default {
     progress: '{{done, number}} of {{total, number}} steps done',
     progressLabel: 'Progress',
     active: 'Running and failed steps',
+    showSteps: 'Show the steps',
     groupBy: 'Group by',
     byComponent: 'By component',
     byHost: 'By host',

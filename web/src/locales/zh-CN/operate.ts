@@ -230,6 +230,7 @@ export default {
     progress: '已完成 {{done, number}} / {{total, number}} 个步骤',
     progressLabel: '进度',
     active: '运行中和失败的步骤',
+    showSteps: '显示步骤',
     groupBy: '分组方式',
     byComponent: '按组件',
     byHost: '按主机',

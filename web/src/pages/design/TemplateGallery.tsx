@@ -26,8 +26,8 @@ function TemplateCard({ template, onChoose }: Choice & { template: Template }) {
         </span>
         {t('gallery.hosts', { count: template.hosts })}
       </div>
-      <Group gap="xs" justify="space-between">
-        <Title order={3} fz="lg">
+      <Group gap={4} justify="space-between">
+        <Title order={3} fz={15}>
           {template.title}
         </Title>
         {isRecommended && (

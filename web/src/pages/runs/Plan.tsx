@@ -1,6 +1,6 @@
 // A plan: first its summary, then its steps in groups. Once it runs, both show the progress.
 
-import { Group, NativeSelect, Progress, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, NativeSelect, Progress, Stack, Text, TextInput } from '@mantine/core';
 import { Search } from 'lucide-react';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
@@ -68,7 +68,7 @@ function Summary({ steps, hasStarted }: { steps: StepView[]; hasStarted: boolean
         </div>
       )}
       {active.length > 0 && (
-        <Stack gap={6} role="group" aria-label={t('plan.active')}>
+        <Stack gap={6} align="flex-start" role="group" aria-label={t('plan.active')}>
           <Paged
             items={active}
             size={6}
@@ -89,6 +89,7 @@ export function Plan({ steps, remarks }: { steps: StepView[]; remarks: Message[]
   const { t } = useTranslation('operate');
   const [grouping, setGrouping] = useState('component');
   const [filter, setFilter] = useState('');
+  const [isUnfolded, setUnfolded] = useState(false);
   const byHost = grouping === 'host';
   const hasStarted = steps.some((step) => step.state !== 'pending');
   const isSmall = steps.length <= SMALL_PLAN;
@@ -148,14 +149,22 @@ export function Plan({ steps, remarks }: { steps: StepView[]; remarks: Message[]
     );
   }
 
+  // A completed plan makes room for the messages after it, such as those about keys that must be backed up.
+  const isFolded = hasStarted && !isUnfolded && countDone(steps) === steps.length;
   return (
-    <Panel title={t('plan.title')} actions={controls} flush>
+    <Panel title={t('plan.title')} actions={!isFolded && controls} flush>
       <Stack gap="sm" p="md">
         {steps.length === 0 ? <Text>{t('plan.empty')}</Text> : <Summary steps={steps} hasStarted={hasStarted} />}
         <MessageList messages={remarks} tone="info" />
         {steps.length > 0 && groups.length === 0 && <Text c="dimmed">{t('plan.noMatch')}</Text>}
       </Stack>
-      <Paged items={groups} size={25} render={renderGroup} />
+      {isFolded ? (
+        <Button variant="subtle" size="xs" mx="xs" mb="xs" onClick={() => setUnfolded(true)}>
+          {t('plan.showSteps')}
+        </Button>
+      ) : (
+        <Paged items={groups} size={25} render={renderGroup} />
+      )}
     </Panel>
   );
 }
