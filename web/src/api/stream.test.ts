@@ -114,7 +114,7 @@ test('a stream that ends immediately is not reopened in a tight loop', async () 
 
 test.each([
   [401, 'ended', 1],
-  [404, 'ended', 1],
+  [404, 'lost', 3],
   [429, 'lost', 3],
 ])('status %i is reported as %s', async (status, state, count) => {
   const { first, attempts, states } = follow();
@@ -122,6 +122,13 @@ test.each([
   await wait(1000);
   expect(states).toEqual([state]);
   expect(attempts).toHaveLength(count);
+});
+
+test('a 404 ends the stream of a run that does not exist', async () => {
+  const { first, attempts, states } = follow(() => false);
+  await first.refuse(404);
+  await wait(1000);
+  expect({ attempts: attempts.length, states }).toEqual({ attempts: 1, states: ['ended'] });
 });
 
 test('nothing follows the final event', async () => {

@@ -24,7 +24,7 @@ export interface StreamOptions<T> {
   open: (signal: AbortSignal) => Promise<Response>;
   onEvent: (event: T) => void;
   onConnection: (connection: Connection, error?: ApiError) => void;
-  /** Whether the stream is complete after this event. */
+  /** Whether the stream is complete after this event. A stream without an end is also retried after a 404. */
   isFinal?: (event: T) => boolean;
 }
 
@@ -70,7 +70,7 @@ export function followStream<T>({ open, onEvent, onConnection, isFinal }: Stream
     if (!response.ok || !response.body) {
       const error = ApiError.fromResponse(response.status, await response.json().catch(() => null));
       if (signal.aborted) return;
-      if (response.status === 401 || response.status === 404) end(error);
+      if (response.status === 401 || (response.status === 404 && isFinal)) end(error);
       else report('lost', error);
       return;
     }

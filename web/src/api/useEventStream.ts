@@ -7,7 +7,7 @@ import { followStream, type Connection } from './stream';
 
 export interface StreamState {
   connection: Connection;
-  /** The server's refusal. A 404 ends the stream. */
+  /** The server's refusal. A 404 ends a stream that has `isFinal`. */
   error?: ApiError;
 }
 
@@ -30,6 +30,7 @@ export function useEventStream<T>(
   const [state, setState] = useState(CONNECTING);
   const visible = useSyncExternalStore(subscribeToVisibility, () => !document.hidden);
   const language = useLanguage();
+  const canEnd = isFinal !== undefined;
   const handleEvent = useEffectEvent(onEvent);
   const checkFinal = useEffectEvent((event: T) => isFinal?.(event) ?? false);
 
@@ -38,14 +39,14 @@ export function useEventStream<T>(
     const stop = followStream<T>({
       open: (signal) => authorizedFetch(new Request(path, { headers: { Accept: 'text/event-stream' } }), signal),
       onEvent: (event) => handleEvent(event),
-      isFinal: (event) => checkFinal(event),
+      isFinal: canEnd ? (event) => checkFinal(event) : undefined,
       onConnection: (connection, error) => setState({ connection, error }),
     });
     return () => {
       stop();
       setState(CONNECTING);
     };
-  }, [path, visible, language]);
+  }, [path, visible, language, canEnd]);
 
   return state;
 }

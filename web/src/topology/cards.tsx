@@ -39,6 +39,7 @@ export function EndpointCard({ endpoint, stale }: { endpoint: DiagramEndpoint; s
 export function HostCard({ host }: { host: DiagramHost }) {
   const { t } = useTranslation('views');
   const { name, state, database, components, downSinceMs } = host;
+  const details = formatList(state ? host.roles : components);
   // Links show the virtual IPs, and the database's role shows the writer.
   const leads = host.leads.filter(
     ({ id }) => !id.startsWith('vip-') && !(id === 'writer' && database?.role.id === 'primary'),
@@ -80,7 +81,7 @@ export function HostCard({ host }: { host: DiagramHost }) {
               </span>
             ))}
         </div>
-        <small>{formatList(state ? host.roles : components)}</small>
+        <small title={details}>{details}</small>
       </div>
       {state && (
         <div className={classes.status}>
