@@ -4,6 +4,9 @@ use std::process::Command;
 
 use crate::support::{Demo, HOSTS};
 
+const REPLICATION: &str = include_str!("../../../../examples/replication.yaml");
+const BACKUP: &str = "    backup: { to: { directory: { host: node1, path: /srv/backup } } }\n    schemas:\n";
+
 /// Runs one Playwright file. Its output appears if it fails.
 fn browse(demo: &Demo, spec: &str) {
     let status = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/web"))
@@ -22,6 +25,13 @@ fn with_console(name: &str) -> Demo {
     Demo::deployed_as(name, &text, HOSTS.len())
 }
 
+fn with_backups(demo: Demo) -> Demo {
+    demo.add_backups("    schemas:\n", BACKUP);
+    demo.sh("node1", "mkdir /srv/backup");
+    demo.apply().expect(0);
+    demo
+}
+
 #[test]
 fn from_an_empty_directory_to_a_healthy_cluster() {
     let demo = Demo::fresh("browser-deploy");
@@ -36,10 +46,10 @@ fn the_page_survives_the_loss_of_its_host_and_of_the_quorum() {
 
 #[test]
 fn every_page_is_accessible_while_healthy_and_while_failing() {
-    browse(&with_console("browser-pages"), "pages.spec");
+    browse(&with_backups(with_console("browser-pages")), "pages.spec");
 }
 
 #[test]
 fn operations_are_guarded_and_recorded() {
-    browse(&with_console("browser-operate"), "operate.spec");
+    browse(&with_backups(Demo::with("browser-operate", REPLICATION, HOSTS.len())), "operate.spec");
 }

@@ -1,0 +1,81 @@
+import { readFileSync } from 'node:fs';
+
+import {
+  button,
+  capability,
+  clusterConsole,
+  clusterFile,
+  expect,
+  expectCluster,
+  expectQuestion,
+  expectRun,
+  onHost,
+  screenshot,
+  setting,
+  test,
+} from './support';
+
+test('from an empty directory to a healthy cluster', async ({ page, context, startConsole }) => {
+  const { ssh, networks, hosts, endpoints } = clusterFile().spec;
+  const operator = startConsole({ stateHome: setting('CONSOLE_STATE_HOME') });
+  await operator.signIn(page);
+
+  await test.step('design', async () => {
+    await page.getByRole('link', { name: 'Design a cluster' }).click();
+    await page.locator('[data-template=three-node]').getByRole('button').click();
+    await page.getByLabel('SSH key file').fill(ssh.keyFile);
+    await page.getByLabel('Address range (CIDR)').fill(networks[0]!.cidr);
+    for (const { name, address } of hosts) {
+      await page
+        .getByRole('group', { name: `Host ${name}` })
+        .getByLabel('Address')
+        .fill(address);
+    }
+    for (const { name, vip } of endpoints) await page.getByLabel(`Virtual IP of ${name}`).fill(vip);
+    await page.getByRole('switch', { name: 'Serve a read-only console' }).press('Space');
+    await button(page, 'Save and deploy').click();
+  });
+
+  await test.step('confirm the host keys', async () => {
+    await expectQuestion(page, 'hostKeys');
+    expect(readFileSync(operator.file, 'utf8')).toContain('console: {}');
+    for (const { name } of hosts) {
+      const actual = await onHost(name, 'ssh-keygen', '-lf', '/etc/ssh/ssh_host_ed25519_key.pub');
+      await expect(page.getByRole('row', { name })).toContainText(actual.split(' ')[1]!);
+    }
+    await screenshot(page, 'deploy-host-keys');
+    await button(page, 'Trust these keys').click();
+  });
+
+  await test.step('review and confirm the plan', async () => {
+    await expectQuestion(page, 'confirm');
+    const plan = page.getByRole('region', { name: 'Plan' });
+    await plan.getByRole('button', { name: /^names in \/etc\/hosts/ }).click();
+    await plan.getByRole('button', { name: /^node1/ }).click();
+    await plan.getByRole('button', { name: 'Show the diff' }).click();
+    await expect(plan.getByRole('region', { name: /^Diff of/ })).toContainText(`+${hosts[1]!.address}`);
+    await screenshot(page, 'deploy-plan');
+    await button(page, 'Confirm').click();
+    await expect(plan.getByRole('progressbar')).toBeVisible();
+    await expectRun(page, 'running');
+  });
+
+  await page.close();
+  const tab = await context.newPage();
+  await test.step('follow the run in a new tab', async () => {
+    await tab.goto(operator.origin);
+    await tab.getByRole('link', { name: 'Open the run' }).click();
+    await expect(tab.getByRole('progressbar', { name: 'Progress' })).toBeVisible();
+    await screenshot(tab, 'deploy-running');
+    await expectRun(tab, 'succeeded');
+    await expect(tab.getByText(/^(\d+) of \1 steps done$/)).toBeVisible();
+    await expect(tab.getByRole('main')).toContainText(clusterConsole());
+    await screenshot(tab, 'deploy-done');
+  });
+
+  await tab.getByRole('link', { name: 'Open the overview' }).click();
+  await expectCluster(tab, 'healthy');
+  await expect(tab.getByText('Any one host can fail without an outage.')).toBeVisible();
+  await expect(capability(tab, 'database')).toHaveAttribute('data-tolerance', '1');
+  await expect(tab.locator('[data-host][data-state=healthy]')).toHaveCount(3);
+});
