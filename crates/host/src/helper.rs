@@ -137,6 +137,7 @@ fn answer(store: &Store, request: Request, connection: &Arc<Connection>) -> Repl
 fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> Result<Reply, Error> {
     Ok(match request {
         Request::Ping => Reply::Pong,
+        Request::AgentMetrics(agent) => Reply::AgentMetrics(net::probes::http::metrics(agent)),
         Request::Facts { queries } => Reply::Facts(Box::new(facts::gather(store, &queries)?)),
         Request::Observe { resources, lock } => {
             let lock = lock.map(|l| lock::request(store, &l)).transpose()?;

@@ -11,7 +11,7 @@ mod ledger;
 mod message;
 mod patience;
 mod peers;
-mod promql;
+pub mod promql;
 mod send;
 mod smtp;
 mod smtp_tls;

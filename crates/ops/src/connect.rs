@@ -55,7 +55,7 @@ impl Session {
         Ok(fleet)
     }
 
-    fn program(&self, directory: &Path) -> Result<Program, Failure> {
+    pub(crate) fn program(&self, directory: &Path) -> Result<Program, Failure> {
         let program = self.settings.binary.clone().map_or_else(|| Program::current(&directory.join("program")), Ok);
         program.map_err(|error| Failure::failed(error.to_string()))
     }
@@ -165,7 +165,7 @@ impl Session {
 }
 
 /// The SSH settings are each operator's own, so they are not a difference.
-fn difference(text: &str, applied: &str, generation: u64) -> Option<Note> {
+pub(crate) fn difference(text: &str, applied: &str, generation: u64) -> Option<Note> {
     (!runner::state::is_equivalent(text, applied)).then(|| Note::new("file-differs").with("generation", generation))
 }
 

@@ -40,6 +40,7 @@ pub mod sources;
 pub mod status;
 pub mod support;
 pub mod upgrade;
+pub mod watch;
 
 pub use cluster_file::{ClusterFile, comma_separated};
 pub use connect::Required;

@@ -3,13 +3,17 @@
 //! Pure functions from a finished survey or drill to text. The style is inside the page, the drawings are SVG inside
 //! it, nothing is fetched and nothing is executed; names from files go through maud, which escapes them.
 
+pub mod advice;
 mod architecture;
 pub mod drill;
 pub mod numbers;
+pub mod runbook;
+pub mod status;
 pub mod survive;
 mod svg;
 #[cfg(test)]
 mod tests;
+pub mod timeline;
 mod tree;
 pub mod warnings;
 pub mod words;

@@ -1,7 +1,7 @@
 //! Typed requests to a helper: the constructor of a request determines the type of its reply.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
 use ::backup::Maker;
@@ -76,6 +76,7 @@ calls! {
     pub kept(): Kept => Kept(record) -> HostRecord = *record;
     pub revisions(): Revisions => Revisions(revisions) -> Vec<Revision> = revisions;
     pub logs(request: LogRequest): Logs[request] => Logs(page) -> LogPage = page;
+    pub agent_metrics(agent: SocketAddr): AgentMetrics[agent] => AgentMetrics(text) -> Option<String> = text;
 
     pub lock(request: LockRequest): Lock[request] => Lock(grant) -> LockGrant = grant;
     pub store(token: u64, state: Box<ClusterState>): Store { token, state } => Stored;

@@ -37,6 +37,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::Logs(_)
         | Request::Residue
         | Request::Ping
+        | Request::AgentMetrics(_)
         | Request::Snapshot(_)
         | Request::Upload(_)
         | Request::EnginesHeld { .. }

@@ -19,7 +19,7 @@ pub type Replies<R> = BTreeMap<HostName, Result<R, Note>>;
 /// The connected hosts, and why the others are not.
 ///
 /// A connection closes when the last clone of its [`Link`] is dropped. The helper then releases the run lock and exits.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Fleet {
     pub links: BTreeMap<HostName, Link>,
     pub absent: BTreeMap<HostName, Note>,

@@ -34,14 +34,15 @@ pub async fn kept(fleet: &mut Fleet, limit: Duration) -> (Option<ClusterState>, 
 }
 
 /// What all hosts keep, together.
-struct Kept {
-    state: Option<ClusterState>,
+pub struct Kept {
+    pub state: Option<ClusterState>,
     progress: BTreeMap<HostName, Progress>,
     maintained: Vec<Maintained>,
     images: BTreeMap<HostName, Condition>,
 }
 
-async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
+/// Reads the stored state of all connected hosts.
+pub async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
     let answers = fleet.ask_all(limit, |_| Some(call::kept())).await;
     let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
@@ -58,7 +59,18 @@ async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
 /// Runs every probe once on every connected host, tries from this machine what clients use, and asks what hosts still lack
 /// of the file that was applied last.
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
-    let Kept { state, progress, maintained, images } = all_kept(fleet, limit).await;
+    let kept = all_kept(fleet, limit).await;
+    status_with_reports(cluster, fleet, kept, limit).await.0
+}
+
+/// The same for a state that was just read, with the probe reports of the reachable hosts.
+pub async fn status_with_reports(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    kept: Kept,
+    limit: Duration,
+) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
+    let Kept { state, progress, maintained, images } = kept;
     let of_images = |condition, note: Note| {
         let hosts: Vec<_> = images.iter().filter(|(_, is)| **is == condition).map(|(host, _)| host.as_str()).collect();
         (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
@@ -97,6 +109,7 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
         (answers, here) = probing.look(fleet, limit).await;
     }
     let holders = before.as_ref().map(|before| new_holders(before, &answers)).unwrap_or_default();
+    let reports = successes(answers.clone());
     let mut health = probing.health(fleet, answers, &here).owing(owed);
     if let Some(before) = before.filter(|_| health.state == State::Lost) {
         let probing = Probing { cluster: &before, moving: None };
@@ -107,7 +120,7 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
     health.remarks.extend(engines);
     health.remarks.extend(of_images(Condition::Verified, Note::new("status-engines-verified")));
     health.remarks.extend(remarks(&maintained));
-    health
+    (health, reports)
 }
 
 /// What hosts that the former file did not have say of virtual IPs: they may hold one already.

@@ -21,5 +21,5 @@ pub mod source;
 mod ssh_source;
 mod survey;
 mod templates;
-mod views;
+pub mod views;
 pub mod workspace;

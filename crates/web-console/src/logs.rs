@@ -1,4 +1,83 @@
-//! PLACEHOLDER
-pub fn routes() -> utoipa_axum::router::OpenApiRouter<std::sync::Arc<crate::workspace::Workspace>> {
-    Default::default()
+//! The journals of the cluster's units. Only the operator's console serves them.
+
+use std::sync::{Arc, OnceLock};
+
+use axum::extract::{Query, State};
+use axum::{Extension, Json};
+use messages::Texts;
+use ops::Failure;
+use ops::logs::{LogFilter, LogLine};
+use tokio::sync::Semaphore;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+use wire::Note;
+use wire::text::printable;
+
+use crate::api::{LogLineView, LogQuery, LogsView, Message, Named, Tone};
+use crate::error::ApiResult;
+use crate::language::Language;
+use crate::source::Unobserved;
+use crate::ssh_source::SshSource;
+use crate::views::{LATEST_TIME_MS, exclusively, page_size, selected};
+use crate::workspace::Workspace;
+
+/// Logs have their own connections, on which a large page cannot delay the status.
+struct Reader {
+    source: OnceLock<SshSource>,
+    turn: Arc<Semaphore>,
+}
+
+pub fn routes() -> OpenApiRouter<Arc<Workspace>> {
+    let reader = Arc::new(Reader { source: OnceLock::new(), turn: Arc::new(Semaphore::new(1)) });
+    OpenApiRouter::new().routes(routes!(read_logs)).layer(Extension(reader))
+}
+
+/// The latest journal entries of the cluster's units, merged from all reachable hosts.
+#[utoipa::path(get, path = "/api/logs", params(LogQuery), responses((status = OK, body = LogsView)))]
+async fn read_logs(
+    State(workspace): State<Arc<Workspace>>,
+    Extension(reader): Extension<Arc<Reader>>,
+    Language(texts): Language,
+    Query(query): Query<LogQuery>,
+) -> ApiResult<LogsView> {
+    let filter = LogFilter {
+        component: selected(query.component),
+        hosts: selected(query.host).map(model::HostName).into_iter().collect(),
+        since_ms: query.since_ms.map(|ms| ms.clamp(0, LATEST_TIME_MS)),
+        until_ms: None,
+        lines: Some(page_size(query.lines)),
+    };
+    let turn = Arc::clone(&reader.turn);
+    let read = async move { view(reader.source.get_or_init(|| SshSource::new(workspace)), filter, texts).await };
+    Ok(Json(exclusively(turn, read).await?))
+}
+
+async fn view(source: &SshSource, filter: LogFilter, texts: Texts) -> Result<LogsView, Failure> {
+    let hosts = source.connect().await.map_err(|why| match why {
+        Unobserved::NoFile(None) => Failure::failed(Note::new("console-no-file")),
+        Unobserved::NotDeployed => Failure::failed(Note::new("not-deployed")),
+        Unobserved::NoFile(Some(failure)) | Unobserved::NotConnected(failure) | Unobserved::Failed(failure) => failure,
+    })?;
+    let logs = hosts.logs(&filter).await?;
+    let sources = components::logs::sources(hosts.cluster());
+    Ok(LogsView {
+        truncated: logs.truncated || Some(logs.entries.len()) == filter.lines,
+        lines: logs.entries.into_iter().map(line).collect(),
+        components: sources.iter().map(|source| Named::component(&source.name, &texts)).collect(),
+        warnings: logs.unreachable.iter().map(|(host, why)| Message::of(why, &texts).on(host)).collect(),
+    })
+}
+
+fn line(LogLine { host, entry }: LogLine) -> LogLineView {
+    LogLineView {
+        at_ms: entry.at_ms,
+        host: host.0,
+        unit: printable(entry.unit.trim_end_matches(".service")).into_owned(),
+        tone: match entry.priority {
+            Some(0..=3) => Tone::Bad,
+            Some(4) => Tone::Warning,
+            _ => Tone::Info,
+        },
+        text: entry.message.lines().map(printable).collect::<Vec<_>>().join("\n"),
+    }
 }

@@ -1,30 +1,194 @@
-//! PLACEHOLDER
-use crate::source::*;
+//! The views' data on the operator's machine, read over SSH. It never prompts.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::{Duration, Instant};
+
 use futures_util::future::BoxFuture;
-use ops::Failure;
-pub struct SshSource;
+use history::read::{Filter, Timeline};
+use model::HostName;
+use ops::backup::Listing;
+use ops::history::Report;
+use ops::watch::{Hosts, Status, Unwatched, Watcher};
+use ops::{Answer, Event, Failure, Frontend, Preview, Question, SecretPrompt, Session};
+use secret::Secret;
+use tokio_util::sync::CancellationToken;
+use wire::Note;
+
+use crate::source::{Observation, Source, Unobserved};
+use crate::workspace::Workspace;
+
+const INTERVAL: Duration = Duration::from_secs(2);
+/// Connections that are unused for this long are closed.
+const UNUSED: Duration = Duration::from_secs(60);
+
+pub struct SshSource {
+    workspace: Arc<Workspace>,
+    watching: tokio::sync::Mutex<Option<Watching>>,
+    /// Of the latest observation, so that slow reads do not hold up the next one.
+    hosts: Arc<Mutex<Option<Hosts>>>,
+}
+
+struct Watching {
+    shared: Arc<tokio::sync::Mutex<InUse>>,
+    answers: Arc<Answers>,
+}
+
+struct InUse {
+    watcher: Watcher,
+    used: Instant,
+}
+
 impl SshSource {
-    pub fn new(_: std::sync::Arc<crate::workspace::Workspace>) -> Self {
-        Self
+    pub fn new(workspace: Arc<Workspace>) -> Self {
+        Self { workspace, watching: Default::default(), hosts: Arc::default() }
+    }
+
+    /// The hosts that are reachable now, without probing them.
+    pub async fn connect(&self) -> Result<Hosts, Unobserved> {
+        let mut current = self.current().await?;
+        Ok(current.watcher.hosts().await?)
+    }
+
+    /// The watcher for the present file, pinned keys and answers. A new one retries all hosts at once.
+    async fn current(&self) -> Result<tokio::sync::OwnedMutexGuard<InUse>, Unobserved> {
+        let mut watching = self.watching.lock().await;
+        if let Some(Watching { shared, answers }) = watching.as_ref() {
+            let mut current = Arc::clone(shared).lock_owned().await;
+            if !current.watcher.is_outdated() && !answers.have_changed() {
+                current.used = Instant::now();
+                return Ok(current);
+            }
+        }
+        *watching = None;
+        let workspace = &self.workspace;
+        let file =
+            workspace.load().map_err(|failure| Unobserved::NoFile(workspace.path.exists().then_some(failure)))?;
+        let answers = Arc::new(Answers { workspace: Arc::clone(workspace), given: Mutex::default() });
+        let session = Session::new(workspace.settings.clone(), answers.clone(), CancellationToken::new());
+        let shared =
+            Arc::new(tokio::sync::Mutex::new(InUse { watcher: Watcher::new(session, file), used: Instant::now() }));
+        tokio::spawn(close_unused(Arc::downgrade(&shared), Arc::downgrade(&self.hosts)));
+        *watching = Some(Watching { shared: Arc::clone(&shared), answers });
+        Ok(shared.lock_owned().await)
+    }
+
+    async fn status(&self) -> Result<Status, Unobserved> {
+        let mut current = self.current().await?;
+        Ok(current.watcher.status().await?)
+    }
+
+    fn observed_hosts(&self) -> Result<Hosts, Failure> {
+        let hosts = self.hosts.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        hosts.ok_or_else(|| Failure::failed(Note::new("console-not-observed")))
     }
 }
+
+/// Ends with the watcher.
+async fn close_unused(shared: Weak<tokio::sync::Mutex<InUse>>, hosts: Weak<Mutex<Option<Hosts>>>) {
+    loop {
+        tokio::time::sleep(UNUSED / 4).await;
+        let (Some(shared), Some(hosts)) = (shared.upgrade(), hosts.upgrade()) else { return };
+        if let Ok(mut current) = shared.try_lock()
+            && current.used.elapsed() >= UNUSED
+        {
+            current.watcher.disconnect();
+            *hosts.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        }
+    }
+}
+
+impl From<Unwatched> for Unobserved {
+    fn from(why: Unwatched) -> Self {
+        match why {
+            Unwatched::NotConnected(failure) => Self::NotConnected(failure),
+            Unwatched::NotDeployed => Self::NotDeployed,
+            Unwatched::Failed(failure) => Self::Failed(failure),
+        }
+    }
+}
+
 impl Source for SshSource {
-    fn interval(&self) -> std::time::Duration {
-        std::time::Duration::from_secs(2)
+    fn interval(&self) -> Duration {
+        INTERVAL
     }
+
     fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>> {
-        Box::pin(std::future::pending())
+        Box::pin(async {
+            let status = self.status().await;
+            let hosts = status.as_ref().ok().map(|status| status.hosts.clone());
+            *self.hosts.lock().unwrap_or_else(PoisonError::into_inner) = hosts;
+            let Status { hosts, health, reports, at_ms } = status?;
+            Ok(Observation { cluster: Arc::new(hosts.cluster().clone()), health, reports, at_ms })
+        })
     }
-    fn metrics(&self) -> BoxFuture<'_, Result<std::collections::BTreeMap<model::HostName, String>, Failure>> {
-        Box::pin(std::future::pending())
+
+    fn metrics(&self) -> BoxFuture<'_, Result<BTreeMap<HostName, String>, Failure>> {
+        Box::pin(async {
+            let hosts = self.observed_hosts()?;
+            Ok(hosts.metrics().await)
+        })
     }
-    fn history(
-        &self,
-        _: history::read::Filter,
-    ) -> BoxFuture<'_, Result<ops::history::Report<history::read::Timeline>, Failure>> {
-        Box::pin(std::future::pending())
+
+    fn history(&self, filter: Filter) -> BoxFuture<'_, Result<Report<Timeline>, Failure>> {
+        Box::pin(async move {
+            let hosts = self.observed_hosts()?;
+            hosts.history(&filter).await
+        })
     }
-    fn backups(&self) -> BoxFuture<'_, Result<Option<ops::backup::Listing>, Failure>> {
-        Box::pin(std::future::pending())
+
+    fn backups(&self) -> BoxFuture<'_, Result<Option<Listing>, Failure>> {
+        Box::pin(async {
+            let hosts = self.observed_hosts()?;
+            hosts.backups().await.map(Some)
+        })
+    }
+}
+
+/// A front end that has only the operator's earlier answers.
+struct Answers {
+    workspace: Arc<Workspace>,
+    given: Mutex<BTreeMap<Prompt, Option<Secret>>>,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Prompt {
+    Question(String),
+    Passphrase(PathBuf),
+}
+
+impl Answers {
+    fn current(&self, prompt: &Prompt) -> Option<Secret> {
+        self.workspace.answer(match prompt {
+            Prompt::Question(question) => SecretPrompt::Question(question),
+            Prompt::Passphrase(key) => SecretPrompt::Passphrase { key, retry: false },
+        })
+    }
+
+    fn have_changed(&self) -> bool {
+        let given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
+        given.iter().any(|(prompt, answer)| {
+            self.current(prompt).as_ref().map(Secret::expose) != answer.as_ref().map(Secret::expose)
+        })
+    }
+}
+
+impl Frontend for Answers {
+    fn event(&self, _: Event<'_>) {}
+
+    fn confirm<'a>(&'a self, _: &'a Preview, _: &'a Question) -> Answer<'a> {
+        Box::pin(async { false })
+    }
+
+    fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret> {
+        let prompt = match prompt {
+            SecretPrompt::Question(question) => Prompt::Question(question.to_owned()),
+            SecretPrompt::Passphrase { key, retry: false } => Prompt::Passphrase(key.to_owned()),
+            SecretPrompt::Passphrase { retry: true, .. } => return Err(std::io::ErrorKind::NotFound.into()),
+        };
+        let answer = self.current(&prompt);
+        self.given.lock().unwrap_or_else(PoisonError::into_inner).insert(prompt, answer.clone());
+        answer.ok_or_else(|| std::io::Error::other("not entered yet"))
     }
 }

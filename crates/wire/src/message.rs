@@ -1,6 +1,6 @@
 //! What the operator's program asks of a helper, and what it answers.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use serde::{Deserialize, Serialize};
 
@@ -152,6 +152,8 @@ pub enum Request {
     Drain,
     /// Read the history that this host stores, or add to it.
     History(HistoryRequest),
+    /// The Prometheus metrics of this host's agent, whose port the operator's machine may not reach.
+    AgentMetrics(SocketAddr),
     /// Answers at once: keeps the connection known to be alive.
     Ping,
 }
@@ -233,6 +235,8 @@ pub enum Reply {
     /// `None`: there is no such table.
     Rows(Option<crate::database::external::Rows>),
     History(HistoryReply),
+    /// `None` if the agent did not answer.
+    AgentMetrics(Option<String>),
     Pong,
     /// The request was not carried out.
     Refused(Note),

@@ -40,10 +40,10 @@ pub struct Outage {
 }
 
 /// The kind of the entry that begins a condition, with its host and component.
-type Condition<'a> = (Kind, Option<&'a str>, Option<&'a str>);
+pub(super) type Condition<'a> = (Kind, Option<&'a str>, Option<&'a str>);
 
 /// The condition that an entry begins (`true`) or ends.
-fn condition(entry: &Entry) -> Option<(Condition<'_>, bool)> {
+pub(super) fn condition(entry: &Entry) -> Option<(Condition<'_>, bool)> {
     let (kind, begins) = match entry.kind {
         Kind::HostUnreachable | Kind::AgentUnresponsive => (Kind::HostUnreachable, true),
         Kind::HostReachable | Kind::HostRemoved => (Kind::HostUnreachable, false),

@@ -9,6 +9,7 @@ mod incidents;
 #[cfg(test)]
 mod tests;
 mod timeline;
+mod unresolved;
 
 use std::collections::BTreeMap;
 
@@ -17,6 +18,7 @@ pub use entry::{Entry, Filter, Kind, duration_text};
 pub use follow::Follower;
 pub use incidents::{Incident, Outage};
 pub use timeline::{Timeline, timeline};
+pub use unresolved::{Failed, unresolved};
 use wire::history::{Line, Record};
 
 /// The union of the hosts' records.

@@ -9,7 +9,7 @@ use runner::{Fleet, keyring};
 use secret::Secret;
 use serde::Serialize;
 use wire::Note;
-use wire::backup::{BackupReply, BackupRequest, BinlogSpan, ListedBackup, ListedSnapshot};
+use wire::backup::{BackupReply, BackupRequest, BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot};
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::{Failure, Kind};
@@ -19,7 +19,7 @@ use crate::preview::Level;
 use crate::session::Session;
 
 /// The content of the backup target, oldest first.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Listing {
     pub backups: Vec<ListedBackup>,
@@ -27,6 +27,9 @@ pub struct Listing {
     pub binlogs: Vec<BinlogSpan>,
     pub snapshots: Vec<ListedSnapshot>,
     pub kubernetes_snapshots: Vec<ListedSnapshot>,
+    /// Backups of the shared storage. Other hosts may list them, so only [`crate::watch::Hosts::backups`] adds them.
+    #[serde(skip)]
+    pub files: Vec<ListedFiles>,
 }
 
 pub(crate) struct Client<'a> {
@@ -103,7 +106,7 @@ impl<'a> Client<'a> {
             return Err(unexpected_reply(&host));
         };
         self.warn_of_shared_disk(own_disk, &host);
-        Ok(Listing { backups, binlogs, snapshots, kubernetes_snapshots: of_kubernetes })
+        Ok(Listing { backups, binlogs, snapshots, kubernetes_snapshots: of_kubernetes, files: vec![] })
     }
 
     /// Backups on the disk of the data would be lost with it.

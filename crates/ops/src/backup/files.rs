@@ -80,7 +80,10 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     }
 }
 
-async fn request_listing(client: &mut Client<'_>, request: BackupRequest) -> Result<Vec<ListedFiles>, Failure> {
+pub(crate) async fn request_listing(
+    client: &mut Client<'_>,
+    request: BackupRequest,
+) -> Result<Vec<ListedFiles>, Failure> {
     let answer = client.request(For::Files, request).await;
     let (host, reply) = answer.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
     let BackupReply::Files { backups, own_disk } = reply else { return Err(unexpected_reply(&host)) };

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 pub use history::read::{Availability, Entry, Filter, Incident, Kind, Timeline, duration_text};
 use history::read::{Follower, timeline};
 use model::HostName;
+use runner::Fleet;
 use serde::Serialize;
 use wire::Note;
 use wire::history::{DAY_MS, day_of};
@@ -46,7 +47,18 @@ pub struct Period {
 }
 
 pub async fn read(session: &Session, file: &ClusterFile, filter: &Filter) -> Result<Report<Timeline>, Failure> {
-    let mut reader = Reader::connect(session, file).await?;
+    let (applied, fleet) = crate::status::connect_quietly(session, file).await?;
+    read_connected(session, applied, fleet, filter).await
+}
+
+/// The same over connections that exist already.
+pub(crate) async fn read_connected(
+    session: &Session,
+    applied: ClusterFile,
+    fleet: Fleet,
+    filter: &Filter,
+) -> Result<Report<Timeline>, Failure> {
+    let mut reader = Reader::new(applied, fleet);
     let timeline = select(session, &mut reader, filter).await?;
     Ok(reader.report(timeline))
 }

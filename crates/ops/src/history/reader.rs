@@ -40,7 +40,11 @@ pub(super) struct Reader {
 impl Reader {
     pub async fn connect(session: &Session, file: &ClusterFile) -> Result<Self, Failure> {
         let (applied, fleet) = crate::status::connect_quietly(session, file).await?;
-        Ok(Self { applied, fleet, indexes: BTreeMap::new(), loaded: BTreeMap::new(), now_ms: 0 })
+        Ok(Self::new(applied, fleet))
+    }
+
+    pub fn new(applied: ClusterFile, fleet: Fleet) -> Self {
+        Self { applied, fleet, indexes: BTreeMap::new(), loaded: BTreeMap::new(), now_ms: 0 }
     }
 
     /// Keeps the current connections if it fails.

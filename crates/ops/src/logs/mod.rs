@@ -61,7 +61,11 @@ pub struct Logs {
 /// Returns the newest entries that match. Fails if no selected host could be read.
 pub async fn read(session: &Session, file: &ClusterFile, filter: &LogFilter) -> Result<Logs, Failure> {
     let (_, fleet, units) = connect(session, file, filter).await?;
-    let (logs, _) = newest(&fleet, &units, filter).await;
+    read_units(&fleet, &units, filter).await
+}
+
+pub(crate) async fn read_units(fleet: &Fleet, units: &Units, filter: &LogFilter) -> Result<Logs, Failure> {
+    let (logs, _) = newest(fleet, units, filter).await;
     if logs.entries.is_empty() && logs.unreachable.len() == units.len() {
         let note = Note::new("logs-no-host");
         return Err(logs.unreachable.iter().fold(note, |note, (host, why)| note.caused_by(host.as_str(), why)).into());
@@ -78,6 +82,11 @@ async fn connect(
     check_limits(filter.since_ms, filter.until_ms, filter.lines)?;
     // The names are checked afterwards: the applied file may have a host or a service that this one lacks.
     let (applied, fleet) = session.find_applied(file, Required::AnyHost, LIMITS, false).await?;
+    let units = select_units(&applied, filter)?;
+    Ok((applied, fleet, units))
+}
+
+pub(crate) fn select_units(applied: &ClusterFile, filter: &LogFilter) -> Result<Units, Failure> {
     applied.require_hosts(&filter.hosts)?;
     let sources = components::logs::sources(&applied.cluster);
     let mut units = components::logs::select(&sources, filter.component.as_deref()).map_err(Failure::input)?;
@@ -86,7 +95,7 @@ async fn connect(
     if units.is_empty() {
         return Err(Failure::input(Note::new("logs-not-on-hosts").with("hosts", running_on)));
     }
-    Ok((applied, fleet, units))
+    Ok(units)
 }
 
 pub(crate) fn check_limits(since_ms: Option<i64>, until_ms: Option<i64>, lines: Option<usize>) -> Result<(), Failure> {

@@ -46,11 +46,9 @@ fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Valu
     })
 }
 
-/// The alert's entry in the manual. All services share their entries, so the `_NAME_` part is omitted.
+/// The alert's entry in the manual.
 fn runbook(alert: &str) -> String {
-    let mut parts = alert.split('_');
-    let (first, last) = (parts.next().unwrap_or_default(), parts.next_back().unwrap_or_default());
-    format!("docs/runbook.md#{first}{last}").to_lowercase()
+    format!("docs/runbook.md#{}", report::runbook::anchor(alert))
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use anstyle::Style;
 use messages::Texts;
 use model::Cluster;
 use ops::history::{Entry, Incident, Kind, Report, Timeline, duration_text};
+use report::timeline::{self, Emphasis};
 use serde::Serialize;
 use wire::Note;
 use wire::history::DAY_MS;
@@ -84,9 +85,7 @@ impl<'a> Printer<'a> {
         };
         let title = [("number", number(incident.id)), ("time", format_time(incident.started_ms)), ("state", state)];
         let _ = writeln!(text, "\n{BOLD}{}{BOLD:#}", texts.get("incident-title", &title));
-        let cause = &incident.cause;
-        let host = cause.host.as_ref().filter(|_| !cause.note.args.contains_key("host"));
-        let cause = host.map(|host| format!("{}: ", printable(host))).unwrap_or_default() + &self.message(cause);
+        let cause = timeline::cause(incident, texts);
         let mut details = vec![texts.get("incident-cause", &[("cause", cause)])];
         details
             .extend(incident.during.as_ref().map(|it| texts.get("incident-during", &[("action", self.message(it))])));
@@ -101,24 +100,12 @@ impl<'a> Printer<'a> {
     }
 
     fn message(&mut self, entry: &Entry) -> String {
-        let mut message = self.messages.get(&entry.note).cloned().unwrap_or_else(|| {
-            let whole = self.texts.note(&entry.note);
-            // The advice that follows a probe's finding is of no use later.
-            let has_advice = ["history-member-failed-because", "history-failover", "history-alert-finding"]
-                .contains(&entry.note.code.as_str());
-            let end = [". ", "。", "\n"].iter().filter_map(|mark| whole.find(mark)).min().filter(|_| has_advice);
-            let message = printable(&whole[..end.unwrap_or(whole.len())]).into_owned();
+        let message = self.messages.get(&entry.note).cloned().unwrap_or_else(|| {
+            let message = timeline::event(&entry.note, self.texts);
             self.messages.insert(entry.note.clone(), message.clone());
             message
         });
-        match (entry.kind, entry.duration_ms.map(duration_text)) {
-            (Kind::Failover, Some(duration)) => {
-                message += &self.texts.get("history-downtime", &[("duration", duration)])
-            }
-            (_, Some(duration)) => message.extend([" (", &duration, ")"]),
-            (_, None) => {}
-        }
-        message
+        timeline::with_duration(message, entry, self.texts)
     }
 
     fn with_message<'e>(&mut self, entry: &'e Entry) -> JsonEntry<'e> {
@@ -152,11 +139,11 @@ fn number(id: i64) -> String {
 }
 
 fn style(kind: Kind) -> Style {
-    match kind {
-        Kind::OutageStarted | Kind::HostUnreachable => BAD,
-        Kind::MemberFailed | Kind::AgentUnresponsive | Kind::Fault | Kind::NotRecorded => WARN,
-        Kind::OutageEnded | Kind::HostReachable | Kind::MemberRecovered | Kind::HealingEnded => GOOD,
-        Kind::ActionStarted | Kind::ActionEnded | Kind::Exec | Kind::Failover => BOLD,
-        _ => Style::new(),
+    match timeline::emphasis(kind) {
+        Emphasis::Bad => BAD,
+        Emphasis::Warning => WARN,
+        Emphasis::Good => GOOD,
+        Emphasis::Notable => BOLD,
+        Emphasis::Plain => Style::new(),
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use messages::Texts;
 use model::HostName;
 use planner::health::{ComponentHealth, Health, State};
+use report::status::{condition, distinct, is_unknown, maintenance, possibly_lost};
 use wire::{Note, code};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
@@ -27,8 +28,7 @@ fn word(state: State, texts: &Texts) -> String {
 
 /// The same, but where no host could be asked nothing is known to be down.
 fn known(state: State, health: &Health, texts: &Texts) -> String {
-    let unasked = state == State::Lost && health.hosts.iter().all(|host| !host.reached);
-    if unasked { texts.plain("state-unknown") } else { word(state, texts) }
+    if state == State::Lost && is_unknown(health) { texts.plain("state-unknown") } else { word(state, texts) }
 }
 
 /// Prints a table whose rows are coloured by their state; the first row is the heading.
@@ -80,23 +80,7 @@ fn capabilities(health: &Health, texts: &Texts) {
 
 /// What hosts have to say, once for all that say the same but for their own name and address.
 fn once(notes: &[(HostName, Note)], health: &Health, texts: &Texts) -> String {
-    let mut said: Vec<(String, String, Vec<&str>)> = Vec::new();
-    for (host, note) in notes {
-        let words = texts.note(note);
-        let address = health.hosts.iter().find(|h| h.host == *host).map_or("", |h| h.address.as_str());
-        let mut same = words.replace(host.as_str(), "\0");
-        if !address.is_empty() {
-            same = same.replace(address, "\0");
-        }
-        match said.iter_mut().find(|(s, ..)| *s == same) {
-            Some((_, _, others)) => others.push(host.as_str()),
-            None => said.push((same, format!("{host}: {words}"), vec![])),
-        }
-    }
-    let shown = said.into_iter().map(|(_, words, others)| match others.as_slice() {
-        [] => words,
-        others => texts.get("status-also-on", &[("what", words), ("others", others.join(", "))]),
-    });
+    let shown = distinct(notes, health, texts).into_iter().map(|(host, _, words)| format!("{host}: {words}"));
     shown.collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
 }
 
@@ -147,15 +131,6 @@ fn platform(health: &Health, texts: &Texts) {
         super::lines(note);
     }
     println!();
-}
-
-fn condition(component: &ComponentHealth) -> State {
-    match component.healthy {
-        0 if component.total > 0 => State::Lost,
-        // An unreachable host is reported once, not once for each of its components.
-        healthy if healthy + component.unreachable == component.total && component.notes.is_empty() => State::Healthy,
-        _ => State::Degraded,
-    }
 }
 
 /// At the end of a run: the capabilities, and of the services those that are not well, with the reason. Of those in
@@ -217,31 +192,11 @@ pub fn show(health: &Health, texts: &Texts) {
     remarks(health, texts);
 }
 
-/// The unreachable host for which `node replace --lost` is suggested.
-fn possibly_lost(health: &Health) -> Option<&HostName> {
-    // Where a capability is down, what brings it back comes first, and is said with it. One that somebody works on comes back.
-    let rests =
-        health.remarks.iter().any(|note| [code::HOST_MAINTENANCE, code::HOST_DRAINED].contains(&note.code.as_str()));
-    let removed =
-        health.owed.iter().any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_NOT_ENDED].contains(&note.code.as_str()));
-    let gone = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(answers))?;
-    (health.state != State::Lost && !rests && !removed).then_some(&gone.host)
-}
-
-/// Whether a host that was not reached is there all the same: it is stalled, or the port, the key or the account is wrong.
-fn answers(why: &wire::Note) -> bool {
-    [code::HOST_REFUSES, code::SSH_CONNECTION_REFUSED, code::SSH_HANDSHAKE, code::HOST_SILENT, code::HOST_ERROR]
-        .contains(&why.code.as_str())
-        || (why.code == code::SSH_TIMEOUT && why.args.get("phase").is_some_and(|phase| phase != "connect"))
-        || why.inner("error").is_some_and(|inner| answers(&inner))
-}
-
 /// The hosts with what each leads.
 pub fn hosts(health: &Health, texts: &Texts) {
     let heading = ["column-node", "column-address", "column-roles", "column-state", "column-leads"];
     let mut rows = vec![(None, heading.map(|c| texts.plain(c)).to_vec())];
-    let maintained =
-        health.remarks.iter().filter(|n| [code::HOST_MAINTENANCE, code::HOST_DRAINED].contains(&n.code.as_str()));
+    let maintained = maintenance(health);
     for h in &health.hosts {
         let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
         let state = match maintained.clone().find(|n| h.merely_rests() && n.args.get("host") == Some(&h.host.0)) {

@@ -1,15 +1,49 @@
-//! PLACEHOLDER
+//! The read-only views, which both consoles serve from a [`Source`](crate::source::Source).
+
+mod alerts;
+mod backups;
+mod certificates;
+mod database;
+mod down_since;
+mod handlers;
+mod moment;
+mod monitor;
+mod observer;
+mod status;
+mod timeline;
+
 use std::sync::Arc;
-pub struct Monitor;
-impl Monitor {
-    pub fn start(_: Arc<dyn crate::source::Source>, _served_by: String) -> Arc<Self> {
-        Arc::new(Self)
-    }
-    /// The cluster of the latest observation.
-    pub fn cluster(&self) -> Option<Arc<model::Cluster>> {
-        None
-    }
+
+use ops::Failure;
+use tokio::sync::Semaphore;
+
+pub use self::handlers::routes;
+pub use self::monitor::Monitor;
+
+/// The end of the year 9999. Later times cannot be formatted.
+pub(crate) const LATEST_TIME_MS: i64 = 253_402_300_799_000;
+const DEFAULT_PAGE: usize = 200;
+const MAX_PAGE: usize = 2000;
+
+pub(crate) fn page_size(requested: Option<usize>) -> usize {
+    requested.unwrap_or(DEFAULT_PAGE).clamp(1, MAX_PAGE)
 }
-pub fn routes() -> utoipa_axum::router::OpenApiRouter<Arc<Monitor>> {
-    Default::default()
+
+/// An empty value in a query selects everything.
+pub(crate) fn selected(value: Option<String>) -> Option<String> {
+    value.filter(|value| !value.is_empty())
+}
+
+/// Waits for a turn, and then runs `read` to its end even if the client leaves. Abandoned requests can therefore neither
+/// pile up reads on the hosts nor interrupt a message on a shared connection.
+pub(crate) async fn exclusively<T: Send + 'static>(
+    turns: Arc<Semaphore>,
+    read: impl Future<Output = Result<T, Failure>> + Send + 'static,
+) -> Result<T, Failure> {
+    let turn = turns.acquire_owned().await;
+    let task = tokio::spawn(async move {
+        let _turn = turn;
+        read.await
+    });
+    task.await.map_err(|error| Failure::failed(error.to_string()))?
 }

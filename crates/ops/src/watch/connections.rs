@@ -1,0 +1,189 @@
+//! Keeps a connection to each host. A host that is down is retried in the background, so that it delays no other.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use model::{Cluster, HostName};
+use runner::Fleet;
+use runner::fleet::Connected;
+use ssh::{OnUnknownKey, Target, Trust};
+use tokio::task::JoinSet;
+use wire::{Note, code};
+
+use super::Unwatched;
+use crate::cluster_file::{ClusterFile, comma_separated};
+use crate::failure::{Failure, Reason};
+use crate::session::Session;
+use crate::status::LIMITS;
+
+const RETRY: Duration = Duration::from_secs(2);
+/// After consecutive refusals. Tools such as fail2ban ban an address at five failed logins in ten minutes.
+const REFUSED_RETRY_S: [u64; 3] = [10, 60, 300];
+
+#[derive(Default)]
+pub(super) struct Connections {
+    pub fleet: Fleet,
+    attempts: BTreeMap<HostName, Attempt>,
+    /// Each task connects to several hosts, which can then share their bastion.
+    pending: JoinSet<(Vec<HostName>, Connected)>,
+    /// The hosts that were not contacted, because they have no pinned key.
+    unconfirmed: Vec<HostName>,
+}
+
+struct Attempt {
+    address: IpAddr,
+    due: Instant,
+    is_pending: bool,
+    /// Consecutive refusals of the login or of the host's key.
+    refusals: usize,
+    has_unknown_key: bool,
+}
+
+impl Connections {
+    /// Starts the connections that are due, and waits only if nothing is known about a host. A host without a pinned
+    /// key is contacted only if `file` was applied: the addresses in a draft may belong to anyone.
+    pub async fn maintain(&mut self, session: &Session, file: &ClusterFile, is_applied: bool) -> Result<(), Unwatched> {
+        while let Some(joined) = self.pending.try_join_next() {
+            self.adopt(joined.ok());
+        }
+        let now = Instant::now();
+        let is_due = |host: &&model::Host| {
+            !self.fleet.links.contains_key(&host.name)
+                && self.attempts.get(&host.name).is_none_or(|attempt| !attempt.is_pending && attempt.due <= now)
+        };
+        let due: Vec<_> = file.cluster.hosts.iter().filter(is_due).map(|host| host.name.clone()).collect();
+        if !due.is_empty() {
+            self.start(session, file, &due, is_applied).await?;
+        }
+        while self.awaits_first_answer()
+            && let Some(joined) = self.pending.join_next().await
+        {
+            self.adopt(joined.ok());
+        }
+        Ok(())
+    }
+
+    async fn start(
+        &mut self,
+        session: &Session,
+        file: &ClusterFile,
+        due: &[HostName],
+        is_applied: bool,
+    ) -> Result<(), Unwatched> {
+        let path = file.directory.join("known_hosts");
+        if !path.exists() {
+            return Err(Unwatched::NotConnected(unconfirmed(due)));
+        }
+        let trust = Trust::open(path, OnUnknownKey::Refuse).map_err(runner::Error::from);
+        let trust = Arc::new(trust.map_err(|error| Unwatched::Failed(error.into()))?);
+        let targets = match file.targets.get() {
+            Some(targets) => targets,
+            None => {
+                let targets = crate::secrets::ssh_targets(session, &file.cluster).await;
+                let targets = targets.map_err(Unwatched::NotConnected)?;
+                file.targets.get_or_init(|| targets)
+            }
+        };
+        let program = session.program(&file.directory).map_err(Unwatched::Failed)?;
+        let is_pinned = |target: &Target| {
+            trust.has_key_for(target) && target.bastion.as_deref().is_none_or(|bastion| trust.has_key_for(bastion))
+        };
+        let name = |target: &Target| HostName(target.host.clone());
+        let (pinned, mut unpinned): (Vec<_>, Vec<_>) =
+            targets.iter().filter(|target| due.contains(&name(target))).cloned().partition(is_pinned);
+        if !is_applied {
+            self.unconfirmed = unpinned.drain(..).map(|target| name(&target)).collect();
+            let absent = |host: &HostName| (host.clone(), Note::new("watch-keys-unconfirmed").with("hosts", host));
+            self.fleet.absent.extend(self.unconfirmed.iter().map(absent));
+        }
+        // Separately, because one unknown key discards the other connections of its batch.
+        for batch in [pinned, unpinned].into_iter().filter(|batch| !batch.is_empty()) {
+            for target in &batch {
+                let (address, due) = (target.address, Instant::now());
+                let first = Attempt { address, due, is_pending: true, refusals: 0, has_unknown_key: false };
+                self.attempts.entry(name(target)).or_insert(first).is_pending = true;
+                if self.fleet.absent.get(&name(target)).is_some_and(|why| why.code == code::HOST_LOST) {
+                    self.fleet.absent.remove(&name(target));
+                }
+            }
+            let (hosts, trust, program) = (batch.iter().map(name).collect(), Arc::clone(&trust), program.clone());
+            self.pending.spawn(async move { (hosts, runner::fleet::connect(batch, trust, LIMITS, &program).await) });
+        }
+        Ok(())
+    }
+
+    fn awaits_first_answer(&self) -> bool {
+        self.attempts.iter().any(|(host, attempt)| attempt.is_pending && !self.fleet.absent.contains_key(host))
+    }
+
+    fn adopt(&mut self, outcome: Option<(Vec<HostName>, Connected)>) {
+        let Some((hosts, connected)) = outcome else { return self.cancel_pending() };
+        let (mut fleet, has_unknown_key) = match connected {
+            Connected::Fleet(fleet) | Connected::Refused(fleet, _) => (fleet, false),
+            Connected::UnknownKeys(_) => (Fleet::default(), true),
+        };
+        for host in hosts {
+            let Some(attempt) = self.attempts.get_mut(&host) else { continue };
+            let (link, why) = (fleet.links.remove(&host), fleet.absent.remove(&host));
+            let is_unreachable = why.as_ref().is_some_and(|why| why.code == code::HOST_UNREACHABLE);
+            attempt.refusals = if link.is_some() || is_unreachable { 0 } else { attempt.refusals + 1 };
+            attempt.due = Instant::now() + retry_delay(attempt.refusals);
+            (attempt.is_pending, attempt.has_unknown_key) = (false, has_unknown_key);
+            if let Some(link) = link {
+                self.fleet.absent.remove(&host);
+                self.fleet.links.insert(host, link);
+            } else {
+                let why = why.unwrap_or_else(|| Note::new("watch-keys-unconfirmed").with("hosts", &host));
+                self.fleet.absent.insert(host, why);
+            }
+        }
+    }
+
+    fn cancel_pending(&mut self) {
+        self.pending = JoinSet::new();
+        self.attempts.values_mut().for_each(|attempt| attempt.is_pending = false);
+    }
+
+    /// Whether a connection has ended, and its host has not been tried since.
+    pub fn has_broken(&self) -> bool {
+        self.fleet.absent.values().any(|why| why.code == code::HOST_LOST)
+    }
+
+    /// Forgets the hosts that a new revision lacks, or has at another address.
+    pub fn revise(&mut self, cluster: &Cluster) {
+        self.cancel_pending();
+        self.unconfirmed.clear();
+        self.attempts.retain(|name, attempt| cluster.host(name).is_some_and(|host| host.address == attempt.address));
+        self.fleet.links.retain(|host, _| self.attempts.contains_key(host));
+        self.fleet.absent.retain(|host, _| self.attempts.contains_key(host));
+    }
+
+    pub fn close(&mut self) {
+        self.cancel_pending();
+        self.attempts.retain(|_, attempt| attempt.refusals > 0);
+        self.fleet.links.clear();
+        self.fleet.absent.retain(|host, _| self.attempts.contains_key(host));
+    }
+
+    /// What the operator must resolve before the cluster can be observed, as `status` would demand.
+    pub fn obstacle(&self, has_state: bool) -> Option<Failure> {
+        let unknown = self.attempts.iter().filter(|(_, attempt)| attempt.has_unknown_key).map(|(host, _)| host);
+        let hosts: Vec<_> = unknown.chain(self.unconfirmed.iter().filter(|_| !has_state)).cloned().collect();
+        if !hosts.is_empty() {
+            return Some(unconfirmed(&hosts));
+        }
+        let refusing = self.fleet.absent.iter().filter(|(_, why)| why.code == code::HOST_REFUSES);
+        let refusing: Vec<_> = refusing.map(|(host, why)| (host.to_string(), why.clone())).collect();
+        (self.fleet.links.is_empty() && !refusing.is_empty()).then(|| Failure::failed(Reason::Hosts(refusing)))
+    }
+}
+
+fn retry_delay(refusals: usize) -> Duration {
+    REFUSED_RETRY_S.iter().take(refusals).next_back().map_or(RETRY, |seconds| Duration::from_secs(*seconds))
+}
+
+fn unconfirmed(hosts: &[HostName]) -> Failure {
+    Failure::failed(Note::new("watch-keys-unconfirmed").with("hosts", comma_separated(hosts)))
+}

@@ -1,0 +1,66 @@
+//! Reads over a watcher's connections, so that no read causes a login.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use model::{Cluster, HostName};
+use runner::{Fleet, call};
+use wire::AGENT_PORT;
+use wire::backup::BackupRequest;
+
+use crate::backup::{self, Client, Listing};
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::history::{Filter, Report, Timeline};
+use crate::logs::{self, LogFilter, Logs};
+use crate::session::Session;
+
+const METRICS_LIMIT: Duration = Duration::from_secs(3);
+
+/// The hosts that were reachable at one moment. It keeps their connections open.
+#[derive(Clone)]
+pub struct Hosts {
+    pub(super) session: Session,
+    pub(super) applied: ClusterFile,
+    pub(super) fleet: Fleet,
+}
+
+impl Hosts {
+    /// As it was applied last.
+    pub fn cluster(&self) -> &Cluster {
+        &self.applied.cluster
+    }
+
+    /// The Prometheus metrics of the agents that answer.
+    pub async fn metrics(&self) -> BTreeMap<HostName, String> {
+        let cluster = self.cluster();
+        let request =
+            |name: &HostName| Some(call::agent_metrics(SocketAddr::new(cluster.host(name)?.address, AGENT_PORT)));
+        let replies = runner::fleet::ask(&self.fleet.links, METRICS_LIMIT, request).await;
+        replies.into_iter().filter_map(|(host, reply)| Some((host, reply.ok()??))).collect()
+    }
+
+    pub async fn history(self, filter: &Filter) -> Result<Report<Timeline>, Failure> {
+        crate::history::read_connected(&self.session, self.applied, self.fleet, filter).await
+    }
+
+    pub async fn logs(&self, filter: &LogFilter) -> Result<Logs, Failure> {
+        logs::check_limits(filter.since_ms, filter.until_ms, filter.lines)?;
+        let units = logs::select_units(&self.applied, filter)?;
+        logs::read_units(&self.fleet, &units, filter).await
+    }
+
+    /// Every kind of backup that the cluster is configured to take.
+    pub async fn backups(self) -> Result<Listing, Failure> {
+        let (cluster, mut listing) = (&self.applied.cluster, Listing::default());
+        let mut client = Client { session: &self.session, file: &self.applied, fleet: self.fleet };
+        if !components::backup_keepers(cluster).is_empty() {
+            listing = client.list().await?;
+        }
+        if !cluster.files_makers().is_empty() {
+            listing.files = backup::files::request_listing(&mut client, BackupRequest::ListFiles).await?;
+        }
+        Ok(listing)
+    }
+}

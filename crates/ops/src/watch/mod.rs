@@ -1,0 +1,202 @@
+//! Observes a cluster continuously, over connections that stay open.
+//!
+//! Like `status`, it takes no run lock and records nothing. It never asks to confirm a host key.
+
+mod connections;
+mod hosts;
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use components::inspection::Check;
+use model::HostName;
+use planner::health::Health;
+use runner::call;
+use runner::observe::now_ms;
+use runner::status::{Kept, all_kept, status_with_reports};
+use tokio::task::JoinSet;
+use wire::{ClusterState, Note, ProbeReport};
+
+use self::connections::Connections;
+pub use self::hosts::Hosts;
+use crate::cluster_file::ClusterFile;
+use crate::connect::{difference, with_logins_of};
+use crate::failure::Failure;
+use crate::session::Session;
+use crate::status::PROBES;
+
+const PLATFORM_INTERVAL: Duration = Duration::from_secs(30);
+/// So that the end of a platform's outage is seen soon.
+const FAILING_PLATFORM_INTERVAL: Duration = Duration::from_secs(10);
+/// The first status waits this long for the platform's checks, and later ones do not wait.
+const FIRST_PLATFORM_WAIT: Duration = Duration::from_secs(2);
+const CLOCK_LIMIT: Duration = Duration::from_secs(1);
+/// A smaller difference between the clocks cannot be told from the delay of the reply.
+const CLOCK_PRECISION_MS: u64 = 1500;
+
+/// Why a cluster cannot be observed.
+#[derive(Debug)]
+pub enum Unwatched {
+    /// The operator must confirm host keys or supply credentials.
+    NotConnected(Failure),
+    NotDeployed,
+    Failed(Failure),
+}
+
+pub struct Status {
+    pub hosts: Hosts,
+    pub health: Health,
+    /// Of the reachable hosts.
+    pub reports: BTreeMap<HostName, Vec<ProbeReport>>,
+    /// Cluster time.
+    pub at_ms: i64,
+}
+
+/// Follows the revision that was applied last. It reads the operator's file and the pinned keys once: replace it when
+/// it [is outdated](Self::is_outdated).
+pub struct Watcher {
+    session: Session,
+    file: ClusterFile,
+    known_hosts: Option<Vec<u8>>,
+    /// As the hosts have stored it.
+    applied: Option<Applied>,
+    connections: Connections,
+    platform: Platform,
+    clock_offset_ms: i64,
+}
+
+struct Applied {
+    text: String,
+    file: ClusterFile,
+    difference: Option<Note>,
+}
+
+#[derive(Default)]
+struct Platform {
+    latest: Vec<Check>,
+    started: Option<Instant>,
+    running: JoinSet<Vec<Check>>,
+}
+
+impl Watcher {
+    /// Contacts no host yet.
+    pub fn new(session: Session, file: ClusterFile) -> Self {
+        let (known_hosts, connections, platform) = (known_hosts(&file), Connections::default(), Platform::default());
+        Self { session, file, known_hosts, applied: None, connections, platform, clock_offset_ms: 0 }
+    }
+
+    /// Whether the cluster file or the pinned keys have changed.
+    pub fn is_outdated(&self) -> bool {
+        crate::files::cluster(&self.file.path).ok().as_ref() != Some(&self.file.text)
+            || known_hosts(&self.file) != self.known_hosts
+    }
+
+    /// Closes the connections until the next call. Refused logins are not retried any sooner.
+    pub fn disconnect(&mut self) {
+        self.connections.close();
+        self.platform = Platform::default();
+    }
+
+    /// The hosts that are reachable now.
+    pub async fn hosts(&mut self) -> Result<Hosts, Unwatched> {
+        self.refresh().await?;
+        Ok(self.current_hosts())
+    }
+
+    /// The result of `quorate status`. The platform's checks are slower, and are repeated less often.
+    pub async fn status(&mut self) -> Result<Status, Unwatched> {
+        let kept = self.refresh().await?;
+        let before = self.current_hosts();
+        let probing = status_with_reports(&before.applied.cluster, &mut self.connections.fleet, kept, PROBES);
+        let ((mut health, reports), offset_ms) = tokio::join!(probing, clock_offset_ms(&before));
+        if let Some(offset_ms) = offset_ms.filter(|ms| ms.abs_diff(self.clock_offset_ms) > CLOCK_PRECISION_MS) {
+            self.clock_offset_ms = offset_ms;
+        }
+        health.remarks.extend(self.applied.as_ref().and_then(|applied| applied.difference.clone()));
+        let hosts = self.current_hosts();
+        let health = health.with_platform(self.platform.checks(&hosts).await);
+        Ok(Status { hosts, health, reports, at_ms: now_ms().saturating_add(self.clock_offset_ms) })
+    }
+
+    fn current_hosts(&self) -> Hosts {
+        let applied = self.applied.as_ref().map_or(&self.file, |applied| &applied.file).clone();
+        Hosts { session: self.session.clone(), applied, fleet: self.connections.fleet.clone() }
+    }
+
+    /// Connects to the hosts of the applied revision, and returns their stored state.
+    async fn refresh(&mut self) -> Result<Kept, Unwatched> {
+        let (mut kept, is_settled) = self.read_state().await?;
+        if !is_settled {
+            kept = self.read_state().await?.0;
+        }
+        if let Some(failure) = self.connections.obstacle(kept.state.is_some()) {
+            return Err(Unwatched::NotConnected(failure));
+        }
+        if kept.state.is_none() && self.connections.fleet.absent.is_empty() {
+            self.applied = None;
+            return Err(Unwatched::NotDeployed);
+        }
+        Ok(kept)
+    }
+
+    /// Also returns `false` if there are hosts to connect to at once: those of a new revision, or those whose
+    /// connection has broken, which does not prove that they are down.
+    async fn read_state(&mut self) -> Result<(Kept, bool), Unwatched> {
+        let file = self.applied.as_ref().map_or(&self.file, |applied| &applied.file);
+        self.connections.maintain(&self.session, file, self.applied.is_some()).await?;
+        let kept = all_kept(&mut self.connections.fleet, PROBES).await;
+        let is_known = |state: &&ClusterState| self.applied.as_ref().is_some_and(|applied| applied.text == state.file);
+        let revision = kept.state.as_ref().filter(|state| !is_known(state)).map(|state| self.revision(state));
+        let is_settled = revision.is_none() && !self.connections.has_broken();
+        if let Some(revision) = revision {
+            self.connections.revise(&revision.file.cluster);
+            (self.applied, self.platform) = (Some(revision), Platform::default());
+        }
+        Ok((kept, is_settled))
+    }
+
+    fn revision(&self, state: &ClusterState) -> Applied {
+        let file = match model::parse(&state.file) {
+            Ok(cluster) => self.file.version(with_logins_of(cluster, &self.file.cluster), state.file.clone()),
+            Err(_) => self.file.clone(),
+        };
+        Applied {
+            text: state.file.clone(),
+            file,
+            difference: difference(&self.file.text, &state.file, state.generation),
+        }
+    }
+}
+
+impl Platform {
+    /// The latest results. Starts the next checks in the background if they are due.
+    async fn checks(&mut self, hosts: &Hosts) -> Vec<Check> {
+        let is_failing = self.latest.iter().any(|check| !check.notes.is_empty());
+        let interval = if is_failing { FAILING_PLATFORM_INTERVAL } else { PLATFORM_INTERVAL };
+        let is_first = self.started.is_none();
+        if self.running.is_empty() && self.started.is_none_or(|started| started.elapsed() >= interval) {
+            self.started = Some(Instant::now());
+            let Hosts { applied, mut fleet, .. } = hosts.clone();
+            self.running.spawn(async move { runner::platform::checks(&applied.cluster, &mut fleet).await });
+        }
+        let finished = match is_first {
+            true => tokio::time::timeout(FIRST_PLATFORM_WAIT, self.running.join_next()).await.ok().flatten(),
+            false => self.running.try_join_next(),
+        };
+        if let Some(Ok(checks)) = finished {
+            self.latest = checks;
+        }
+        self.latest.clone()
+    }
+}
+
+fn known_hosts(file: &ClusterFile) -> Option<Vec<u8>> {
+    std::fs::read(file.directory.join("known_hosts")).ok()
+}
+
+/// By how much cluster time is ahead of this machine's clock.
+async fn clock_offset_ms(hosts: &Hosts) -> Option<i64> {
+    let link = hosts.fleet.links.values().next()?;
+    let index = link.call(call::history_index(i64::MAX), CLOCK_LIMIT).await.ok()?;
+    Some(index.now_ms.saturating_sub(now_ms()))
+}

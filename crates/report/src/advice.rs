@@ -1,0 +1,101 @@
+//! What to do about the cluster's health, most urgent first. Safe remedies come before those that discard data.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use messages::Texts;
+use model::{Cluster, HostName};
+use planner::health::{ComponentHealth, Health, HostHealth, State};
+use wire::Note;
+
+use crate::status::{answers, distinct, maintenance, possibly_lost};
+use crate::words;
+
+/// The groups that `apply --recover-with` can restart from one member.
+const RECOVERABLE: [&str; 2] = ["etcd", "galera"];
+/// The most findings of hosts that are listed. The pages of the hosts have all.
+const MAX_FINDINGS: usize = 20;
+const MAX_NAMES: usize = 10;
+
+pub struct Advice {
+    pub host: Option<HostName>,
+    /// Its argument `lines` has the commands to run.
+    pub note: Note,
+    pub text: String,
+}
+
+pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> {
+    let general = |note: Note| Advice { host: None, text: texts.note(&note), note };
+    let planned: BTreeSet<&str> =
+        maintenance(health).filter_map(|note| Some(note.args.get("host")?.as_str())).collect();
+    let unreachable: Vec<&HostHealth> = health.hosts.iter().filter(|host| !host.reached).collect();
+    // A host in maintenance is expected to be down, unless clients need it now.
+    let missing =
+        unreachable.iter().filter(|host| health.state == State::Lost || !planned.contains(host.host.as_str()));
+    let (running, down): (Vec<&HostHealth>, Vec<&HostHealth>) =
+        missing.copied().partition(|host| host.notes.iter().any(answers));
+    let names = |hosts: &[&HostHealth]| {
+        let names: Vec<_> = hosts.iter().map(|host| host.host.to_string()).collect();
+        words::list(texts, &names, MAX_NAMES)
+    };
+    let about = |hosts: &[&HostHealth], note: Note| {
+        let note = note.with("hosts", names(hosts)).with("count", hosts.len()).with("lines", "quorate status");
+        (!hosts.is_empty()).then(|| general(note))
+    };
+    let bring_back = match health.state {
+        State::Lost => Note::new("advice-bring-back-outage"),
+        _ => Note::new("advice-bring-back"),
+    };
+    let mut all = Vec::from_iter(about(&down, bring_back));
+    all.extend(about(&running, Note::new("advice-check-access")));
+
+    // While hosts are missing, a finding without a remedy of its own is a symptom of that.
+    let is_useful = |it: &Advice| unreachable.is_empty() || it.text.contains('`') || it.note.args.contains_key("lines");
+    let mut capabilities: Vec<_> = health.capabilities.iter().collect();
+    capabilities.sort_by_key(|capability| Reverse(capability.state));
+    let mut listed = BTreeSet::new();
+    let notes = capabilities.into_iter().flat_map(|capability| &capability.notes).filter(|note| listed.insert(*note));
+    let on_holder = |note: &Note| {
+        let holder = note.args.get("holder").filter(|_| note.args.contains_key("lines"));
+        Advice { host: holder.map(|host| host.as_str().into()), ..general(note.clone()) }
+    };
+    all.extend(notes.map(on_holder).filter(is_useful));
+    all.extend(findings(health, texts).into_iter().filter(is_useful).take(MAX_FINDINGS));
+    all.extend(health.owed.iter().cloned().map(general));
+
+    all.extend(possibly_lost(health).map(|host| Advice {
+        host: None,
+        note: Note::new("advice-replace").with("lines", format!("quorate node replace --lost {host} NAME=ADDRESS")),
+        text: texts.get("host-gone-for-good", &[("host", host.to_string())]),
+    }));
+    if let Some(survivor) = survivor(cluster, health).filter(|_| running.is_empty() && !down.is_empty()) {
+        let commands = format!("quorate apply --recover-with {survivor}\nquorate secret rotate --authorities");
+        let note = Note::new("advice-last-resort").with("hosts", names(&down)).with("survivor", survivor);
+        all.push(general(note.with("lines", commands)));
+    }
+    all
+}
+
+/// The findings of components and of the platform, except on hosts that only give way to others for maintenance.
+fn findings(health: &Health, texts: &Texts) -> Vec<Advice> {
+    let resting: BTreeSet<_> = health.hosts.iter().filter(|host| host.merely_rests()).map(|host| &host.host).collect();
+    let of_components = health.components.iter().flat_map(|component| &component.notes);
+    let of_platform = health.platform.iter().flat_map(|check| &check.notes);
+    let mut listed = BTreeSet::new();
+    let notes = of_components.filter(|(host, _)| !resting.contains(host)).chain(of_platform);
+    let merged = distinct(notes.filter(|finding| listed.insert(*finding)), health, texts).into_iter();
+    merged.map(|(host, note, text)| Advice { host: Some(host.clone()), note: note.clone(), text }).collect()
+}
+
+/// The host to recover from, if a group has lost its quorum because at least half of its members are unreachable.
+fn survivor<'c>(cluster: &'c Cluster, health: &Health) -> Option<&'c HostName> {
+    let lacks_quorum = |group: &&ComponentHealth| {
+        RECOVERABLE.contains(&group.component.as_str()) && group.healthy == 0 && 2 * group.unreachable >= group.total
+    };
+    let is_reached = |name: &&HostName| health.hosts.iter().any(|host| host.reached && host.host == **name);
+    let groups = health.components.iter().filter(lacks_quorum);
+    let members = groups.flat_map(|group| components::hosts_of(cluster, &group.component));
+    let survivors: Vec<_> = members.map(|host| &host.name).filter(is_reached).collect();
+    // One that is in both groups recovers both.
+    survivors.iter().copied().min_by_key(|name| Reverse(survivors.iter().filter(|other| *other == name).count()))
+}

@@ -1,0 +1,74 @@
+//! How the cluster's health is presented, in the terminal and in the web console.
+
+use std::collections::BTreeMap;
+
+use messages::Texts;
+use model::HostName;
+use planner::health::{ComponentHealth, Health, State};
+use wire::{Note, code};
+
+/// Whether no host was reached, so that nothing is known to be down.
+pub fn is_unknown(health: &Health) -> bool {
+    health.hosts.iter().all(|host| !host.reached)
+}
+
+/// The remarks about hosts that are in maintenance or drained. Each has the argument `host`.
+pub fn maintenance(health: &Health) -> impl Iterator<Item = &Note> + Clone {
+    health.remarks.iter().filter(|note| [code::HOST_MAINTENANCE, code::HOST_DRAINED].contains(&note.code.as_str()))
+}
+
+/// Merges the notes that differ only in their host's name and address. Returns the first of each with its text, which
+/// lists the other hosts.
+pub fn distinct<'n>(
+    notes: impl IntoIterator<Item = &'n (HostName, Note)>,
+    health: &Health,
+    texts: &Texts,
+) -> Vec<(&'n HostName, &'n Note, String)> {
+    let addresses: BTreeMap<_, _> = health.hosts.iter().map(|host| (&host.host, host.address.as_str())).collect();
+    let (mut places, mut groups) = (BTreeMap::<String, usize>::new(), Vec::<(_, Vec<&str>)>::new());
+    for (host, note) in notes {
+        let words = texts.note(note);
+        let mut pattern = words.replace(host.as_str(), "\0");
+        if let Some(address) = addresses.get(host).filter(|address| !address.is_empty()) {
+            pattern = pattern.replace(*address, "\0");
+        }
+        let place = *places.entry(pattern).or_insert(groups.len());
+        match groups.get_mut(place) {
+            Some((_, others)) => others.push(host.as_str()),
+            None => groups.push(((host, note, words), vec![])),
+        }
+    }
+    let merged = groups.into_iter().map(|((host, note, words), others)| match others.as_slice() {
+        [] => (host, note, words),
+        others => (host, note, texts.get("status-also-on", &[("what", words), ("others", others.join(", "))])),
+    });
+    merged.collect()
+}
+
+/// The state of a component on the hosts that were reached.
+pub fn condition(component: &ComponentHealth) -> State {
+    match component.healthy {
+        0 if component.total > 0 => State::Lost,
+        // An unreachable host is reported once, not once for each of its components.
+        healthy if healthy + component.unreachable == component.total && component.notes.is_empty() => State::Healthy,
+        _ => State::Degraded,
+    }
+}
+
+/// The unreachable host for which `node replace --lost` is suggested.
+pub fn possibly_lost(health: &Health) -> Option<&HostName> {
+    // Where a capability is down, what brings it back comes first, and is said with it. One that somebody works on comes back.
+    let rests = maintenance(health).next().is_some();
+    let removed =
+        health.owed.iter().any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_NOT_ENDED].contains(&note.code.as_str()));
+    let gone = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(answers))?;
+    (health.state != State::Lost && !rests && !removed).then_some(&gone.host)
+}
+
+/// Whether a host that was not reached is there all the same: it is stalled, or the port, the key or the account is wrong.
+pub(crate) fn answers(why: &Note) -> bool {
+    [code::HOST_REFUSES, code::SSH_CONNECTION_REFUSED, code::SSH_HANDSHAKE, code::HOST_SILENT, code::HOST_ERROR]
+        .contains(&why.code.as_str())
+        || (why.code == code::SSH_TIMEOUT && why.args.get("phase").is_some_and(|phase| phase != "connect"))
+        || why.inner("error").is_some_and(|inner| answers(&inner))
+}

@@ -1,0 +1,217 @@
+//! Evaluates the rules of `quorate alerts` over the agents' metrics, as Prometheus would.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use messages::Texts;
+use model::{Cluster, HostName};
+use notify::promql::{self, Expr, INSTANCE, Labels, Metrics};
+use survival::alerts::{Alert, Level, ReadingAlert, alerts, reading_alerts};
+use tokio::sync::watch;
+
+use super::down_since;
+use super::moment::{Moment, millis};
+use super::observer::{Seen, Shared};
+use crate::api::{AlertState, AlertView, AlertsView, Severity, Stage};
+
+/// In intervals of the source.
+const PERIOD: u32 = 3;
+/// After a longer gap between two evaluations, it is unknown whether a condition has held.
+const MAX_GAP: Duration = Duration::from_secs(30);
+
+enum Rule {
+    Members(Alert),
+    Reading(ReadingAlert),
+}
+
+impl Rule {
+    fn all(cluster: &Cluster) -> impl Iterator<Item = Self> + use<> {
+        alerts(cluster).into_iter().map(Self::Members).chain(reading_alerts(cluster).into_iter().map(Self::Reading))
+    }
+
+    fn name(&self) -> String {
+        match self {
+            Self::Members(alert) => alert.name(),
+            Self::Reading(alert) => alert.name(),
+        }
+    }
+
+    fn expression(&self) -> String {
+        match self {
+            Self::Members(alert) => alert.expression(),
+            Self::Reading(alert) => alert.watch.expression.clone(),
+        }
+    }
+
+    fn hold_ms(&self) -> u64 {
+        1000 * match self {
+            Self::Members(alert) => alert.hold_s,
+            Self::Reading(alert) => alert.watch.hold_s,
+        }
+    }
+
+    fn severity(&self) -> Severity {
+        match self {
+            Self::Members(Alert { level: Level::Reduced, .. }) => Severity::Info,
+            Self::Members(Alert { level: Level::Lost, .. }) => Severity::Critical,
+            Self::Reading(alert) if alert.watch.critical => Severity::Critical,
+            _ => Severity::Warning,
+        }
+    }
+
+    fn summary(&self, texts: &Texts) -> String {
+        match self {
+            Self::Members(alert) => texts.note(&alert.note()),
+            Self::Reading(alert) => texts.plain(&format!("watch-{}", alert.id())),
+        }
+    }
+}
+
+pub(super) struct Evaluation {
+    cluster: Arc<Cluster>,
+    started: Moment,
+    /// The rules whose condition holds, by name.
+    active: BTreeMap<String, Active>,
+}
+
+struct Active {
+    state: AlertState,
+    since_ms: Option<i64>,
+    hosts: Vec<String>,
+}
+
+impl Evaluation {
+    pub fn is_recent(&self) -> bool {
+        self.started.age() <= MAX_GAP
+    }
+}
+
+/// One series for which a condition holds.
+#[derive(Clone, Copy)]
+struct Series {
+    first_seen_ms: i64,
+    /// Whether the condition was seen not to hold just before.
+    began_then: bool,
+}
+
+struct Evaluator {
+    cluster: Arc<Cluster>,
+    rules: Vec<(Rule, Expr, BTreeMap<Labels, Series>)>,
+    /// The words in the rules. Other metrics are not kept.
+    words: BTreeSet<String>,
+    metrics: Metrics,
+    previous: Option<Moment>,
+}
+
+impl Evaluator {
+    fn new(cluster: Arc<Cluster>) -> Self {
+        let parsed = |rule: Rule| promql::parse(&rule.expression()).map(|expr| (rule, expr, BTreeMap::new()));
+        let rules: Vec<_> = Rule::all(&cluster).filter_map(parsed).collect();
+        let text: Vec<_> = rules.iter().map(|(rule, ..)| rule.expression()).collect();
+        let words = text.iter().flat_map(|text| text.split(ends_name)).map(str::to_owned).collect();
+        Self { cluster, rules, words, metrics: Metrics::default(), previous: None }
+    }
+
+    fn continues(&self, cluster: &Cluster) -> bool {
+        *self.cluster == *cluster && self.previous.is_some_and(|previous| previous.age() <= MAX_GAP)
+    }
+
+    fn evaluate(&mut self, scraped: BTreeMap<HostName, String>, seen: &Seen, started: Moment) -> Evaluation {
+        let (now_ms, began_then) = (seen.now_ms(), self.previous.replace(started).is_some());
+        let is_used = |line: &&str| line.split(ends_name).next().is_some_and(|name| self.words.contains(name));
+        let used =
+            scraped.into_iter().map(|(host, text)| (host, text.lines().filter(is_used).collect::<Vec<_>>().join("\n")));
+        self.metrics.record(used, u64::try_from(now_ms / 1000).unwrap_or_default());
+        let mut active = BTreeMap::new();
+        for (rule, expr, held) in &mut self.rules {
+            let result = self.metrics.query(expr);
+            held.retain(|labels, _| result.contains_key(labels));
+            for labels in result.into_keys() {
+                held.entry(labels).or_insert(Series { first_seen_ms: now_ms, began_then });
+            }
+            let Some(oldest) = held.values().min_by_key(|series| series.first_seen_ms) else { continue };
+            let mut since_ms = oldest.began_then.then_some(oldest.first_seen_ms);
+            let hosts: BTreeSet<String> = match &*rule {
+                Rule::Members(alert) => {
+                    let failed = failed_members(alert, &self.metrics);
+                    since_ms = since_ms.or_else(|| below_since_ms(alert, &failed, seen));
+                    failed.into_iter().map(ToString::to_string).collect()
+                }
+                Rule::Reading(_) => held.keys().filter_map(|labels| labels.get(INSTANCE).cloned()).collect(),
+            };
+            let held_since_ms = since_ms.map_or(oldest.first_seen_ms, |ms| ms.min(oldest.first_seen_ms));
+            let has_lasted = held_since_ms.saturating_add_unsigned(rule.hold_ms()) <= now_ms;
+            let state = if has_lasted { AlertState::Firing } else { AlertState::Pending };
+            active.insert(rule.name(), Active { state, since_ms, hosts: hosts.into_iter().collect() });
+        }
+        Evaluation { cluster: Arc::clone(&self.cluster), started, active }
+    }
+}
+
+fn ends_name(c: char) -> bool {
+    !(c.is_ascii_alphanumeric() || c == '_')
+}
+
+fn failed_members<'a>(alert: &'a Alert, metrics: &Metrics) -> Vec<&'a HostName> {
+    let mut works = BTreeMap::<String, bool>::new();
+    let selector = promql::parse(&format!("min by (instance) (quorate_probe_ok{{component=\"{}\"}})", alert.component));
+    for (mut labels, ok) in selector.map(|expr| metrics.query(&expr)).unwrap_or_default() {
+        works.extend(labels.remove(INSTANCE).map(|host| (host, ok > 0.0)));
+    }
+    alert.hosts.iter().filter(|host| works.get(host.as_str()) != Some(&true)).collect()
+}
+
+/// When the failure occurred that left too few members, if the beginning of each member's failure is known.
+fn below_since_ms(alert: &Alert, failed: &[&HostName], seen: &Seen) -> Option<i64> {
+    let since_ms = |host: &&HostName| seen.down_since.get(&down_since::member(&alert.component, host)).copied();
+    let mut times: Vec<i64> = failed.iter().map(since_ms).collect::<Option<_>>()?;
+    times.sort_unstable();
+    times.get(alert.total.checked_sub(alert.below)?).copied()
+}
+
+/// Evaluates while the cluster is being observed.
+pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<Arc<Evaluation>>>) {
+    let (mut states, mut kept) = (shared.state.subscribe(), None::<Evaluator>);
+    loop {
+        let observed = states.wait_for(|state| state.stage == Stage::Observed).await.map(|state| state.seen.clone());
+        let Ok(Some(seen)) = observed else { return };
+        let started = Moment::now();
+        if let Ok(scraped) = shared.source.metrics().await {
+            let previous = kept.take();
+            let evaluated = tokio::task::spawn_blocking(move || {
+                let cluster = &seen.observation.cluster;
+                let previous = previous.filter(|evaluator| evaluator.continues(cluster));
+                let mut evaluator = previous.unwrap_or_else(|| Evaluator::new(Arc::clone(cluster)));
+                (evaluator.evaluate(scraped, &seen, started), evaluator)
+            });
+            if let Ok((evaluation, evaluator)) = evaluated.await {
+                evaluations.send_replace(Some(Arc::new(evaluation)));
+                kept = Some(evaluator);
+            }
+        }
+        tokio::time::sleep(shared.source.interval() * PERIOD).await;
+    }
+}
+
+pub(super) fn view(cluster: &Cluster, evaluation: Option<&Evaluation>, texts: &Texts) -> AlertsView {
+    // The states belong to the rules that were evaluated, which a new revision may have changed since.
+    let cluster = evaluation.map_or(cluster, |evaluation| &*evaluation.cluster);
+    let alert = |rule: Rule| {
+        let name = rule.name();
+        let active = evaluation.and_then(|evaluation| evaluation.active.get(&name));
+        AlertView {
+            severity: rule.severity(),
+            state: active.map_or(AlertState::Inactive, |active| active.state),
+            since_ms: active.and_then(|active| active.since_ms),
+            hosts: active.map(|active| active.hosts.clone()).unwrap_or_default(),
+            summary: rule.summary(texts),
+            runbook: report::runbook::entry(&name, texts).unwrap_or_default(),
+            name,
+        }
+    };
+    let mut alerts: Vec<_> = Rule::all(cluster).map(alert).collect();
+    alerts.sort_by_key(|alert| (alert.state as u8, Reverse(alert.severity as u8)));
+    AlertsView { alerts, age_ms: evaluation.map(|evaluation| millis(evaluation.started.age())) }
+}

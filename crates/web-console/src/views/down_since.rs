@@ -1,0 +1,115 @@
+//! Since when each host, member and capability has been down: by the history, or else by the monitor's own observations.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use components::Subject;
+use history::read::{Failed, Filter, unresolved};
+use planner::health::{CapabilityHealth, Health, State};
+use tokio::task::JoinSet;
+use wire::history::DAY_MS;
+
+use super::observer::Shared;
+use crate::source::Observation;
+
+/// After a longer gap between two observations, a change cannot be dated to the second one.
+const MAX_GAP_MS: i64 = 30_000;
+/// By this much the history may date a failure before the last observation in which it did not show.
+const TOLERANCE_MS: i64 = 10_000;
+/// The agents take a few seconds to record a failure, and never record some. So the delay between reads doubles.
+const FIRST_DELAY: Duration = Duration::from_secs(3);
+const MAX_DELAY: Duration = Duration::from_secs(300);
+const SEARCHED_MS: i64 = 30 * DAY_MS;
+const SEARCHED_ENTRIES: usize = 2000;
+
+/// It lacks the failures whose beginning is unknown.
+pub(super) type DownSince = BTreeMap<Failed, i64>;
+
+#[derive(Default)]
+pub(super) struct Tracker {
+    down: BTreeMap<Failed, Down>,
+    previous_ms: Option<i64>,
+    reading: JoinSet<DownSince>,
+    read_at: Option<Instant>,
+    delay: Duration,
+}
+
+struct Down {
+    since_ms: Option<i64>,
+    /// When it was last seen working.
+    worked_ms: Option<i64>,
+    is_recorded: bool,
+}
+
+impl Tracker {
+    /// Never waits: it reads the history in the background, and uses the result in a later call.
+    pub fn update(&mut self, observation: &Observation, shared: &Shared) -> DownSince {
+        let Observation { health, at_ms, .. } = observation;
+        if self.previous_ms.is_some_and(|ms| !(-MAX_GAP_MS..=MAX_GAP_MS).contains(&at_ms.saturating_sub(ms))) {
+            *self = Self::default();
+        }
+        let (failing, worked_ms) = (failing(health), self.previous_ms.replace(*at_ms));
+        self.down.retain(|failed, _| failing.contains(failed));
+        for failed in failing {
+            self.down.entry(failed).or_insert_with(|| {
+                self.delay = FIRST_DELAY;
+                Down { since_ms: worked_ms.map(|_| *at_ms), worked_ms, is_recorded: false }
+            });
+        }
+        if let Some(Ok(recorded)) = self.reading.try_join_next() {
+            self.adopt(&recorded, health);
+        }
+        let is_due = self.reading.is_empty() && self.read_at.is_none_or(|at| at.elapsed() >= self.delay);
+        if is_due && self.down.values().any(|down| !down.is_recorded) {
+            if self.read_at.replace(Instant::now()).is_some() {
+                self.delay = MAX_DELAY.min(self.delay * 2);
+            }
+            let since_ms = Some(at_ms.saturating_sub(SEARCHED_MS));
+            let read = shared.history(Filter { since_ms, limit: Some(SEARCHED_ENTRIES), ..Filter::default() });
+            self.reading.spawn(async { read.await.map(|it| unresolved(&it.content.events)).unwrap_or_default() });
+        }
+        self.down.iter().filter_map(|(failed, down)| Some((failed.clone(), down.since_ms?))).collect()
+    }
+
+    fn adopt(&mut self, recorded: &DownSince, health: &Health) {
+        for (failed, down) in &mut self.down {
+            // The end of an earlier failure may not have been recorded yet.
+            let is_plausible = |ms: &i64| down.worked_ms.is_none_or(|worked_ms| *ms >= worked_ms - TOLERANCE_MS);
+            let times = causes(failed, health).into_iter().filter_map(|cause| recorded.get(&cause).copied());
+            if let Some(ms) = times.filter(is_plausible).min() {
+                (down.since_ms, down.is_recorded) = (Some(down.since_ms.map_or(ms, |own| own.min(ms))), true);
+            }
+        }
+    }
+}
+
+/// A whole capability, or one of its services.
+pub(super) fn subject(of: &CapabilityHealth) -> Failed {
+    Failed::Subject(Subject { capability: of.capability, service: of.service.clone() }.id())
+}
+
+pub(super) fn member(component: &str, host: &model::HostName) -> Failed {
+    Failed::Member { component: component.to_owned(), host: host.to_string() }
+}
+
+fn failing(health: &Health) -> BTreeSet<Failed> {
+    let hosts = health.hosts.iter().filter(|host| !host.reached).map(|host| Failed::Host(host.host.to_string()));
+    let members = health.components.iter().flat_map(|of| of.failed.iter().map(|host| member(&of.component, host)));
+    let capabilities = health.capabilities.iter().flat_map(|whole| whole.parts.iter().chain([whole]));
+    hosts.chain(members).chain(capabilities.filter(|it| it.state == State::Lost).map(subject)).collect()
+}
+
+/// The entries under which the history records a failure. It has none for the members on a lost host, or for a
+/// capability that is down because one of its services is.
+fn causes(failed: &Failed, health: &Health) -> Vec<Failed> {
+    let mut all = vec![failed.clone()];
+    match failed {
+        Failed::Host(_) => {}
+        Failed::Member { host, .. } => all.push(Failed::Host(host.clone())),
+        Failed::Subject(id) => {
+            let whole = health.capabilities.iter().filter(|whole| whole.capability.id() == id);
+            all.extend(whole.flat_map(|whole| &whole.parts).filter(|part| part.state == State::Lost).map(subject));
+        }
+    }
+    all
+}

@@ -1,0 +1,173 @@
+//! The views' state, and the background tasks that keep it current while clients ask for it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::Stream;
+use messages::Texts;
+use model::Cluster;
+use ops::Failure;
+use tokio::sync::{Semaphore, watch};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, timeout};
+use wire::Note;
+
+use super::alerts::{self, Evaluation};
+use super::moment::millis;
+use super::observer::{self, Seen, Shared, State};
+use super::{backups, certificates, status, timeline};
+use crate::api::{
+    AlertsView, BackupsView, CertificateView, HistoryQuery, HistoryView, Live, ProbeQuery, ProbeResult, Stage,
+};
+use crate::events::HEARTBEAT;
+use crate::source::Source;
+
+const IDLE_AFTER: Duration = Duration::from_secs(60);
+/// An observation takes several intervals if it has to wait for a host that has just failed.
+const STALE_INTERVALS: u32 = 6;
+const MIN_STALE: Duration = Duration::from_secs(5);
+/// How long a request waits for the first result of a background task.
+const FIRST_RESULT: Duration = Duration::from_secs(8);
+
+pub struct Monitor {
+    shared: Arc<Shared>,
+    served_by: String,
+    alerts: watch::Receiver<Option<Arc<Evaluation>>>,
+    backups_turn: Arc<Semaphore>,
+    /// Dropping it stops the tasks.
+    _tasks: JoinSet<()>,
+}
+
+impl Monitor {
+    pub fn start(source: Arc<dyn Source>, served_by: String) -> Arc<Self> {
+        Self::start_with_idle_time(source, served_by, IDLE_AFTER)
+    }
+
+    /// Stops observing when no client has asked for `idle_after`, until one asks again.
+    pub fn start_with_idle_time(source: Arc<dyn Source>, served_by: String, idle_after: Duration) -> Arc<Self> {
+        let (shared, mut tasks) = (Arc::new(Shared::new(source)), JoinSet::new());
+        let (evaluations, alerts) = watch::channel(None);
+        tasks.spawn(observer::run(Arc::clone(&shared), idle_after));
+        tasks.spawn(alerts::run(Arc::clone(&shared), evaluations));
+        Arc::new(Self { shared, served_by, alerts, backups_turn: Arc::new(Semaphore::new(1)), _tasks: tasks })
+    }
+
+    /// The cluster of the latest observation.
+    pub fn cluster(&self) -> Option<Arc<Cluster>> {
+        self.state().cluster
+    }
+
+    /// Keeps the observation going, or resumes it.
+    fn state(&self) -> State {
+        self.shared.demand.send_replace(Instant::now());
+        self.shared.state.borrow().clone()
+    }
+
+    /// The same, after the first observation.
+    async fn settled_state(&self) -> State {
+        let mut states = self.shared.state.subscribe();
+        if self.state().stage == Stage::Connecting {
+            let _ = timeout(FIRST_RESULT, states.wait_for(|state| state.stage != Stage::Connecting)).await;
+        }
+        self.state()
+    }
+
+    fn stale_after(&self) -> Duration {
+        MIN_STALE.max(self.shared.source.interval() * STALE_INTERVALS)
+    }
+
+    /// The latest observation that succeeded, however old.
+    async fn last_seen(&self) -> Result<Arc<Seen>, Failure> {
+        let state = self.settled_state().await;
+        state.seen.ok_or_else(|| unobserved(state.stage))
+    }
+
+    /// For views that cannot show an age.
+    async fn current(&self) -> Result<Arc<Seen>, Failure> {
+        let State { stage, seen, .. } = self.settled_state().await;
+        let is_current = |seen: &Arc<Seen>| stage == Stage::Observed && seen.started.age() <= self.stale_after();
+        seen.filter(is_current).ok_or_else(|| unobserved(stage))
+    }
+
+    fn live_view(&self, state: &State, with_cluster: bool, texts: &Texts) -> Live {
+        Live {
+            stage: state.stage,
+            served_by: self.served_by.clone(),
+            now_ms: state.now_ms(),
+            age_ms: state.seen.as_ref().map(|seen| millis(seen.started.age())),
+            stale_after_ms: millis(self.stale_after()),
+            errors: state.failure.as_ref().map(|failure| crate::error::messages(failure, texts)).unwrap_or_default(),
+            revision: state.revision,
+            cluster: state.seen.as_ref().filter(|_| with_cluster).map(|seen| seen.status(texts)),
+        }
+    }
+
+    pub async fn live(&self, texts: &Texts) -> Live {
+        let state = self.settled_state().await;
+        self.live_view(&state, true, texts)
+    }
+
+    /// Yields at once, after each observation, and at each heartbeat in between.
+    pub fn events(self: Arc<Self>, texts: Texts) -> impl Stream<Item = Live> + Send + 'static {
+        let states = self.shared.state.subscribe();
+        futures_util::stream::unfold((states, None::<u64>), move |(mut states, sent)| {
+            // A catalogue keeps the service names of the first cluster that it is given.
+            let (monitor, texts) = (Arc::clone(&self), Texts::choose(Some(texts.language_tag())));
+            async move {
+                if sent.is_some() {
+                    let _ = timeout(HEARTBEAT, states.changed()).await;
+                }
+                let state = monitor.state();
+                let live = monitor.live_view(&state, sent != Some(state.revision), &texts);
+                Some((live, (states, Some(state.revision))))
+            }
+        })
+    }
+
+    pub async fn probes(&self, query: ProbeQuery, texts: &Texts) -> Result<Vec<ProbeResult>, Failure> {
+        Ok(status::probes(&self.current().await?.observation, query, texts))
+    }
+
+    pub async fn certificates(&self, texts: &Texts) -> Result<Vec<CertificateView>, Failure> {
+        Ok(certificates::view(&self.current().await?.observation, texts))
+    }
+
+    /// A control host has a copy of the history even if no agent answers.
+    pub async fn history(&self, query: HistoryQuery, texts: &Texts) -> Result<HistoryView, Failure> {
+        let state = self.settled_state().await;
+        if ![Stage::Observed, Stage::Unavailable].contains(&state.stage) {
+            return Err(unobserved(state.stage));
+        }
+        if let Some(cluster) = &state.cluster {
+            texts.name_services_of(cluster);
+        }
+        let report = self.shared.history(timeline::filter(query, state.now_ms())).await?;
+        Ok(timeline::view(&report, texts))
+    }
+
+    pub async fn alerts(&self, texts: &Texts) -> Result<AlertsView, Failure> {
+        let seen = self.last_seen().await?;
+        let mut evaluations = self.alerts.clone();
+        if self.state().stage == Stage::Observed {
+            let is_recent = |it: &Option<Arc<Evaluation>>| it.as_ref().is_some_and(|it| it.is_recent());
+            let _ = timeout(FIRST_RESULT, evaluations.wait_for(is_recent)).await;
+        }
+        let evaluation = evaluations.borrow().clone();
+        Ok(alerts::view(&seen.observation.cluster, evaluation.as_deref(), texts))
+    }
+
+    pub async fn backups(&self, texts: &Texts) -> Result<BackupsView, Failure> {
+        let seen = self.current().await?;
+        Ok(backups::read(&self.shared, Arc::clone(&self.backups_turn), &seen.observation, texts).await)
+    }
+}
+
+fn unobserved(stage: Stage) -> Failure {
+    Failure::failed(match stage {
+        Stage::Connecting => Note::new("console-not-observed"),
+        Stage::NoFile => Note::new("console-no-file"),
+        Stage::NotConnected => Note::new("console-not-connected"),
+        Stage::NotDeployed => Note::new("not-deployed"),
+        Stage::Unavailable | Stage::Observed => Note::new("console-no-current-data"),
+    })
+}

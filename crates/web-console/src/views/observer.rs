@@ -1,0 +1,154 @@
+//! The one observation loop that all clients share.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use history::read::{Filter, Timeline};
+use messages::Texts;
+use model::Cluster;
+use ops::history::Report;
+use ops::{Failure, Reason};
+use planner::health::{Health, State as Verdict};
+use tokio::sync::{Semaphore, watch};
+use tokio::time::Instant;
+use wire::Note;
+
+use super::down_since::{DownSince, Tracker};
+use super::moment::{Moment, local_ms, millis};
+use super::{exclusively, status};
+use crate::api::{ClusterStatus, Stage};
+use crate::source::{Observation, Source, Unobserved};
+
+/// What the background tasks and the requests share.
+pub(super) struct Shared {
+    pub source: Arc<dyn Source>,
+    pub state: watch::Sender<State>,
+    /// When a client last asked.
+    pub demand: watch::Sender<Instant>,
+    /// One read of the history at a time bounds the memory that clients can demand.
+    history_turn: Arc<Semaphore>,
+}
+
+#[derive(Clone)]
+pub(super) struct State {
+    pub stage: Stage,
+    pub failure: Option<Arc<Failure>>,
+    pub revision: u64,
+    /// The latest observation that succeeded.
+    pub seen: Option<Arc<Seen>>,
+    /// Unlike `seen`, it is kept while the loop is idle.
+    pub cluster: Option<Arc<Cluster>>,
+}
+
+pub(super) struct Seen {
+    pub observation: Observation,
+    pub down_since: DownSince,
+    /// No part of the observation is older.
+    pub started: Moment,
+    received: Moment,
+}
+
+impl Seen {
+    /// Cluster time.
+    pub fn now_ms(&self) -> i64 {
+        self.observation.at_ms.saturating_add_unsigned(millis(self.received.age()))
+    }
+
+    pub fn status(&self, texts: &Texts) -> ClusterStatus {
+        status::view(&self.observation, &self.down_since, texts)
+    }
+}
+
+impl State {
+    pub fn now_ms(&self) -> i64 {
+        self.seen.as_ref().map_or_else(local_ms, |seen| seen.now_ms())
+    }
+}
+
+impl Shared {
+    pub fn new(source: Arc<dyn Source>) -> Self {
+        let state = State { stage: Stage::Connecting, failure: None, revision: 0, seen: None, cluster: None };
+        let (state, demand) = (watch::Sender::new(state), watch::Sender::new(Instant::now()));
+        Self { source, state, demand, history_turn: Arc::new(Semaphore::new(1)) }
+    }
+
+    pub fn history(&self, filter: Filter) -> impl Future<Output = Result<Report<Timeline>, Failure>> + Send + use<> {
+        let source = Arc::clone(&self.source);
+        exclusively(Arc::clone(&self.history_turn), async move { source.history(filter).await })
+    }
+}
+
+/// Observes while clients ask, and for `idle_after` longer.
+pub(super) async fn run(shared: Arc<Shared>, idle_after: Duration) {
+    let mut demand = shared.demand.subscribe();
+    let mut observer = Observer { shared: &shared, tracker: Tracker::default(), rendered: None };
+    loop {
+        let is_idle = demand.borrow_and_update().elapsed() >= idle_after;
+        if is_idle {
+            // The next client gets no data at all rather than old data.
+            observer.publish_gap(Stage::Connecting, None);
+            if demand.changed().await.is_err() {
+                return;
+            }
+        }
+        let (next, started) = (Instant::now() + shared.source.interval(), Moment::now());
+        let outcome = shared.source.observe().await;
+        observer.publish(outcome, started);
+        tokio::time::sleep_until(next).await;
+    }
+}
+
+struct Observer<'s> {
+    shared: &'s Shared,
+    tracker: Tracker,
+    /// The status of the current revision in one language, to detect changes.
+    rendered: Option<ClusterStatus>,
+}
+
+impl Observer<'_> {
+    fn publish(&mut self, outcome: Result<Observation, Unobserved>, started: Moment) {
+        let (stage, failure) = match outcome {
+            Ok(Observation { health, .. }) if health.state == Verdict::Lost && report::status::is_unknown(&health) => {
+                (Stage::Unavailable, Some(no_host_reached(&health)))
+            }
+            Ok(observation) => return self.publish_observation(observation, started),
+            Err(Unobserved::NoFile(failure)) => (Stage::NoFile, failure),
+            Err(Unobserved::NotConnected(failure)) => (Stage::NotConnected, Some(failure)),
+            Err(Unobserved::NotDeployed) => (Stage::NotDeployed, None),
+            Err(Unobserved::Failed(failure)) => (Stage::Unavailable, Some(failure)),
+        };
+        self.publish_gap(stage, failure);
+    }
+
+    fn publish_observation(&mut self, observation: Observation, started: Moment) {
+        let received = Moment::now();
+        let down_since = self.tracker.update(&observation, self.shared);
+        let seen = Arc::new(Seen { observation, down_since, started, received });
+        let rendered = Some(seen.status(&Texts::choose(Some("en"))));
+        let has_changed = std::mem::replace(&mut self.rendered, rendered) != self.rendered;
+        self.shared.state.send_modify(|state| {
+            let (revision, cluster) = (state.revision + u64::from(has_changed), Arc::clone(&seen.observation.cluster));
+            *state =
+                State { stage: Stage::Observed, failure: None, revision, seen: Some(seen), cluster: Some(cluster) };
+        });
+    }
+
+    fn publish_gap(&mut self, stage: Stage, failure: Option<Failure>) {
+        // Anything may recover and fail again unseen.
+        self.tracker = Tracker::default();
+        self.shared.state.send_modify(|state| {
+            (state.stage, state.failure) = (stage, failure.map(Arc::new));
+            if stage != Stage::Unavailable {
+                state.revision += u64::from(self.rendered.take().is_some());
+                state.seen = None;
+                state.cluster.take_if(|_| stage != Stage::Connecting);
+            }
+        });
+    }
+}
+
+fn no_host_reached(health: &Health) -> Failure {
+    let causes = health.hosts.iter().filter_map(|host| Some((host.host.to_string(), host.notes.first()?.clone())));
+    let cause = Failure::failed(Reason::Hosts(causes.collect()));
+    Failure { cause: Some(Box::new(cause)), ..Failure::failed(Note::new("console-no-host-reached")) }
+}

@@ -1,0 +1,172 @@
+//! The result of `quorate status` in the types of the API.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use history::read::Failed;
+use messages::Texts;
+use model::{Endpoint, EndpointKind, HostName};
+use planner::health::{CapabilityHealth, ComponentHealth, Health, HostHealth, State};
+use report::advice::{Advice, advice};
+use wire::{Note, ProbeReport};
+
+use super::down_since::{self, DownSince};
+use super::{database, selected};
+use crate::api::{
+    CapabilityStatus, ClusterStatus, ComponentStatus, Condition, EndpointStatus, HostStatus, MemberStatus, Message,
+    Named, PlannedEndpoint, ProbeQuery, ProbeResult,
+};
+use crate::source::Observation;
+use crate::survey::planned_endpoint;
+
+/// The notes of members that run, but do not count until they have caught up.
+const CATCHING_UP: [&str; 3] = ["replication-lags", wire::COPYING, wire::HEALING];
+
+struct Mapping<'a> {
+    observation: &'a Observation,
+    hosts: BTreeMap<&'a HostName, &'a HostHealth>,
+    down_since: &'a DownSince,
+    texts: &'a Texts,
+}
+
+pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Texts) -> ClusterStatus {
+    let Observation { cluster, health, .. } = observation;
+    texts.name_services_of(cluster);
+    let hosts = health.hosts.iter().map(|host| (&host.host, host)).collect();
+    let mapping = Mapping { observation, hosts, down_since, texts };
+    let capabilities = health
+        .capabilities
+        .iter()
+        .flat_map(|whole| [whole].into_iter().chain(whole.parts.iter().filter(|part| part.service.is_some())));
+    let components: Vec<_> = health.components.iter().map(|component| mapping.component(component)).collect();
+    let message =
+        |Advice { host, note, text }| Message { host: host.map(|host| host.0), text, ..Message::of(&note, texts) };
+    ClusterStatus {
+        name: health.cluster.clone(),
+        state: condition(health.state),
+        capabilities: capabilities.map(|capability| mapping.capability(capability)).collect(),
+        hosts: health.hosts.iter().map(|host| mapping.host(host)).collect(),
+        endpoints: cluster.endpoints.iter().map(|it| endpoint(planned_endpoint(cluster, it), it, health)).collect(),
+        database: database::view(observation, &components, texts),
+        components,
+        advice: advice(cluster, health, texts).into_iter().map(message).collect(),
+        remarks: mapping.messages(&health.remarks),
+    }
+}
+
+fn condition(state: State) -> Condition {
+    match state {
+        State::Healthy => Condition::Healthy,
+        State::Degraded => Condition::Degraded,
+        State::Lost => Condition::Down,
+    }
+}
+
+impl Mapping<'_> {
+    /// Several probes can fail for one reason.
+    fn messages<'n>(&self, notes: impl IntoIterator<Item = &'n Note>) -> Vec<Message> {
+        let mut listed = BTreeSet::new();
+        notes.into_iter().filter(|note| listed.insert(*note)).map(|note| Message::of(note, self.texts)).collect()
+    }
+
+    fn capability(&self, of: &CapabilityHealth) -> CapabilityStatus {
+        let whole = of.capability.id();
+        let id = of.service.as_ref().map_or_else(|| whole.to_owned(), |service| format!("{whole}/{service}"));
+        CapabilityStatus {
+            title: self.texts.capability(&id),
+            id,
+            parent: of.service.as_ref().map(|_| whole.to_owned()),
+            state: condition(of.state),
+            tolerance: of.margin,
+            planned_tolerance: of.full_margin,
+            external: of.external,
+            down_since_ms: self.down_since.get(&down_since::subject(of)).copied().filter(|_| of.state == State::Lost),
+            messages: self.messages(&of.notes),
+        }
+    }
+
+    fn component(&self, of: &ComponentHealth) -> ComponentStatus {
+        let Observation { cluster, reports, .. } = self.observation;
+        let failed: BTreeSet<_> = of.failed.iter().collect();
+        let is_probed = |host: &&HostName| {
+            failed.contains(*host) || reports.get(*host).into_iter().flatten().any(|it| it.component == of.component)
+        };
+        let hosts = components::hosts_of(cluster, &of.component).into_iter().map(|host| &host.name).filter(is_probed);
+        // The terminal does not highlight each component of an unreachable host, but it does not call them healthy.
+        let least = if of.healthy < of.total { State::Degraded } else { State::Healthy };
+        let Named { id, title } = Named::component(&of.component, self.texts);
+        ComponentStatus {
+            id,
+            title,
+            state: condition(report::status::condition(of).max(least)),
+            healthy: of.healthy,
+            total: of.total,
+            members: hosts.map(|host| self.member(of, host, failed.contains(host))).collect(),
+        }
+    }
+
+    fn member(&self, of: &ComponentHealth, name: &HostName, has_failed: bool) -> MemberStatus {
+        let host = self.hosts.get(name);
+        let own = of.notes.iter().filter(|(host, _)| host == name).map(|(_, note)| note);
+        let absence = host.filter(|host| !host.reached).and_then(|host| host.notes.first());
+        let notes: Vec<&Note> = absence.into_iter().chain(own).collect();
+        let is_running = (!notes.is_empty() && host.is_some_and(|host| host.merely_rests()))
+            || notes.iter().any(|note| CATCHING_UP.contains(&note.code.as_str()));
+        let state = match (has_failed, notes.is_empty()) {
+            (true, _) if !is_running => Condition::Down,
+            (false, true) => Condition::Healthy,
+            _ => Condition::Degraded,
+        };
+        let since_ms = self.down_since.get(&down_since::member(&of.component, name)).copied();
+        MemberStatus {
+            host: name.to_string(),
+            state,
+            down_since_ms: since_ms.filter(|_| state == Condition::Down),
+            messages: self.messages(notes),
+        }
+    }
+
+    fn host(&self, host: &HostHealth) -> HostStatus {
+        let Observation { cluster, health, .. } = self.observation;
+        let maintenance = report::status::maintenance(health).find(|note| note.args.get("host") == Some(&host.host.0));
+        HostStatus {
+            name: host.host.to_string(),
+            address: host.address.clone(),
+            roles: host.roles.iter().map(|role| role.word().to_owned()).collect(),
+            domains: cluster.host(&host.host).map(|host| host.failure_domain.clone()).unwrap_or_default(),
+            state: condition(host.state),
+            reachable: host.reached,
+            maintenance: maintenance.is_some(),
+            down_since_ms: self.down_since.get(&Failed::Host(host.host.to_string())).copied(),
+            leads: host.leads.iter().map(|id| Named { id: id.clone(), title: self.texts.role(id) }).collect(),
+            messages: self.messages(maintenance.into_iter().chain(&host.notes)),
+        }
+    }
+}
+
+fn endpoint(planned: PlannedEndpoint, endpoint: &Endpoint, health: &Health) -> EndpointStatus {
+    let PlannedEndpoint { name, address, is_virtual, candidates } = planned;
+    let role = format!("vip-{name}");
+    let holds = |host: &&HostHealth| match &endpoint.kind {
+        EndpointKind::Host { host: only } => host.reached && host.host == *only,
+        _ => host.leads.contains(&role),
+    };
+    let holders = health.hosts.iter().filter(holds).map(|host| host.host.to_string()).collect();
+    EndpointStatus { name, address, is_virtual, candidates, holders }
+}
+
+pub(super) fn probes(observation: &Observation, query: ProbeQuery, texts: &Texts) -> Vec<ProbeResult> {
+    let (host, component) = (selected(query.host), selected(query.component));
+    let result = |(host, report): (&HostName, &ProbeReport)| ProbeResult {
+        host: host.to_string(),
+        component: Named::component(&report.component, texts),
+        name: report.name.clone(),
+        ok: report.ok,
+        took_ms: report.took_ms,
+        message: report.note.as_ref().map(|note| Message::of(note, texts)),
+    };
+    let hosts = observation.reports.iter().filter(|(name, _)| host.as_ref().is_none_or(|host| *host == name.0));
+    let all = hosts.flat_map(|(name, reports)| reports.iter().map(move |report| (name, report)));
+    all.filter(|(_, it)| component.as_ref().is_none_or(|id| components::is_part(&it.component, id)))
+        .map(result)
+        .collect()
+}
