@@ -1,0 +1,40 @@
+//! Alert states, and the runbook entry of every rule.
+
+use messages::Texts;
+use survival::alerts::{Alert, alerts, reading_alerts};
+use web_console::api::AlertState;
+
+use crate::support::{GALERA, Scene, english, start};
+
+#[tokio::test]
+async fn a_condition_of_unknown_age_is_pending_and_undated() {
+    for (dead, state) in [(vec![], AlertState::Inactive), (vec!["node2"], AlertState::Pending)] {
+        let view = start(Scene::new(GALERA, &dead)).1.alerts(&english()).await.unwrap();
+        let alert = |name: &str| view.alerts.iter().find(|it| it.name == name).unwrap();
+        let no_margin = alert("QuorateEtcdNoMargin");
+        assert_eq!((no_margin.state, no_margin.since_ms), (state, None));
+        assert_eq!(no_margin.hosts, dead);
+        assert_eq!(alert("QuorateEtcdLost").state, AlertState::Inactive);
+        assert!(view.age_ms.is_some());
+    }
+}
+
+#[test]
+fn every_rule_of_every_example_can_be_evaluated_and_has_a_plain_runbook_entry() {
+    let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap();
+    let mut rules = std::collections::BTreeSet::new();
+    for path in files.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {
+        let cluster = model::parse(&std::fs::read_to_string(path).unwrap()).unwrap();
+        rules.extend(alerts(&cluster).iter().map(|alert| (alert.name(), Alert::expression(alert))));
+        rules.extend(reading_alerts(&cluster).into_iter().map(|alert| (alert.name(), alert.watch.expression)));
+    }
+    assert!(rules.len() > 50);
+    for (name, expression) in rules {
+        assert!(notify::promql::parse(&expression).is_some(), "{expression}");
+        for language in ["en", "zh-CN"] {
+            let entry = report::runbook::entry(&name, &Texts::choose(Some(language))).unwrap_or_default();
+            let has_markup = ["](", "**", "<a ", "|---", "###"].iter().any(|markup| entry.contains(markup));
+            assert!(entry.len() > 30 && !has_markup && !entry.starts_with("`Quorate"), "{name}: {entry}");
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! The views, over a source that the tests control.
+
+#![allow(clippy::unwrap_used, clippy::panic)] // also in helpers of tests
+
+mod alerts;
+mod freshness;
+mod status;
+mod support;

@@ -1,0 +1,91 @@
+//! The mapping of health to the status view.
+
+use messages::Texts;
+use web_console::api::Condition::{Degraded, Down, Healthy};
+use web_console::api::{ClusterStatus, Tone};
+use wire::Note;
+
+use crate::support::{GALERA, NOW_MS, Scene, english, start};
+
+async fn status(scene: Scene, language: &str) -> ClusterStatus {
+    start(scene).1.live(&Texts::choose(Some(language))).await.cluster.unwrap()
+}
+
+#[tokio::test]
+async fn dead_hosts_show_with_their_impact_and_remedy() {
+    let cases = [
+        (vec![], Healthy, Some(1), Some("node1"), vec![]),
+        (vec!["node1"], Degraded, Some(0), Some("node2"), vec!["advice-bring-back", "advice-replace"]),
+        (vec!["node1", "node2"], Down, None, None, vec!["advice-bring-back-outage", "advice-last-resort"]),
+    ];
+    for (dead, state, tolerance, primary, advice) in cases {
+        let status = status(Scene::new(GALERA, &dead), "en").await;
+        let database = status.capabilities.iter().find(|it| it.id == "database").unwrap();
+        assert_eq!((status.state, database.state), (state, state), "{status:#?}");
+        assert_eq!((database.tolerance, database.planned_tolerance), (tolerance, Some(1)));
+        assert_eq!(status.database.unwrap().primary.as_deref(), primary);
+        assert_eq!(status.advice.iter().map(|it| it.code.as_str()).collect::<Vec<_>>(), advice);
+        assert_eq!(status.hosts.iter().filter(|it| !it.reachable).map(|it| it.name.as_str()).collect::<Vec<_>>(), dead);
+        assert_eq!(status.endpoints[0].holders, [format!("node{}", dead.len() + 1)]);
+        let etcd = status.components.iter().find(|it| it.id == "etcd").unwrap();
+        assert_eq!((etcd.state, etcd.members.len()), (state, 3));
+        assert!(status.hosts.iter().all(|it| it.down_since_ms.is_none()), "nothing dates these failures");
+    }
+}
+
+#[tokio::test]
+async fn the_last_resort_names_the_survivor_in_both_languages() {
+    for (language, is_chinese) in [("en", false), ("zh-CN", true)] {
+        let status = status(Scene::new(GALERA, &["node1", "node2"]), language).await;
+        let last = status.advice.last().unwrap();
+        assert_eq!(last.commands[0], "quorate apply --recover-with node3");
+        for text in [&last.text, &status.capabilities[0].title, &status.database.unwrap().members[0].role.title] {
+            assert_eq!(text.chars().any(|c| ('一'..='龥').contains(&c)), is_chinese, "{text}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_lagging_replica_is_degraded_and_shows_its_lag() {
+    let mut scene = Scene::new(include_str!("../../../../examples/replication.yaml"), &[]);
+    scene.adjust = Some(|host, report| {
+        if (report.component.as_str(), report.name.as_str()) == ("replication", "member") {
+            report.readings.insert("role".into(), if host == "node1" { "primary" } else { "replica" }.into());
+            report.readings.insert("lagMs".into(), if host == "node3" { "8000" } else { "0" }.into());
+            report.ok = host != "node3";
+            report.note = (!report.ok).then(|| Note::new("replication-lags").with("lag", 8000).with("seconds", 8));
+        }
+    });
+    let database = status(scene, "en").await.database.unwrap();
+    assert_eq!((database.mode.as_str(), database.primary.as_deref()), ("replication", Some("node1")));
+    let members: Vec<_> = database.members.iter().map(|it| (it.role.id.as_str(), it.state, it.lag_ms)).collect();
+    assert_eq!(members, [("primary", Healthy, None), ("replica", Healthy, Some(0)), ("replica", Degraded, Some(8000))]);
+}
+
+#[tokio::test]
+async fn a_service_is_listed_under_its_capability() {
+    let mut scene = Scene::new(include_str!("../../../../examples/services.yaml"), &[]);
+    scene.adjust = Some(|_, report| report.ok = report.component != "service/shop");
+    let status = status(scene, "en").await;
+    let shop = status.capabilities.iter().find(|it| it.id == "control/shop").unwrap();
+    assert_eq!((shop.parent.as_deref(), shop.state, shop.tolerance), (Some("control"), Down, None));
+    assert!(shop.title.contains("shop"), "{shop:?}");
+    assert_eq!(status.capabilities.iter().find(|it| it.id == "database").unwrap().state, Healthy);
+}
+
+#[tokio::test]
+async fn certificates_warn_when_their_alert_would() {
+    let mut scene = Scene::new(GALERA, &[]);
+    scene.adjust = Some(|host, report| {
+        if report.component == "identity" {
+            let days = [("node1", 31), ("node2", 29), ("node3", 0)].iter().find(|it| it.0 == host).unwrap().1;
+            report.readings.insert("secondsLeft".into(), (days * 86_400).to_string());
+            report.readings.insert("until".into(), "1970-01-02".into());
+        }
+    });
+    let certificates = start(scene).1.certificates(&english()).await.unwrap();
+    let day = 86_400_000;
+    let expected = [(day, Tone::Bad), (NOW_MS + 29 * day, Tone::Warning), (NOW_MS + 31 * day, Tone::Good)];
+    assert_eq!(certificates.iter().map(|it| (it.expires_ms, it.tone)).collect::<Vec<_>>(), expected);
+    assert!(certificates[0].remedy.contains("quorate apply"));
+}
