@@ -9,7 +9,7 @@ use wire::{Note, code};
 
 use crate::failure::{Failure, InvalidFile, Reason};
 use crate::files;
-use crate::session::Settings;
+use crate::session::{Session, Settings};
 
 /// A version of a cluster file: the saved one, an edited one, or the one that was applied last.
 #[derive(Clone)]
@@ -44,8 +44,12 @@ impl ClusterFile {
     }
 
     /// Saves `next` over this version. `done` selects the advice if someone else has changed the file meanwhile.
-    pub(crate) fn replace_with(&self, next: &Self, done: &str) -> Result<(), Failure> {
-        if files::replace(&self.path, &self.text, &next.text)? { Ok(()) } else { Err(self.changed_meanwhile(done)) }
+    pub(crate) fn replace_with(&self, session: &Session, next: &Self, done: &str) -> Result<(), Failure> {
+        if !files::replace(&self.path, &self.text, &next.text)? {
+            return Err(self.changed_meanwhile(done));
+        }
+        session.changes.record();
+        Ok(())
     }
 
     pub(crate) fn changed_meanwhile(&self, done: &str) -> Failure {

@@ -55,6 +55,11 @@ impl Session {
         Ok(fleet)
     }
 
+    fn tracked(&self, fleet: Fleet) -> Fleet {
+        fleet.links.values().for_each(|link| link.track(&self.changes));
+        fleet
+    }
+
     fn program(&self, directory: &Path) -> Result<Program, Failure> {
         let program = self.settings.binary.clone().map_or_else(|| Program::current(&directory.join("program")), Ok);
         program.map_err(|error| Failure::failed(error.to_string()))
@@ -78,9 +83,9 @@ impl Session {
             let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
             trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
             match runner::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &program).await {
-                Connected::Fleet(fleet) => return Ok(fleet),
+                Connected::Fleet(fleet) => return Ok(self.tracked(fleet)),
                 Connected::Refused(fleet, _) if required == Required::AnyHost && !fleet.links.is_empty() => {
-                    return Ok(fleet);
+                    return Ok(self.tracked(fleet));
                 }
                 Connected::Refused(_, error) => return Err(error.into()),
                 Connected::UnknownKeys(keys) if questions > 0 => {

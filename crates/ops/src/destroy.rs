@@ -91,7 +91,7 @@ async fn uninstall(
     verb: &str,
     delete_data: bool,
 ) -> Result<Withdrawn, Failure> {
-    let (holder, run) = (session.settings.lock_holder(), format!("{verb}-{}", std::process::id()));
+    let (holder, run) = (session.settings.lock_holder(), runner::unique::name(verb));
     Ok(runner::destroy::destroy(cluster, fleet, &holder, &run, delete_data).await?)
 }
 

@@ -55,6 +55,16 @@ pub struct DrillOptions {
     pub interval: Duration,
 }
 
+impl DrillOptions {
+    pub const DEFAULT_INTERVAL_MS: u64 = 20;
+
+    /// One round, without outages, resets or a lab.
+    pub fn new(trials: Trials) -> Self {
+        let interval = Duration::from_millis(Self::DEFAULT_INTERVAL_MS);
+        Self { trials, rounds: 1, expect_loss: false, allow_power: false, lab: None, hold_s: None, interval }
+    }
+}
+
 #[derive(Debug, Serialize)]
 pub struct Drilled {
     pub report: Report,

@@ -49,7 +49,7 @@ pub fn key(path: &Path) -> Result<String, Failure> {
 
 /// Fails if [`replace`] could not create its temporary file next to `path`.
 pub fn check_replaceable(path: &Path) -> Result<(), Failure> {
-    let temporary = path.canonicalize().map(|path| path.with_extension(format!("new-{}", std::process::id())));
+    let temporary = path.canonicalize().map(|path| runner::unique::temporary(&path));
     let tried = temporary.and_then(|path| File::create(&path).and_then(|_| std::fs::remove_file(&path)));
     tried.map_err(|error| Note::new("file-unwritable").with("path", path.display()).with("error", error).into())
 }
@@ -76,7 +76,7 @@ pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
         let present =
             bytes(&path, model::MAX_BYTES)?.filter(|now| textfile::decode(now).is_ok_and(|now| now == former));
         let Some(present) = present else { return Ok(false) };
-        let (beside, was) = (path.with_extension(format!("new-{}", std::process::id())), std::fs::metadata(&path)?);
+        let (beside, was) = (runner::unique::temporary(&path), std::fs::metadata(&path)?);
         let written = std::fs::write(&beside, textfile::encode_like(&present, text))
             // Others than root can keep only a group that they are in.
             .inspect(|()| {
@@ -90,7 +90,7 @@ pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
         if written.is_err() {
             let _ = std::fs::remove_file(&beside);
         }
-        written.inspect(|()| runner::changes::record()).map(|()| true)
+        written.map(|()| true)
     };
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
     replaced().map_err(|e| Failure::failed(unwritable(e)))

@@ -4,6 +4,8 @@ use std::path::Path;
 
 use futures_util::future::BoxFuture;
 use model::HostName;
+use planner::Plan;
+use planner::health::Health;
 use runner::Report;
 use secret::Secret;
 use serde::Serialize;
@@ -89,6 +91,10 @@ pub enum Event<'a> {
     Preview(&'a Preview),
     /// A phase has failed, and the workflow continues.
     Failed(&'a Failure),
+    /// The health that explains why the workflow is about to refuse.
+    Unhealthy(&'a Health),
+    /// The plan whose steps start now. It was confirmed, alone or as part of the workflow.
+    Executing(&'a Plan),
     Step(runner::Event),
     RunEnded {
         report: &'a Report,

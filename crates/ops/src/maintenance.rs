@@ -160,6 +160,23 @@ pub struct Exited {
     pub unreachable: Vec<HostName>,
 }
 
+impl Exited {
+    /// The messages of the result, by identifier, each with the selected `hosts` that it applies to. `purpose` is the
+    /// one that the operator named; the other one ends too.
+    pub fn messages(&self, hosts: &[HostName], purpose: Purpose) -> Vec<(&'static str, String)> {
+        let (listed, others) = hosts.iter().partition(|host| is_listed(&self.previous, host));
+        let was_stopped = |host: &&HostName| self.previous.iter().any(|entry| entry.quiet && entry.host == host.0);
+        let groups: [(_, Vec<_>); 4] = [
+            ("maintenance-left", listed),
+            ("maintenance-ended-too", hosts.iter().filter(|_| purpose == Purpose::Drain).filter(was_stopped).collect()),
+            ("maintenance-was-not", others),
+            ("maintenance-told-later", self.unreachable.iter().collect()),
+        ];
+        let groups = groups.into_iter().filter(|(_, hosts)| !hosts.is_empty());
+        groups.map(|(id, hosts)| (id, comma_separated(hosts))).collect()
+    }
+}
+
 /// Lets the hosts take active roles again. No role moves back because of that.
 pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Exited, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;

@@ -7,6 +7,7 @@ use serde::Serialize;
 use survival::survey::{Survey, survey};
 use wire::Note;
 
+use crate::cluster_file::comma_separated;
 use crate::failure::Failure;
 
 /// How prominently a message is shown. The CLI prints the first three to standard output.
@@ -114,8 +115,28 @@ pub enum Question {
     /// Push a bundle that lacks images or files which are served now.
     RemoveContent,
     InjectFaults,
+    /// Point the platform's region records to the endpoints.
+    UpdateRegions,
     /// Whether external clients trust the new root CA. Never asked in an unattended workflow.
     RootDistributed,
     /// Whether these keys are authentic. Asked only with [`crate::UnknownHostKeys::Ask`].
     TrustHostKeys(Vec<ssh::HostKey>),
+}
+
+impl Question {
+    /// The identifier and the arguments of its text in the `messages` crate.
+    pub fn message(&self) -> (&'static str, Vec<(&'static str, String)>) {
+        match self {
+            Self::ExecutePlan | Self::Proceed => ("apply-question", vec![]),
+            Self::Reboot(hosts) => ("reboot-question", vec![("hosts", comma_separated(hosts))]),
+            Self::RestartService(service) => ("restart-question", vec![("service", service.clone())]),
+            Self::AcceptOutage => ("outage-question", vec![]),
+            Self::ChangeDatabase | Self::UpdateRegions => ("db-go-on", vec![]),
+            Self::LoadBackup => ("restore-question", vec![]),
+            Self::RemoveContent => ("bootstrap-question", vec![]),
+            Self::InjectFaults => ("drill-question", vec![]),
+            Self::RootDistributed => ("authority-hand-out-question", vec![]),
+            Self::TrustHostKeys(_) => ("host-keys-question", vec![]),
+        }
+    }
 }

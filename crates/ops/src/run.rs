@@ -194,6 +194,7 @@ async fn run_locked(
     if !approved || session.is_cancelled() {
         return prepared.decline().await.map_err(failure);
     }
+    session.emit(Event::Executing(plan));
     session.phase(Phase::Execute { steps: plan.steps.len() }, prepared.execute()).await.map_err(failure)
 }
 
@@ -322,6 +323,7 @@ pub(crate) fn inputs(
         renew: mode.renew.clone(),
         passwords: mode.authorities.iter().flat_map(Authorities::given).collect(),
         holder: session.settings.lock_holder(),
+        changes: session.changes.clone(),
         hold: options.hold.clone(),
         events: unbounded_channel().0,
         stop: session.cancellation.clone(),

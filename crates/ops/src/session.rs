@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use model::SecretSource;
+use runner::changes::Changes;
 use secret::Secret;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
@@ -71,6 +72,7 @@ pub struct Session {
     pub(crate) cancellation: CancellationToken,
     pub(crate) secrets: Arc<Mutex<Vec<CachedSecret>>>,
     pub(crate) action: Option<Action>,
+    pub(crate) changes: Changes,
     warnings: Arc<Mutex<BTreeSet<Note>>>,
 }
 
@@ -85,6 +87,7 @@ impl Session {
             cancellation,
             secrets: Arc::default(),
             action: None,
+            changes: Changes::default(),
             warnings: Arc::default(),
         }
     }
@@ -93,6 +96,12 @@ impl Session {
     #[must_use]
     pub fn recording(self, action: Action) -> Self {
         Self { action: Some(action), ..self }
+    }
+
+    /// Records in `changes` whether this session attempts any change.
+    #[must_use]
+    pub fn tracking(self, changes: Changes) -> Self {
+        Self { changes, ..self }
     }
 
     pub fn is_cancelled(&self) -> bool {

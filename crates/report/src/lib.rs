@@ -4,18 +4,26 @@
 //! it, nothing is fetched and nothing is executed; names from files go through maud, which escapes them.
 
 mod architecture;
+pub mod backup;
 pub mod drill;
+mod line;
 pub mod numbers;
+pub mod plan;
+pub mod run;
+pub mod shell;
 pub mod survive;
 mod svg;
 #[cfg(test)]
 mod tests;
+pub mod tolerance;
 mod tree;
 pub mod warnings;
 pub mod words;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use messages::Texts;
+
+pub use self::line::Line;
 
 const STYLE: &str = include_str!("page.css");
 

@@ -1,24 +1,28 @@
-//! Tracks whether this process may have changed the cluster, so that a failed command can say truthfully that it has not.
+//! Tracks whether a command may have changed the cluster, so that a failed one can say truthfully that it has not.
 //!
-//! A command consists of several runs and connections, so the record is process-wide. A request counts as a change from
-//! the moment it is sent, unless it is known to be read-only.
+//! A request counts as a change from the moment it is sent, unless it is known to be read-only.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use wire::backup::BackupRequest;
 use wire::database::replication;
 use wire::{Request, registry};
 
-static CHANGED: AtomicBool = AtomicBool::new(false);
+/// The record of one command, which its runs and connections share through clones.
+#[derive(Clone, Debug, Default)]
+pub struct Changes(Arc<AtomicBool>);
 
-/// Records a change to a host, to the cluster file or to the operator's keys.
-pub fn record() {
-    CHANGED.store(true, Ordering::SeqCst);
-}
+impl Changes {
+    /// Records a change to a host, to the cluster file or to the operator's keys.
+    pub fn record(&self) {
+        self.0.store(true, Ordering::SeqCst);
+    }
 
-/// Whether any change was attempted.
-pub fn attempted() -> bool {
-    CHANGED.load(Ordering::SeqCst)
+    /// Whether any change was attempted.
+    pub fn attempted(&self) -> bool {
+        self.0.load(Ordering::SeqCst)
+    }
 }
 
 /// The run lock, the history, caches, temporary files and routine log shipping do not count as changes.

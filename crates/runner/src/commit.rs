@@ -186,6 +186,7 @@ pub async fn commit(
     if let Some(root) = root {
         // Before any host trusts it: a key that is lost afterwards could not renew the intermediate.
         let outside = state.secrets.outside.as_ref().filter(|outside| !outside.ends).map(|it| it.root.as_str());
+        options.changes.record();
         tell(options, keyring::keep_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
     }
     let missing = keepers

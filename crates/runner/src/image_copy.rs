@@ -61,7 +61,7 @@ impl ImageCopy {
 
     /// Relays the image through a temporary file in `directory`.
     pub async fn run(&self, directory: &Path, stop: &CancellationToken) -> Result<(), Error> {
-        let path = directory.join(format!("engines-{}.part", std::process::id()));
+        let path = directory.join(crate::unique::name("engines") + ".part");
         let copied = self.relay(&path, stop).await;
         let _ = fs::remove_file(&path);
         if stop.is_cancelled() { Err(Note::new("engines-stopped").into()) } else { copied }

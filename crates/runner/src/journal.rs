@@ -89,7 +89,7 @@ pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), Error> {
             .create(parent)
             .map_err(failed("cannot create the directory", parent))?;
     }
-    let temporary = path.with_extension(format!("new-{}", std::process::id()));
+    let temporary = crate::unique::temporary(path);
     let _ = fs::remove_file(&temporary);
     let mut file = fs::OpenOptions::new()
         .create_new(true)

@@ -81,7 +81,6 @@ pub fn keep_root(
     now: OffsetDateTime,
 ) -> Result<Vec<Note>, Error> {
     let (certificate, key) = (directory.join(ROOT_CERTIFICATE), directory.join(ROOT_KEY));
-    crate::changes::record();
     let aside = set_aside(&[&certificate, &key], now)?;
     write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;

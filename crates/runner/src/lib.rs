@@ -46,6 +46,7 @@ pub mod state;
 pub mod status;
 pub mod targets;
 pub mod transfers;
+pub mod unique;
 mod uploads;
 pub mod validate;
 

@@ -10,9 +10,10 @@ use ssh::{HelperPipe, HelperSender, Session};
 use tokio::sync::oneshot;
 use wire::{Act, Envelope, Note, Reply, Request, Resource, code, frame};
 
+use crate::Error;
 use crate::call::{self, Call};
+use crate::changes::{self, Changes};
 use crate::history::Audit;
-use crate::{Error, changes};
 
 /// For the answer to come back once the host's own limit is over.
 const ANSWER: Duration = Duration::from_secs(5);
@@ -38,6 +39,7 @@ impl WeakLink {
 
 struct Inner {
     audit: OnceLock<Arc<Audit>>,
+    changes: OnceLock<Changes>,
     sender: tokio::sync::Mutex<HelperSender>,
     waiting: Arc<Mutex<Waiting>>,
     next: AtomicU64,
@@ -92,6 +94,7 @@ impl Link {
         });
         let inner = Inner {
             audit: OnceLock::new(),
+            changes: OnceLock::new(),
             sender: tokio::sync::Mutex::new(sender),
             waiting,
             next: AtomicU64::new(1),
@@ -121,12 +124,19 @@ impl Link {
     /// Like [`Self::call`], but accepts a reply of any type.
     pub async fn request(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
         if !changes::is_read_only(&request) {
-            changes::record();
+            if let Some(changes) = self.inner.changes.get() {
+                changes.record();
+            }
             if let Some(audit) = self.inner.audit.get() {
                 Box::pin(audit.before_change(&self.host, &request)).await;
             }
         }
         self.send(request, limit).await
+    }
+
+    /// Changes over this link are recorded in `changes` from now on.
+    pub fn track(&self, changes: &Changes) {
+        let _ = self.inner.changes.set(changes.clone());
     }
 
     /// Changes over this link are recorded in the history from now on.

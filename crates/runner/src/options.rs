@@ -12,6 +12,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use wire::{ClusterState, Note};
 
+use crate::changes::Changes;
 use crate::engines::Source;
 use crate::execute::{Event, HoldAt};
 use crate::renew::Renew;
@@ -39,6 +40,8 @@ pub struct ApplyOptions {
     pub passwords: BTreeMap<String, Secret>,
     /// Who runs, for others who find the lock taken.
     pub holder: String,
+    /// For changes on this machine. The links record those on the hosts.
+    pub changes: Changes,
     pub hold: Option<HoldAt>,
     pub events: mpsc::UnboundedSender<Event>,
     pub stop: CancellationToken,

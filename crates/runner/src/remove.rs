@@ -164,7 +164,7 @@ pub async fn remove(
     stop: &CancellationToken,
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
-    let run = format!("remove-{}", std::process::id());
+    let run = crate::unique::name("remove");
     let held = Held::take(removal.before, fleet, facts, holder, run.clone()).await?;
     let outcome = all(removal, fleet, facts, (held.token, &run), stop, tell).await;
     held.release().await;

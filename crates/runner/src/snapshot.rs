@@ -126,8 +126,9 @@ pub async fn restore(
     holder: String,
 ) -> Result<Option<HostName>, Error> {
     let link = member(which, cluster, fleet)?;
-    let held = Held::take(cluster, fleet, facts, holder, run()).await?;
-    let outcome = go_back(which, cluster, fleet, &link, (from, then), held.token).await;
+    let run = crate::unique::name("snapshot");
+    let held = Held::take(cluster, fleet, facts, holder, run.clone()).await?;
+    let outcome = go_back(which, cluster, fleet, &link, (from, then), (held.token, &run)).await;
     let _ = ask(&link, call::snapshot_drop(), PASS).await;
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
@@ -140,17 +141,13 @@ pub async fn restore(
     outcome.map(|()| restarts.then_some(link.host))
 }
 
-fn run() -> String {
-    format!("snapshot-{}", std::process::id())
-}
-
 async fn go_back(
     which: Which,
     cluster: &Cluster,
     fleet: &Fleet,
     link: &Link,
     (from, then): (&Path, Steps),
-    token: u64,
+    (token, run): (u64, &str),
 ) -> Result<(), Error> {
     let snapshot = bring(link, from).await?;
     let (component, snapshots) = group(which)?;
@@ -159,7 +156,7 @@ async fn go_back(
     {
         let Some(link) = fleet.links.get(&host) else { continue };
         let step_id = format!("{}/{host}/restore", component.id());
-        let done = link.act(cluster, (token, &run()), step_id, resources, RESTORE).await;
+        let done = link.act(cluster, (token, run), step_id, resources, RESTORE).await;
         // By the first one the member only gets ready for it.
         done.map_err(
             |error| if step == 0 { error } else { Note::new("snapshot-cut-off").with("error", error).into() },

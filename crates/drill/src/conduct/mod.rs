@@ -50,7 +50,7 @@ pub enum Moment {
     Undone,
     Whole,
     Ended {
-        outcome: Outcome,
+        trial: Box<TrialReport>,
     },
 }
 
@@ -116,7 +116,7 @@ impl Conductor<'_> {
                 }
                 (self.tell)(Moment::Begins { number, of, name: prediction.trial.name.clone() });
                 let trial = self.trial(number, round, prediction.clone());
-                (self.tell)(Moment::Ended { outcome: trial.outcome.clone() });
+                (self.tell)(Moment::Ended { trial: Box::new(trial.clone()) });
                 // What is not whole is not broken further.
                 let go_on = trial.observation.as_ref().is_some_and(|o| o.whole_after_ms.is_some());
                 report.trials.push(trial);
@@ -189,7 +189,7 @@ impl Conductor<'_> {
     ) -> Result<(Observation, crate::report::Timeline), Note> {
         let mut fleet = self.all_hosts()?;
         let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
-        let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
+        let (holder, run) = (self.holder.clone(), runner::unique::name("drill"));
         let held = self.runtime.block_on(runner::lock::Held::take(self.cluster, &fleet, &facts, holder, run))?;
         self.steady(&mut fleet)?;
         // On disk before anything is broken; from here on the rules are not asked again.

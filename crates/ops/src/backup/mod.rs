@@ -15,7 +15,7 @@ use wire::backup::{BackupReply, BackupRequest, ListedBackup};
 pub(crate) use self::client::Client;
 pub use self::client::Listing;
 use self::client::unexpected_reply;
-pub use self::restore::{RestoreOptions, recovery_target, restore};
+pub use self::restore::{RestoreOptions, parse_recovery_target, recovery_target, restore};
 pub use self::search::{SearchOptions, search};
 pub use self::selection::LoadSelection;
 use crate::cluster_file::ClusterFile;

@@ -84,6 +84,12 @@ fn preview(backup: &str, until: &Until, load: &Load, promoted: Option<&HostName>
     preview
 }
 
+/// A time, a GTID or `latest`. The default is the time of the backup.
+pub fn parse_recovery_target(text: Option<&str>) -> Result<Until, Failure> {
+    let Some(text) = text else { return Ok(Until::Backup) };
+    backup::parse_until(text).ok_or_else(|| Failure::input(Note::new("backup-bad-moment").with("value", text)))
+}
+
 /// Describes the parsed target, so that the operator notices a wrong time zone before confirming.
 pub fn recovery_target(until: &Until) -> Note {
     match until {

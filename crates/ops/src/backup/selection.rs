@@ -20,6 +20,13 @@ pub struct LoadSelection {
     pub replace: bool,
 }
 
+impl LoadSelection {
+    /// The check with which a restore starts.
+    pub fn check(&self) -> Result<(), Note> {
+        validate(self).map(drop)
+    }
+}
+
 pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> {
     let wrong = |code: &str, value: &str| Note::new(code).with("value", value);
     let schema = |name: &str| {

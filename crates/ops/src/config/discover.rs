@@ -43,7 +43,7 @@ pub async fn read_through(session: &Session, login: &Login) -> Result<Revisions,
 
 async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure> {
     let entry = target(session, login).await?;
-    let staging = Staging(session.settings.state_directory.join(format!(".first-contact-{}", std::process::id())));
+    let staging = Staging(session.settings.state_directory.join(runner::unique::name(".first-contact")));
     let (checked_in, mut fleet) = first_contact(session, &entry, &staging).await?;
     let (name, peers) = membership(&fleet, &entry).await?;
     let directory = session.settings.state_directory.join(&name);

@@ -31,6 +31,26 @@ pub struct NewHost {
     pub address: IpAddr,
 }
 
+impl NewHost {
+    /// Such as `node4=10.88.0.14`.
+    pub fn parse(host: &str) -> Result<Self, Failure> {
+        let parts = host.split_once(['=', '＝']).map(|(name, address)| (name.trim(), address.trim()));
+        // The validation of the file explains the remaining rules for names.
+        let fits = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
+        let named = parts
+            .filter(|(name, _)| fits(name))
+            .and_then(|(name, address)| Some(Self { name: name.into(), address: address.parse().ok()? }));
+        // Escaping reveals invisible characters.
+        named.ok_or_else(|| Failure::input(Note::new("node-address").with("host", host.escape_debug())))
+    }
+}
+
+/// The roles with these names.
+pub fn parse_roles(words: &[String]) -> Result<Vec<Role>, Failure> {
+    let unknown = |word| Note::new("node-role").with("role", word).with("roles", Role::ALL.map(Role::word).join(", "));
+    words.iter().map(|word| Role::from_word(word).ok_or_else(|| Failure::input(unknown(word)))).collect()
+}
+
 /// Adds hosts to the file, if they can be planned for. Returns the new file and its plan, which is not applied.
 pub async fn add(
     session: &Session,
@@ -58,7 +78,7 @@ pub async fn add(
     let planned = plan(session, &next, &RunOptions::default()).await.inspect_err(|_| {
         session.report(Level::Progress, Note::new("node-not-added").with("path", file.path.display()));
     })?;
-    file.replace_with(&next, "nothing")?;
+    file.replace_with(session, &next, "nothing")?;
     Ok((next, planned))
 }
 
@@ -118,7 +138,7 @@ async fn remove_named(request: RemovalRequest<'_>, hosts: &[HostName]) -> Result
     let addresses: Vec<_> = hosts.iter().filter_map(|name| Some(saved.cluster.host(name)?.address)).collect();
     let is_named = |host: &model::Host| hosts.contains(&host.name) || addresses.contains(&host.address);
     if addresses.len() == hosts.len() && !applied.cluster.hosts.iter().any(is_named) {
-        saved.replace_with(&request.next, "nothing")?;
+        saved.replace_with(request.session, &request.next, "nothing")?;
         request.session.report(Level::Info, Note::new("node-never-applied").with("hosts", comma_separated(hosts)));
         return Ok(Removed { hosts: hosts.to_vec(), report: None, ca_rotated: false });
     }

@@ -46,7 +46,7 @@ pub(super) async fn run(mut removal: Removal<'_>) -> Result<Removed, Failure> {
     let Removal { request, hosts, fleet, .. } = removal;
     drop(fleet);
     if request.next.text != saved.text {
-        saved.replace_with(&request.next, "left")?;
+        saved.replace_with(session, &request.next, "left")?;
     }
     let mut report = session.phase(Phase::Reconfigure, reconfigure(&request, &hosts, approval)).await?;
     // The backups come first: the rotation takes longer, and is remembered as pending if it is interrupted.

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use clap_complete::engine::ArgValueCandidates;
+use ops::drill::DrillOptions;
 
 use super::FileArgs;
 use crate::usage::complete;
@@ -60,7 +61,7 @@ pub struct DrillArgs {
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(5..=600))]
     pub hold: Option<u64>,
     /// Minimum interval between test requests; a longer interval lowers both the load and the precision of downtimes
-    #[arg(long, default_value_t = 20, value_name = "MILLISECONDS", value_parser = clap::value_parser!(u64).range(20..=250))]
+    #[arg(long, default_value_t = DrillOptions::DEFAULT_INTERVAL_MS, value_name = "MILLISECONDS", value_parser = clap::value_parser!(u64).range(20..=250))]
     pub interval: u64,
     /// Write a self-contained HTML report
     #[arg(long, value_name = "FILE.HTML")]

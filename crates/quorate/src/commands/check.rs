@@ -1,26 +1,19 @@
 //! `quorate check`: the file, and with `--hosts` the preflight of the hosts.
 
-use std::collections::BTreeMap;
 use std::process::ExitCode;
-use std::time::Duration;
 
 use messages::Texts;
-use model::{Cluster, Host, HostName};
+use model::Cluster;
+use ops::preflight::{LIMIT, ask_hosts};
 use ops::secrets::{LocalSecrets, read_local};
 use ops::sources::LocalSources;
 use ops::{ClusterFile, Failure, Session};
 use planner::preflight::{self, Room, Severity};
-use runner::Fleet;
 use runner::engines::Source;
-use secret::Secret;
-use wire::{FactQuery, Facts};
 
 use crate::args::CheckArgs;
 use crate::terminal::{self, View};
 use crate::{exit, render};
-
-/// Looks that listen to the segment take a good second.
-const LIMIT: Duration = Duration::from_secs(20);
 
 pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let ended = check(args, texts);
@@ -127,20 +120,4 @@ fn foreseen(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<S
     let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
     let warnings = report::warnings::of_components(cluster, texts);
     (refused, refusals.chain(warnings).chain(of_clients.iter().map(|note| texts.note(note))).collect())
-}
-
-/// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.
-pub async fn ask_hosts(
-    cluster: &Cluster,
-    fleet: &mut Fleet,
-    passwords: &BTreeMap<String, Secret>,
-    besides: impl Fn(&Host) -> Vec<FactQuery>,
-) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, i64>) {
-    // Clocks first: the slow questions of the second round would blur the measurement.
-    let clocks = runner::observe::facts(cluster, fleet, LIMIT, |_| vec![]).await.skew_ms;
-    let queries = |host: &Host| {
-        let queries = preflight::queries(cluster, host).into_iter().chain(besides(host));
-        queries.map(|query| runner::secrets::fill_query(query, passwords)).collect()
-    };
-    (runner::observe::facts(cluster, fleet, LIMIT, queries).await.facts, clocks)
 }

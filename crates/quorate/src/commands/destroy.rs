@@ -81,13 +81,13 @@ pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure>
     }
     show(&destroyed.hosts, args.json, texts);
     for (host, note) in &destroyed.unreachable {
-        eprintln!("{host}: {}", crate::render::report::skipped_host(note, texts));
+        eprintln!("{}", report::run::skipped_host(host, note, texts));
     }
     Ok(ExitCode::from(if destroyed.is_complete() { exit::DONE } else { exit::FAILED }))
 }
 
 pub async fn clean(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let host = super::hosts::with_address(&args.host)?;
+    let host = ops::node::NewHost::parse(&args.host)?;
     let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
     let withdrawn = ops::destroy::clean(&session, &file, &host, args.delete_data).await?;
     if withdrawn.is_empty() {

@@ -42,16 +42,8 @@ pub async fn exit(hosts: &[String], args: &FileArgs, purpose: Purpose, texts: &T
     let names = super::hosts::names(hosts, &args.file)?;
     let (session, file) = terminal::open(args, View::default(), texts)?;
     let exited = ops::maintenance::exit(&session, &file, &names).await?;
-    let (were, others) = hosts.iter().cloned().partition(|host| exited.previous.iter().any(|m| m.host == *host));
-    let too = exited.previous.into_iter().filter(|m| m.quiet && purpose == Purpose::Drain && hosts.contains(&m.host));
-    let lines: [(_, Vec<_>); 4] = [
-        ("maintenance-left", were),
-        ("maintenance-ended-too", too.map(|m| m.host).collect()),
-        ("maintenance-was-not", others),
-        ("maintenance-told-later", exited.unreachable.into_iter().map(|host| host.0).collect()),
-    ];
-    for (text, hosts) in lines.iter().filter(|(_, hosts)| !hosts.is_empty()) {
-        println!("{}", texts.get(text, &[("hosts", hosts.join(", "))]));
+    for (id, hosts) in exited.messages(&names, purpose) {
+        println!("{}", texts.get(id, &[("hosts", hosts)]));
     }
     Ok(())
 }

@@ -4,9 +4,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use messages::Texts;
-use model::Role;
 use ops::maintenance::Purpose;
-use ops::node::RemoveOptions;
+use ops::node::{NewHost, RemoveOptions};
 use ops::run::RunOptions;
 use ops::{Failure, comma_separated};
 use wire::Note;
@@ -29,7 +28,7 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         NodeAction::Replace { host, successor, engines, going } => {
             let (session, file) = terminal::open(&going.file, View::yes(going.yes), texts)?;
-            let (host, successor) = (model::HostName(host), hosts::with_address(&successor)?);
+            let (host, successor) = (model::HostName(host), NewHost::parse(&successor)?);
             let removed = ops::node::replace(&session, &file, &host, &successor, options(&going, engines)).await?;
             return Ok(exit::of_removal(&removed));
         }
@@ -66,16 +65,12 @@ fn options(args: &GoingArgs, engines: Option<PathBuf>) -> RemoveOptions {
 }
 
 async fn add(typed: &[String], roles: &[String], args: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let role = |word: &String| {
-        let words = || Role::ALL.map(Role::word).join(", ");
-        Role::from_word(word).ok_or_else(|| Note::new("node-role").with("role", word).with("roles", words()))
-    };
-    let roles = roles.iter().map(role).collect::<Result<Vec<_>, _>>().map_err(Failure::input)?;
-    if let Some(second) = args.file.to_str().filter(|word| hosts::with_address(word).is_ok() && !args.file.exists()) {
+    let roles = ops::node::parse_roles(roles)?;
+    if let Some(second) = args.file.to_str().filter(|word| NewHost::parse(word).is_ok() && !args.file.exists()) {
         return Err(Failure::input(Note::new("node-commas").with("first", typed.join(",")).with("second", second)));
     }
     let (session, file) = terminal::open(args, View::default(), texts)?;
-    let hosts = typed.iter().map(|host| hosts::with_address(host)).collect::<Result<Vec<_>, _>>()?;
+    let hosts = typed.iter().map(|host| NewHost::parse(host)).collect::<Result<Vec<_>, _>>()?;
     let (next, planned) = ops::node::add(&session, &file, &hosts, &roles).await?;
     plan::show(&next, &planned, false, true, texts)?;
     eprintln!("{}", texts.get("node-added", &[("path", file.path.display().to_string())]));

@@ -5,12 +5,13 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use model::HostName;
+use report::Tone;
 use wire::backup::{BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored};
 use wire::transfer::bytes_of;
 pub use wire::transfer::size;
 
 use super::progress::LineTimer;
-use super::{BOLD, DIM, GOOD, WARN, clock, table};
+use super::{BOLD, DIM, WARN, clock, signed, table};
 
 fn time(at_s: i64) -> String {
     clock(at_s.saturating_mul(1000))
@@ -136,28 +137,8 @@ pub fn every_snapshot(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
 
 /// A backup that was just made.
 pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) {
-    let record = &backup.record;
-    let arguments = [
-        ("backup", record.name.clone()),
-        ("host", record.host.clone()),
-        ("size", size(record.stored_bytes)),
-        ("raw", size(record.raw_bytes)),
-        ("seconds", (record.ended_s - record.begun_s).to_string()),
-    ];
-    println!("{GOOD}✔{GOOD:#} {}", texts.get("backup-taken", &arguments));
-    if let Some(v) = &backup.verified {
-        let arguments = [
-            ("tables", v.tables.to_string()),
-            ("rows", v.rows.to_string()),
-            ("seconds", format!("{:.1}", v.took_ms as f64 / 1000.0)),
-        ];
-        println!("{GOOD}✔{GOOD:#} {}", texts.get("backup-verified", &arguments));
-    }
-    if record.diverged {
-        println!("{WARN}!{WARN:#} {}", texts.plain("backup-diverged"));
-    }
-    for name in removed {
-        println!("{DIM}{}{DIM:#}", texts.get("backup-removed", &[("backup", name.clone())]));
+    for line in report::backup::taken(backup, removed, texts) {
+        if line.tone == Tone::Plain { println!("{DIM}{line}{DIM:#}") } else { println!("{}", signed(&line)) }
     }
 }
 
@@ -170,49 +151,8 @@ pub fn restored(restored: &Restored, texts: &Texts) {
     for (index, line) in table(&rows).iter().enumerate() {
         if index == 0 { println!("{BOLD}{line}{BOLD:#}") } else { println!("{line}") }
     }
-    let mut arguments = vec![
-        ("backup", restored.backup.clone()),
-        ("host", restored.host.clone()),
-        ("gtid", if restored.gtid.is_empty() { "-".to_owned() } else { restored.gtid.clone() }),
-        ("tables", restored.checked.to_string()),
-        ("seconds", format!("{:.1}", restored.took_ms as f64 / 1000.0)),
-    ];
-    println!("{GOOD}✔{GOOD:#} {}", texts.get("restore-done", &arguments));
-    if let Some(of) = &restored.binlogs_of {
-        arguments.push(("binlogs", restored.binlogs.to_string()));
-        arguments.push(("of", of.clone()));
-        arguments.push(("at", restored.reached_s.map_or_else(|| "-".to_owned(), time)));
-        println!("  {}", texts.get("restore-replayed", &arguments));
-    }
-    if let Some(saved) = &restored.saved_as {
-        println!("  {}", texts.get("restore-saved", &[("backup", saved.clone())]));
-    }
-    if let Some(loaded) = &restored.loaded {
-        let id = if restored.ended { "restore-ended" } else { "restore-loaded" };
-        println!("{GOOD}✔{GOOD:#} {}", texts.get(id, &[("schema", loaded.clone())]));
-    }
-    if !restored.open_to.is_empty() {
-        println!("  {}", texts.get("restore-open-to", &[("accounts", restored.open_to.join(", "))]));
-    }
-    if !restored.events_off.is_empty() {
-        println!("{WARN}!{WARN:#} {}", texts.get("restore-events-off", &[("events", restored.events_off.join(", "))]));
-    }
-    if !restored.left_out.is_empty() {
-        println!("{WARN}!{WARN:#} {}", texts.get("restore-left-out", &[("views", restored.left_out.join(", "))]));
-    }
-    if restored.diverged {
-        println!("{WARN}!{WARN:#} {}", texts.plain("backup-diverged"));
-    }
-    if let Some(zone) = &restored.other_time_zone {
-        println!("{WARN}!{WARN:#} {}", texts.get("restore-time-zone", &[("zone", zone.clone())]));
-    }
-    if let Some(kept) = &restored.kept {
-        println!("{WARN}!{WARN:#} {}", texts.get("restore-kept", &[("schema", kept.clone())]));
-    }
-    for one in &restored.dangling {
-        let arguments =
-            [("rows", one.rows.to_string()), ("table", one.table.clone()), ("refers", one.refers_to.clone())];
-        println!("{WARN}!{WARN:#} {}", texts.get("restore-dangling", &arguments));
+    for line in report::backup::restored(restored, texts) {
+        if line.tone == Tone::Plain { println!("  {line}") } else { println!("{}", signed(&line)) }
     }
 }
 

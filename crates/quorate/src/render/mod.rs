@@ -33,6 +33,16 @@ pub const BAD: Style = Style::new().fg_color(Some(anstyle::Color::Ansi(AnsiColor
 pub const DIM: Style = Style::new().dimmed();
 pub const BOLD: Style = Style::new().bold();
 
+/// A line of a result with the sign of its tone, if that has one.
+pub fn signed(line: &::report::Line) -> String {
+    match line.tone {
+        ::report::Tone::Good => format!("{GOOD}✔{GOOD:#} {line}"),
+        ::report::Tone::Warning => format!("{WARN}!{WARN:#} {line}"),
+        ::report::Tone::Bad => format!("{BAD}✘{BAD:#} {line}"),
+        ::report::Tone::Plain => line.to_string(),
+    }
+}
+
 /// The file is right: what it describes, in one line each.
 pub fn file_is_right(cluster: &Cluster, texts: &Texts) {
     let arguments = [("cluster", cluster.name.clone()), ("hosts", cluster.hosts.len().to_string())];
@@ -41,7 +51,7 @@ pub fn file_is_right(cluster: &Cluster, texts: &Texts) {
 
 /// The only place that says "No changes were made": a single step cannot know that for the whole command.
 pub fn report_if_unchanged(texts: &Texts) {
-    if !runner::changes::attempted() {
+    if !crate::terminal::audit::attempted_change() {
         eprintln!("{}", texts.plain("no-changes"));
     }
 }

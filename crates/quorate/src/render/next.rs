@@ -4,6 +4,7 @@ use std::io::IsTerminal;
 use std::path::Path;
 
 use messages::Texts;
+use report::shell;
 
 use super::DIM;
 
@@ -16,13 +17,7 @@ pub fn step(step: &str, file: &Path, texts: &Texts) {
 
 /// The file as it must be typed; nothing for the one that commands take by themselves.
 pub fn argument(file: &Path) -> String {
-    let name = file.display().to_string();
-    let plain = |c: char| c.is_alphanumeric() || "._-/+,:@%".contains(c);
-    match name.as_str() {
-        "cluster.yaml" => String::new(),
-        _ if !name.starts_with('-') && name.chars().all(plain) => format!(" {name}"),
-        _ => format!(" '{}'", name.replace('\'', r"'\''")),
-    }
+    shell::file_argument(file).map(|name| format!(" {}", shell::quote(&name))).unwrap_or_default()
 }
 
 #[cfg(test)]

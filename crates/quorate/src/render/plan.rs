@@ -6,30 +6,21 @@ use std::fmt::Write;
 use messages::Texts;
 use model::HostName;
 use planner::{ChangeKind, Plan, PlannedChange};
+use report::plan::{self as words, drifted};
 use similar::{ChangeTag, TextDiff};
-use wire::Resource;
-use wire::service::Piece;
 
-use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table};
+use super::{BAD, BOLD, DIM, GOOD, WARN, pager, signed, table};
 
 /// A plan whose details have no more lines than this is shown whole: a summary would be as long.
 const SHORT: usize = 30;
 /// So many hosts are named where a component is listed; of more only the number.
 const NAMED: usize = 5;
-const IN_DATABASE: [&str; 3] = ["schema:", "account:", "table:"];
 
 /// Shows the plan for a cluster of so many `hosts`; the details in the pager where they were asked for. Says whether everything was shown.
 pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
-    for (host, note) in &plan.absent {
-        println!("{BAD}✘{BAD:#} {host}: {}", super::report::skipped_host(note, texts));
-    }
+    words::introduction(plan, hosts, texts).iter().for_each(|line| println!("{}", signed(line)));
     let mut whole = true;
-    if plan.is_empty() {
-        let hosts = hosts - plan.absent.len();
-        if hosts > 0 {
-            println!("{GOOD}✔{GOOD:#} {}", texts.get("plan-empty", &[("hosts", hosts.to_string())]));
-        }
-    } else {
+    if !plan.is_empty() {
         let all = detailed(plan, details, texts);
         whole = details || all.lines().count() <= SHORT;
         match (details, whole) {
@@ -38,28 +29,8 @@ pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
             (false, false) => print!("{}", summary(plan, texts)),
         }
     }
-    let taken_back =
-        |host: &model::HostName| plan.steps.iter().any(|s| s.host == *host && s.component == components::LEFTOVERS);
-    for (host, keys) in plan.leftovers.iter().filter(|(host, _)| !taken_back(host)) {
-        let arguments = [("host", host.to_string()), ("keys", keys.join(", "))];
-        println!("{WARN}!{WARN:#} {}", texts.get("plan-leftovers", &arguments));
-    }
-    for left in &plan.differs {
-        let shown: Vec<_> = left.changes.iter().map(|c| format!("{} {} ({})", c.aspect, c.before, c.after)).collect();
-        let arguments = [("key", left.key.clone()), ("differences", shown.join(", "))];
-        println!("{}", texts.get("plan-differs", &arguments));
-    }
-    for note in &plan.remarks {
-        println!("{WARN}!{WARN:#} {}", texts.note(note));
-    }
-    if !plan.is_empty() {
-        let blocked = plan.steps.iter().filter(|s| s.blocked.is_some()).count();
-        let arguments = [
-            ("steps", plan.steps.len().to_string()),
-            ("hosts", plan.hosts().len().to_string()),
-            ("blocked", blocked.to_string()),
-        ];
-        println!("{}", texts.get(if blocked == 0 { "plan-total" } else { "plan-summary" }, &arguments));
+    for line in words::remarks(plan, texts).into_iter().chain(words::total(plan, texts)) {
+        println!("{}", signed(&line));
     }
     whole
 }
@@ -160,8 +131,7 @@ pub fn detailed(plan: &Plan, contents: bool, texts: &Texts) -> String {
         }
         for change in &step.changes {
             let _ = show_change(&mut out, change, texts);
-            let resource = step.resources.iter().find(|resource| contents && resource.key() == change.key);
-            for line in resource.and_then(|resource| new_content(resource, change.kind)).unwrap_or_default().lines() {
+            for line in contents.then(|| words::new_content(step, change)).flatten().unwrap_or_default().lines() {
                 let _ = writeln!(out, "          {GOOD}+{line}{GOOD:#}");
             }
         }
@@ -169,45 +139,21 @@ pub fn detailed(plan: &Plan, contents: bool, texts: &Texts) -> String {
     out
 }
 
-/// Secrets appear by name. The current text of a file that may hold secrets never leaves its host, so it has no diff.
-fn new_content(resource: &Resource, kind: ChangeKind) -> Option<String> {
-    let masked = |piece: &Piece| match piece {
-        Piece::Text(text) => text.clone(),
-        Piece::Secret(name, _) => format!("<secret {name}>"),
-    };
-    match resource {
-        Resource::File { content, .. } | Resource::ServerSettings { content, .. } | Resource::Block { content, .. } => {
-            (kind == ChangeKind::Create).then(|| content.clone())
-        }
-        Resource::SecretFile { pieces, .. } => Some(pieces.iter().map(masked).collect()),
-        _ => None,
-    }
-}
-
-fn drifted(change: &PlannedChange) -> bool {
-    change.drift && change.kind == ChangeKind::Change
-}
-
 fn show_change(out: &mut String, change: &PlannedChange, texts: &Texts) -> std::fmt::Result {
-    let (style, sign, word) = match change.kind {
-        // A server that does not run cannot be asked, and may have it all.
-        ChangeKind::Create if IN_DATABASE.iter().any(|kind| change.key.starts_with(kind)) => {
-            (GOOD, '+', "change-ensure")
-        }
-        ChangeKind::Create => (GOOD, '+', "change-create"),
-        ChangeKind::Change => (WARN, '~', "change-change"),
-        ChangeKind::Start => (GOOD, '▶', "change-start"),
-        ChangeKind::Stop => (BAD, '■', "change-stop"),
-        ChangeKind::Restart => (WARN, '↻', "change-restart"),
-        ChangeKind::Reload => (GOOD, '↻', "change-reload"),
-        ChangeKind::Enable => (GOOD, '+', "change-enable"),
-        ChangeKind::Remove => (BAD, '-', "change-remove"),
+    let (style, sign) = match change.kind {
+        ChangeKind::Create | ChangeKind::Enable => (GOOD, '+'),
+        ChangeKind::Change => (WARN, '~'),
+        ChangeKind::Start => (GOOD, '▶'),
+        ChangeKind::Stop => (BAD, '■'),
+        ChangeKind::Restart => (WARN, '↻'),
+        ChangeKind::Reload => (GOOD, '↻'),
+        ChangeKind::Remove => (BAD, '-'),
     };
     let drift =
         if drifted(change) { format!("  {WARN}{}{WARN:#}", texts.plain("change-drift")) } else { String::new() };
-    writeln!(out, "      {style}{sign}{style:#} {} {DIM}({}){DIM:#}{drift}", change.key, texts.plain(word))?;
+    writeln!(out, "      {style}{sign}{style:#} {} {DIM}({}){DIM:#}{drift}", change.key, words::verb(change, texts))?;
     for aspect in &change.changes {
-        if aspect.aspect == "content" {
+        if words::is_content(aspect) {
             let diff = TextDiff::from_lines(&aspect.before, &aspect.after);
             for hunk in diff.unified_diff().context_radius(1).iter_hunks() {
                 for line in hunk.iter_changes() {
@@ -219,10 +165,8 @@ fn show_change(out: &mut String, change: &PlannedChange, texts: &Texts) -> std::
                     }
                 }
             }
-        } else if !aspect.after.is_empty() {
-            writeln!(out, "          {}: {} → {}", aspect.aspect, aspect.before, aspect.after)?;
-        } else if aspect.aspect == "unknown" {
-            writeln!(out, "          {}", aspect.before)?;
+        } else if let Some(detail) = words::detail(aspect) {
+            writeln!(out, "          {detail}")?;
         }
     }
     Ok(())

@@ -25,7 +25,8 @@ pub fn show(preview: &Preview, json: bool, details: bool, texts: &Texts) -> bool
 
 pub fn message(Message { level, note }: &Message, json: bool, texts: &Texts) {
     let line = match level {
-        Level::Info | Level::Progress => texts.note(note),
+        Level::Info => std::iter::once(texts.note(note)).chain(super::commands(note)).collect::<Vec<_>>().join("\n"),
+        Level::Progress => texts.note(note),
         Level::Paragraph => format!("\n{}", texts.note(note)),
         Level::Caution | Level::Notice => format!("{WARN}!{WARN:#} {}", texts.note(note)),
         Level::Warning => return super::warning(note, texts),

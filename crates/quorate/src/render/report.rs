@@ -5,10 +5,10 @@ use std::os::unix::fs::MetadataExt;
 
 use messages::Texts;
 use model::HostName;
+use report::{Tone, run};
 use runner::{Report, StepOutcome};
-use wire::{Note, code};
 
-use super::{BAD, DIM, GOOD, WARN, status};
+use super::{BAD, DIM, GOOD, WARN, signed, status};
 
 /// What the operator has read before the end.
 pub struct Told {
@@ -28,99 +28,40 @@ pub fn read_as_one() -> bool {
     place(1).is_some() && place(1) == place(2)
 }
 
-/// Whether a note says that the whole run ended, rather than something about its step.
-pub fn follows(note: &Note) -> bool {
-    [code::RUN_STOPPED, code::RUN_LOCK_LOST].contains(&note.code.as_str())
-}
-
-/// What kept a step from being begun: the first one in the chain of those that it needed.
-fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r str {
-    let mut at = step;
-    // No chain is longer than the plan.
-    for _ in 0..outcomes.len() {
-        match outcomes.get(at) {
-            Some(StepOutcome::Skipped { needs }) => at = needs,
-            _ => break,
-        }
-    }
-    at
-}
-
-/// Whether all that is left was merely not begun any more, so that there is nothing to correct.
-fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
-    outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })).all(|(step, _)| {
-        matches!(outcomes.get(root(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == code::RUN_STOPPED)
-    })
-}
-
 /// The lines about what did not get done.
 pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_told: bool, texts: &Texts) -> Vec<String> {
     let mut lines = Vec::new();
-    let mut together: BTreeMap<String, usize> = BTreeMap::new();
-    for (step, outcome) in outcomes {
-        let root = root(outcomes, step);
-        let ended = match outcomes.get(root) {
-            Some(StepOutcome::Blocked(note)) if follows(note) => Some(texts.note(note)),
-            _ => None,
-        };
-        match (outcome, ended) {
-            (StepOutcome::Done { .. }, _) => {}
-            (_, Some(why)) => *together.entry(why).or_default() += 1,
-            (StepOutcome::Skipped { .. }, None) => {
-                *together.entry(texts.get("step-skipped", &[("needs", root.to_owned())])).or_default() += 1;
+    for line in run::undone(outcomes, texts) {
+        match line.tone {
+            Tone::Plain | Tone::Good => lines.push(format!("{DIM}-{DIM:#} {line}")),
+            _ if failures_told => {}
+            Tone::Warning => lines.push(format!("{WARN}■{WARN:#} {line}")),
+            Tone::Bad => {
+                lines.push(signed(&line));
+                lines.extend(line.commands.iter().map(|command| format!("    {command}")));
             }
-            (StepOutcome::Failed(_) | StepOutcome::Blocked(_), None) if failures_told => {}
-            (StepOutcome::Failed(note), None) => {
-                lines.push(format!("{BAD}✘{BAD:#} {step}: {}", texts.note(note)));
-                lines.extend(super::commands(note));
-            }
-            (StepOutcome::Blocked(note), None) => lines.push(format!("{WARN}■{WARN:#} {step}: {}", texts.note(note))),
         }
     }
-    lines.extend(together.into_iter().map(|(why, steps)| {
-        format!("{DIM}-{DIM:#} {}", texts.get("steps-for-one-reason", &[("steps", steps.to_string()), ("why", why)]))
-    }));
     lines
-}
-
-/// Why a command leaves a host unchanged. The advice is not in the note, because `status` shows that note too.
-pub fn skipped_host(note: &Note, texts: &Texts) -> String {
-    let reason = texts.note(note);
-    if note.code == code::HOST_UNREACHABLE { texts.get("host-skipped", &[("reason", reason)]) } else { reason }
 }
 
 pub fn show(report: &Report, told: &Told, texts: &Texts) {
     for (host, note) in report.absent.iter().filter(|(host, _)| !told.absent.contains(host)) {
-        println!("{BAD}✘{BAD:#} {host}: {}", skipped_host(note, texts));
+        println!("{}", signed(&run::skipped_host(host, note, texts)));
     }
     for line in undone(&report.outcomes, told.failures, texts) {
         println!("{line}");
     }
-    // Of a component that was not finished it is said above why it does not work.
-    let open = report.outcomes.iter().filter(|(_, o)| !matches!(o, StepOutcome::Done { .. }));
-    let open: BTreeSet<&str> =
-        open.filter_map(|(step, _)| step.split('/').next()).chain(told.follow.iter().copied()).collect();
-    status::brief(&report.health, &open, texts);
-    let done = report.outcomes.values().filter(|o| matches!(o, StepOutcome::Done { .. })).count();
-    let arguments = [
-        ("done", done.to_string()),
-        ("total", report.outcomes.len().to_string()),
-        ("seconds", format!("{:.1}", report.elapsed_ms as f64 / 1000.0)),
-        ("directory", report.directory.display().to_string()),
-    ];
+    status::brief(&report.health, &run::explained(report, &told.follow), texts);
     let style = if report.complete() { GOOD } else { BAD };
-    let id = match (report.outcomes.is_empty(), report.complete()) {
-        (true, _) => "apply-unchanged",
-        (false, true) => "apply-done",
-        (false, false) if told.part_of_more => "apply-part-stopped",
-        (false, false) if only_stopped(&report.outcomes) => "apply-stopped",
-        (false, false) => "apply-incomplete",
-    };
-    println!("{style}{}{style:#}", texts.get(id, &arguments));
+    println!("{style}{}{style:#}", run::conclusion(report, told.part_of_more, texts));
 }
 
 #[cfg(test)]
 mod tests {
+    use report::run::{only_stopped, skipped_host};
+    use wire::Note;
+
     use super::*;
 
     fn skipped(needs: &str) -> StepOutcome {
@@ -139,7 +80,7 @@ mod tests {
         for texts in ["en", "zh"].map(|language| Texts::choose(Some(language))) {
             let (status, advice) = (texts.note(&note), texts.get("host-skipped", &[("reason", String::new())]));
             assert!(status.ends_with("ETIMEDOUT"), "{status}");
-            assert_eq!(skipped_host(&note, &texts), format!("{status}{advice}"));
+            assert_eq!(skipped_host(&"a".into(), &note, &texts).text, format!("{status}{advice}"));
         }
     }
 

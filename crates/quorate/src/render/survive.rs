@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use components::Capability;
 use messages::Texts;
 use model::Cluster;
+use report::tolerance::{self, margin};
 use report::{numbers, words};
 use survival::Loss;
 use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
@@ -72,37 +73,13 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
 
 /// How the margins of one file differ from those of another, a line each; nothing where they do not.
 pub fn change(before: &Survey, after: &Survey, texts: &Texts) {
-    let of = |survey: &Survey, capability| {
-        let found = survey.capabilities.iter().find(|c| c.capability == capability);
-        found.map(|c| ([c.margin, c.margin_settled].map(|m| m.unwrap_or(usize::MAX)), margin(c, texts)))
-    };
-    let all = before.capabilities.iter().chain(&after.capabilities).map(|c| c.capability);
-    let all: std::collections::BTreeSet<Capability> = all.collect();
-    for capability in all {
-        let (old, new) = (of(before, capability), of(after, capability));
-        if old == new {
-            continue;
-        }
-        let worse = old.as_ref().map(|o| o.0) > new.as_ref().map(|n| n.0);
-        let shown = |m: Option<([usize; 2], String)>| m.map_or_else(|| texts.plain("page-none"), |(_, text)| text);
-        let arguments =
-            [("capability", words::capability(texts, capability)), ("before", shown(old)), ("after", shown(new))];
-        let (style, sign) = if worse { (BAD, '▼') } else { (GOOD, '▲') };
+    for change in tolerance::compare(before, after, texts).into_iter().filter(|it| it.trend.is_ne()) {
+        let shown = |margin: Option<String>| margin.unwrap_or_else(|| texts.plain("page-none"));
+        let capability = words::capability(texts, change.capability);
+        let arguments = [("capability", capability), ("before", shown(change.before)), ("after", shown(change.after))];
+        let (style, sign) = if change.trend.is_lt() { (BAD, '▼') } else { (GOOD, '▲') };
         println!("{style}{sign}{style:#} {}", texts.get("plan-margin", &arguments));
     }
-}
-
-/// Hosts that may be lost at once; where one after another are more, both.
-fn margin(c: &CapabilitySurvey, texts: &Texts) -> String {
-    if !c.works {
-        return texts.plain("state-lost");
-    }
-    let many = || texts.plain("margin-many");
-    let shown = |m: Option<usize>| m.map_or_else(many, |m| m.to_string());
-    if c.margin == c.margin_settled {
-        return shown(c.margin);
-    }
-    texts.get("margin-and-settled", &[("now", shown(c.margin)), ("settled", shown(c.margin_settled))])
 }
 
 fn smallest(c: &CapabilitySurvey, texts: &Texts) {

@@ -3,10 +3,11 @@
 use std::borrow::Cow;
 use std::ffi::OsString;
 use std::process::ExitCode;
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
 use ops::Session;
 use ops::history::Action;
+use runner::changes::Changes;
 use wire::history::Outcome;
 
 use crate::exit;
@@ -14,6 +15,8 @@ use crate::exit;
 static COMMAND: OnceLock<String> = OnceLock::new();
 /// Created with the first session, which the daemons and the helper never open.
 static ACTION: OnceLock<Action> = OnceLock::new();
+/// A command may open several sessions.
+static CHANGES: LazyLock<Changes> = LazyLock::new(Changes::default);
 
 /// No option takes a secret as its value, so the words can be recorded as they are.
 pub fn begin(words: &[OsString]) {
@@ -23,9 +26,14 @@ pub fn begin(words: &[OsString]) {
 }
 
 pub(super) fn attach(session: Session) -> Session {
+    let session = session.tracking(CHANGES.clone());
     let Some(command) = COMMAND.get() else { return session };
     let action = ACTION.get_or_init(|| Action::new(&session.settings, command)).clone();
     session.recording(action)
+}
+
+pub fn attempted_change() -> bool {
+    CHANGES.attempted()
 }
 
 pub fn finish(code: ExitCode) {

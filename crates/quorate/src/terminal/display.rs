@@ -70,6 +70,8 @@ impl Display {
                 None => render::preview::message(message, self.json, texts),
             },
             Event::Preview(preview) => drop(render::preview::show(preview, self.json, self.details, texts)),
+            Event::Unhealthy(health) => render::status::show(health, texts),
+            Event::Executing(_) => {}
             Event::Failed(failure) => render::failure::show(failure, texts),
             Event::Step(runner::Event::Transfers { notes, .. }) if state.steps.is_none() && notes.is_empty() => {
                 state.transfers.take().iter().for_each(Progress::end);

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use messages::Texts;
 use ops::{
     Answer, ClusterFile, Event, Failure, Frontend, Preview, Question, SecretPrompt, Section, Session, Settings,
-    UnknownHostKeys, comma_separated,
+    UnknownHostKeys,
 };
 use secret::Secret;
 
@@ -95,15 +95,10 @@ impl Terminal {
             }
             _ if self.yes || !std::io::stdin().is_terminal() => return self.yes,
             Question::ExecutePlan if !complete => texts.plain("apply-question-details"),
-            Question::ExecutePlan | Question::Proceed => texts.plain("apply-question"),
-            Question::Reboot(hosts) => texts.get("reboot-question", &[("hosts", comma_separated(hosts))]),
-            Question::RestartService(service) => texts.get("restart-question", &[("service", service.clone())]),
-            Question::AcceptOutage => texts.plain("outage-question"),
-            Question::ChangeDatabase => texts.plain("db-go-on"),
-            Question::LoadBackup => texts.plain("restore-question"),
-            Question::RemoveContent => texts.plain("bootstrap-question"),
-            Question::InjectFaults => texts.plain("drill-question"),
-            Question::RootDistributed => texts.plain("authority-hand-out-question"),
+            _ => {
+                let (id, arguments) = question.message();
+                texts.get(id, &arguments)
+            }
         };
         self.interrupt.listen(&self.display);
         while let Some(answer) = self.interrupt.ask(text.clone()) {

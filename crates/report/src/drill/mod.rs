@@ -1,5 +1,6 @@
 //! What a drill found, on one page: predicted beside observed, and what was never tried.
 
+pub mod summary;
 mod timeline;
 pub mod trial;
 

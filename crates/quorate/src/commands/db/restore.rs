@@ -8,8 +8,6 @@ use clap::{ArgGroup, Args};
 use messages::Texts;
 use ops::Failure;
 use ops::backup::{LoadSelection, RestoreOptions};
-use wire::Note;
-use wire::backup::Until;
 
 use crate::args::FileArgs;
 use crate::render;
@@ -51,11 +49,7 @@ pub struct RestoreArgs {
 }
 
 pub async fn run(args: &RestoreArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let until = match &args.until {
-        None => Until::Backup,
-        Some(text) => backup::parse_until(text)
-            .ok_or_else(|| Failure::input(Note::new("backup-bad-moment").with("value", text)))?,
-    };
+    let until = ops::backup::parse_recovery_target(args.until.as_deref())?;
     let (schemas, tables) = (args.schema.clone(), args.table.clone());
     let load = LoadSelection { schemas, tables, new_name: args.under.clone(), replace: args.replace };
     let options = RestoreOptions { backup: args.backup.clone(), until, load, key_file: args.key.clone() };

@@ -1,0 +1,84 @@
+//! The input of the platform's own installer, once the cluster is healthy (R51-16).
+
+use components::{Handover, Site};
+use model::{Cluster, Platform};
+use planner::health::State;
+use planner::preflight::{Finding, Severity, preflight};
+use runner::Fleet;
+use runner::platform::Regions;
+use wire::Note;
+
+use crate::cluster_file::ClusterFile;
+use crate::failure::{Failure, Kind};
+use crate::frontend::Event;
+use crate::preflight::ask_hosts;
+use crate::preview::{Level, Preview, Question};
+use crate::session::Session;
+use crate::{secrets, status};
+
+/// Not serializable, because the files contain passwords.
+#[derive(Debug)]
+pub struct Prepared {
+    pub handover: Handover,
+    /// The warnings of preflight.
+    pub findings: Vec<Finding>,
+}
+
+/// Fails unless the cluster is for a platform with an installer.
+pub fn require_platform(cluster: &Cluster) -> Result<(), Failure> {
+    let has_installer = cluster.platform.is_some_and(Platform::has_installer);
+    if has_installer { Ok(()) } else { Err(Failure::input(Note::new("handover-no-platform"))) }
+}
+
+/// Generates the installer's files and the operator's steps. Changes and writes nothing.
+pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, Failure> {
+    let (cluster, mut fleet) = (&file.cluster, connect_healthy(session, file).await?);
+    let passwords = runner::status::kept_secrets(&mut fleet).await?.passwords;
+    let changed = secrets::changed_passwords(session, cluster, &passwords);
+    if !changed.is_empty() {
+        return Err(Failure::failed(Note::new("handover-password-changed").with("names", changed.join(", "))));
+    }
+    let additional = |host: &_| components::handover_queries(cluster, host);
+    let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, additional).await;
+    let site = Site { cluster, passwords: &passwords, facts: &facts };
+    let handover = components::handover(site, &file.path.to_string_lossy()).map_err(|notes| {
+        runner::Error::NotReady(
+            notes.into_iter().map(|note| Finding { severity: Severity::Error, host: None, note }).collect(),
+        )
+    })?;
+    let mut findings = preflight(cluster, &facts, &fleet.absent, &clocks);
+    findings.retain(|finding| finding.severity != Severity::Info);
+    if findings.iter().any(|finding| finding.severity == Severity::Error) {
+        return Err(runner::Error::NotReady(findings).into());
+    }
+    Ok(Prepared { handover, findings })
+}
+
+/// Changes the platform's region records that point to a single host to the endpoints. Returns their number.
+pub async fn update_regions(session: &Session, file: &ClusterFile) -> Result<usize, Failure> {
+    let mut fleet = connect_healthy(session, file).await?;
+    let (regions, tied) = Regions::tied(&file.cluster, &mut fleet).await?;
+    if tied.is_empty() {
+        return Ok(0);
+    }
+    let mut preview = Preview::default();
+    tied.iter().for_each(|record| preview.add(Level::Info, record.note("region-tied")));
+    session.confirm(&preview, Question::UpdateRegions, Note::new("region-declined")).await?;
+    for record in &tied {
+        regions.update(&mut fleet, record).await?;
+    }
+    Ok(tied.len())
+}
+
+async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet, Failure> {
+    require_platform(&file.cluster)?;
+    session.require_applied(file).await?;
+    let mut fleet = session.connect(file).await?;
+    let health = runner::status::status(&file.cluster, &mut fleet, status::PROBES).await;
+    if health.state == State::Healthy {
+        return Ok(fleet);
+    }
+    session.emit(Event::Unhealthy(&health));
+    let kind = if health.state == State::Lost { Kind::Lost } else { Kind::Degraded };
+    Err(Failure::new(kind, Note::new("handover-not-healthy")))
+}

@@ -1,0 +1,84 @@
+//! The results of a backup and of a restore.
+
+use messages::{Texts, clock};
+use wire::backup::{ListedBackup, Restored};
+use wire::transfer::size;
+
+use crate::{Line, Tone};
+
+fn seconds(ms: u64) -> String {
+    format!("{:.1}", ms as f64 / 1000.0)
+}
+
+/// `removed` are the backups that retention has deleted.
+pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) -> Vec<Line> {
+    let record = &backup.record;
+    let arguments = [
+        ("backup", record.name.clone()),
+        ("host", record.host.clone()),
+        ("size", size(record.stored_bytes)),
+        ("raw", size(record.raw_bytes)),
+        ("seconds", (record.ended_s - record.begun_s).to_string()),
+    ];
+    let mut lines = vec![Line::new(Tone::Good, "backup-taken", &arguments, texts)];
+    if let Some(v) = &backup.verified {
+        let arguments =
+            [("tables", v.tables.to_string()), ("rows", v.rows.to_string()), ("seconds", seconds(v.took_ms))];
+        lines.push(Line::new(Tone::Good, "backup-verified", &arguments, texts));
+    }
+    lines.extend(record.diverged.then(|| Line::new(Tone::Warning, "backup-diverged", &[], texts)));
+    let deleted = |name: &String| Line::new(Tone::Plain, "backup-removed", &[("backup", name.clone())], texts);
+    lines.extend(removed.iter().map(deleted));
+    lines
+}
+
+/// Everything except the sizes of the schemas.
+pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
+    let mut lines = Vec::new();
+    let mut add =
+        |tone, id: &str, arguments: &[(&'static str, String)]| lines.push(Line::new(tone, id, arguments, texts));
+    let mut arguments = vec![
+        ("backup", restored.backup.clone()),
+        ("host", restored.host.clone()),
+        ("gtid", if restored.gtid.is_empty() { "-".to_owned() } else { restored.gtid.clone() }),
+        ("tables", restored.checked.to_string()),
+        ("seconds", seconds(restored.took_ms)),
+    ];
+    add(Tone::Good, "restore-done", &arguments);
+    if let Some(of) = &restored.binlogs_of {
+        arguments.push(("binlogs", restored.binlogs.to_string()));
+        arguments.push(("of", of.clone()));
+        arguments.push(("at", restored.reached_s.map_or_else(|| "-".to_owned(), |s| clock(s.saturating_mul(1000)))));
+        add(Tone::Plain, "restore-replayed", &arguments);
+    }
+    if let Some(saved) = &restored.saved_as {
+        add(Tone::Plain, "restore-saved", &[("backup", saved.clone())]);
+    }
+    if let Some(loaded) = &restored.loaded {
+        add(Tone::Good, if restored.ended { "restore-ended" } else { "restore-loaded" }, &[("schema", loaded.clone())]);
+    }
+    if !restored.open_to.is_empty() {
+        add(Tone::Plain, "restore-open-to", &[("accounts", restored.open_to.join(", "))]);
+    }
+    if !restored.events_off.is_empty() {
+        add(Tone::Warning, "restore-events-off", &[("events", restored.events_off.join(", "))]);
+    }
+    if !restored.left_out.is_empty() {
+        add(Tone::Warning, "restore-left-out", &[("views", restored.left_out.join(", "))]);
+    }
+    if restored.diverged {
+        add(Tone::Warning, "backup-diverged", &[]);
+    }
+    if let Some(zone) = &restored.other_time_zone {
+        add(Tone::Warning, "restore-time-zone", &[("zone", zone.clone())]);
+    }
+    if let Some(kept) = &restored.kept {
+        add(Tone::Warning, "restore-kept", &[("schema", kept.clone())]);
+    }
+    for one in &restored.dangling {
+        let arguments =
+            [("rows", one.rows.to_string()), ("table", one.table.clone()), ("refers", one.refers_to.clone())];
+        add(Tone::Warning, "restore-dangling", &arguments);
+    }
+    lines
+}

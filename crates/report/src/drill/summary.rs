@@ -1,0 +1,98 @@
+//! A drill in lines of text.
+
+use components::Held;
+use drill::conduct::Moment;
+use drill::{Expected, Outcome, Prediction, Reads, Report};
+use messages::Texts;
+use model::HostName;
+
+use super::trial::words_of;
+use crate::{Line, Tone, numbers, words};
+
+/// The capabilities that are not predicted to stay available.
+pub fn promises(prediction: &Prediction, texts: &Texts) -> String {
+    let those = |expected: &Expected| -> Vec<_> {
+        prediction.capabilities.iter().filter(|p| p.expected == *expected).map(|p| p.capability).collect()
+    };
+    let mut said = Vec::new();
+    for (expected, id) in [(Expected::Lost, "drill-loses"), (Expected::Open, "drill-open")] {
+        let capabilities = those(&expected);
+        if !capabilities.is_empty() {
+            said.push(texts.get(id, &[("capabilities", words::capabilities(texts, capabilities))]));
+        }
+    }
+    for promise in &prediction.capabilities {
+        let Expected::LostIfHeld(held) = &promise.expected else { continue };
+        for Held { address, by } in held {
+            let arguments = [
+                ("capability", words::capability(texts, promise.capability)),
+                ("address", address.to_string()),
+                ("hosts", by.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")),
+            ];
+            said.push(texts.get("drill-loses-held", &arguments));
+        }
+    }
+    if said.is_empty() { texts.plain("drill-all-serve") } else { said.join(&texts.plain("page-semicolon")) }
+}
+
+/// How a trial ended.
+pub fn outcome(outcome: &Outcome, texts: &Texts) -> Line {
+    match outcome {
+        Outcome::Passed => Line::new(Tone::Good, "drill-as-predicted", &[], texts),
+        Outcome::Failed => Line::new(Tone::Bad, "drill-not-as-predicted", &[], texts),
+        Outcome::NotRun(note) => Line::of(Tone::Warning, note, texts),
+    }
+}
+
+/// The progress of a trial.
+pub fn moment(moment: &Moment, texts: &Texts) -> Line {
+    let plain = |id| Line::new(Tone::Plain, id, &[], texts);
+    match moment {
+        Moment::Begins { number, of, name } => {
+            let arguments = [("number", number.to_string()), ("of", of.to_string()), ("name", name.clone())];
+            Line::new(Tone::Plain, "drill-begins", &arguments, texts)
+        }
+        Moment::Steady => plain("drill-steady"),
+        Moment::Broken => plain("drill-broken"),
+        Moment::Undone => plain("drill-undone"),
+        Moment::Whole => plain("drill-whole"),
+        Moment::Ended { trial } => outcome(&trial.outcome, texts),
+    }
+}
+
+/// What was unexpected or notable in each trial, followed by the downtimes and the writes of all.
+pub fn findings(report: &Report, texts: &Texts) -> Vec<Line> {
+    let mut lines = Vec::new();
+    for trial in &report.trials {
+        let name = &trial.prediction.trial.name;
+        for difference in &trial.differences {
+            lines.push(Line { text: words_of(difference, texts), ..outcome(&Outcome::Failed, texts) }.about(name));
+        }
+        if let Outcome::NotRun(_) = &trial.outcome {
+            lines.push(outcome(&trial.outcome, texts).about(name));
+        }
+        let late = trial.observation.as_ref().map_or(0, |o| o.data.back_in_time.len());
+        if late > 0 && trial.prediction.reads == Reads::MayBeLate {
+            lines.push(Line::new(Tone::Warning, "drill-late-reads", &[("count", late.to_string())], texts).about(name));
+        }
+    }
+    for gaps in report.gaps() {
+        let arguments = [
+            ("capability", words::capability(texts, gaps.capability)),
+            ("p50", numbers::milliseconds(gaps.p50_ms)),
+            ("max", numbers::milliseconds(gaps.max_ms)),
+            ("trials", gaps.trials.to_string()),
+        ];
+        lines.push(Line::new(Tone::Plain, "drill-gaps", &arguments, texts));
+    }
+    let observations = report.trials.iter().filter_map(|t| t.observation.as_ref());
+    let (acknowledged, lost) = observations.fold((0, 0), |(a, l), o| (a + o.data.acknowledged, l + o.data.lost.len()));
+    let arguments = [("lost", lost.to_string()), ("acknowledged", acknowledged.to_string())];
+    lines.push(Line::new(Tone::Plain, "page-drill-writes", &arguments, texts));
+    lines
+}
+
+pub fn verdict(report: &Report, texts: &Texts) -> Line {
+    let (tone, id) = if report.passed() { (Tone::Good, "page-drill-passed") } else { (Tone::Bad, "drill-failed") };
+    Line::new(tone, id, &[], texts)
+}

@@ -1,0 +1,43 @@
+//! One line of a result, which the CLI and the web console decorate in their own ways.
+
+use messages::Texts;
+use wire::Note;
+
+use crate::Tone;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Line {
+    pub tone: Tone,
+    /// The identifier of the message, or the code of the note.
+    pub code: String,
+    pub text: String,
+    /// The host, step or trial that it is about.
+    pub subject: Option<String>,
+    /// Commands that fix the problem.
+    pub commands: Vec<String>,
+}
+
+impl Line {
+    pub fn new(tone: Tone, id: &str, arguments: &[(&'static str, String)], texts: &Texts) -> Self {
+        Self { tone, code: id.to_owned(), text: texts.get(id, arguments), subject: None, commands: vec![] }
+    }
+
+    pub fn of(tone: Tone, note: &Note, texts: &Texts) -> Self {
+        let commands = note.args.get("lines").into_iter().flat_map(|lines| lines.lines()).map(str::to_owned).collect();
+        Self { tone, code: note.code.clone(), text: texts.note(note), subject: None, commands }
+    }
+
+    #[must_use]
+    pub fn about(self, subject: impl ToString) -> Self {
+        Self { subject: Some(subject.to_string()), ..self }
+    }
+}
+
+impl std::fmt::Display for Line {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.subject {
+            Some(subject) => write!(f, "{subject}: {}", self.text),
+            None => f.write_str(&self.text),
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! How a run ended: the steps that did not complete, with each reason once.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use messages::Texts;
+use model::HostName;
+use runner::{Report, StepOutcome};
+use wire::{Note, code};
+
+use crate::{Line, Tone};
+
+/// Whether a note says that the whole run ended, rather than something about its step.
+pub fn follows(note: &Note) -> bool {
+    [code::RUN_STOPPED, code::RUN_LOCK_LOST].contains(&note.code.as_str())
+}
+
+/// What kept a step from being begun: the first one in the chain of those that it needed.
+fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r str {
+    let mut at = step;
+    // No chain is longer than the plan.
+    for _ in 0..outcomes.len() {
+        match outcomes.get(at) {
+            Some(StepOutcome::Skipped { needs }) => at = needs,
+            _ => break,
+        }
+    }
+    at
+}
+
+/// Whether all that is left was merely not begun any more, so that there is nothing to correct.
+pub fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
+    outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })).all(|(step, _)| {
+        matches!(outcomes.get(root(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == code::RUN_STOPPED)
+    })
+}
+
+/// Failed steps are bad and blocked ones are warnings. Plain lines count the steps that did not start for one reason.
+pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts) -> Vec<Line> {
+    let mut lines = Vec::new();
+    let mut together: BTreeMap<String, usize> = BTreeMap::new();
+    for (step, outcome) in outcomes {
+        let root = root(outcomes, step);
+        let ended = match outcomes.get(root) {
+            Some(StepOutcome::Blocked(note)) if follows(note) => Some(texts.note(note)),
+            _ => None,
+        };
+        match (outcome, ended) {
+            (StepOutcome::Done { .. }, _) => {}
+            (_, Some(why)) => *together.entry(why).or_default() += 1,
+            (StepOutcome::Skipped { .. }, None) => {
+                *together.entry(texts.get("step-skipped", &[("needs", root.to_owned())])).or_default() += 1;
+            }
+            (StepOutcome::Failed(note), None) => lines.push(Line::of(Tone::Bad, note, texts).about(step)),
+            (StepOutcome::Blocked(note), None) => lines.push(Line::of(Tone::Warning, note, texts).about(step)),
+        }
+    }
+    lines.extend(together.into_iter().map(|(why, steps)| {
+        Line::new(Tone::Plain, "steps-for-one-reason", &[("steps", steps.to_string()), ("why", why)], texts)
+    }));
+    lines
+}
+
+/// Why a command leaves a host unchanged. The advice is not in the note, because `status` shows that note too.
+pub fn skipped_host(host: &HostName, note: &Note, texts: &Texts) -> Line {
+    let mut line = Line::of(Tone::Bad, note, texts).about(host);
+    if note.code == code::HOST_UNREACHABLE {
+        line.text = texts.get("host-skipped", &[("reason", line.text)]);
+    }
+    line
+}
+
+/// The components whose poor health is already explained: by an incomplete step, or by being `deferred` to a later run.
+pub fn explained<'a>(report: &'a Report, deferred: &[&'a str]) -> BTreeSet<&'a str> {
+    let open = report.outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. }));
+    open.filter_map(|(step, _)| step.split('/').next()).chain(deferred.iter().copied()).collect()
+}
+
+/// The last line. It omits the advice on resuming if the workflow gives its own.
+pub fn conclusion(report: &Report, explains_resumption: bool, texts: &Texts) -> Line {
+    let done = report.outcomes.values().filter(|o| matches!(o, StepOutcome::Done { .. })).count();
+    let arguments = [
+        ("done", done.to_string()),
+        ("total", report.outcomes.len().to_string()),
+        ("seconds", format!("{:.1}", report.elapsed_ms as f64 / 1000.0)),
+        ("directory", report.directory.display().to_string()),
+    ];
+    let id = match (report.outcomes.is_empty(), report.complete()) {
+        (true, _) => "apply-unchanged",
+        (false, true) => "apply-done",
+        (false, false) if explains_resumption => "apply-part-stopped",
+        (false, false) if only_stopped(&report.outcomes) => "apply-stopped",
+        (false, false) => "apply-incomplete",
+    };
+    Line::new(if report.complete() { Tone::Good } else { Tone::Bad }, id, &arguments, texts)
+}
