@@ -75,21 +75,34 @@ pub fn explained<'a>(report: &'a Report, deferred: &[&'a str]) -> BTreeSet<&'a s
     open.filter_map(|(step, _)| step.split('/').next()).chain(deferred.iter().copied()).collect()
 }
 
-/// The last line. It omits the advice on resuming if the workflow gives its own.
-pub fn conclusion(report: &Report, explains_resumption: bool, texts: &Texts) -> Line {
-    let done = report.outcomes.values().filter(|o| matches!(o, StepOutcome::Done { .. })).count();
-    let arguments = [
-        ("done", done.to_string()),
-        ("total", report.outcomes.len().to_string()),
-        ("seconds", format!("{:.1}", report.elapsed_ms as f64 / 1000.0)),
-        ("directory", report.directory.display().to_string()),
-    ];
-    let id = match (report.outcomes.is_empty(), report.complete()) {
-        (true, _) => "apply-unchanged",
-        (false, true) => "apply-done",
-        (false, false) if explains_resumption => "apply-part-stopped",
-        (false, false) if only_stopped(&report.outcomes) => "apply-stopped",
-        (false, false) => "apply-incomplete",
-    };
-    Line::new(if report.complete() { Tone::Good } else { Tone::Bad }, id, &arguments, texts)
+/// The last line, untranslated.
+pub struct Conclusion {
+    tone: Tone,
+    id: &'static str,
+    arguments: [(&'static str, String); 4],
+}
+
+impl Conclusion {
+    /// It omits the advice on resuming if the workflow gives its own.
+    pub fn of(report: &Report, explains_resumption: bool) -> Self {
+        let done = report.outcomes.values().filter(|o| matches!(o, StepOutcome::Done { .. })).count();
+        let arguments = [
+            ("done", done.to_string()),
+            ("total", report.outcomes.len().to_string()),
+            ("seconds", format!("{:.1}", report.elapsed_ms as f64 / 1000.0)),
+            ("directory", report.directory.display().to_string()),
+        ];
+        let id = match (report.outcomes.is_empty(), report.complete()) {
+            (true, _) => "apply-unchanged",
+            (false, true) => "apply-done",
+            (false, false) if explains_resumption => "apply-part-stopped",
+            (false, false) if only_stopped(&report.outcomes) => "apply-stopped",
+            (false, false) => "apply-incomplete",
+        };
+        Self { tone: if report.complete() { Tone::Good } else { Tone::Bad }, id, arguments }
+    }
+
+    pub fn line(&self, texts: &Texts) -> Line {
+        Line::new(self.tone, self.id, &self.arguments, texts)
+    }
 }

@@ -54,7 +54,7 @@ pub fn show(report: &Report, told: &Told, texts: &Texts) {
     }
     status::brief(&report.health, &run::explained(report, &told.follow), texts);
     let style = if report.complete() { GOOD } else { BAD };
-    println!("{style}{}{style:#}", run::conclusion(report, told.part_of_more, texts));
+    println!("{style}{}{style:#}", run::Conclusion::of(report, told.part_of_more).line(texts));
 }
 
 #[cfg(test)]

@@ -4,6 +4,8 @@
 
 mod design;
 mod openapi;
+mod run_client;
+mod runs;
 mod security;
 mod support;
 mod what_if;

@@ -35,6 +35,7 @@ mod block;
 mod bootstrap;
 mod comes_back;
 mod console_browser;
+mod console_runs;
 mod deploy;
 mod diagnostics;
 mod drift;

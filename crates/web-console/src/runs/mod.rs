@@ -1,16 +1,124 @@
-//! PLACEHOLDER
+//! Runs the workflows of `ops` for the browser, one at a time. A run belongs to the server, not to a request.
+
+mod drill;
+mod frontend;
+mod health;
+mod plan;
+mod request;
+mod routes;
+mod run;
+mod secrets;
+#[cfg(test)]
+mod tests;
+mod transcript;
+mod workflow;
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use axum::http::StatusCode;
+use ops::{ClusterFile, Failure};
+use wire::Note;
+use wire::history::Outcome;
+
+pub use self::routes::routes;
+use self::run::Run;
+use self::secrets::Remembered;
+use self::workflow::Context;
+use crate::api::Operation;
+use crate::error::ApiError;
 use crate::workspace::Workspace;
-use std::sync::Arc;
-pub struct Runs;
-impl Runs {
-    pub fn new(_: Arc<Workspace>) -> Arc<Self> {
-        Arc::new(Self)
-    }
-    pub fn running(&self) -> Option<String> {
-        None
-    }
-    pub async fn shut_down(&self) {}
+
+const MAX_RUNS: usize = 50;
+/// Older runs are dropped sooner if their plans are large.
+const MAX_BYTES: usize = 64 << 20;
+/// A question may hold the run lock, which a closed tab must not keep.
+const ANSWER_LIMIT: Duration = Duration::from_secs(600);
+
+pub struct Runs {
+    workspace: Arc<Workspace>,
+    remembered: Arc<Remembered>,
+    answer_limit: Duration,
+    list: Mutex<List>,
 }
-pub fn routes() -> utoipa_axum::router::OpenApiRouter<Arc<Runs>> {
-    Default::default()
+
+#[derive(Default)]
+struct List {
+    /// Latest first. Only the first can be in progress.
+    runs: VecDeque<Arc<Run>>,
+    is_closed: bool,
+}
+
+impl List {
+    fn current(&self) -> Option<&Arc<Run>> {
+        self.runs.front().filter(|run| !run.has_ended())
+    }
+}
+
+impl Runs {
+    pub fn new(workspace: Arc<Workspace>) -> Arc<Self> {
+        Self::with_answer_limit(workspace, ANSWER_LIMIT)
+    }
+
+    fn with_answer_limit(workspace: Arc<Workspace>, answer_limit: Duration) -> Arc<Self> {
+        let remembered = Arc::new(Remembered::new(Arc::clone(&workspace)));
+        Arc::new(Self { workspace, remembered, answer_limit, list: Mutex::default() })
+    }
+
+    fn list(&self) -> MutexGuard<'_, List> {
+        self.list.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The command that is equivalent to the operation in progress.
+    pub fn running(&self) -> Option<String> {
+        self.list().current().map(|run| run.command.clone())
+    }
+
+    /// Refuses new runs, stops the current one at its next safe point, and waits for it.
+    pub async fn shut_down(&self) {
+        let current = {
+            let mut list = self.list();
+            list.is_closed = true;
+            list.current().cloned()
+        };
+        if let Some(run) = current {
+            run.stop();
+            run.ended().await;
+        }
+    }
+
+    fn get(&self, id: u64) -> Result<Arc<Run>, ApiError> {
+        self.list().runs.iter().find(|run| run.id == id).cloned().ok_or_else(ApiError::not_found)
+    }
+
+    /// The workflow gets `file` as it is now. Later edits do not reach it.
+    fn start(
+        &self,
+        (operation, command): (Operation, String),
+        file: ClusterFile,
+        workflow: impl AsyncFnOnce(&Context) -> Result<Outcome, Failure> + Send + 'static,
+    ) -> Result<Arc<Run>, ApiError> {
+        let mut list = self.list();
+        if list.is_closed {
+            return Err(ApiError::new(StatusCode::CONFLICT, Note::new("console-run-closing")));
+        }
+        if let Some(run) = list.current() {
+            return Err(ApiError::new(
+                StatusCode::CONFLICT,
+                Note::new("console-run-busy").with("command", &run.command),
+            ));
+        }
+        let id = list.runs.front().map_or(1, |run| run.id + 1);
+        let run = Arc::new(Run::new(id, operation, command, file.cluster.clone(), self.answer_limit));
+        workflow::spawn(Arc::clone(&run), &self.workspace.settings, Arc::clone(&self.remembered), file, workflow)?;
+        let mut bytes = 0;
+        list.runs.retain(|run| {
+            bytes += run.size();
+            bytes <= MAX_BYTES
+        });
+        list.runs.push_front(Arc::clone(&run));
+        list.runs.truncate(MAX_RUNS);
+        Ok(run)
+    }
 }

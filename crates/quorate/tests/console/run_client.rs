@@ -1,0 +1,70 @@
+//! Starts, follows and answers runs.
+
+use std::time::{Duration, Instant};
+
+use serde_json::{Value, json};
+
+use super::support::{Console, Reply};
+
+/// For the longest workflow on a busy machine.
+const LIMIT: Duration = Duration::from_secs(900);
+
+pub struct Run<'c> {
+    console: &'c Console,
+    pub path: String,
+}
+
+impl<'c> Run<'c> {
+    #[track_caller]
+    pub fn start(console: &'c Console, operation: Value) -> Self {
+        let summary = console.call("POST", "/api/runs", operation).expect(201);
+        Self { console, path: format!("/api/runs/{}", summary["id"]) }
+    }
+
+    /// Waits until the run's view satisfies a condition, which it must before the run asks or ends.
+    #[track_caller]
+    pub fn until(&self, holds: impl Fn(&Value) -> bool) -> Value {
+        let deadline = Instant::now() + LIMIT;
+        loop {
+            let view = self.console.get(&self.path).expect(200);
+            if holds(&view) {
+                return view;
+            }
+            assert!(view["summary"]["state"] == "running" && Instant::now() < deadline, "{view:#}");
+            std::thread::sleep(Duration::from_millis(100));
+        }
+    }
+
+    #[track_caller]
+    pub fn reaches(&self, state: &str) -> Value {
+        self.until(|view| view["summary"]["state"] == state)
+    }
+
+    #[track_caller]
+    pub fn asks(&self, kind: &str) -> Value {
+        self.until(|view| view["question"]["kind"] == kind)
+    }
+
+    pub fn post(&self, action: &str, body: Value) -> Reply {
+        self.console.call("POST", &format!("{}/{action}", self.path), body)
+    }
+
+    /// Answers the question of this view.
+    pub fn answer(&self, view: &Value, confirmed: bool) -> Reply {
+        self.post("answer", json!({ "question": view["question"]["id"], "confirmed": confirmed }))
+    }
+
+    #[track_caller]
+    pub fn confirm(&self, kind: &str) -> &Self {
+        self.answer(&self.asks(kind), true).expect(204);
+        self
+    }
+}
+
+pub fn error_codes(view: &Value) -> Vec<&str> {
+    view["errors"].as_array().unwrap().iter().map(|error| error["code"].as_str().unwrap()).collect()
+}
+
+pub fn blocks<'v>(view: &'v Value, kind: &str) -> Vec<&'v Value> {
+    view["blocks"].as_array().unwrap().iter().filter(|block| block["type"] == kind).collect()
+}

@@ -1,0 +1,166 @@
+//! Operations, as far as they get without connecting to a host.
+
+use std::process::Command;
+
+use serde_json::{Value, json};
+
+use crate::run_client::{Run, blocks, error_codes};
+use crate::support::{Console, EXAMPLE};
+
+/// The SSH key of the file does not exist, so every run fails before it connects.
+fn console_with(text: &str) -> Console {
+    let console = Console::start();
+    std::fs::write(console.file(), text).unwrap();
+    console
+}
+
+fn drill() -> Value {
+    json!({ "type": "drill", "faults": ["stop etcd node1"], "expectLoss": false })
+}
+
+fn restore(changes: Value) -> Value {
+    let mut operation = json!({ "type": "restore", "backup": "latest", "schemas": [], "replace": false });
+    operation.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+    operation
+}
+
+#[test]
+fn the_cli_accepts_every_equivalent_command() {
+    let (console, directory) = (Console::start(), tempfile::tempdir().unwrap());
+    let binaries = std::path::Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap();
+    for (operation, expected) in [
+        (json!({ "type": "connect" }), "status"),
+        (json!({ "type": "apply" }), "apply"),
+        (json!({ "type": "handover" }), "handover"),
+        (json!({ "type": "backup" }), "db backup"),
+        (json!({ "type": "enterMaintenance", "hosts": ["a", "b"] }), "maintenance enter a,b"),
+        (json!({ "type": "exitMaintenance", "hosts": ["a"] }), "maintenance exit a"),
+        (json!({ "type": "switchover" }), "db switchover"),
+        (json!({ "type": "switchover", "to": "a" }), "db switchover --to a"),
+        (
+            json!({ "type": "addHost", "name": "d", "address": "127.0.0.4", "roles": ["control", "gateway"] }),
+            "node add d=127.0.0.4 --roles control,gateway",
+        ),
+        (
+            json!({ "type": "replaceHost", "old": "a", "name": "d", "address": "::1", "lost": true }),
+            "node replace --lost a d=::1",
+        ),
+        (restore(json!({})), "db restore latest"),
+        (
+            restore(json!({ "until": "2026-11-20 14:05:00", "schemas": ["a", "b"], "replace": true })),
+            "db restore latest --until '2026-11-20 14:05:00' --schema a --schema b --replace",
+        ),
+        (restore(json!({ "schemas": ["a"], "newName": "_b" })), "db restore latest --schema a --as=_b"),
+        (json!({ "type": "drill", "faults": [], "expectLoss": true }), "drill --expect-loss"),
+        (
+            json!({ "type": "drill", "faults": ["it's $HOME", "-x"], "expectLoss": false }),
+            r"drill --fault 'it'\''s $HOME' --fault=-x",
+        ),
+    ] {
+        let command = console.call("POST", "/api/operations/command", operation).expect(200)["command"].clone();
+        assert_eq!(command, format!("quorate {expected}"));
+        // A command that was parsed fails on its missing file.
+        for (argument, file) in [("", "cluster.yaml"), (" 'my shop.yaml'", "my shop.yaml")] {
+            let mut shell = Command::new("/bin/sh");
+            shell.current_dir(directory.path()).env_clear().env("PATH", binaries);
+            let output = shell.args(["-c", &format!("quorate {expected}{argument}")]).output().unwrap();
+            let stderr = String::from_utf8(output.stderr).unwrap();
+            assert!(stderr.contains(file) && stderr.contains("os error 2"), "{expected}: {stderr}");
+        }
+    }
+}
+
+#[test]
+fn invalid_operations_are_refused_before_a_run_starts() {
+    let console = Console::start();
+    assert_eq!(console.call("POST", "/api/runs", json!({ "type": "apply" })).refusal(422), "file-unreadable");
+    assert_eq!(console.get("/api/operations").expect(200)["faults"], json!([]));
+    std::fs::write(console.file(), EXAMPLE).unwrap();
+    let add = |name, address, roles| json!({ "type": "addHost", "name": name, "address": address, "roles": roles });
+    for (operation, code) in [
+        (json!({ "type": "enterMaintenance", "hosts": [] }), "console-run-no-hosts"),
+        (json!({ "type": "enterMaintenance", "hosts": ["node9"] }), "node-unknown"),
+        (json!({ "type": "exitMaintenance", "hosts": ["node1,node2"] }), "console-run-bad-value"),
+        (json!({ "type": "exitMaintenance", "hosts": ["--force"] }), "console-run-bad-value"),
+        (json!({ "type": "switchover" }), "db-not-replicated"),
+        (json!({ "type": "handover" }), "handover-no-platform"),
+        (json!({ "type": "backup" }), "backup-not-asked-for"),
+        (add("node4", "nowhere", json!(["control"])), "node-address"),
+        (add("node4", "127.0.0.4", json!(["king"])), "node-role"),
+        (add("node4", "127.0.0.4", json!([])), "console-run-no-roles"),
+        (add("node1", "127.0.0.4", json!(["control"])), "node-there-already"),
+        (restore(json!({ "until": "yesterday" })), "backup-bad-moment"),
+        (restore(json!({ "replace": true })), "console-run-needs-schema"),
+        (restore(json!({ "schemas": ["mysql"] })), "backup-bad-schema"),
+        (restore(json!({ "backup": "" })), "console-run-bad-value"),
+        (json!({ "type": "drill", "faults": ["stop etcd node9"], "expectLoss": false }), ""),
+    ] {
+        for path in ["/api/operations/command", "/api/runs"] {
+            assert_eq!(console.call("POST", path, operation.clone()).refusal(422), code, "{operation}");
+        }
+    }
+    assert_eq!(console.get("/api/runs").expect(200), json!([]));
+    console.get("/api/runs/1").expect(404);
+}
+
+#[test]
+fn every_offered_fault_is_accepted() {
+    let console = console_with(EXAMPLE);
+    let faults = console.get("/api/operations").expect(200)["faults"].clone();
+    assert!(faults.as_array().unwrap().len() > 3, "{faults}");
+    let operation = json!({ "type": "drill", "faults": faults, "expectLoss": false });
+    console.call("POST", "/api/operations/command", operation).expect(200);
+}
+
+#[test]
+fn an_answer_applies_only_to_its_own_question() {
+    let console = console_with(EXAMPLE);
+    let first = Run::start(&console, drill());
+    let shown = first.asks("confirmDangerous");
+    assert_eq!(blocks(&shown, "drill")[0]["trials"][0]["fault"], "stop etcd node1");
+    assert_eq!(console.call("POST", "/api/runs", drill()).refusal(409), "console-run-busy");
+    first.answer(&shown, false).expect(204);
+    assert_eq!(error_codes(&first.reaches("cancelled")), ["console-run-declined", "no-changes"]);
+
+    let second = Run::start(&console, drill());
+    let pending = second.asks("confirmDangerous");
+    for run in [&first, &second] {
+        assert_eq!(run.answer(&shown, true).refusal(409), "console-run-not-asked");
+    }
+    let chinese = [("authorization", console.authorization.as_str()), ("accept-language", "zh-CN")];
+    let translated = console.send("GET", &second.path, &chinese, String::new()).expect(200);
+    assert_eq!(translated["question"]["id"], pending["question"]["id"]);
+    assert_ne!(translated["question"]["text"], pending["question"]["text"]);
+    second.post("stop", Value::Null).expect(204);
+    // The stream ends by itself, with the final state.
+    let events = console.get(&format!("{}/events", second.path)).text;
+    let last = events.lines().filter_map(|line| line.strip_prefix("data:")).next_back().unwrap();
+    assert_eq!(serde_json::from_str::<Value>(last).unwrap(), second.reaches("cancelled"));
+}
+
+#[test]
+fn saving_the_file_is_no_change_of_a_later_run() {
+    let console = console_with(EXAMPLE);
+    let version = console.get("/api/file").expect(200)["version"].clone();
+    console.call("PUT", "/api/file", json!({ "text": format!("# edited\n{EXAMPLE}"), "basedOn": version })).expect(200);
+    let failed = Run::start(&console, json!({ "type": "apply" })).reaches("failed");
+    assert_eq!(error_codes(&failed).last(), Some(&"no-changes"));
+}
+
+#[test]
+fn a_password_is_never_shown_and_is_not_reused_after_a_failure() {
+    const PASSWORD: &str = "correct-horse-battery";
+    let login = "    user: deploy\n    sudo: { passwordFrom: { prompt: The sudo password } }\n";
+    let console = console_with(&EXAMPLE.replace("    user: root\n", login));
+    let run = Run::start(&console, json!({ "type": "apply" }));
+    let asked = run.asks("secret");
+    assert_eq!(asked["question"]["text"], "The sudo password");
+    assert_eq!(run.answer(&asked, true).refusal(422), "console-run-needs-secret");
+    run.post("answer", json!({ "question": asked["question"]["id"], "confirmed": true, "secret": PASSWORD }))
+        .expect(204);
+    assert!(!run.reaches("failed").to_string().contains(PASSWORD));
+
+    let again = Run::start(&console, json!({ "type": "apply" }));
+    again.answer(&again.asks("secret"), false).expect(204);
+    assert_eq!(error_codes(&again.reaches("cancelled")), ["console-run-declined", "no-changes"]);
+}

@@ -1,0 +1,113 @@
+//! The trials of a drill, predicted and observed.
+
+use std::sync::Arc;
+
+use drill::conduct::Moment;
+use drill::{Expected, NotTested, Outcome, Prediction, Report, TrialReport};
+use messages::Texts;
+use report::drill::summary;
+use report::drill::trial::{observed, of_capability, promised, words_of};
+
+use crate::api::{Block, Message, Named, StepState, TrialCapability, TrialView};
+
+/// One round of trials, which run in order.
+#[derive(Clone)]
+pub struct DrillProgress {
+    predictions: Arc<[Prediction]>,
+    not_tested: Arc<[NotTested]>,
+    ended: Vec<Arc<TrialReport>>,
+    /// Of the first trial that has not ended.
+    moment: Option<Moment>,
+    is_over: bool,
+}
+
+impl DrillProgress {
+    pub fn new(predictions: &[Prediction], not_tested: &[NotTested]) -> Self {
+        Self {
+            predictions: predictions.into(),
+            not_tested: not_tested.into(),
+            ended: vec![],
+            moment: None,
+            is_over: false,
+        }
+    }
+
+    pub fn record(&mut self, moment: &Moment) {
+        self.moment = match moment {
+            Moment::Ended { trial } => {
+                self.ended.push(Arc::new(TrialReport { timeline: Default::default(), ..(**trial).clone() }));
+                None
+            }
+            other => Some(other.clone()),
+        };
+    }
+
+    pub fn end(&mut self, report: &Report) {
+        (self.not_tested, self.is_over) = (report.not_tested.as_slice().into(), true);
+    }
+
+    pub fn block(&self, texts: &Texts) -> Block {
+        let open = self.predictions.iter().skip(self.ended.len()).enumerate().map(|(index, prediction)| {
+            let (state, detail) = match self.moment.as_ref().filter(|_| index == 0) {
+                _ if self.is_over => (StepState::Skipped, None),
+                None => (StepState::Pending, Some(summary::promises(prediction, texts))),
+                Some(Moment::Begins { .. }) => (StepState::Running, None),
+                Some(moment) => (StepState::Running, Some(summary::moment(moment, texts).text)),
+            };
+            TrialView { state, detail, ..predicted(prediction, texts) }
+        });
+        Block::Drill {
+            trials: self.ended.iter().map(|trial| ended(trial, texts)).chain(open).collect(),
+            not_tested: self.not_tested.iter().map(|it| Message::of(&it.why, texts).on(&it.what)).collect(),
+        }
+    }
+}
+
+fn predicted(prediction: &Prediction, texts: &Texts) -> TrialView {
+    let capabilities = prediction.capabilities.iter().map(|promise| {
+        let serves = match promise.expected {
+            Expected::Serves => Some(true),
+            Expected::Lost => Some(false),
+            Expected::LostIfHeld(_) | Expected::Open => None,
+        };
+        let capability = Named::capability(promise.capability.id(), texts);
+        TrialCapability { capability, predicted: promised(Some(serves), texts), observed: None, gap_ms: None }
+    });
+    TrialView {
+        fault: prediction.trial.name.clone(),
+        state: StepState::Pending,
+        detail: None,
+        capabilities: capabilities.collect(),
+        differences: vec![],
+        recovered_after_ms: None,
+        acknowledged_writes: None,
+        lost_writes: None,
+    }
+}
+
+fn ended(trial: &TrialReport, texts: &Texts) -> TrialView {
+    let capabilities = trial.prediction.capabilities.iter().map(|it| {
+        let (promise, seen) = of_capability(trial, it.capability);
+        TrialCapability {
+            capability: Named::capability(it.capability.id(), texts),
+            predicted: promised(promise, texts),
+            observed: seen.map(|seen| observed(seen.observed, texts)),
+            gap_ms: seen.and_then(|seen| seen.gap_ms),
+        }
+    });
+    let observation = trial.observation.as_ref();
+    TrialView {
+        fault: trial.prediction.trial.name.clone(),
+        state: match trial.outcome {
+            Outcome::Passed => StepState::Done,
+            Outcome::Failed => StepState::Failed,
+            Outcome::NotRun(_) => StepState::Skipped,
+        },
+        detail: Some(summary::outcome(&trial.outcome, texts).text),
+        capabilities: capabilities.collect(),
+        differences: trial.differences.iter().map(|difference| words_of(difference, texts)).collect(),
+        recovered_after_ms: observation.and_then(|it| it.whole_after_ms),
+        acknowledged_writes: observation.map(|it| it.data.acknowledged),
+        lost_writes: observation.map(|it| it.data.lost.len() as u64),
+    }
+}

@@ -1,0 +1,186 @@
+//! A plan with its diffs and the progress of its steps.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use messages::Texts;
+use model::HostName;
+use planner::{Plan, PlannedChange, Step};
+use report::{Line, plan as words};
+use runner::{Event, Report, StepOutcome};
+use similar::TextDiff;
+use wire::Note;
+
+use super::transcript::block;
+use crate::api::{Block, ChangeView, Message, Named, StepState, StepView};
+
+/// The size of a step or a change without its diff.
+const ITEM_BYTES: usize = 200;
+
+#[derive(Clone)]
+pub struct PlanProgress {
+    shown: Arc<Shown>,
+    /// By step. A later pass may add steps that the plan did not have.
+    progress: BTreeMap<String, Progress>,
+}
+
+/// The part that never changes. Diffs are calculated once.
+struct Shown {
+    /// Without the resources, of which only the diffs are shown.
+    plan: Plan,
+    hosts: usize,
+    /// For each change of each step.
+    diffs: Vec<Vec<Option<String>>>,
+    size: usize,
+}
+
+#[derive(Clone)]
+enum Progress {
+    /// With what it waits for.
+    Running(Vec<Note>),
+    Ended(StepOutcome),
+    /// The run ended without the step's result.
+    Abandoned,
+}
+
+pub fn unified_diff(before: &str, after: &str) -> String {
+    TextDiff::from_lines(before, after).unified_diff().missing_newline_hint(false).to_string()
+}
+
+/// The same texts as in `quorate plan --details`.
+fn diff(step: &Step, change: &PlannedChange) -> Option<String> {
+    let edits = change.changes.iter().filter(|aspect| words::is_content(aspect));
+    let edits = edits.map(|aspect| unified_diff(&aspect.before, &aspect.after));
+    let diff: String = edits.chain(words::new_content(step, change).map(|text| unified_diff("", &text))).collect();
+    (!diff.is_empty()).then_some(diff)
+}
+
+impl PlanProgress {
+    /// `hosts` is the size of the cluster, which matters only for an empty plan.
+    pub fn new(plan: &Plan, hosts: usize) -> Self {
+        let mut plan = plan.clone();
+        plan.steps.sort_by_key(|step| step.number);
+        let diffs: Vec<Vec<_>> =
+            plan.steps.iter().map(|step| step.changes.iter().map(|change| diff(step, change)).collect()).collect();
+        for step in &mut plan.steps {
+            (step.resources, step.awaits, step.needs) = Default::default();
+            step.changes.iter_mut().for_each(|change| change.changes.retain(|aspect| !words::is_content(aspect)));
+        }
+        let changes: usize = diffs.iter().flatten().map(|diff| ITEM_BYTES + diff.as_ref().map_or(0, String::len)).sum();
+        let size = changes + ITEM_BYTES * plan.steps.len();
+        Self { shown: Arc::new(Shown { plan, hosts, diffs, size }), progress: BTreeMap::new() }
+    }
+
+    pub fn size(&self) -> usize {
+        self.shown.size
+    }
+
+    /// Whether it has not started, and has the same changes in the same steps.
+    pub fn is_preview_of(&self, plan: &Plan) -> bool {
+        fn changes(plan: &Plan) -> BTreeMap<&str, Vec<&str>> {
+            plan.steps
+                .iter()
+                .map(|step| (&*step.id, step.changes.iter().map(|change| &*change.key).collect()))
+                .collect()
+        }
+        self.progress.is_empty() && changes(&self.shown.plan) == changes(plan)
+    }
+
+    pub fn record(&mut self, event: Event) {
+        let (step, progress) = match event {
+            Event::Started { step } => (step, Progress::Running(vec![])),
+            Event::Waiting { step, note } => (step, Progress::Running(vec![note])),
+            Event::Transfers { step: Some(step), notes } => match self.progress.get(&step) {
+                // The last count may arrive after the result.
+                Some(Progress::Ended(_)) if notes.is_empty() => return,
+                _ => (step, Progress::Running(notes)),
+            },
+            Event::Ended { step, outcome } => (step, Progress::Ended(outcome)),
+            Event::Transfers { step: None, .. } | Event::Resumed { .. } | Event::Noted { .. } => return,
+        };
+        self.progress.insert(step, progress);
+    }
+
+    pub fn end_step(&mut self, step: &str, outcome: StepOutcome) {
+        self.progress.insert(step.to_owned(), Progress::Ended(outcome));
+    }
+
+    pub fn abandon(&mut self) {
+        let running = self.progress.values_mut().filter(|progress| matches!(progress, Progress::Running(_)));
+        running.for_each(|progress| *progress = Progress::Abandoned);
+    }
+
+    pub fn blocks(&self, texts: &Texts) -> Vec<Block> {
+        let Shown { plan, hosts, diffs, .. } = &*self.shown;
+        let planned = plan.steps.iter().zip(diffs).map(|(step, diffs)| {
+            let view = self.step(&step.id, &step.component, step.host.as_str(), texts);
+            let blocked = step.blocked.as_ref().filter(|_| view.state == StepState::Pending);
+            StepView {
+                disruptive: step.disturbs,
+                detail: blocked.map(|note| texts.note(note)).or(view.detail),
+                changes: step.changes.iter().zip(diffs).map(|(it, diff)| change(it, diff.clone(), texts)).collect(),
+                ..view
+            }
+        });
+        let known: BTreeSet<_> = plan.steps.iter().map(|step| &step.id).collect();
+        let added = self.progress.keys().filter(|id| !known.contains(id)).map(|id| {
+            let mut parts = id.split('/');
+            self.step(id, parts.next().unwrap_or_default(), parts.next().unwrap_or_default(), texts)
+        });
+        let mut blocks: Vec<_> = words::introduction(plan, *hosts, texts).into_iter().map(block).collect();
+        let remarks = words::remarks(plan, texts).into_iter();
+        if plan.is_empty() {
+            blocks.extend(remarks.map(block));
+        } else {
+            blocks.push(Block::Plan {
+                steps: planned.chain(added).collect(),
+                remarks: remarks.map(Message::from).collect(),
+            });
+        }
+        blocks
+    }
+
+    fn step(&self, id: &str, component: &str, host: &str, texts: &Texts) -> StepView {
+        let (state, detail, took_ms) = match self.progress.get(id) {
+            None => (StepState::Pending, None, None),
+            Some(Progress::Running(notes)) => {
+                let notes: Vec<_> = notes.iter().map(|note| texts.note(note)).collect();
+                (StepState::Running, (!notes.is_empty()).then(|| notes.join(&texts.plain("page-semicolon"))), None)
+            }
+            Some(Progress::Abandoned) => (StepState::Failed, None, None),
+            Some(Progress::Ended(StepOutcome::Done { took_ms, .. })) => (StepState::Done, None, Some(*took_ms)),
+            Some(Progress::Ended(StepOutcome::Blocked(note))) if report::run::follows(note) => {
+                (StepState::Skipped, Some(texts.note(note)), None)
+            }
+            Some(Progress::Ended(StepOutcome::Failed(note) | StepOutcome::Blocked(note))) => {
+                (StepState::Failed, Some(texts.note(note)), None)
+            }
+            Some(Progress::Ended(StepOutcome::Skipped { needs })) => {
+                (StepState::Skipped, Some(texts.get("step-skipped", &[("needs", needs.clone())])), None)
+            }
+        };
+        let (id, component, host) = (id.to_owned(), Named::component(component, texts), host.to_owned());
+        StepView { id, component, host, disruptive: false, state, detail, took_ms, changes: vec![] }
+    }
+}
+
+fn change(change: &PlannedChange, diff: Option<String>, texts: &Texts) -> ChangeView {
+    ChangeView {
+        kind: Named { id: words::kind_id(change.kind).to_owned(), title: words::verb(change, texts) },
+        resource: change.key.clone(),
+        drift: words::drifted(change),
+        details: change.changes.iter().filter_map(words::detail).collect(),
+        diff,
+    }
+}
+
+/// The hosts and steps that a run has left unfinished, except the hosts that its plan has `announced`.
+pub fn incomplete(report: &Report, announced: &[HostName]) -> impl Fn(&Texts) -> Vec<Line> + use<> {
+    let (mut absent, mut outcomes) = (report.absent.clone(), report.outcomes.clone());
+    absent.retain(|host, _| !announced.contains(host));
+    outcomes.retain(|_, outcome| !matches!(outcome, StepOutcome::Done { .. }));
+    move |texts| {
+        let hosts = absent.iter().map(|(host, note)| report::run::skipped_host(host, note, texts));
+        hosts.chain(report::run::undone(&outcomes, texts)).collect()
+    }
+}

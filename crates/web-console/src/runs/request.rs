@@ -1,0 +1,189 @@
+//! Validates an operation with the CLI's parsers, and derives its equivalent command.
+
+use std::path::Path;
+
+use model::{Cluster, DatabaseMode, HostName, Role};
+use ops::backup::{LoadSelection, RestoreOptions};
+use ops::node::NewHost;
+use ops::{ClusterFile, Failure};
+use report::shell;
+use wire::Note;
+
+use crate::api::{Operation, OperationChoices};
+
+/// An operation with the options of its workflow.
+pub enum Request {
+    Connect,
+    Apply,
+    Handover,
+    EnterMaintenance(Vec<HostName>),
+    ExitMaintenance(Vec<HostName>),
+    Switchover(Option<HostName>),
+    AddHost(NewHost, Vec<Role>),
+    ReplaceHost { old: HostName, new: NewHost, lost: bool },
+    Backup,
+    Restore(RestoreOptions),
+    Drill { faults: Vec<String>, expect_loss: bool },
+}
+
+/// The request, and the equivalent command for the cluster file at `path`.
+pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Failure> {
+    let mut words = Words::default();
+    let request = match operation {
+        Operation::Connect => words.then("status", Request::Connect),
+        Operation::Apply => words.then("apply", Request::Apply),
+        Operation::Handover => words.then("handover", Request::Handover),
+        Operation::Backup => words.then("db backup", Request::Backup),
+        Operation::EnterMaintenance { hosts } => {
+            Request::EnterMaintenance(words.verb("maintenance enter").hosts(hosts)?)
+        }
+        Operation::ExitMaintenance { hosts } => Request::ExitMaintenance(words.verb("maintenance exit").hosts(hosts)?),
+        Operation::Switchover { to } => {
+            words.verb("db switchover").options("--to", to)?;
+            Request::Switchover(to.as_deref().map(host_name).transpose()?)
+        }
+        Operation::AddHost { name, address, roles } => {
+            let host = words.verb("node add").new_host(name, address)?;
+            let parsed = ops::node::parse_roles(roles)?;
+            if parsed.is_empty() {
+                return Err(Failure::input(Note::new("console-run-no-roles")));
+            }
+            words.options("--roles", [&roles.join(",")])?;
+            Request::AddHost(host, parsed)
+        }
+        Operation::ReplaceHost { old, name, address, lost } => {
+            words.verb("node replace").flag("--lost", *lost).positional(old)?;
+            Request::ReplaceHost { old: host_name(old)?, new: words.new_host(name, address)?, lost: *lost }
+        }
+        Operation::Restore { backup, until, schemas, new_name, replace } => {
+            let (schemas, new_name) = (schemas.clone(), new_name.clone());
+            let load = LoadSelection { schemas, tables: vec![], new_name, replace: *replace };
+            if load.schemas.is_empty() && (load.replace || load.new_name.is_some()) {
+                return Err(Failure::input(Note::new("console-run-needs-schema")));
+            }
+            load.check().map_err(Failure::input)?;
+            words.verb("db restore").positional(backup)?.options("--until", until)?;
+            words.options("--schema", &load.schemas)?.options("--as", &load.new_name)?.flag("--replace", *replace);
+            let until = ops::backup::parse_recovery_target(until.as_deref())?;
+            Request::Restore(RestoreOptions { backup: backup.clone(), until, load, key_file: None })
+        }
+        Operation::Drill { faults, expect_loss } => {
+            words.verb("drill").options("--fault", faults)?.flag("--expect-loss", *expect_loss);
+            Request::Drill { faults: faults.clone(), expect_loss: *expect_loss }
+        }
+    };
+    let words: Vec<_> = words.0.into_iter().chain(shell::file_argument(path)).map(|word| shell::quote(&word)).collect();
+    Ok((request, format!("quorate {}", words.join(" "))))
+}
+
+impl Request {
+    /// Refuses what the file alone rules out. The workflow checks the rest against the hosts.
+    pub fn check(&self, file: &ClusterFile) -> Result<(), Failure> {
+        let cluster = &file.cluster;
+        match self {
+            Self::Connect | Self::Apply => Ok(()),
+            Self::Handover => ops::handover::require_platform(cluster),
+            Self::EnterMaintenance(hosts) | Self::ExitMaintenance(hosts) => file.require_hosts(hosts),
+            Self::Switchover(_) if !is_replicated(cluster) => Err(Failure::input(Note::new("db-not-replicated"))),
+            Self::Switchover(to) => file.require_hosts(to.as_slice()),
+            Self::AddHost(host, _) if cluster.host(&host.name).is_some() => {
+                Err(Failure::input(Note::new("node-there-already").with("host", &host.name)))
+            }
+            Self::AddHost(..) => Ok(()),
+            Self::ReplaceHost { old, .. } => file.require_hosts(std::slice::from_ref(old)),
+            Self::Backup | Self::Restore(_) => match runner::backup::makers(cluster) {
+                Ok(_) => Ok(()),
+                Err(error) => Err(Failure::input(Failure::from(error).reason)),
+            },
+            Self::Drill { faults, .. } => faults.iter().try_for_each(|fault| {
+                let trial = drill::parse(fault, cluster, drill::Means::default());
+                trial.map(drop).map_err(|error| Failure::input(error.to_string()))
+            }),
+        }
+    }
+}
+
+/// Without a valid cluster file, only the roles are known.
+pub fn choices(cluster: Option<&Cluster>) -> OperationChoices {
+    let trials = cluster.map(|cluster| drill::trials(cluster, 1, true, drill::Means::default()));
+    let members = cluster.filter(|cluster| is_replicated(cluster)).map(Cluster::database_members);
+    OperationChoices {
+        roles: Role::ALL.map(|role| role.word().to_owned()).into(),
+        faults: trials.into_iter().flatten().map(|trial| trial.name).collect(),
+        switchover_targets: members.into_iter().flatten().map(|host| host.name.to_string()).collect(),
+        has_backups: cluster.is_some_and(|cluster| runner::backup::makers(cluster).is_ok()),
+        has_platform: cluster.is_some_and(|cluster| ops::handover::require_platform(cluster).is_ok()),
+    }
+}
+
+fn is_replicated(cluster: &Cluster) -> bool {
+    cluster.database.as_ref().is_some_and(|database| matches!(database.mode, DatabaseMode::Replication(_)))
+}
+
+fn invalid(value: &str) -> Failure {
+    Failure::input(Note::new("console-run-bad-value").with("value", value.escape_debug()))
+}
+
+/// A name that the CLI would read as exactly one host.
+fn host_name(name: &str) -> Result<HostName, Failure> {
+    let is_plain = name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
+    if is_plain && name.starts_with(char::is_alphanumeric) { Ok(name.into()) } else { Err(invalid(name)) }
+}
+
+/// The unquoted arguments of a command.
+#[derive(Default)]
+struct Words(Vec<String>);
+
+impl Words {
+    fn verb(&mut self, words: &str) -> &mut Self {
+        self.0.extend(words.split(' ').map(str::to_owned));
+        self
+    }
+
+    fn then(&mut self, verb: &str, request: Request) -> Request {
+        self.verb(verb);
+        request
+    }
+
+    fn flag(&mut self, name: &str, is_set: bool) -> &mut Self {
+        self.0.extend(is_set.then(|| name.to_owned()));
+        self
+    }
+
+    fn positional(&mut self, value: &str) -> Result<&mut Self, Failure> {
+        if !value.starts_with(char::is_alphanumeric) || value.contains(char::is_control) {
+            return Err(invalid(value));
+        }
+        self.0.push(value.to_owned());
+        Ok(self)
+    }
+
+    fn options<'a>(&mut self, name: &str, values: impl IntoIterator<Item = &'a String>) -> Result<&mut Self, Failure> {
+        for value in values {
+            if value.contains(char::is_control) {
+                return Err(invalid(value));
+            }
+            // A separate word that starts with a dash would be read as an option.
+            match value.starts_with(char::is_alphanumeric) {
+                true => self.0.extend([name.to_owned(), value.clone()]),
+                false => self.0.push(format!("{name}={value}")),
+            }
+        }
+        Ok(self)
+    }
+
+    fn hosts(&mut self, names: &[String]) -> Result<Vec<HostName>, Failure> {
+        if names.is_empty() {
+            return Err(Failure::input(Note::new("console-run-no-hosts")));
+        }
+        let hosts = names.iter().map(|name| host_name(name)).collect::<Result<_, _>>()?;
+        self.positional(&names.join(","))?;
+        Ok(hosts)
+    }
+
+    fn new_host(&mut self, name: &str, address: &str) -> Result<NewHost, Failure> {
+        let host = NewHost::parse(&format!("{name}={address}"))?;
+        self.positional(&format!("{}={}", host.name, host.address))?;
+        Ok(host)
+    }
+}

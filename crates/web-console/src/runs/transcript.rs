@@ -1,0 +1,298 @@
+//! What a run has reported so far. It is kept untranslated, and is cheap to clone.
+
+use std::sync::Arc;
+
+use messages::Texts;
+use model::Cluster;
+use ops::{Event, Failure, Level, Phase, Preview, Reason, Section, Tolerance};
+use planner::Plan;
+use report::{Line, Tone};
+use wire::Note;
+
+use super::drill::DrillProgress;
+use super::plan::PlanProgress;
+use super::{health, plan};
+use crate::api::{self, Block, Message, Named, ToleranceChange};
+
+/// The size of a typical entry without diffs.
+const ENTRY_BYTES: usize = 1024;
+
+/// Translates data that it has captured.
+type Wording = Arc<dyn Fn(&Texts) -> Vec<Block> + Send + Sync>;
+
+#[derive(Clone)]
+enum Entry {
+    Fixed(Wording),
+    Plan(PlanProgress),
+    Drill(DrillProgress),
+}
+
+#[derive(Clone, Default)]
+pub struct Transcript {
+    entries: Vec<Entry>,
+    /// The index of the plan that is being executed.
+    executing: Option<usize>,
+    phases: Vec<Phase>,
+    /// The transfer in progress, which the next report replaces.
+    activity: Option<Wording>,
+    failure: Option<Arc<Failure>>,
+    is_unchanged: bool,
+}
+
+impl From<Line> for Message {
+    fn from(Line { code, text, subject, commands, .. }: Line) -> Self {
+        Self { code, text, host: subject, commands }
+    }
+}
+
+pub fn block(line: Line) -> Block {
+    let tone = match line.tone {
+        Tone::Good => api::Tone::Good,
+        Tone::Warning => api::Tone::Warning,
+        Tone::Bad => api::Tone::Bad,
+        Tone::Plain => api::Tone::Info,
+    };
+    Block::Message { tone, message: line.into() }
+}
+
+impl Transcript {
+    pub fn add(&mut self, wording: impl Fn(&Texts) -> Vec<Block> + Send + Sync + 'static) {
+        self.entries.push(Entry::Fixed(Arc::new(wording)));
+    }
+
+    pub fn add_lines(&mut self, lines: impl Fn(&Texts) -> Vec<Line> + Send + Sync + 'static) {
+        self.add(move |texts| lines(texts).into_iter().map(block).collect());
+    }
+
+    pub fn add_text(&mut self, tone: Tone, id: &'static str, arguments: Vec<(&'static str, String)>) {
+        self.add_lines(move |texts| vec![Line::new(tone, id, &arguments, texts)]);
+    }
+
+    fn add_note(&mut self, level: Level, note: Note) {
+        let tone = match level {
+            Level::Info | Level::Paragraph | Level::Progress => Tone::Plain,
+            Level::Caution | Level::Notice | Level::Warning => Tone::Warning,
+        };
+        self.add_lines(move |texts| vec![Line::of(tone, &note, texts)]);
+    }
+
+    pub fn add_warnings(&mut self, cluster: Cluster) {
+        let warning = |text: String| Block::Message { tone: api::Tone::Warning, message: Message::plain(text) };
+        self.add(move |texts| report::warnings::of_file(&cluster, texts).into_iter().map(warning).collect());
+    }
+
+    pub fn add_plan(&mut self, plan: &Plan, hosts: usize) {
+        self.entries.push(Entry::Plan(PlanProgress::new(plan, hosts)));
+    }
+
+    pub fn add_tolerance(&mut self, Tolerance { before, after }: &Tolerance) {
+        let (before, after) = (before.clone(), after.clone());
+        self.add(move |texts| {
+            let compared = report::tolerance::compare(before.as_ref().unwrap_or(&after), &after, texts).into_iter();
+            let capabilities = compared.map(|it| ToleranceChange {
+                capability: Named::capability(it.capability.id(), texts),
+                before: it.before.filter(|_| before.is_some()),
+                after: it.after,
+                tone: match it.trend {
+                    std::cmp::Ordering::Less => api::Tone::Bad,
+                    std::cmp::Ordering::Equal => api::Tone::Info,
+                    std::cmp::Ordering::Greater => api::Tone::Good,
+                },
+            });
+            vec![Block::Tolerance { capabilities: capabilities.collect() }]
+        });
+    }
+
+    pub fn add_preview(&mut self, preview: &Preview) {
+        for section in &preview.sections {
+            match section {
+                Section::Title(note) => {
+                    let note = note.clone();
+                    self.add(move |texts| vec![Block::Title { text: texts.note(&note) }]);
+                }
+                Section::Message(message) => self.add_note(message.level, message.note.clone()),
+                Section::Plan { plan, hosts } => self.add_plan(plan, *hosts),
+                Section::Tolerance(tolerance) => self.add_tolerance(tolerance),
+                Section::Trials { predictions, not_tested } => {
+                    self.entries.push(Entry::Drill(DrillProgress::new(predictions, not_tested)));
+                }
+                // No operation of the console pushes a bundle.
+                Section::Separator | Section::Content(_) => {}
+            }
+        }
+    }
+
+    pub fn record(&mut self, event: Event<'_>) {
+        match event {
+            Event::PhaseStarted(phase) => self.phases.push(phase.clone()),
+            Event::PhaseEnded(_) => {
+                self.phases.pop();
+                self.activity = None;
+            }
+            Event::Message(message) => self.add_note(message.level, message.note.clone()),
+            Event::Preview(preview) => self.add_preview(preview),
+            Event::Failed(failure) => {
+                // A failure cannot be cloned, so both translations are kept.
+                let [english, chinese] = ["en", "zh-CN"].map(|tag| errors(failure, &Texts::choose(Some(tag))));
+                self.add(move |texts| {
+                    let messages = if texts.is_english() { &english } else { &chinese };
+                    messages.iter().cloned().map(|message| Block::Message { tone: api::Tone::Bad, message }).collect()
+                });
+            }
+            Event::Unhealthy(health) => self.add(health::wording(health, &Default::default())),
+            Event::Executing(plan) => self.begin(plan),
+            Event::Step(event) => self.record_step(event),
+            Event::RunEnded { report, announced, deferred, explains_resumption } => {
+                if let Some(plan) = self.current_plan() {
+                    report.outcomes.iter().for_each(|(step, outcome)| plan.end_step(step, outcome.clone()));
+                }
+                self.executing = None;
+                self.add_lines(plan::incomplete(report, announced));
+                self.add(health::wording(&report.health, &report::run::explained(report, deferred)));
+                let conclusion = report::run::Conclusion::of(report, explains_resumption);
+                self.add_lines(move |texts| vec![conclusion.line(texts)]);
+            }
+            Event::BackupProgress { host, stage, bytes, total } => {
+                let (host, id) = (host.clone(), format!("backup-stage-{stage}"));
+                let text = move |texts: &Texts| format!("{host}: {}", texts.plain(&id));
+                self.activity = Some(Arc::new(move |texts| vec![Block::Transfer { text: text(texts), bytes, total }]));
+            }
+            Event::DatabaseBackedUp { backup, removed } => {
+                let (backup, removed) = (backup.clone(), removed.to_vec());
+                self.add_lines(move |texts| report::backup::taken(&backup, &removed, texts));
+            }
+            Event::FilesBackedUp(backups) => {
+                let names = backups.iter().map(|backup| backup.name.as_str()).collect::<Vec<_>>().join(", ");
+                self.add_text(Tone::Good, "console-run-files", vec![("names", names)]);
+            }
+            Event::Drill(moment) => self.current_drill().into_iter().for_each(|drill| drill.record(moment)),
+            // No operation of the console restores a snapshot or pushes a bundle.
+            Event::SnapshotSelected(_) | Event::PushProgress(_) | Event::Pushed(_) => {}
+        }
+    }
+
+    /// Progress appears in the plan that was shown. A later phase of a workflow has a plan that was not.
+    fn begin(&mut self, plan: &Plan) {
+        let is_shown = |entry: &Entry| matches!(entry, Entry::Plan(shown) if shown.is_preview_of(plan));
+        self.executing = self.entries.iter().rposition(is_shown);
+        if self.executing.is_none() {
+            self.executing = Some(self.entries.len());
+            self.add_plan(plan, 0);
+        }
+    }
+
+    fn current_plan(&mut self) -> Option<&mut PlanProgress> {
+        match self.entries.get_mut(self.executing?)? {
+            Entry::Plan(plan) => Some(plan),
+            _ => None,
+        }
+    }
+
+    fn current_drill(&mut self) -> Option<&mut DrillProgress> {
+        self.entries.iter_mut().rev().find_map(|entry| if let Entry::Drill(drill) = entry { Some(drill) } else { None })
+    }
+
+    fn record_step(&mut self, event: runner::Event) {
+        match event {
+            runner::Event::Resumed { entry } => {
+                let arguments = vec![("step", entry.step), ("at", messages::clock(entry.at_ms))];
+                self.add_text(Tone::Warning, "apply-resumed", arguments);
+            }
+            runner::Event::Noted { note } => self.add_note(Level::Progress, note),
+            runner::Event::Transfers { step: None, notes } => {
+                let line = |note, texts: &Texts| block(Line::of(Tone::Plain, &note, texts));
+                self.activity =
+                    Some(Arc::new(move |texts| notes.iter().map(|note| line(note.clone(), texts)).collect()));
+            }
+            event => {
+                if let Some(plan) = self.current_plan() {
+                    plan.record(event);
+                }
+            }
+        }
+    }
+
+    pub fn end_drill(&mut self, report: drill::Report) {
+        self.current_drill().into_iter().for_each(|drill| drill.end(&report));
+        self.add_lines(move |texts| {
+            let mut lines = report::drill::summary::findings(&report, texts);
+            lines.push(report::drill::summary::verdict(&report, texts));
+            lines
+        });
+    }
+
+    /// `is_unchanged` if the run has failed without attempting a change.
+    pub fn end(&mut self, failure: Option<Failure>, is_unchanged: bool) {
+        self.current_plan().into_iter().for_each(PlanProgress::abandon);
+        if let Some(Reason::StaleFile { note, local }) = failure.as_ref().map(|failure| &failure.reason)
+            && let Some(deployed) = note.args.get("diff")
+        {
+            let diff = plan::unified_diff(deployed, local);
+            self.add_lines(move |texts| {
+                let line = Line::new(Tone::Warning, "console-run-file-difference", &[], texts);
+                vec![Line { text: format!("{}\n{diff}", line.text), ..line }]
+            });
+        }
+        (self.phases, self.activity) = (vec![], None);
+        (self.failure, self.is_unchanged) = (failure.map(Arc::new), is_unchanged);
+    }
+
+    pub fn size(&self) -> usize {
+        self.entries.iter().map(|entry| if let Entry::Plan(plan) = entry { plan.size() } else { ENTRY_BYTES }).sum()
+    }
+
+    pub fn blocks(&self, texts: &Texts) -> Vec<Block> {
+        let entries = self.entries.iter().flat_map(|entry| match entry {
+            Entry::Fixed(wording) => wording(texts),
+            Entry::Plan(plan) => plan.blocks(texts),
+            Entry::Drill(drill) => vec![drill.block(texts)],
+        });
+        entries.chain(self.activity.iter().flat_map(|wording| wording(texts))).collect()
+    }
+
+    pub fn phases(&self, texts: &Texts) -> Vec<Named> {
+        // A run plans until it executes.
+        let is_executing = matches!(self.phases.last(), Some(Phase::Execute { .. }));
+        let shown = self.phases.iter().filter(|phase| !is_executing || **phase != Phase::Run);
+        shown.map(|phase| named(phase, texts)).collect()
+    }
+
+    pub fn errors(&self, texts: &Texts) -> Vec<Message> {
+        let mut all = self.failure.as_ref().map(|failure| errors(failure, texts)).unwrap_or_default();
+        all.extend(self.is_unchanged.then(|| Line::new(Tone::Plain, "no-changes", &[], texts).into()));
+        all
+    }
+}
+
+fn errors(failure: &Failure, texts: &Texts) -> Vec<Message> {
+    let mut all = crate::error::messages(failure, texts);
+    if matches!(failure.reason, Reason::Findings(_)) {
+        all.push(Line::new(Tone::Plain, "hosts-not-ready", &[], texts).into());
+    }
+    all
+}
+
+fn named(phase: &Phase, texts: &Texts) -> Named {
+    let (id, host) = match phase {
+        Phase::Run => ("run", None),
+        Phase::Execute { .. } => ("execute", None),
+        Phase::SafetyBackup => ("safety-backup", None),
+        Phase::UpgradeEngines => ("upgrade-engines", None),
+        Phase::Reboot => ("reboot", None),
+        Phase::CopyImage => ("copy-image", None),
+        Phase::JoinSuccessors => ("join-successors", None),
+        Phase::RemoveHosts => ("remove-hosts", None),
+        Phase::Reconfigure => ("reconfigure", None),
+        Phase::RotatePasswords => ("rotate-passwords", None),
+        Phase::RotateBackupKey => ("rotate-backup-key", None),
+        Phase::RotateCa => ("rotate-ca", None),
+        Phase::ListBackups => ("list-backups", None),
+        Phase::Backup { host } => ("backup", Some(host)),
+        Phase::RestoreAsPrimary { host } => ("restore-as-primary", Some(host)),
+        Phase::RestoreEtcd => ("restore-etcd", None),
+        Phase::Push => ("push", None),
+        Phase::Drill => ("drill", None),
+    };
+    let arguments = Vec::from_iter(host.map(|host| ("host", host.to_string())));
+    Named { id: id.to_owned(), title: texts.get(&format!("console-phase-{id}"), &arguments) }
+}
