@@ -143,7 +143,7 @@ fn saving_the_file_is_no_change_of_a_later_run() {
     let console = console_with(EXAMPLE);
     let version = console.get("/api/file").expect(200)["version"].clone();
     console.call("PUT", "/api/file", json!({ "text": format!("# edited\n{EXAMPLE}"), "basedOn": version })).expect(200);
-    let failed = Run::start(&console, json!({ "type": "apply" })).reaches("failed");
+    let failed = Run::start(&console, drill()).confirm("confirmDangerous").reaches("failed");
     assert_eq!(error_codes(&failed).last(), Some(&"no-changes"));
 }
 
