@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use drill::conduct::Moment;
-use drill::{Expected, NotTested, Outcome, Prediction, Report, TrialReport};
+use drill::{Expected, NotTested, Observed, Outcome, Prediction, Report, TrialReport};
 use messages::Texts;
 use report::drill::summary;
 use report::drill::trial::{observed, of_capability, promised, words_of};
@@ -91,7 +91,10 @@ fn ended(trial: &TrialReport, texts: &Texts) -> TrialView {
         TrialCapability {
             capability: Named::capability(it.capability.id(), texts),
             predicted: promised(promise, texts),
-            observed: seen.map(|seen| observed(seen.observed, texts)),
+            observed: trial
+                .observation
+                .is_some()
+                .then(|| observed(seen.map_or(Observed::NotAsked, |it| it.observed), texts)),
             gap_ms: seen.and_then(|seen| seen.gap_ms),
         }
     });

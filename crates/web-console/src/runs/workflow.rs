@@ -107,7 +107,7 @@ fn crashed(panic: &(dyn Any + Send)) -> Failure {
 fn outcome_of_failure(failure: &Failure, run: &Run, changes: &Changes) -> Outcome {
     match failure.kind {
         Kind::Cancelled => Outcome::Interrupted,
-        _ if run.refusal.get().is_some() || (run.cancellation.is_cancelled() && is_unanswered(failure)) => {
+        _ if run.refusal.get().is_some() || (run.cancellation.is_cancelled() && !changes.attempted()) => {
             Outcome::Interrupted
         }
         // Without a change, the poor health is the reason for a refusal and not the result.
