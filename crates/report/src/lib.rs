@@ -5,22 +5,30 @@
 
 pub mod advice;
 mod architecture;
+pub mod backup;
 pub mod drill;
 pub mod monitoring;
 pub mod numbers;
 pub mod runbook;
 pub mod status;
+mod line;
+pub mod plan;
+pub mod run;
+pub mod shell;
 pub mod survive;
 mod svg;
 #[cfg(test)]
 mod tests;
 pub mod timeline;
+pub mod tolerance;
 mod tree;
 pub mod warnings;
 pub mod words;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use messages::Texts;
+
+pub use self::line::Line;
 
 const STYLE: &str = include_str!("page.css");
 

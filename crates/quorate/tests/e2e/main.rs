@@ -36,6 +36,7 @@ mod bootstrap;
 mod comes_back;
 mod console_browser;
 mod dashboard;
+mod console_runs;
 mod deploy;
 mod diagnostics;
 mod drift;
