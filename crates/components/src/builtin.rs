@@ -13,8 +13,8 @@ use crate::shared::Catalog;
 use crate::singleton::fence;
 use crate::storage::{self, bricks, mounts};
 use crate::{
-    agent, firewall, gateway, identity, kernel, leftovers, lvs, names, notify, outside, registry, service, time, vip,
-    watchdog,
+    agent, console, firewall, gateway, identity, kernel, leftovers, lvs, names, notify, outside, registry, service,
+    time, vip, watchdog,
 };
 
 pub(crate) const CATALOG: Catalog = Catalog(all);
@@ -62,6 +62,7 @@ const OWN: &[&dyn Component] = &[
     &files::Files,
     &grpc_proxy::GrpcProxy,
     &watchdog::Watchdog,
+    &console::Console(CATALOG),
 ];
 
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();

@@ -15,6 +15,7 @@ pub mod authorities;
 mod backup;
 mod builtin;
 pub mod component;
+pub mod console;
 mod database;
 mod etcd;
 mod firewall;
@@ -78,9 +79,10 @@ pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, configuration as gateway_configuration};
 pub use model::places;
 pub use overview::{
-    after, after_everywhere, after_the_push, behind, by_id, capabilities, export, external_balancer, external_facts,
-    external_query, foundation, handover, held_with_inbound_blocked, hosts_of, hosts_with_data, is_part, later, logins,
-    number, of_leaf, on, openings, published, secrets, service_clash, used_by_hosts, watched_outside, words,
+    after, after_everywhere, after_the_push, behind, by_id, capabilities, console_clash, export, external_balancer,
+    external_facts, external_query, foundation, handover, held_with_inbound_blocked, hosts_of, hosts_with_data,
+    is_part, later, logins, number, of_leaf, on, openings, published, secrets, service_clash, used_by_hosts,
+    watched_outside, words,
 };
 pub use platform::handover::queries as handover_queries;
 pub use platform::installer::wants_etcd_secret;

@@ -15,7 +15,7 @@ use crate::reach::{self, Published};
 use crate::shared::ids::{self, MOUNT, VIP};
 use crate::shared::room;
 use crate::vip::{self, Held};
-use crate::{firewall, outside, platform, service};
+use crate::{console, firewall, outside, platform, service};
 
 /// What must be seen of a database that somebody else keeps before anything is changed on a host that needs it.
 pub fn external_query(cluster: &Cluster, host: &Host) -> Option<wire::FactQuery> {
@@ -169,6 +169,7 @@ macro_rules! with_catalog {
 }
 
 with_catalog! {
+    console_clash(cluster: &Cluster) -> Option<(&Host, Note)> = console::clash;
     export(cluster: &Cluster, balancer: Balancer) -> Result<String, Note> = reach::export::export;
     handover(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> = platform::handover::prepare;
     held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> = vip::held_with_inbound_blocked;

@@ -234,6 +234,12 @@ fn dce_with_time_servers() {
 }
 
 #[test]
+fn the_console() {
+    let text = format!("{}  console: {{}}\n", model::preset(Preset::Single));
+    snapshots_of(&model::parse(&text).unwrap(), "console", |id| id == "console");
+}
+
+#[test]
 fn galera_with_an_arbitrator() {
     let text = include_str!("../../../examples/galera-arbitrator.yaml");
     snapshots(&model::parse(text).unwrap(), "galera-arbitrator");

@@ -3,6 +3,7 @@
 //! [`record`] runs in the agents and decides what to write. [`read`] runs on the operator's machine and derives one
 //! timeline from the records of all hosts. The design is described in `docs/design/history.md`.
 
+pub mod protocol;
 pub mod read;
 pub mod record;
 

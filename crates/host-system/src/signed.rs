@@ -87,6 +87,8 @@ impl Challenge {
         verify_server_cert_signed_by_trust_anchor(&parsed, &trust.roots().ok()?, intermediates, time, algorithms)
             .ok()?;
         verify_server_name(&parsed, &ServerName::from(peer)).ok()?;
+        // A console's certificate also names its host, but is only for serving.
+        fields.extended_key_usage().ok()?.filter(|usage| usage.value.client_auth)?;
         let key: &[u8] = &fields.public_key().subject_public_key.data;
         let signature = STANDARD.decode(&signed.signature).ok()?;
         UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, key).verify(&self.message(&signed.report), &signature).ok()?;
@@ -134,6 +136,19 @@ mod tests {
         }
         assert_eq!(challenge.verify::<u8>(&trust, IpAddr::from([192, 0, 2, 2]), &signed), None);
         assert_eq!(challenge.verify::<u8>(&trust, PEER, &SignedReport { report: "8".to_owned(), ..signed }), None);
+    }
+
+    #[test]
+    fn a_server_certificate_cannot_sign() {
+        let ((_directory, trust), now) = (issue(OffsetDateTime::now_utc()), OffsetDateTime::now_utc());
+        let root = pki::new_root("demo", now).unwrap();
+        let intermediate = pki::new_intermediate("demo", &root, now).unwrap();
+        let issued = pki::issue_server(&intermediate, "console.a.demo", &[PEER.to_string()], now).unwrap();
+        fs::write(&trust.ca, &root.certificate).unwrap();
+        fs::write(&trust.certificate, &issued.chain).unwrap();
+        fs::write(&trust.key, issued.key.expose()).unwrap();
+        let challenge = Challenge::random("/grant");
+        assert_eq!(challenge.verify::<u8>(&trust, PEER, &challenge.sign(&trust, &7).unwrap()), None);
     }
 
     #[test]

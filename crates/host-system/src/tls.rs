@@ -1,17 +1,15 @@
 //! Mutual TLS between agents. Each side presents a certificate of the cluster that contains its own address.
 
 use std::net::IpAddr;
-use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
 
+use net::agent_tls::PlausibleTime;
 use rustls::client::verify_server_name;
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
-use rustls::time_provider::TimeProvider;
 use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig, ServerConnection};
 
 use crate::Error;
@@ -57,15 +55,21 @@ impl Trust {
         let (provider, (chain, key)) = (Arc::new(default_provider()), self.own()?);
         let roots = Arc::new(self.roots().map_err(damaged)?);
         let verifier = WebPkiClientVerifier::builder_with_provider(roots, Arc::clone(&provider)).build();
-        let builder = ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain)?);
+        let builder = ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain).map_err(damaged)?);
         let builder = builder.with_safe_default_protocol_versions().map_err(damaged)?;
         builder.with_client_cert_verifier(verifier.map_err(damaged)?).with_single_cert(chain, key).map_err(damaged)
     }
 
-    /// The client side of the same.
+    /// The server side of a console's connection. `ca` must be [`components::console::trusted_roots`].
+    pub fn server_for_consoles(&self) -> Result<ServerConfig, Error> {
+        let (roots, (chain, key)) = (self.roots().map_err(damaged)?, self.own()?);
+        net::agent_tls::server_for_consoles(roots, components::console::COMMON_NAME_PREFIX, chain, key).map_err(damaged)
+    }
+
+    /// The client side of [`Self::server_despite_clock`].
     pub fn client_despite_clock(&self) -> Result<ClientConfig, Error> {
         let (chain, key) = self.own()?;
-        ClientConfig::builder_with_details(Arc::new(default_provider()), PlausibleTime::of(&chain)?)
+        ClientConfig::builder_with_details(Arc::new(default_provider()), PlausibleTime::of(&chain).map_err(damaged)?)
             .with_safe_default_protocol_versions()
             .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
             .map_err(damaged)
@@ -83,26 +87,6 @@ impl Trust {
     pub(crate) fn own(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), Error> {
         let chain = CertificateDer::pem_file_iter(&self.certificate).and_then(Iterator::collect).map_err(damaged)?;
         Ok((chain, PrivateKeyDer::from_pem_file(&self.key).map_err(damaged)?))
-    }
-}
-
-/// This host's clock, unless its own certificate proves it wrong: then the middle of that certificate's validity.
-#[derive(Debug)]
-struct PlausibleTime(RangeInclusive<u64>);
-
-impl PlausibleTime {
-    fn of(chain: &[CertificateDer<'_>]) -> Result<Arc<Self>, Error> {
-        let leaf = chain.first().ok_or_else(|| damaged("the certificate file is empty"))?;
-        let (_, fields) = x509_parser::parse_x509_certificate(leaf).map_err(damaged)?;
-        let [from, until] = [fields.validity().not_before, fields.validity().not_after];
-        Ok(Arc::new(Self(from.timestamp().unsigned_abs()..=until.timestamp().unsigned_abs())))
-    }
-}
-
-impl TimeProvider for PlausibleTime {
-    fn current_time(&self) -> Option<UnixTime> {
-        let now = Some(UnixTime::now().as_secs()).filter(|now| self.0.contains(now));
-        Some(UnixTime::since_unix_epoch(Duration::from_secs(now.unwrap_or(self.0.start().midpoint(*self.0.end())))))
     }
 }
 

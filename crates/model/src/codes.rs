@@ -233,6 +233,10 @@ codes! {
     BOOTSTRAP_SIGNER = "bootstrap-signer" [];
     BOOTSTRAP_MIRROR = "bootstrap-mirror" ["value"];
     BOOTSTRAP_DNS_SERVER = "bootstrap-dns-server" ["key"];
+    CONSOLE_ENDPOINT_UNKNOWN = "console-endpoint-unknown" ["name", "nearest"];
+    CONSOLE_NEEDS_VIP = "console-needs-vip" ["endpoint"];
+    CONSOLE_CANDIDATES = "console-candidates" ["endpoint", "hosts"];
+    CONSOLE_PORT = "console-port" ["port", "endpoint"];
     NOTIFY_NOBODY = "notify-nobody" [];
     BAD_MAILBOX = "bad-mailbox" ["address"];
     MAIL_PASSWORD_IN_CLEAR = "mail-password-in-clear" [];

@@ -7,6 +7,7 @@
 //! flattened types, so alternatives are optional keys of which the checks want exactly one.
 
 mod backup;
+mod console;
 mod database;
 mod engines;
 mod forms;
@@ -21,6 +22,7 @@ mod time;
 use std::collections::BTreeMap;
 
 pub(crate) use backup::*;
+pub(crate) use console::Console;
 pub(crate) use database::*;
 pub(crate) use engines::Engines;
 pub(crate) use forms::{Entries, FileEntry, FileValue, OrText, Words};
@@ -146,6 +148,13 @@ pub(crate) struct Spec {
     /// Default: none
     /// Example: `{ signer: … }`
     pub bootstrap: Option<At<Bootstrap>>,
+    /// Enables the read-only web console on the control hosts.
+    ///
+    /// Default: none
+    /// Example: `{}`
+    #[serde(default, deserialize_with = "Console::there")]
+    #[schemars(with = "Option<Console>")]
+    pub console: Option<Console>,
 }
 
 /// SSH login settings.

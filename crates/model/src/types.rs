@@ -136,6 +136,8 @@ pub struct Cluster {
     pub time: Option<Time>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bootstrap: Option<Bootstrap>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub console: Option<crate::Console>,
     /// Of the platform's installer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<Offline>,
@@ -558,7 +560,9 @@ impl Cluster {
 
     /// Whether machines that Quorate does not reach are given the cluster's root authority to trust.
     pub fn is_trusted_outside(&self) -> bool {
-        self.bootstrap.is_some() || self.endpoints.iter().any(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_none()))
+        self.bootstrap.is_some()
+            || self.console.is_some()
+            || self.endpoints.iter().any(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_none()))
     }
 
     /// The host that has a vote in Galera's group and no data.

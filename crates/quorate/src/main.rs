@@ -165,6 +165,10 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             log();
             commands::notify::on_host(&config)
         }
+        Command::ConsoleServer { config } => {
+            log();
+            web_console::cluster::run(&config).map(|()| ExitCode::SUCCESS)
+        }
         Command::Verdict { name } => Ok(agent::ask(&name)),
     }
 }

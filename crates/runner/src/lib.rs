@@ -54,6 +54,7 @@ pub use apply::{ApplyOptions, Report};
 pub use commit::{based_on, remember_if_current};
 pub use execute::{Event, StepOutcome};
 pub use fleet::Fleet;
+pub use maintenance_list::remarks as maintenance_remarks;
 pub use observe::{FACTS_LIMIT, FleetFacts};
 
 /// Why a run could not even begin, or was stopped as a whole. What happens to single steps is in the [`Report`].

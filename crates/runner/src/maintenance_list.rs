@@ -45,7 +45,7 @@ pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> 
 }
 
 /// What `status` says of them.
-pub(crate) fn remarks(hosts: &[Maintained]) -> impl Iterator<Item = Note> {
+pub fn remarks(hosts: &[Maintained]) -> impl Iterator<Item = Note> {
     hosts.iter().map(|m| {
         let code = if m.quiet { "host-maintenance" } else { "host-drained" };
         Note::new(code).with("host", &m.host).with("by", &m.by).with("since", stamp(m.since_ms))

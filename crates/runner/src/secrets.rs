@@ -55,6 +55,9 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
         let secret = given.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(password);
         secrets.passwords.insert(name, secret);
     }
+    if cluster.console.is_none() {
+        secrets.passwords.remove(model::Console::PASSWORD);
+    }
     for name in components::secrets(cluster) {
         let secret = given.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(password);
         secrets.passwords.insert(name.to_owned(), secret);

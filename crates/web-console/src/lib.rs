@@ -1,11 +1,12 @@
 //! The web console: an HTTP API and the embedded front end, whose source is in `web/`.
 //!
 //! It runs in two places. [`operator`] serves everything on the operator's machine, over the workflows in `ops`.
-//! `cluster` serves the read-only views on the control hosts. Both get the views' data from a [`source::Source`].
+//! [`cluster`] serves the read-only views on the control hosts. Both get the views' data from a [`source::Source`].
 //! This crate only presents: health, guards and plans are decided by the crates that the CLI uses.
 
 pub mod api;
 mod assets;
+pub mod cluster;
 mod design;
 pub mod error;
 pub mod events;

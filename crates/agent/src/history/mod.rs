@@ -73,7 +73,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Handoff {
     handoff
 }
 
-async fn run(config: &Config, board: &Board, connections: &mut Receiver<TcpStream>) -> std::io::Result<()> {
+async fn run(config: &Config, board: &Arc<Board>, connections: &mut Receiver<TcpStream>) -> std::io::Result<()> {
     let (host, directory) = (config.host.as_str(), Path::new(DIRECTORY));
     let position = position::read(directory);
     let mut saved: Memory = json_file::read(directory.join(MEMORY)).unwrap_or_default();
@@ -86,7 +86,7 @@ async fn run(config: &Config, board: &Board, connections: &mut Receiver<TcpStrea
     let mut waiting: Vec<String> = Vec::new();
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let server = server::Server::new(&shared, &store);
+    let server = server::Server::new(&shared, &store, board);
     while store.is_running() {
         tokio::select! {
             Some(connection) = connections.recv() => {
@@ -108,6 +108,7 @@ async fn run(config: &Config, board: &Board, connections: &mut Receiver<TcpStrea
         events.extend(tracker.observe(&snapshot, now_ms));
         events.extend(alerts.poll(host, correction_ms));
         events.extend(recorder.observe(&mut observer, uptime_ms));
+        shared.lock().observed_until_ms = observer.until_ms;
         waiting.extend(
             events.into_iter().filter_map(|(at_ms, event)| Record { at_ms, host: host.to_owned(), event }.to_line()),
         );

@@ -1,63 +1,115 @@
-//! Answers the recorders.
+//! Answers the recorders and the consoles.
 
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use host_system::tls::Trust;
 use host_system::{clock, signed};
+use net::agent_tls::CONSOLE_PROTOCOL;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::sync::Semaphore;
+use tokio::net::TcpStream;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
-use tokio_rustls::TlsAcceptor;
+use tokio_rustls::LazyConfigAcceptor;
+use tokio_rustls::rustls::server::Acceptor;
+use tokio_rustls::server::TlsStream;
+use wire::maintenance::Maintenance;
 
-use super::protocol::{Request, Status, receive, send};
+use super::protocol::{Overview, Request, Status, receive, send};
 use super::shared::{Shared, uptime_ms};
 use super::store::StoreHandle;
+use crate::board::Board;
+use crate::metrics;
 
 /// Five recorders need two each. The rest is for connections that a partition has left behind.
 const MAX_CONNECTIONS: usize = 48;
+/// Counted separately, so that consoles cannot displace recorders. Each needs up to three.
+const MAX_CONSOLES: usize = 48;
 const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
 /// Longer than the polling interval of the largest cluster.
 const IDLE_LIMIT: Duration = Duration::from_secs(30);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Client {
+    Agent,
+    Console,
+}
 
 #[derive(Clone)]
 pub struct Server {
     shared: Shared,
     store: StoreHandle,
+    board: Arc<Board>,
     connections: Arc<Semaphore>,
+    consoles: Arc<Semaphore>,
 }
 
 impl Server {
-    pub fn new(shared: &Shared, store: &StoreHandle) -> Self {
-        Self { shared: shared.clone(), store: store.clone(), connections: Arc::new(Semaphore::new(MAX_CONNECTIONS)) }
+    pub fn new(shared: &Shared, store: &StoreHandle, board: &Arc<Board>) -> Self {
+        let [connections, consoles] = [MAX_CONNECTIONS, MAX_CONSOLES].map(|limit| Arc::new(Semaphore::new(limit)));
+        Self { shared: shared.clone(), store: store.clone(), board: Arc::clone(board), connections, consoles }
     }
 
     pub fn accept(&self, stream: std::net::TcpStream) {
         let Ok(permit) = Arc::clone(&self.connections).try_acquire_owned() else { return };
         let server = self.clone();
         tokio::spawn(async move {
-            let _permit = permit;
-            let config = signed::credentials().server_despite_clock().map_err(io::Error::other)?;
-            let handshake = TlsAcceptor::from(Arc::new(config)).accept(tokio::net::TcpStream::from_std(stream)?);
-            server.serve(timeout(HANDSHAKE_LIMIT, handshake).await??).await
+            let (stream, client, _permit) = timeout(HANDSHAKE_LIMIT, server.handshake(stream, permit)).await??;
+            server.serve(stream, client).await
         });
     }
 
+    async fn handshake(
+        &self,
+        stream: std::net::TcpStream,
+        permit: OwnedSemaphorePermit,
+    ) -> io::Result<(TlsStream<TcpStream>, Client, OwnedSemaphorePermit)> {
+        let start = LazyConfigAcceptor::new(Acceptor::default(), TcpStream::from_std(stream)?).await?;
+        let is_console = start.client_hello().alpn().is_some_and(|mut all| all.any(|name| name == CONSOLE_PROTOCOL));
+        let (config, client, permit) = if is_console {
+            drop(permit);
+            let permit = Arc::clone(&self.consoles).try_acquire_owned().map_err(io::Error::other)?;
+            let trust = Trust { ca: components::console::trusted_roots(), ..signed::credentials() };
+            (trust.server_for_consoles(), Client::Console, permit)
+        } else {
+            (signed::credentials().server_despite_clock(), Client::Agent, permit)
+        };
+        Ok((start.into_stream(Arc::new(config.map_err(io::Error::other)?)).await?, client, permit))
+    }
+
     /// Until the connection fails or is idle.
-    pub async fn serve(&self, mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
+    pub async fn serve(&self, mut stream: impl AsyncRead + AsyncWrite + Unpin, client: Client) -> io::Result<()> {
         loop {
-            timeout(IDLE_LIMIT, self.answer(&mut stream)).await??;
+            timeout(IDLE_LIMIT, self.answer(&mut stream, client)).await??;
         }
     }
 
-    async fn answer(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) -> io::Result<()> {
+    async fn answer(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin), client: Client) -> io::Result<()> {
         match receive(stream).await? {
+            // This request can set the cluster time.
+            Request::Status { .. } if client == Client::Console => Err(io::ErrorKind::PermissionDenied.into()),
             Request::Status { time_ms, known } => send(stream, &self.status(time_ms, known)).await,
+            Request::Overview => send(stream, &self.overview()).await,
+            Request::Metrics => send(stream, &metrics::render(&self.board)).await,
             Request::Days => send(stream, &self.store.run(|store| store.days()).await?).await,
             Request::Hours { day } => send(stream, &self.store.run(move |store| store.hours(day)).await?).await,
             Request::Lines { hour, except } => {
                 send(stream, &self.store.run(move |store| store.lines_except(hour, &except)).await?).await
             }
+        }
+    }
+
+    fn overview(&self) -> Overview {
+        let maintenance = Maintenance::latest([host_system::maintenance::maintained(), self.board.maintained()]);
+        let state = self.shared.lock();
+        Overview {
+            time_ms: state.clock.at(uptime_ms()),
+            log: self.store.digest(),
+            snapshot: state.own.as_ref().map(|(_, snapshot)| (**snapshot).clone()),
+            maintenance,
+            as_client: state.as_client.values().filter(|_| state.is_recorder).cloned().collect(),
+            observed_until_ms: state.observed_until_ms,
         }
     }
 

@@ -28,6 +28,8 @@ pub struct State {
     pub as_client: BTreeMap<String, ProbeReport>,
     /// When a snapshot or the reachability of a host last changed.
     pub changed_ms: i64,
+    /// The cluster time until which this recorder's latest view holds.
+    pub observed_until_ms: Option<i64>,
 }
 
 /// Another agent, as a recorder has last seen it.
@@ -63,6 +65,7 @@ impl Shared {
             peers: BTreeMap::new(),
             as_client: BTreeMap::new(),
             changed_ms: uptime_ms(),
+            observed_until_ms: None,
         })))
     }
 

@@ -78,7 +78,7 @@ async fn pull(
 mod tests {
     use wire::history::DAY_MS;
 
-    use super::super::server::Server;
+    use super::super::server::{Client, Server};
     use super::super::store::Store;
     use super::super::store::tests::lines;
     use super::*;
@@ -90,8 +90,8 @@ mod tests {
 
     async fn copy(from: &StoreHandle, to: &StoreHandle) {
         let (mut client, stream) = tokio::io::duplex(4096);
-        let server = Server::new(&Shared::new(None), from);
-        tokio::spawn(async move { server.serve(stream).await });
+        let server = Server::new(&Shared::new(None), from, &std::sync::Arc::new(crate::Board::new("a")));
+        tokio::spawn(async move { server.serve(stream, Client::Agent).await });
         pull(&mut client, to, &mut BTreeMap::new()).await.unwrap();
     }
 

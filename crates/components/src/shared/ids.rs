@@ -7,6 +7,7 @@ pub const FIREWALL: &str = "firewall";
 pub const TIME: &str = "time";
 pub const AGENT: &str = "agent";
 pub const NOTIFY: &str = "notify";
+pub const CONSOLE: &str = "console";
 pub const WATCHDOG: &str = "watchdog";
 pub const LEFTOVERS: &str = "leftovers";
 pub const OUTSIDE: &str = "outside";

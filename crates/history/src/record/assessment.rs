@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use components::Capability;
 use model::{Cluster, HostName};
-use planner::health::{ClusterReports, Health, State, health_from, leads, probes};
-use wire::{COPYING, HEALING, Probe, ProbeReport};
+use planner::health::{ClusterReports, Health, State, health_from, probes};
+use wire::{COPYING, HEALING, Note, Probe, ProbeReport};
 
 use super::local::Snapshot;
 
@@ -43,7 +43,8 @@ pub fn assess(cluster: &Cluster, previous: Option<&Cluster>, evidence: Evidence<
     assessment
 }
 
-fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
+/// The health that `status` would report, as far as agents can tell. `absent` says why the other hosts have no snapshot.
+pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostName, Note>) -> Health {
     let complete = |host: &model::Host| {
         let mut reports = evidence.snapshots.get(&host.name)?.reports.clone();
         // An agent does not probe itself, or what only root can see. These must not count as failed.
@@ -61,10 +62,14 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     let ports = components::published(cluster).into_iter().map(|port| port.probe);
     let untried = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
     let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(untried).collect();
-    let seen = ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
-    let health = health_from(seen, &as_client);
+    let seen = ClusterReports { cluster, reports: &reports, absent, moving: None };
+    health_from(seen, &as_client)
+}
+
+fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
+    let health = health(cluster, evidence, &BTreeMap::new());
     // Standbys name the holder of a singleton service until its lease expires, even if it is dead.
-    let roles: BTreeSet<String> = reports.values().flat_map(|reports| leads(reports)).collect();
+    let roles: BTreeSet<String> = health.hosts.iter().flat_map(|host| &host.leads).cloned().collect();
     let is_inactive =
         |service: &&model::Service| service.runs_once() && !roles.contains(&format!("service-{}", service.name));
     let inactive: Vec<_> = cluster.services.iter().filter(is_inactive).collect();

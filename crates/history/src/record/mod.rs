@@ -6,7 +6,7 @@ mod debounce;
 mod local;
 mod observer;
 
-pub use assessment::{Assessment, Evidence, assess, client_probes};
+pub use assessment::{Assessment, Evidence, assess, client_probes, health};
 pub use clock::ClusterClock;
 pub use local::{LocalMemory, LocalTracker, Snapshot};
 pub use observer::{Contact, Observer, ObserverMemory, Round};

@@ -882,6 +882,25 @@ problem-etcd-port-twice = etcd cannot listen for both clients and peers on port 
     .reason = Client and peer traffic need separate ports.
     .hint = Give `clientPort` and `peerPort` different numbers.
 
+problem-console-endpoint-unknown = Unknown endpoint `{ $name }`.
+    .reason = The console shares the virtual IP of one of the file's endpoints.
+    .hint = { $nearest ->
+        [none] Name an endpoint that has a `vip`, or remove `endpoint` to select one automatically.
+       *[other] Did you mean `{ $nearest }`?
+    }
+
+problem-console-needs-vip = Endpoint `{ $endpoint }` has no virtual IP.
+    .reason = The console can only share a virtual IP.
+    .hint = Name an endpoint that has a `vip`, or remove `endpoint` to select one automatically.
+
+problem-console-candidates = The virtual IP of `{ $endpoint }` can move to hosts without the console: { $hosts }.
+    .reason = Only control hosts serve the console.
+    .hint = List only control hosts under that endpoint's `candidates`, or name another endpoint.
+
+problem-console-port = The console and endpoint `{ $endpoint }` both use port { $port }.
+    .reason = They share a virtual IP, so they need different ports.
+    .hint = Set `console.port` to a free port.
+
 problem-notify-nobody = No notification channel is configured.
     .reason = Notifications need at least one destination.
     .hint = Use webhook, dingtalk, feishu, wecom or email with an address, or remove `notify`.

@@ -882,6 +882,25 @@ problem-etcd-port-twice = etcd 不能在同一个端口 { $port } 上同时监�
     .reason = 两者各需要一个端口。
     .hint = 请为 `clientPort` 和 `peerPort` 指定不同的端口号。
 
+problem-console-endpoint-unknown = 没有名为 `{ $name }` 的端点。
+    .reason = 控制台与文件中的某个端点共用虚拟 IP。
+    .hint = { $nearest ->
+        [none] 请指定带有 `vip` 的端点，或删除 `endpoint` 以自动选择。
+       *[other] 是否想写 `{ $nearest }`？
+    }
+
+problem-console-needs-vip = 端点 `{ $endpoint }` 没有虚拟 IP。
+    .reason = 控制台只能共用虚拟 IP。
+    .hint = 请指定带有 `vip` 的端点，或删除 `endpoint` 以自动选择。
+
+problem-console-candidates = `{ $endpoint }` 的虚拟 IP 可能漂移到不运行控制台的主机：{ $hosts }。
+    .reason = 只有控制主机提供控制台。
+    .hint = 请在该端点的 `candidates` 中只列出控制主机，或指定其他端点。
+
+problem-console-port = 控制台和端点 `{ $endpoint }` 都使用端口 { $port }。
+    .reason = 两者共用一个虚拟 IP，因此需要不同的端口。
+    .hint = 请把 `console.port` 设为空闲端口。
+
 problem-notify-nobody = 未配置通知渠道。
     .reason = 至少需要一个通知渠道。
     .hint = 请添加 webhook、dingtalk、feishu、wecom 或 email 及其地址，或删除 `notify`。

@@ -8,6 +8,7 @@ mod availability;
 mod backend_tls;
 mod backup;
 mod compose;
+mod console;
 mod database;
 mod domains;
 mod endpoints;
@@ -160,6 +161,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
+    let console = spec.console.as_ref().map(|raw| console::check(raw, spec, &hosts, &endpoints, &mut found));
     let mut bootstrap = spec.bootstrap.as_ref().map(|at| registry::check(at, spec, (&hosts, &endpoints), &mut found));
     let written = spec.database.as_ref().map(|at| &at.value);
     let around = kubernetes::Around {
@@ -211,6 +213,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
             notify,
             time,
             bootstrap,
+            console,
             offline,
             kubernetes,
             kubernetes_lacks,

@@ -7,7 +7,7 @@ fn shape() {
     case(
         &[("networks:", "netwroks:")],
         &[
-            "6:3 unknown-key expected=ssh, networks, hosts, endpoints, etcd, database, storage, platform, services, availability, firewall, engines, notify, time, bootstrap key=netwroks nearest=networks",
+            "6:3 unknown-key expected=ssh, networks, hosts, endpoints, etcd, database, storage, platform, services, availability, firewall, engines, notify, time, bootstrap, console key=netwroks nearest=networks",
         ],
     );
     case(

@@ -162,6 +162,12 @@ pub enum Command {
         #[arg(long)]
         config: PathBuf,
     },
+    /// Serve the read-only console on a control host
+    #[command(hide = true)]
+    ConsoleServer {
+        #[arg(long)]
+        config: PathBuf,
+    },
     /// Look after this host's backups: what its timers run
     #[command(hide = true)]
     Backup {

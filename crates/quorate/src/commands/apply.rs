@@ -8,7 +8,7 @@ use model::HostName;
 use ops::apply::Outcome;
 use ops::node::RemoveOptions;
 use ops::run::RunOptions;
-use ops::{Failure, files};
+use ops::{ClusterFile, Failure, files};
 use runner::Report;
 use runner::execute::{HoldAt, HoldPoint};
 use wire::code;
@@ -44,6 +44,9 @@ pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             if !args.json && report.complete() && !report.outcomes.is_empty() {
                 suggest_next(&report, &file.path, texts);
             }
+            if !args.json && report.complete() {
+                describe_console(&file, texts);
+            }
             exit::of_run(&report)
         }
         Outcome::Cancelled => {
@@ -66,6 +69,20 @@ fn suggest_next(report: &Report, file: &Path, texts: &Texts) {
     }
     if (first && !ours) || report.health.remarks.iter().any(|note| note.code == code::PLATFORM_AWAITED) {
         render::next::step("next-handover", file, texts);
+    }
+}
+
+fn describe_console(file: &ClusterFile, texts: &Texts) {
+    let urls = components::console::urls(&file.cluster);
+    if urls.is_empty() {
+        return;
+    }
+    let root = file.directory.join(runner::keyring::ROOT_CERTIFICATE);
+    println!("{}", texts.get("console-deployed", &[("urls", urls.join("  "))]));
+    println!("  {}", texts.get("console-deployed-password", &[("file", render::next::argument(&file.path))]));
+    // Only the machine that created or rotated the CA has this file.
+    if root.exists() {
+        println!("  {}", texts.get("console-deployed-ca", &[("path", root.display().to_string())]));
     }
 }
 

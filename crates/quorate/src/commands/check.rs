@@ -117,7 +117,7 @@ async fn check_hosts(
 
 /// Whether `apply` would refuse the file, and its refusals and warnings, as far as they are known without the hosts.
 fn foreseen(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<String>) {
-    let clash = components::service_clash(cluster);
+    let clash = components::service_clash(cluster).or_else(|| components::console_clash(cluster));
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
     let certificates = read_local(session, cluster, model::Endpoint::SECRETS);
     let given = certificates.as_ref().cloned().unwrap_or_default();

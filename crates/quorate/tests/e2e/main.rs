@@ -34,6 +34,7 @@ mod beside;
 mod block;
 mod bootstrap;
 mod comes_back;
+mod console_cluster;
 mod deploy;
 mod diagnostics;
 mod drift;

@@ -1,0 +1,14 @@
+component-console = web console
+watch-console-down = the web console is not running on this host. Check `journalctl -u quorate-console`, then run `quorate apply`
+note-console-no-vip = the console is served only at each control host's own address, because no virtual IP is restricted to control hosts. For an address that survives the loss of a host, give the control hosts the role `gateway` and list only them under the `candidates` of a `platform` endpoint with a `vip`
+note-console-vip-needs-quorum = the console shares the virtual IP of `{ $endpoint }`, which can go down when the cluster loses its quorum. In that case, open the console at a control host's own address
+note-console-port-clash = the console's port { $port } is also used by { $component }. Set `console.port` to a free port
+note-console-host-unreachable = the host does not respond
+note-console-agent-unresponsive = the host is online, but its agent does not respond, so the state of its components is unknown. Run `quorate status`, and check `journalctl -u quorate-agent` on the host
+note-console-member-unknown = state unknown, because the agent does not respond
+note-console-counted-as-failed = hosts with an unresponsive agent count as failed: { $hosts }. `quorate status` checks them over SSH
+note-console-no-agent = no agent responds to the console on { $host }. Open the console at another control host's address, or run `quorate status`
+note-console-history-failed = cannot read the history from { $host }: { $error }. Try again, or run `quorate history`
+console-deployed = Console: { $urls }
+console-deployed-password = To show its password, run `quorate secret show console/password{ $file }`
+console-deployed-ca = Browsers must trust the cluster's root CA: { $path }

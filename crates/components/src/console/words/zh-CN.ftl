@@ -1,0 +1,14 @@
+component-console = Web 控制台
+watch-console-down = 此主机上的 Web 控制台未运行。请查看 `journalctl -u quorate-console`，然后运行 `quorate apply`
+note-console-no-vip = 没有仅限于控制主机的虚拟 IP，因此只能通过各控制主机自己的地址访问控制台。如需在主机故障后仍然可用的地址，请为控制主机添加 `gateway` 角色，并在带有 `vip` 的 `platform` 端点的 `candidates` 中只列出这些主机
+note-console-vip-needs-quorum = 控制台共用 `{ $endpoint }` 的虚拟 IP，集群失去法定人数时该地址可能不可用。此时请通过控制主机自己的地址打开控制台
+note-console-port-clash = 控制台的端口 { $port } 也被 { $component } 使用。请把 `console.port` 设为空闲端口
+note-console-host-unreachable = 主机无响应
+note-console-agent-unresponsive = 主机在线，但其 agent 无响应，因此各组件的状态未知。请运行 `quorate status`，并在该主机上查看 `journalctl -u quorate-agent`
+note-console-member-unknown = agent 无响应，状态未知
+note-console-counted-as-failed = agent 无响应的主机按故障计算：{ $hosts }。`quorate status` 会通过 SSH 检查它们
+note-console-no-agent = 没有任何 agent 响应 { $host } 上的控制台。请通过其他控制主机的地址打开控制台，或运行 `quorate status`
+note-console-history-failed = 无法从 { $host } 读取历史记录：{ $error }。请重试，或运行 `quorate history`
+console-deployed = 控制台：{ $urls }
+console-deployed-password = 运行 `quorate secret show console/password{ $file }` 可查看其密码
+console-deployed-ca = 浏览器须信任集群的根 CA：{ $path }

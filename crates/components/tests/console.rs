@@ -1,0 +1,104 @@
+//! The console's place in a cluster: its virtual IP, its port, and what it must not affect.
+
+#![allow(clippy::unwrap_used)] // also in helpers of tests
+
+mod common;
+
+use components::{At, Caller, Port};
+use model::Cluster;
+use wire::Resource;
+
+fn example(name: &str) -> String {
+    std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+fn with(name: &str, console: &str) -> Result<Cluster, model::Problems> {
+    model::parse(&format!("{}  console: {console}\n", example(name)))
+}
+
+#[test]
+fn a_plain_key_selects_the_most_dependable_virtual_ip_of_the_control_hosts() {
+    let (none, quorum) = (Some("console-no-vip"), Some("console-vip-needs-quorum"));
+    for (name, endpoint, warning) in [
+        ("single", Some("platform"), None),
+        ("three-node", Some("platform"), None),
+        ("five-node", Some("platform"), None),
+        ("replication", Some("platform"), None),
+        ("cloudpods-3", Some("platform"), None),
+        ("rainbond-5.17", Some("platform"), None),
+        ("rainbond-5.17-kubernetes", Some("platform"), None),
+        ("rainbond-5.1-split", Some("control"), None),
+        ("offline", Some("bootstrap"), None),
+        ("kubernetes", Some("control"), quorum),
+        ("cloudpods-kubernetes", Some("control"), quorum),
+        ("replication-balanced", None, none),
+        ("rancher-1.6", None, none),
+        ("dce-5", None, none),
+    ] {
+        let cluster = with(name, "{}").unwrap();
+        assert_eq!(cluster.console.as_ref().unwrap().endpoint.as_deref(), endpoint, "{name}");
+        let findings = components::by_id("console").unwrap().preflight().file_findings(&cluster);
+        assert_eq!(findings.first().map(|(_, note)| note.code.as_str()), warning, "{name}");
+    }
+}
+
+#[test]
+fn unusable_settings_are_refused() {
+    for (name, console, code) in [
+        ("three-node", "{ endpoint: platfrom }", "console-endpoint-unknown"),
+        ("three-node", "{ port: 443 }", "out-of-range"),
+        ("three-node", "{ endpoint: database, port: 3306 }", "console-port"),
+        ("dce-5", "{ endpoint: platform }", "console-needs-vip"),
+        ("replication-balanced", "{ endpoint: platform }", "console-candidates"),
+    ] {
+        let codes: Vec<_> = with(name, console).unwrap_err().0.iter().map(|problem| problem.code).collect();
+        assert_eq!(codes, [code], "{console}");
+    }
+    for (port, other) in [(9346, Some("agent")), (2379, Some("etcd")), (9443, None)] {
+        let cluster = with("three-node", &format!("{{ port: {port} }}")).unwrap();
+        let clash = components::console_clash(&cluster).map(|(_, note)| note.args["component"].clone());
+        assert_eq!(clash.as_deref(), other);
+    }
+}
+
+#[test]
+fn it_fits_every_example_and_changes_no_capability_or_virtual_ip() {
+    let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap().flatten();
+    for path in examples.map(|entry| entry.path()).filter(|path| path.is_file()) {
+        let name = path.file_stem().unwrap().to_str().unwrap();
+        let (before, after) = (model::parse(&example(name)).unwrap(), with(name, "{}").unwrap());
+        assert!(!serde_json::to_string(&before).unwrap().contains("\"console\":"), "{name}");
+        assert!(components::console_clash(&after).is_none(), "{name}");
+        assert_eq!(components::capabilities(&before), components::capabilities(&after), "{name}");
+        let vip = components::by_id(components::VIP).unwrap();
+        for host in vip.hosts(&before) {
+            let facts = common::facts(host);
+            let [old, new] = [&before, &after].map(|cluster| vip.desired(At { cluster, host, facts: &facts }));
+            assert_eq!(old, new, "{name}");
+        }
+    }
+}
+
+#[test]
+fn its_only_credentials_are_its_password_and_a_server_certificate() {
+    let (cluster, console) = (with("five-node", "{}").unwrap(), components::by_id("console").unwrap());
+    assert_eq!(components::console::urls(&cluster), [100, 11, 12, 13].map(|n| format!("https://10.88.0.{n}:9350")));
+    let host = &cluster.hosts[0];
+    assert_eq!(console.ports(&cluster, host), [Port::Tcp(9350, Caller::Clients)]);
+    assert!(console.monitoring().agent_probes(&cluster, host).iter().all(|(check, _)| check.is_none()));
+    let mut credentials = Vec::new();
+    for resource in console.desired(At { cluster: &cluster, host, facts: &common::facts(host) }) {
+        match resource {
+            Resource::Certificate(certificate) => {
+                assert!(certificate.serves_only);
+                for name in ["node1", "10.88.0.11", "10.88.0.100", "console.example.com"] {
+                    assert!(certificate.subjects.iter().any(|subject| subject == name), "{name}");
+                }
+                credentials.push(certificate.common_name);
+            }
+            Resource::SecretFile { secret, .. } => credentials.push(secret),
+            _ => {}
+        }
+    }
+    assert_eq!(credentials, [format!("console.node1.{}", cluster.name), "console/password".to_owned()]);
+}

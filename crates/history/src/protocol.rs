@@ -1,0 +1,64 @@
+//! The requests of recorders and consoles to an agent, over mutual TLS on its port. None of them changes the history.
+
+use std::collections::{BTreeMap, HashSet};
+
+use serde::{Deserialize, Serialize};
+use wire::ProbeReport;
+use wire::history::Digest;
+use wire::maintenance::Maintenance;
+
+use crate::record::Snapshot;
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Request {
+    /// Answered with a [`Status`]. `time_ms` is the recorder's cluster time, and `known` a snapshot's fingerprint.
+    Status {
+        time_ms: Option<i64>,
+        known: Option<u64>,
+    },
+    /// Answered with [`Digests`].
+    Days,
+    Hours {
+        day: i64,
+    },
+    /// Answered with text.
+    Lines {
+        hour: i64,
+        except: HashSet<u64>,
+    },
+    /// Answered with an [`Overview`].
+    Overview,
+    /// Answered with the agent's Prometheus metrics.
+    Metrics,
+}
+
+pub type Digests = BTreeMap<i64, Digest>;
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Status {
+    /// The host's own clock, and its cluster time.
+    pub clock_ms: i64,
+    pub time_ms: i64,
+    pub log: Digest,
+    /// `None` while the agent is starting.
+    pub fingerprint: Option<u64>,
+    /// Unless the recorder has it.
+    pub snapshot: Option<Snapshot>,
+}
+
+/// What a console needs from one agent.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Overview {
+    /// Cluster time.
+    pub time_ms: i64,
+    pub log: Digest,
+    /// `None` while the agent is starting.
+    pub snapshot: Option<Snapshot>,
+    pub maintenance: Maintenance,
+    /// Only of a recorder: its probes of the endpoints, and until when its latest view holds.
+    pub as_client: Vec<ProbeReport>,
+    pub observed_until_ms: Option<i64>,
+}

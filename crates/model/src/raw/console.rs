@@ -1,0 +1,29 @@
+//! The web console, as it is written.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Deserializer};
+
+use crate::yaml::At;
+
+/// The read-only web console, which every control host serves over HTTPS.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Console {
+    /// TCP port, from 1024 to 65535.
+    ///
+    /// Default: `9350`
+    /// Example: `9443`
+    pub port: Option<At<i64>>,
+    /// The endpoint whose virtual IP the console shares. All its candidates must be control hosts.
+    ///
+    /// Default: a suitable endpoint, if there is one
+    /// Example: `platform`
+    pub endpoint: Option<At<String>>,
+}
+
+impl Console {
+    /// Also without a value, as when its keys are commented out.
+    pub fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
+        Ok(Some(Option::deserialize(deserializer)?.unwrap_or_default()))
+    }
+}

@@ -1,0 +1,240 @@
+//! `console: {}`: the read-only console on the control hosts, used over HTTPS by a client that verifies certificates.
+
+use std::io::Write;
+use std::time::{Duration, Instant};
+
+use serde_json::{Value, json};
+use ureq::tls::{RootCerts, TlsConfig};
+
+use crate::support::{Demo, HOSTS, eventually};
+
+const LIMIT: Duration = Duration::from_secs(60);
+const KEY: &str = "  console: {}\n  endpoints:\n";
+const UNIT: &str = "quorate-console";
+const PASSWORD: &str = "console/password";
+
+struct Client {
+    agent: ureq::Agent,
+    token: String,
+}
+
+impl Client {
+    /// Trusts only the root CA in the operator's state directory.
+    fn new(demo: &Demo) -> Self {
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let pem = std::fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
+        let roots = RootCerts::new_with_certs(&net::mtls::certificates(&pem).unwrap());
+        let config = ureq::Agent::config_builder()
+            .tls_config(TlsConfig::builder().root_certs(roots).build())
+            .proxy(None)
+            .http_status_as_error(false)
+            .max_idle_connections(0)
+            .timeout_connect(Some(Duration::from_secs(1)))
+            .timeout_global(Some(Duration::from_secs(20)));
+        Self { agent: config.build().into(), token: String::new() }
+    }
+
+    fn signed_in(demo: &Demo) -> Self {
+        let mut client = Self::new(demo);
+        assert_eq!(client.sign_in(&demo.platform_vip(), &demo.password(PASSWORD)), 200);
+        client
+    }
+
+    fn sign_in(&mut self, address: &str, password: &str) -> u16 {
+        let request = self.agent.post(format!("https://{address}:9350/api/session"));
+        let mut response = request.send_json(json!({ "secret": password })).unwrap();
+        if let Some(token) = response.body_mut().read_json::<Value>().unwrap()["token"].as_str() {
+            token.clone_into(&mut self.token);
+        }
+        response.status().as_u16()
+    }
+
+    /// The status is 0 if there is no response.
+    fn get(&self, address: &str, path: &str) -> (u16, Value) {
+        let request = self.agent.get(format!("https://{address}:9350/api/{path}"));
+        match request.header("authorization", format!("Bearer {}", self.token)).call() {
+            Ok(mut response) => (response.status().as_u16(), response.body_mut().read_json().unwrap_or_default()),
+            Err(error) => (0, error.to_string().into()),
+        }
+    }
+
+    /// Waits for a status that satisfies `holds`, and returns it.
+    #[track_caller]
+    fn await_status(&self, address: &str, holds: impl Fn(&Value) -> bool) -> Value {
+        let begun = Instant::now();
+        loop {
+            let (_, live) = self.get(address, "status");
+            if holds(&live) {
+                return live;
+            }
+            assert!(begun.elapsed() < LIMIT, "{address}: {live:#}");
+            std::thread::sleep(Duration::from_millis(100));
+        }
+    }
+
+    #[track_caller]
+    fn await_health_everywhere(&self, demo: &Demo) {
+        for address in HOSTS.map(|name| address(demo, name)).into_iter().chain([demo.platform_vip()]) {
+            self.await_status(&address, |live| live["stage"] == "observed" && live["cluster"]["state"] == "healthy");
+        }
+    }
+}
+
+fn address(demo: &Demo, host: &str) -> String {
+    demo.cluster().host(&host.into()).unwrap().address.to_string()
+}
+
+fn host<'v>(live: &'v Value, name: &str) -> &'v Value {
+    &live["cluster"]["hosts"][HOSTS.iter().position(|host| *host == name).unwrap()]
+}
+
+/// Adds the key to a running cluster.
+fn with_console(name: &str) -> (Demo, Client) {
+    let demo = Demo::deployed(name);
+    demo.edit("  endpoints:\n", KEY);
+    let output = demo.apply().expect(0).stdout;
+    let url = format!("https://{}:9350", demo.platform_vip());
+    assert!(output.contains(&url) && output.contains(PASSWORD), "{output}");
+    let client = Client::signed_in(&demo);
+    client.await_health_everywhere(&demo);
+    (demo, client)
+}
+
+#[test]
+fn every_host_serves_without_privileges_until_the_key_is_removed() {
+    let (demo, client) = with_console("e2e-console-serves");
+    let vip = demo.platform_vip();
+    demo.assert_converged();
+    assert_eq!(Client::new(&demo).get(&vip, "status").0, 401);
+    for name in HOSTS {
+        assert_eq!(client.get(&address(&demo, name), "session").1["servedBy"], name);
+    }
+    for route in ["probes", "topology", "history", "alerts", "backups", "certificates"] {
+        let (status, body) = client.get(&vip, route);
+        assert_eq!(status, 200, "{route}: {body}");
+    }
+    for route in ["logs", "file", "templates", "operations", "runs"] {
+        assert_eq!(client.get(&vip, route).0, 404, "{route}");
+    }
+
+    let process = demo.sh("node1", &format!("cat /proc/$(systemctl show -p MainPID --value {UNIT})/status"));
+    let uid = demo.sh("node1", &format!("id -u {UNIT}"));
+    assert!(process.contains(&format!("Uid:\t{}\t", uid.trim())) && uid.trim() != "0", "{process}");
+    assert!(process.contains("CapBnd:\t0000000000000000"), "{process}");
+    let search = "grep -rlsI 'PRIVATE KEY' /etc/quorate /etc/ssh /var/lib/quorate /root/.ssh";
+    assert!(demo.try_sh("node1", search).1.contains("/etc/quorate/agent/agent.key"));
+    assert_eq!(demo.try_sh("node1", &format!("runuser -u {UNIT} -- {search}")).1, "/etc/quorate/console/console.key\n");
+    let read_etcd = |stem: &str| {
+        let credentials = format!("--cacert /etc/quorate/pki/ca.crt --cert {stem}.crt --key {stem}.key");
+        let endpoint = format!("--endpoints https://{}:2379 --command-timeout 3s", address(&demo, "node1"));
+        demo.try_sh("node1", &format!("ETCDCTL_API=3 etcdctl {credentials} {endpoint} get key")).0 == 0
+    };
+    assert_eq!(["/etc/quorate/agent/agent", "/etc/quorate/console/console"].map(read_etcd), [true, false]);
+    assert!(demo.run(&["logs", "console"]).expect(0).stdout.contains("serving the console"));
+
+    // A stopped console is reported, but costs no failure tolerance and moves no virtual IP.
+    let holder = demo.holders(&HOSTS, &vip)[0];
+    let other = address(&demo, HOSTS.into_iter().find(|name| *name != holder).unwrap());
+    demo.sh(holder, &format!("systemctl stop {UNIT}"));
+    let live = client.await_status(&other, |live| host(live, holder)["state"] == "degraded");
+    let capabilities = live["cluster"]["capabilities"].as_array().unwrap();
+    assert!(capabilities.iter().all(|capability| capability["state"] == "healthy"), "{live:#}");
+    assert_eq!(demo.holders(&HOSTS, &vip), [holder]);
+
+    demo.edit(KEY, "  endpoints:\n");
+    demo.apply().expect(0);
+    demo.assert_converged();
+    assert_eq!(demo.run(&["secret", "show", PASSWORD]).code, 2);
+    for name in HOSTS {
+        let files = format!("ls -d /etc/quorate/console /etc/systemd/system/{UNIT}.service");
+        assert_eq!(demo.try_sh(name, &format!("{files}; id {UNIT}; ss -Hltn sport = :9350")).1, "");
+    }
+}
+
+#[test]
+fn the_session_survives_the_loss_of_one_and_two_hosts() {
+    let (mut demo, client) = with_console("e2e-console-failures");
+    let vip = demo.platform_vip();
+    let holder = demo.holders(&HOSTS, &vip)[0];
+    let others: Vec<_> = HOSTS.into_iter().filter(|name| *name != holder).collect();
+
+    demo.lab.kill(holder).unwrap();
+    let killed = Instant::now();
+    let live = client.await_status(&vip, |live| host(live, holder)["reachable"] == false);
+    println!("the loss of {holder} was shown after {:.2?}", killed.elapsed());
+    // The only evidence that the next holder was already watching.
+    assert!(killed.elapsed() < Duration::from_secs(5), "{:?}", killed.elapsed());
+    assert_ne!(live["servedBy"], holder);
+
+    let (survivor, second) = (address(&demo, others[1]), others[0]);
+    demo.lab.kill(second).unwrap();
+    let is_dated =
+        |live: &Value, name: &str| host(live, name)["reachable"] == false && host(live, name)["downSinceMs"].is_i64();
+    let live = client.await_status(&survivor, |live| {
+        live["cluster"]["state"] == "down" && is_dated(live, holder) && is_dated(live, second)
+    });
+    assert!(!live["cluster"]["advice"].as_array().unwrap().is_empty(), "{live:#}");
+    eventually("the survivor's history has both losses", LIMIT, || {
+        let entries = client.get(&survivor, "history").1["entries"].as_array().cloned().unwrap_or_default();
+        [holder, second]
+            .iter()
+            .all(|name| entries.iter().any(|it| it["kind"] == "hostUnreachable" && it["host"] == *name))
+    });
+    client.await_status(&vip, |live| live["servedBy"] == others[1]);
+}
+
+#[test]
+fn silent_agents_and_maintenance_are_shown_as_such() {
+    let (demo, client) = with_console("e2e-console-agents");
+    let own = address(&demo, "node3");
+    demo.sh("node3", "systemctl kill -s STOP quorate-agent");
+    for address in [&own, &address(&demo, "node1")] {
+        let live = client.await_status(address, |live| host(live, "node3")["state"] != "healthy");
+        assert_eq!(host(&live, "node3")["reachable"], true, "{live:#}");
+        assert!(live["stage"] == "observed" && host(&live, "node1")["reachable"] == true, "{live:#}");
+    }
+    demo.sh("node3", "systemctl kill -s CONT quorate-agent");
+    client.await_health_everywhere(&demo);
+
+    demo.run(&["maintenance", "enter", "node2", "--yes"]).expect(0);
+    client.await_status(&own, |live| host(live, "node2")["maintenance"] == true);
+
+    for name in HOSTS {
+        demo.sh(name, "systemctl stop quorate-agent");
+    }
+    client.await_status(&own, |live| live["stage"] == "unavailable");
+}
+
+#[test]
+fn it_follows_rotations_and_upgrades() {
+    let (mut demo, client) = with_console("e2e-console-rotation");
+    let (vip, old_password) = (demo.platform_vip(), demo.password(PASSWORD));
+    demo.run(&["secret", "rotate", PASSWORD, "--yes"]).expect(0);
+    for name in HOSTS {
+        assert_eq!(client.get(&address(&demo, name), "session").0, 401);
+    }
+    assert_eq!(Client::new(&demo).sign_in(&vip, &old_password), 401);
+
+    let trusting_old_root = Client::signed_in(&demo);
+    demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0);
+    assert_eq!(trusting_old_root.get(&vip, "session").0, 0);
+    let client = Client { token: trusting_old_root.token, ..Client::new(&demo) };
+    client.await_health_everywhere(&demo);
+
+    // Trailing bytes change the binary's checksum, but not its behaviour.
+    let newer = demo.directory().join("quorate-newer");
+    std::fs::copy(env!("CARGO_BIN_EXE_quorate"), &newer).unwrap();
+    std::fs::OpenOptions::new().append(true).open(&newer).unwrap().write_all(b"newer").unwrap();
+    let before = HOSTS.map(|name| demo.invocation(name, UNIT));
+    demo.use_program(newer);
+    demo.apply().expect(0);
+    let is_current = format!("test /proc/$(systemctl show -p MainPID --value {UNIT})/exe -ef {}", wire::PROGRAM);
+    for (name, before) in HOSTS.into_iter().zip(before) {
+        eventually("the console runs the new binary", LIMIT, || demo.try_sh(name, &is_current).0 == 0);
+        assert_ne!(demo.invocation(name, UNIT), before);
+    }
+    client.await_health_everywhere(&demo);
+
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate/console; ss -Hltn sport = :9350").1, "");
+}

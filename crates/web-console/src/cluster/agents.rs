@@ -1,0 +1,143 @@
+//! Polls every agent, whether or not a client is watching, so that a host that takes over the virtual IP already knows
+//! what has failed. Each agent has its own task, so a dead host delays no other.
+
+use std::collections::BTreeMap;
+use std::io::{self, ErrorKind};
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use history::protocol::{Overview, Request};
+use model::{Cluster, HostName};
+use net::framed::call;
+use tokio::net::TcpStream;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until, timeout};
+use tokio_rustls::client::TlsStream;
+use wire::AGENT_PORT;
+
+use super::tls::Connector;
+
+const MIN_INTERVAL: Duration = Duration::from_millis(500);
+/// A console polls at most about a hundred agents per second.
+const INTERVAL_PER_HOST: Duration = Duration::from_millis(10);
+/// An agent closes idle connections after 30 s.
+const MAX_INTERVAL: Duration = Duration::from_secs(20);
+const REPLY_LIMIT: Duration = Duration::from_secs(1);
+const CONNECT_LIMIT: Duration = Duration::from_secs(1);
+/// Includes the first reply.
+const HANDSHAKE_LIMIT: Duration = Duration::from_secs(2);
+/// The longest that one poll takes.
+const POLL_LIMIT: Duration = REPLY_LIMIT.saturating_add(CONNECT_LIMIT).saturating_add(HANDSHAKE_LIMIT);
+
+pub type Stream = TlsStream<TcpStream>;
+
+/// The result of the latest poll of a host.
+#[derive(Clone)]
+pub enum Contact {
+    Answered(Arc<Overview>, Instant),
+    /// The host accepts or refuses connections, but its agent does not answer.
+    Unresponsive,
+    Unreachable,
+}
+
+impl Contact {
+    pub fn overview(&self) -> Option<&Overview> {
+        let Self::Answered(overview, _) = self else { return None };
+        Some(overview)
+    }
+}
+
+pub type Contacts = BTreeMap<HostName, Contact>;
+
+pub struct Agents {
+    connector: Connector,
+    contacts: watch::Sender<Contacts>,
+    hosts: usize,
+    pub interval: Duration,
+}
+
+impl Agents {
+    pub fn start(cluster: &Cluster, connector: Connector) -> Arc<Self> {
+        let hosts = cluster.hosts.len();
+        let interval = (INTERVAL_PER_HOST * u32::try_from(hosts).unwrap_or(u32::MAX)).clamp(MIN_INTERVAL, MAX_INTERVAL);
+        let agents = Arc::new(Self { connector, contacts: watch::Sender::default(), hosts, interval });
+        for host in &cluster.hosts {
+            tokio::spawn(Arc::clone(&agents).follow(host.name.clone(), host.address));
+        }
+        agents
+    }
+
+    /// Waits for the first poll of every host. An outdated answer counts as none, as after this process was suspended.
+    pub async fn contacts(&self) -> Contacts {
+        let is_fresh = |contact: &Contact| match contact {
+            Contact::Answered(_, received) => received.elapsed() <= self.interval + POLL_LIMIT,
+            _ => true,
+        };
+        let mut receiver = self.contacts.subscribe();
+        let complete = receiver.wait_for(|contacts| contacts.len() == self.hosts && contacts.values().all(is_fresh));
+        let _ = timeout(POLL_LIMIT, async { complete.await.is_ok() }).await;
+        let mut contacts = self.contacts.borrow().clone();
+        contacts.values_mut().filter(|contact| !is_fresh(contact)).for_each(|stale| *stale = Contact::Unresponsive);
+        contacts
+    }
+
+    /// A connection for other requests than polls.
+    pub async fn connect(&self, address: IpAddr) -> io::Result<Stream> {
+        timeout(HANDSHAKE_LIMIT, self.handshake(connect(address).await?, address)).await?
+    }
+
+    async fn handshake(&self, stream: TcpStream, address: IpAddr) -> io::Result<Stream> {
+        stream.set_nodelay(true)?;
+        let connector =
+            self.connector.current().map_err(|failure| io::Error::other(format!("{:?}", failure.reason)))?;
+        connector.connect(address.into(), stream).await
+    }
+
+    async fn follow(self: Arc<Self>, host: HostName, address: IpAddr) {
+        let (mut kept, mut answered) = (None, None);
+        loop {
+            let next = Instant::now() + self.interval;
+            let result = self.poll(address, &mut kept).await;
+            if answered.replace(result.is_ok()) != Some(result.is_ok()) {
+                match &result {
+                    Ok(_) => tracing::info!(%host, "the agent responds"),
+                    Err((_, error)) => tracing::warn!(%host, %error, "the agent does not respond"),
+                }
+            }
+            let contact = match result {
+                Ok(overview) => Contact::Answered(Arc::new(overview), Instant::now()),
+                Err((contact, _)) => contact,
+            };
+            self.contacts.send_modify(|contacts| drop(contacts.insert(host.clone(), contact)));
+            sleep_until(next).await;
+        }
+    }
+
+    async fn poll(&self, address: IpAddr, kept: &mut Option<Stream>) -> Result<Overview, (Contact, io::Error)> {
+        if let Some(mut stream) = kept.take()
+            && let Ok(Ok(overview)) = timeout(REPLY_LIMIT, call(&mut stream, &Request::Overview)).await
+        {
+            *kept = Some(stream);
+            return Ok(overview);
+        }
+        // Only a new connection distinguishes a dead host from a hung agent, for which the kernel still answers.
+        let stream = connect(address).await.map_err(|error| match error.kind() {
+            ErrorKind::ConnectionRefused => (Contact::Unresponsive, error),
+            _ => (Contact::Unreachable, error),
+        })?;
+        let establish = async {
+            let mut stream = self.handshake(stream, address).await?;
+            let overview = call(&mut stream, &Request::Overview).await?;
+            *kept = Some(stream);
+            Ok(overview)
+        };
+        let result: io::Result<Overview> =
+            timeout(HANDSHAKE_LIMIT, establish).await.unwrap_or_else(|elapsed| Err(elapsed.into()));
+        result.map_err(|error| (Contact::Unresponsive, error))
+    }
+}
+
+async fn connect(address: IpAddr) -> io::Result<TcpStream> {
+    timeout(CONNECT_LIMIT, TcpStream::connect(SocketAddr::new(address, AGENT_PORT))).await?
+}

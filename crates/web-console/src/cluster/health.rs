@@ -1,0 +1,121 @@
+//! Turns the agents' answers into an observation. No I/O.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use history::record::Evidence;
+use model::{Cluster, HostName};
+use planner::health::{Health, State};
+use wire::Note;
+use wire::maintenance::Maintenance;
+
+use super::agents::{Contact, Contacts};
+use crate::source::Observation;
+
+/// `None` if no agent has anything to report. `here` is the host that serves the console.
+pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) -> Option<Observation> {
+    let (mut snapshots, mut absent, mut unresponsive) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
+    for host in cluster.hosts.iter().map(|host| &host.name) {
+        let contact = contacts.get(host);
+        if let Some(snapshot) = contact.and_then(|contact| contact.overview()?.snapshot.clone()) {
+            snapshots.insert(host.clone(), Arc::new(snapshot));
+        } else if matches!(contact, Some(Contact::Unreachable)) && host != here {
+            absent.insert(host.clone(), Note::new("console-host-unreachable"));
+        } else {
+            absent.insert(host.clone(), Note::new("console-agent-unresponsive"));
+            unresponsive.push(host);
+        }
+    }
+    if snapshots.is_empty() {
+        return None;
+    }
+    let overviews = || contacts.get(here).into_iter().chain(contacts.values()).filter_map(Contact::overview);
+    let as_client = overviews().map(|overview| overview.as_client.as_slice()).find(|reports| !reports.is_empty());
+    let evidence = Evidence { snapshots: &snapshots, as_client: as_client.unwrap_or_default() };
+    let mut health = history::record::health(&cluster, evidence, &absent);
+    mark_unresponsive(&mut health, &unresponsive);
+    let maintenance = Maintenance::latest(overviews().map(|overview| overview.maintenance.clone()));
+    health.remarks.extend(runner::maintenance_remarks(&maintenance.hosts));
+    let reports =
+        snapshots.into_iter().map(|(host, snapshot)| (host, Arc::unwrap_or_clone(snapshot).reports)).collect();
+    Some(Observation { at_ms: cluster_time(contacts)?, cluster, health, reports })
+}
+
+/// These hosts are online. Their members still count as failed, because nothing shows that they work.
+fn mark_unresponsive(health: &mut Health, hosts: &[&HostName]) {
+    if hosts.is_empty() {
+        return;
+    }
+    for host in health.hosts.iter_mut().filter(|host| hosts.contains(&&host.host)) {
+        (host.reached, host.state) = (true, State::Degraded);
+    }
+    for component in &mut health.components {
+        for host in component.failed.iter().filter(|host| hosts.contains(host)) {
+            component.unreachable = component.unreachable.saturating_sub(1);
+            component.notes.push((host.clone(), Note::new("console-member-unknown")));
+        }
+    }
+    let names: Vec<_> = hosts.iter().map(|host| host.as_str()).collect();
+    let note = Note::new("console-counted-as-failed").with("hosts", names.join(", "));
+    for capability in health.capabilities.iter_mut().filter(|capability| capability.state != State::Healthy) {
+        capability.notes.push(note.clone());
+    }
+}
+
+/// The median of the agents' cluster times.
+fn cluster_time(contacts: &Contacts) -> Option<i64> {
+    let now_ms = |contact: &Contact| {
+        let Contact::Answered(overview, received) = contact else { return None };
+        overview.time_ms.checked_add(i64::try_from(received.elapsed().as_millis()).ok()?)
+    };
+    let mut times: Vec<_> = contacts.values().filter_map(now_ms).collect();
+    times.sort_unstable();
+    times.get(times.len() / 2).copied()
+}
+
+#[cfg(test)]
+mod tests {
+    use history::protocol::Overview;
+    use history::record::Snapshot;
+    use wire::ProbeReport;
+
+    use super::*;
+
+    /// An agent on whose host every probe passes. The first host holds the virtual IPs.
+    fn answer(cluster: &Cluster, host: &model::Host) -> Contact {
+        let report = |probe: wire::Probe| {
+            let holds = if host.name == cluster.hosts[0].name { "yes" } else { "no" };
+            let readings = [("holds".to_owned(), holds.to_owned())].into();
+            ProbeReport { component: probe.component, name: probe.name, ok: true, note: None, readings, took_ms: 0 }
+        };
+        let reports = planner::health::probes(cluster, host).into_iter().map(report).collect();
+        let overview = Overview {
+            time_ms: 1000,
+            log: Default::default(),
+            snapshot: Some(Snapshot { reports, writer: false }),
+            maintenance: Maintenance::default(),
+            as_client: vec![],
+            observed_until_ms: None,
+        };
+        Contact::Answered(Arc::new(overview), tokio::time::Instant::now())
+    }
+
+    #[test]
+    fn a_silent_agent_is_neither_healthy_nor_a_dead_host() {
+        let cluster = Arc::new(model::parse(model::preset(model::Preset::ThreeNode)).unwrap());
+        let all: Contacts = cluster.hosts.iter().map(|host| (host.name.clone(), answer(&cluster, host))).collect();
+        for (here, third, expected) in [
+            ("node1", all[&HostName::from("node3")].clone(), (State::Healthy, State::Healthy, true)),
+            ("node1", Contact::Unresponsive, (State::Degraded, State::Degraded, true)),
+            ("node1", Contact::Unreachable, (State::Degraded, State::Lost, false)),
+            ("node3", Contact::Unreachable, (State::Degraded, State::Degraded, true)),
+        ] {
+            let mut contacts = all.clone();
+            contacts.insert("node3".into(), third);
+            let health = observation(Arc::clone(&cluster), &here.into(), &contacts).unwrap().health;
+            assert_eq!((health.state, health.hosts[2].state, health.hosts[2].reached), expected);
+        }
+        let silent = all.into_keys().map(|host| (host, Contact::Unresponsive)).collect();
+        assert!(observation(cluster, &"node1".into(), &silent).is_none());
+    }
+}
