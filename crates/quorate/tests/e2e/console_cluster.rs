@@ -209,7 +209,7 @@ fn silent_agents_and_maintenance_are_shown_as_such() {
 fn it_follows_rotations_and_upgrades() {
     let (mut demo, client) = with_console("e2e-console-rotation");
     let (vip, old_password) = (demo.platform_vip(), demo.password(PASSWORD));
-    demo.run(&["secret", "rotate", PASSWORD, "--yes"]).expect(0);
+    demo.run(&["secret", "rotate", "--account", PASSWORD, "--yes"]).expect(0);
     for name in HOSTS {
         assert_eq!(client.get(&address(&demo, name), "session").0, 401);
     }
