@@ -6,6 +6,7 @@
 pub mod advice;
 mod architecture;
 pub mod drill;
+pub mod monitoring;
 pub mod numbers;
 pub mod runbook;
 pub mod status;

@@ -36,6 +36,7 @@ mod bootstrap;
 mod comes_back;
 mod console_browser;
 mod console_cluster;
+mod dashboard;
 mod deploy;
 mod diagnostics;
 mod drift;
