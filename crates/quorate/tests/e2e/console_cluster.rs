@@ -145,9 +145,10 @@ fn every_host_serves_without_privileges_until_the_key_is_removed() {
     demo.apply().expect(0);
     demo.assert_converged();
     assert_eq!(demo.run(&["secret", "show", PASSWORD]).code, 2);
+    // The system account stays, like every account that a cluster file no longer needs.
     for name in HOSTS {
         let files = format!("ls -d /etc/quorate/console /etc/systemd/system/{UNIT}.service");
-        assert_eq!(demo.try_sh(name, &format!("{files}; id {UNIT}; ss -Hltn sport = :9350")).1, "");
+        assert_eq!(demo.try_sh(name, &format!("{files}; ps -o pid= -u {UNIT}; ss -Hltn sport = :9350")).1, "");
     }
 }
 
