@@ -7,14 +7,14 @@ pub mod advice;
 mod architecture;
 pub mod backup;
 pub mod drill;
+mod line;
 pub mod monitoring;
 pub mod numbers;
-pub mod runbook;
-pub mod status;
-mod line;
 pub mod plan;
 pub mod run;
+pub mod runbook;
 pub mod shell;
+pub mod status;
 pub mod survive;
 mod svg;
 #[cfg(test)]

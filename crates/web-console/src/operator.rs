@@ -41,7 +41,7 @@ impl Console {
             mode: Mode::Operator,
             version: env!("CARGO_PKG_VERSION").to_owned(),
             served_by: settings.operator.clone(),
-            file: Some(file.display().to_string()),
+            file: Some(std::path::absolute(&file).unwrap_or_else(|_| file.clone()).display().to_string()),
         }));
         let workspace = Arc::new(Workspace::new(file, settings));
         let source = Arc::new(SshSource::new(Arc::clone(&workspace)));
