@@ -103,7 +103,7 @@ def server_mb(program: Path, folder: Path) -> dict[str, float]:
 
         run("apply", "--yes")
         ca = shell(lab, host, "cat /etc/quorate/pki/ca.crt")
-        client = Client(f"https://{address}:{PORT}", run("secret", "show", "console"), ca)
+        client = Client(f"https://{address}:{PORT}", run("secret", "show", "console/password"), ca)
         memory = {"idle": peak(), f"{VIEWERS} viewers": peak_with_viewers()}
         install_history(program, lab, file)
         memory[f"{VIEWERS} viewers, 100,000 events"] = peak_with_viewers()

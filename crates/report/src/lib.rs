@@ -3,20 +3,32 @@
 //! Pure functions from a finished survey or drill to text. The style is inside the page, the drawings are SVG inside
 //! it, nothing is fetched and nothing is executed; names from files go through maud, which escapes them.
 
+pub mod advice;
 mod architecture;
+pub mod backup;
 pub mod drill;
+mod line;
 pub mod monitoring;
 pub mod numbers;
+pub mod plan;
+pub mod run;
+pub mod runbook;
+pub mod shell;
+pub mod status;
 pub mod survive;
 mod svg;
 #[cfg(test)]
 mod tests;
+pub mod timeline;
+pub mod tolerance;
 mod tree;
 pub mod warnings;
 pub mod words;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use messages::Texts;
+
+pub use self::line::Line;
 
 const STYLE: &str = include_str!("page.css");
 

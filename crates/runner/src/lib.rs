@@ -46,6 +46,7 @@ pub mod state;
 pub mod status;
 pub mod targets;
 pub mod transfers;
+pub mod unique;
 mod uploads;
 pub mod validate;
 
@@ -54,6 +55,7 @@ pub use apply::{ApplyOptions, Report};
 pub use commit::{based_on, remember_if_current};
 pub use execute::{Event, StepOutcome};
 pub use fleet::Fleet;
+pub use maintenance_list::remarks as maintenance_remarks;
 pub use observe::{FACTS_LIMIT, FleetFacts};
 
 /// Why a run could not even begin, or was stopped as a whole. What happens to single steps is in the [`Report`].

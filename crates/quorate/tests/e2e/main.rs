@@ -35,6 +35,8 @@ mod block;
 mod bootstrap;
 mod comes_back;
 mod console_browser;
+mod console_cluster;
+mod console_runs;
 mod dashboard;
 mod deploy;
 mod diagnostics;

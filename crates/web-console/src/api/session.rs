@@ -33,6 +33,6 @@ pub struct SessionInfo {
     pub version: String,
     /// The host that answered, or the operator as `USER@MACHINE`.
     pub served_by: String,
-    /// The path of the cluster file; only in the operator's console.
+    /// The absolute path of the cluster file; only in the operator's console.
     pub file: Option<String>,
 }
