@@ -72,7 +72,7 @@ export function PasswordForm() {
           <Text size="xs" c="dimmed">
             {t('signIn.passwordHint')}
           </Text>
-          <Command command="quorate secret show console" />
+          <Command command="quorate secret show console/password" />
         </div>
       </Stack>
     </form>
