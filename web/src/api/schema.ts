@@ -4,375 +4,6 @@
  */
 
 export interface paths {
-    "/api/session": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["SessionInfo"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody: {
-                content: {
-                    "application/json": components["schemas"]["SignIn"];
-                };
-            };
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["SignedIn"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        delete: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                204: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content?: never;
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/status": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Live"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/status/events": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Live"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/probes": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: {
-                    host?: string;
-                    component?: string;
-                };
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["ProbeResult"][];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/topology": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Topology"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/what-if": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        post: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody: {
-                content: {
-                    "application/json": components["schemas"]["WhatIf"];
-                };
-            };
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["SurveyView"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/history": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: {
-                    sinceMs?: number;
-                    host?: string;
-                    component?: string;
-                    limit?: number;
-                };
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["HistoryView"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
     "/api/alerts": {
         parameters: {
             query?: never;
@@ -380,286 +11,9 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["AlertsView"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
+        /** Every alert rule of the cluster, with its state and its runbook entry. */
+        get: operations["list_alerts"];
         put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/backups": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["BackupsView"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/certificates": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["CertificateView"][];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/logs": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: {
-                    host?: string;
-                    component?: string;
-                    sinceMs?: number;
-                    lines?: number;
-                };
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["LogsView"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/templates": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Templates"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/file": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["SavedFile"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody: {
-                content: {
-                    "application/json": components["schemas"]["SaveFile"];
-                };
-            };
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["SavedFile"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
         post?: never;
         delete?: never;
         options?: never;
@@ -676,38 +30,94 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        post: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody: {
-                content: {
-                    "application/json": components["schemas"]["Draft"];
-                };
-            };
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["DraftAnalysis"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
+        /** Validates a text, and calculates its topology and failure tolerance. Saves nothing. */
+        post: operations["analyze"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/backups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
         };
+        /** The backups at the target, or else those that the hosts have reported. */
+        get: operations["list_backups"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/certificates": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** When the certificates on the reachable hosts expire, earliest first. */
+        get: operations["list_certificates"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The cluster file as it is saved. */
+        get: operations["read_file"];
+        /** Saves a valid cluster file, in the encoding and with the line endings that it had. */
+        put: operations["save_file"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/history": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The timeline and its incidents, latest first. */
+        get: operations["read_history"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/logs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The latest journal entries of the cluster's units, merged from all reachable hosts. */
+        get: operations["read_logs"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -721,34 +131,8 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["OperationChoices"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
+        /** The choices that the saved cluster file offers. */
+        get: operations["operation_choices"];
         put?: never;
         post?: never;
         delete?: never;
@@ -766,38 +150,25 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        post: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody: {
-                content: {
-                    "application/json": components["schemas"]["Operation"];
-                };
-            };
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["CommandLine"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
+        /** Validates an operation, and returns the CLI command that does the same. */
+        post: operations["equivalent_command"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/probes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
         };
+        /** The latest result of each probe on the reachable hosts. */
+        get: operations["list_probes"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -811,67 +182,11 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["RunSummary"][];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
+        /** The runs since the console started, latest first. Old ones are dropped. */
+        get: operations["list_runs"];
         put?: never;
-        post: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path?: never;
-                cookie?: never;
-            };
-            requestBody: {
-                content: {
-                    "application/json": components["schemas"]["Operation"];
-                };
-            };
-            responses: {
-                201: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["RunSummary"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
+        /** Starts an operation on the saved cluster file, unless another is in progress. */
+        post: operations["start_run"];
         delete?: never;
         options?: never;
         head?: never;
@@ -885,81 +200,8 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path: {
-                    id: number;
-                };
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["RunView"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/api/runs/{id}/events": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path: {
-                    id: number;
-                };
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                200: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["RunView"];
-                    };
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
-        };
+        /** The complete state of a run. */
+        get: operations["read_run"];
         put?: never;
         post?: never;
         delete?: never;
@@ -977,38 +219,25 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        post: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path: {
-                    id: number;
-                };
-                cookie?: never;
-            };
-            requestBody: {
-                content: {
-                    "application/json": components["schemas"]["Answer"];
-                };
-            };
-            responses: {
-                204: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content?: never;
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
+        /** Answers the question that a run waits for. */
+        post: operations["answer_question"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/runs/{id}/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
         };
+        /** The state of a run, now and after each change. The stream ends after the final state. */
+        get: operations["follow_run"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1024,34 +253,112 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        post: {
-            parameters: {
-                query?: never;
-                header?: never;
-                path: {
-                    id: number;
-                };
-                cookie?: never;
-            };
-            requestBody?: never;
-            responses: {
-                204: {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content?: never;
-                };
-                /** @description Refused or failed */
-                "4XX": {
-                    headers: {
-                        [name: string]: unknown;
-                    };
-                    content: {
-                        "application/json": components["schemas"]["Errors"];
-                    };
-                };
-            };
+        /** Stops a run at its next safe point. It has no effect on one that has ended. */
+        post: operations["stop_run"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/session": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
         };
+        /** Describes this console. */
+        get: operations["session"];
+        put?: never;
+        /** Exchanges a sign-in link's token or the console password for a session. */
+        post: operations["sign_in"];
+        /** Ends the session on this server. */
+        delete: operations["sign_out"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The state of the cluster, with its age. */
+        get: operations["read_status"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/status/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The state of the cluster as server-sent events: on each change, and at least once a second. */
+        get: operations["follow_status"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/templates": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The presets and guides. */
+        get: operations["templates"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/topology": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The hosts and endpoints of the observed cluster, or else of the saved file. */
+        get: operations["planned_topology"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/what-if": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Calculates the failure tolerance without some hosts. */
+        post: operations["what_if"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1065,37 +372,55 @@ export interface components {
         /** @enum {string} */
         AlertState: "firing" | "pending" | "inactive";
         AlertView: {
-            name: string;
-            severity: components["schemas"]["Severity"];
-            state: components["schemas"]["AlertState"];
-            sinceMs?: null | number;
             hosts: string[];
-            summary: string;
+            name: string;
+            /** @description The runbook's entry. Backticks mark commands. */
             runbook: string;
+            severity: components["schemas"]["Severity"];
+            /** Format: int64 */
+            sinceMs?: number | null;
+            state: components["schemas"]["AlertState"];
+            summary: string;
         };
         AlertsView: {
+            /**
+             * Format: int64
+             * @description Absent if the rules have not been evaluated yet.
+             */
+            ageMs?: number | null;
+            /** @description Every rule of this cluster, firing ones first. */
             alerts: components["schemas"]["AlertView"][];
-            ageMs?: null | number;
         };
         Answer: {
-            question: number;
             confirmed: boolean;
-            secret?: null | string;
+            /** Format: int64 */
+            question: number;
+            /** @description For a question of the kind `secret`. */
+            secret?: string | null;
         };
         BackupView: {
+            /** Format: int64 */
+            bytes?: number | null;
+            host?: string | null;
             id: string;
+            /** @description `database`, `etcd`, `kubernetes` or `files`. */
             kind: components["schemas"]["Named"];
-            takenMs: number;
-            host?: null | string;
-            bytes?: null | number;
-            verified?: null | boolean;
             schemas: string[];
+            /** Format: int64 */
+            takenMs: number;
+            verified?: boolean | null;
         };
         BackupsView: {
-            configured: boolean;
+            /** @description Latest first. */
             backups: components["schemas"]["BackupView"][];
+            /** @description Whether `backups` lists the target. Otherwise it has those that the hosts have reported. */
             complete: boolean;
-            recoverableUntilMs?: null | number;
+            configured: boolean;
+            /**
+             * Format: int64
+             * @description The end of the range of point-in-time recovery.
+             */
+            recoverableUntilMs?: number | null;
             warnings: components["schemas"]["Message"][];
         };
         Block: {
@@ -1103,13 +428,13 @@ export interface components {
             /** @enum {string} */
             type: "title";
         } | {
-            tone: components["schemas"]["Tone"];
             message: components["schemas"]["Message"];
+            tone: components["schemas"]["Tone"];
             /** @enum {string} */
             type: "message";
         } | {
-            steps: components["schemas"]["StepView"][];
             remarks: components["schemas"]["Message"][];
+            steps: components["schemas"]["StepView"][];
             /** @enum {string} */
             type: "plan";
         } | {
@@ -1117,210 +442,280 @@ export interface components {
             /** @enum {string} */
             type: "tolerance";
         } | {
-            trials: components["schemas"]["TrialView"][];
             notTested: components["schemas"]["Message"][];
+            trials: components["schemas"]["TrialView"][];
             /** @enum {string} */
             type: "drill";
         } | {
-            text: string;
+            /** Format: int64 */
             bytes: number;
-            total?: null | number;
+            text: string;
+            /** Format: int64 */
+            total?: number | null;
             /** @enum {string} */
             type: "transfer";
         } | {
-            steps: components["schemas"]["Message"][];
             files: components["schemas"]["HandoverFile"][];
+            steps: components["schemas"]["Message"][];
             /** @enum {string} */
             type: "handover";
         };
         CapabilityOutlook: {
+            /** Format: double */
+            availability?: number | null;
+            /** Format: double */
+            downtimeMinutesPerYear?: number | null;
+            /** @description The smallest sets of additional losses that end it. */
+            fatalSets: components["schemas"]["LossView"][][];
             id: string;
             title: string;
+            /** @description How many more hosts can fail at once. Absent means at least 4. */
+            tolerance?: number | null;
+            /** @description The same if they fail one after another. */
+            toleranceSettled?: number | null;
             works: boolean;
-            tolerance?: null | number;
-            toleranceSettled?: null | number;
-            fatalSets: components["schemas"]["LossView"][][];
-            availability?: null | number;
-            downtimeMinutesPerYear?: null | number;
         };
         CapabilityStatus: {
-            id: string;
-            title: string;
-            parent?: null | string;
-            state: components["schemas"]["Condition"];
-            tolerance?: null | number;
-            plannedTolerance?: null | number;
+            /** Format: int64 */
+            downSinceMs?: number | null;
             external: boolean;
-            downSinceMs?: null | number;
+            /** @description `CAPABILITY`, or `CAPABILITY/SERVICE` for a service. */
+            id: string;
             messages: components["schemas"]["Message"][];
+            /** @description The capability that a service belongs to. */
+            parent?: string | null;
+            /** @description The same when all hosts are healthy. */
+            plannedTolerance?: number | null;
+            state: components["schemas"]["Condition"];
+            title: string;
+            /** @description How many more hosts can fail. Absent if it is down or external. 4 means at least 4. */
+            tolerance?: number | null;
         };
         CertificateView: {
-            kind: components["schemas"]["Named"];
-            host: string;
+            /** Format: int64 */
             expiresMs: number;
-            tone: components["schemas"]["Tone"];
+            host: string;
+            kind: components["schemas"]["Named"];
+            /** @description How to renew it. */
             remedy: string;
+            tone: components["schemas"]["Tone"];
         };
         ChangeView: {
+            details: string[];
+            /** @description A unified diff. */
+            diff?: string | null;
+            /** @description It was changed on the host, outside Quorate. */
+            drift: boolean;
+            /** @description `create`, `change`, `start`, `stop`, `restart`, `reload`, `enable` or `remove`. */
             kind: components["schemas"]["Named"];
             resource: string;
-            drift: boolean;
-            details: string[];
-            diff?: null | string;
         };
         ClusterStatus: {
-            name: string;
-            state: components["schemas"]["Condition"];
+            /** @description What to do, most urgent first. */
+            advice: components["schemas"]["Message"][];
             capabilities: components["schemas"]["CapabilityStatus"][];
             components: components["schemas"]["ComponentStatus"][];
-            hosts: components["schemas"]["HostStatus"][];
+            database?: components["schemas"]["DatabaseStatus"] | null;
             endpoints: components["schemas"]["EndpointStatus"][];
-            database?: null | components["schemas"]["DatabaseStatus"];
-            advice: components["schemas"]["Message"][];
+            hosts: components["schemas"]["HostStatus"][];
+            name: string;
+            /** @description Remarks and unapplied changes. */
             remarks: components["schemas"]["Message"][];
+            state: components["schemas"]["Condition"];
         };
+        /** @description The CLI command that is equivalent to an operation. */
         CommandLine: {
             command: string;
         };
         ComponentStatus: {
-            id: string;
-            title: string;
-            state: components["schemas"]["Condition"];
             healthy: number;
-            total: number;
+            id: string;
             members: components["schemas"]["MemberStatus"][];
+            state: components["schemas"]["Condition"];
+            title: string;
+            total: number;
         };
         /** @enum {string} */
         Condition: "healthy" | "degraded" | "down";
         DatabaseMember: {
             host: string;
+            /** Format: int64 */
+            lagMs?: number | null;
+            /** @description `primary`, `replica`, `member`, `arbitrator` or `unknown`. */
             role: components["schemas"]["Named"];
             state: components["schemas"]["Condition"];
-            lagMs?: null | number;
         };
         DatabaseStatus: {
-            mode: string;
-            primary?: null | string;
             members: components["schemas"]["DatabaseMember"][];
+            /** @description `galera`, `replication`, `single` or `external`. */
+            mode: string;
+            primary?: string | null;
         };
         Draft: {
             text: string;
         };
         DraftAnalysis: {
             problems: components["schemas"]["FileProblem"][];
+            survey?: components["schemas"]["SurveyView"] | null;
+            topology?: components["schemas"]["Topology"] | null;
             warnings: components["schemas"]["Message"][];
-            topology?: null | components["schemas"]["Topology"];
-            survey?: null | components["schemas"]["SurveyView"];
         };
         EndpointStatus: {
-            name: string;
             address: string;
-            isVirtual: boolean;
             candidates: string[];
+            /** @description More than one means a split. */
             holders: string[];
+            /** @description Whether it is a virtual IP that the hosts hold, rather than an external load balancer or DNS name. */
+            isVirtual: boolean;
+            name: string;
         };
+        /** @description The body of every error response. */
         Errors: {
+            /** @description Causes come first. */
             errors: components["schemas"]["Message"][];
         };
         FileProblem: {
             code: string;
-            line: number;
+            /** @description The range in the text, in UTF-16 code units. */
             from: number;
-            to: number;
+            hint: string;
+            /** @description Counted from 1. */
+            line: number;
             message: string;
             reason: string;
-            hint: string;
+            to: number;
         };
         HandoverFile: {
-            name: string;
             content: string;
+            name: string;
         };
         HistoryEntry: {
+            /** Format: int64 */
             atMs: number;
+            component?: components["schemas"]["Named"] | null;
+            host?: string | null;
+            /** Format: int64 */
+            incident?: number | null;
+            /** @description As in `quorate history --json`. */
             kind: string;
-            tone: components["schemas"]["Tone"];
-            host?: null | string;
-            component?: null | components["schemas"]["Named"];
             text: string;
-            incident?: null | number;
+            tone: components["schemas"]["Tone"];
         };
         HistoryView: {
-            incidents: components["schemas"]["IncidentView"][];
             entries: components["schemas"]["HistoryEntry"][];
+            /** @description Latest first. */
+            incidents: components["schemas"]["IncidentView"][];
+            /** @description Such as hosts whose records could not be read. */
             warnings: components["schemas"]["Message"][];
         };
         HostKeyView: {
-            host: string;
             algorithm: string;
             fingerprint: string;
+            host: string;
         };
         HostStatus: {
-            name: string;
             address: string;
-            roles: string[];
+            /** @description Such as `rack: r1`. */
             domains: {
                 [key: string]: string;
             };
-            state: components["schemas"]["Condition"];
-            reachable: boolean;
-            maintenance: boolean;
-            downSinceMs?: null | number;
+            /** Format: int64 */
+            downSinceMs?: number | null;
+            /** @description Such as `writer`, `vip-platform` or `etcd`. */
             leads: components["schemas"]["Named"][];
+            maintenance: boolean;
             messages: components["schemas"]["Message"][];
+            name: string;
+            reachable: boolean;
+            roles: string[];
+            state: components["schemas"]["Condition"];
         };
         IncidentView: {
-            id: number;
-            startedMs: number;
-            endedMs?: null | number;
             cause: string;
-            during?: null | string;
+            /** @description The operator's command that was running. */
+            during?: string | null;
+            /**
+             * Format: int64
+             * @description Absent while it lasts.
+             */
+            endedMs?: number | null;
+            /** Format: int64 */
+            id: number;
             outages: components["schemas"]["OutageView"][];
+            /** Format: int64 */
+            startedMs: number;
         };
+        /** @description Sent on every change, and at least once a second. */
         Live: {
-            stage: components["schemas"]["Stage"];
-            servedBy: string;
-            nowMs: number;
-            ageMs?: null | number;
-            staleAfterMs: number;
+            /**
+             * Format: int64
+             * @description The age of `cluster`.
+             */
+            ageMs?: number | null;
+            cluster?: components["schemas"]["ClusterStatus"] | null;
             errors: components["schemas"]["Message"][];
+            /**
+             * Format: int64
+             * @description The clock that the other times refer to. The browser's clock may differ.
+             */
+            nowMs: number;
+            /**
+             * Format: int64
+             * @description Changes whenever `cluster` does.
+             */
             revision: number;
-            cluster?: null | components["schemas"]["ClusterStatus"];
+            servedBy: string;
+            stage: components["schemas"]["Stage"];
+            /**
+             * Format: int64
+             * @description Data older than this must not be shown as current.
+             */
+            staleAfterMs: number;
         };
         LogLineView: {
+            /** Format: int64 */
             atMs: number;
             host: string;
-            unit: string;
-            tone: components["schemas"]["Tone"];
             text: string;
+            tone: components["schemas"]["Tone"];
+            unit: string;
         };
         LogsView: {
-            lines: components["schemas"]["LogLineView"][];
+            /** @description The values that `component` accepts. */
             components: components["schemas"]["Named"][];
+            /** @description Oldest first. */
+            lines: components["schemas"]["LogLineView"][];
             truncated: boolean;
             warnings: components["schemas"]["Message"][];
         };
         LossView: {
-            title: string;
+            /** @description The hosts that it affects. */
             hosts: string[];
+            title: string;
         };
         MemberStatus: {
+            /** Format: int64 */
+            downSinceMs?: number | null;
             host: string;
-            state: components["schemas"]["Condition"];
-            downSinceMs?: null | number;
             messages: components["schemas"]["Message"][];
+            state: components["schemas"]["Condition"];
         };
         Message: {
+            /** @description Empty if the text comes from another library. */
             code: string;
-            text: string;
-            host?: null | string;
+            /** @description Commands that fix the problem. */
             commands: string[];
+            host?: string | null;
+            text: string;
         };
         /** @enum {string} */
         Mode: "operator" | "cluster";
+        /** @description An identifier with its translated title. */
         Named: {
             id: string;
             title: string;
         };
+        /** @description A workflow to run on the saved cluster file. */
         Operation: {
             /** @enum {string} */
             type: "connect";
@@ -1339,20 +734,20 @@ export interface components {
             /** @enum {string} */
             type: "exitMaintenance";
         } | {
-            to?: null | string;
+            to?: string | null;
             /** @enum {string} */
             type: "switchover";
         } | {
-            name: string;
             address: string;
+            name: string;
             roles: string[];
             /** @enum {string} */
             type: "addHost";
         } | {
-            old: string;
-            name: string;
             address: string;
             lost: boolean;
+            name: string;
+            old: string;
             /** @enum {string} */
             type: "replaceHost";
         } | {
@@ -1360,105 +755,133 @@ export interface components {
             type: "backup";
         } | {
             backup: string;
-            until?: null | string;
-            schemas: string[];
-            newName?: null | string;
+            newName?: string | null;
             replace: boolean;
+            schemas: string[];
             /** @enum {string} */
             type: "restore";
+            until?: string | null;
         } | {
-            faults: string[];
             expectLoss: boolean;
+            faults: string[];
             /** @enum {string} */
             type: "drill";
         };
+        /** @description The choices for the forms of operations. */
         OperationChoices: {
-            roles: string[];
+            /** @description Such as `stop etcd node1`. */
             faults: string[];
-            switchoverTargets: string[];
             hasBackups: boolean;
             hasPlatform: boolean;
+            roles: string[];
+            /** @description Empty if the database has no switchover. */
+            switchoverTargets: string[];
         };
         OutageView: {
             capability: components["schemas"]["Named"];
+            /**
+             * Format: int64
+             * @description Absent while it lasts.
+             */
+            durationMs?: number | null;
+            /** Format: int64 */
             startedMs: number;
-            durationMs?: null | number;
         };
         PlannedEndpoint: {
-            name: string;
             address: string;
-            isVirtual: boolean;
             candidates: string[];
+            isVirtual: boolean;
+            name: string;
         };
         PlannedHost: {
-            name: string;
             address: string;
-            roles: string[];
+            components: string[];
             domains: {
                 [key: string]: string;
             };
-            components: string[];
+            name: string;
+            roles: string[];
         };
+        /** @description One probe result, for the pages of hosts and components. */
         ProbeResult: {
-            host: string;
             component: components["schemas"]["Named"];
+            host: string;
+            message?: components["schemas"]["Message"] | null;
             name: string;
             ok: boolean;
+            /** Format: int64 */
             tookMs: number;
-            message?: null | components["schemas"]["Message"];
         };
         /** @enum {string} */
         QuestionKind: "confirm" | "confirmDangerous" | "hostKeys" | "secret";
         QuestionView: {
+            hostKeys: components["schemas"]["HostKeyView"][];
+            /**
+             * Format: int64
+             * @description An answer must repeat it, so that it cannot confirm anything but what was shown.
+             */
             id: number;
             kind: components["schemas"]["QuestionKind"];
             text: string;
-            hostKeys: components["schemas"]["HostKeyView"][];
         };
         /** @enum {string} */
         RunState: "running" | "waiting" | "succeeded" | "degraded" | "failed" | "cancelled";
         RunSummary: {
+            command: string;
+            /** Format: int64 */
+            endedMs?: number | null;
+            /** Format: int64 */
             id: number;
             operation: components["schemas"]["Operation"];
-            command: string;
-            state: components["schemas"]["RunState"];
+            /** Format: int64 */
             startedMs: number;
-            endedMs?: null | number;
+            state: components["schemas"]["RunState"];
         };
+        /** @description The complete state of a run. Its event stream sends it on every change. */
         RunView: {
-            summary: components["schemas"]["RunSummary"];
-            stopping: boolean;
-            phases: components["schemas"]["Named"][];
+            /** @description In the order in which they are to be read. */
             blocks: components["schemas"]["Block"][];
-            question?: null | components["schemas"]["QuestionView"];
             errors: components["schemas"]["Message"][];
+            /** @description The phases that have started and not ended, outermost first. */
+            phases: components["schemas"]["Named"][];
+            question?: components["schemas"]["QuestionView"] | null;
+            /** @description A stop was requested, and takes effect at the next safe point. */
+            stopping: boolean;
+            summary: components["schemas"]["RunSummary"];
         };
         SaveFile: {
+            /** @description The version that was edited; absent for a new file. If the file has another version, the answer is 409. */
+            basedOn?: string | null;
             text: string;
-            basedOn?: null | string;
         };
         SavedFile: {
             path: string;
-            text?: null | string;
-            version?: null | string;
+            /** @description Absent if the file does not exist. */
+            text?: string | null;
+            /** @description Identifies `text`. */
+            version?: string | null;
         };
         SessionInfo: {
+            /** @description The absolute path of the cluster file; only in the operator's console. */
+            file?: string | null;
             mode: components["schemas"]["Mode"];
-            version: string;
+            /** @description The host that answered, or the operator as `USER@MACHINE`. */
             servedBy: string;
-            file?: null | string;
+            version: string;
         };
         /** @enum {string} */
         Severity: "info" | "warning" | "critical";
         SignIn: {
+            /** @description The token of a sign-in link, or the cluster's console password. */
             secret: string;
         };
         SignedIn: {
+            /** @description For the header `Authorization: Bearer TOKEN`. */
             token: string;
         };
         SinglePointView: {
-            loss: components["schemas"]["LossView"];
             capabilities: components["schemas"]["Named"][];
+            loss: components["schemas"]["LossView"];
             remedies: string[];
         };
         /** @enum {string} */
@@ -1466,66 +889,79 @@ export interface components {
         /** @enum {string} */
         StepState: "pending" | "running" | "done" | "failed" | "skipped";
         StepView: {
-            id: string;
-            component: components["schemas"]["Named"];
-            host: string;
-            disruptive: boolean;
-            state: components["schemas"]["StepState"];
-            detail?: null | string;
-            tookMs?: null | number;
             changes: components["schemas"]["ChangeView"][];
+            component: components["schemas"]["Named"];
+            /** @description What it is doing or waiting for, or why it failed. */
+            detail?: string | null;
+            disruptive: boolean;
+            host: string;
+            id: string;
+            state: components["schemas"]["StepState"];
+            /** Format: int64 */
+            tookMs?: number | null;
         };
+        /** @description The result of `quorate survive --without`. */
         SurveyView: {
-            without: string[];
             capabilities: components["schemas"]["CapabilityOutlook"][];
             singlePoints: components["schemas"]["SinglePointView"][];
             splitBrains: components["schemas"]["Message"][];
+            without: string[];
         };
         Template: {
-            id: string;
-            title: string;
             description: string;
-            isGuide: boolean;
             hosts: number;
+            id: string;
+            /** @description Whether it implements a vendor's guide. */
+            isGuide: boolean;
             text: string;
+            title: string;
         };
         Templates: {
-            templates: components["schemas"]["Template"][];
+            /** @description The roles that a host can have. */
             roles: string[];
+            templates: components["schemas"]["Template"][];
         };
         ToleranceChange: {
+            after?: string | null;
+            before?: string | null;
             capability: components["schemas"]["Named"];
-            before?: null | string;
-            after?: null | string;
             tone: components["schemas"]["Tone"];
         };
         /** @enum {string} */
         Tone: "info" | "good" | "warning" | "bad";
+        /** @description What a cluster file places where. */
         Topology: {
-            name: string;
-            hosts: components["schemas"]["PlannedHost"][];
-            endpoints: components["schemas"]["PlannedEndpoint"][];
+            /** @description The titles of the hosts' components. */
             components: components["schemas"]["Named"][];
+            endpoints: components["schemas"]["PlannedEndpoint"][];
+            hosts: components["schemas"]["PlannedHost"][];
+            name: string;
         };
         TrialCapability: {
             capability: components["schemas"]["Named"];
+            /** Format: double */
+            gapMs?: number | null;
+            observed?: string | null;
             predicted: string;
-            observed?: null | string;
-            gapMs?: null | number;
         };
         TrialView: {
-            fault: string;
-            state: components["schemas"]["StepState"];
-            detail?: null | string;
+            /** Format: int64 */
+            acknowledgedWrites?: number | null;
             capabilities: components["schemas"]["TrialCapability"][];
+            detail?: string | null;
             differences: string[];
-            recoveredAfterMs?: null | number;
-            acknowledgedWrites?: null | number;
-            lostWrites?: null | number;
+            fault: string;
+            /** Format: int64 */
+            lostWrites?: number | null;
+            /** Format: int64 */
+            recoveredAfterMs?: number | null;
+            state: components["schemas"]["StepState"];
         };
         WhatIf: {
+            /** @description A cluster file. The default is the observed cluster, or else the saved file. */
+            text?: string | null;
+            /** @description The hosts that are assumed to have failed. */
             without: string[];
-            text?: null | string;
         };
     };
     responses: never;
@@ -1535,4 +971,751 @@ export interface components {
     pathItems: never;
 }
 export type $defs = Record<string, never>;
-export type operations = Record<string, never>;
+export interface operations {
+    list_alerts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertsView"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    analyze: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["Draft"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DraftAnalysis"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    list_backups: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BackupsView"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    list_certificates: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CertificateView"][];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    read_file: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SavedFile"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    save_file: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SaveFile"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SavedFile"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    read_history: {
+        parameters: {
+            query?: {
+                /** @description The default is seven days ago. */
+                sinceMs?: number;
+                host?: string;
+                component?: string;
+                /** @description The latest entries; 200 by default, and at most 2,000. */
+                limit?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HistoryView"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    read_logs: {
+        parameters: {
+            query?: {
+                host?: string;
+                component?: string;
+                sinceMs?: number;
+                /** @description 200 by default, and at most 2,000. */
+                lines?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LogsView"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    operation_choices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OperationChoices"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    equivalent_command: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["Operation"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CommandLine"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    list_probes: {
+        parameters: {
+            query?: {
+                host?: string;
+                component?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ProbeResult"][];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    list_runs: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RunSummary"][];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    start_run: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["Operation"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RunSummary"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    read_run: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RunView"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    answer_question: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: number;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["Answer"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    follow_run: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": components["schemas"]["RunView"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    stop_run: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    session: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SessionInfo"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    sign_in: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignIn"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignedIn"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    sign_out: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    read_status: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Live"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    follow_status: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": components["schemas"]["Live"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    templates: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Templates"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    planned_topology: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Topology"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    what_if: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WhatIf"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SurveyView"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+}

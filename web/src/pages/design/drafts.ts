@@ -2,7 +2,6 @@
 
 import { useSyncExternalStore } from 'react';
 
-import { getToken } from '../../session/token';
 import { useSession } from '../../session/useSession';
 
 export interface Draft {
@@ -57,16 +56,8 @@ window.addEventListener('storage', ({ key }) => {
   notify();
 });
 
-/**
- * Identifies the cluster file. A console in another directory may later serve the same relative path on the same port,
- * so such a path is only meaningful within one session.
- */
-function identify(path: string): string {
-  return path.startsWith('/') ? path : `${path}:${getToken()?.slice(-12)}`;
-}
-
 /** The unsaved draft of this console's file, and the file's key for `getDraft` and `setDraft`. */
 export function useStoredDraft() {
-  const key = identify(useSession().file ?? '');
+  const key = useSession().file ?? '';
   return { key, draft: useSyncExternalStore(subscribe, () => getDraft(key)) };
 }
