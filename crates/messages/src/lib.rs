@@ -189,6 +189,30 @@ impl Texts {
         Self { revise: Some(Arc::new(revise)), ..self }
     }
 
+    /// Texts with the same revision in another language, and without the service names of a cluster.
+    #[must_use]
+    pub fn in_language(&self, language: &str) -> Self {
+        Self { revise: self.revise.clone(), ..Self::choose(Some(language)) }
+    }
+
+    /// Applies the revision to a text that was worded without it.
+    pub fn revise(&self, text: &str) -> String {
+        self.revise.as_ref().map_or_else(|| text.to_owned(), |revise| revise(text))
+    }
+
+    /// A command line, revised as it would be within a text.
+    pub fn command(&self, line: &str) -> String {
+        if !line.starts_with("quorate ") || line.contains(['`', '\\']) {
+            return line.to_owned();
+        }
+        self.revise(&format!("`{line}`")).trim_matches('`').to_owned()
+    }
+
+    /// The commands that a note asks the operator to run.
+    pub fn commands(&self, note: &Note) -> Vec<String> {
+        note.args.get("lines").into_iter().flat_map(|lines| lines.lines()).map(|line| self.command(line)).collect()
+    }
+
     /// A text with its arguments. A text that the catalogue lacks shows its identifier: seen in tests, never fatal.
     pub fn get(&self, id: &str, arguments: &[(&'static str, String)]) -> String {
         self.find(id, arguments).unwrap_or_else(|| id.to_owned())
@@ -218,6 +242,9 @@ impl Texts {
         // What lies behind it is a note too, and is worded in its place.
         let worded = |name: &str, text| match note.inner(name) {
             Some(inner) => FluentValue::from(self.note(&inner)),
+            None if name == "lines" && str::contains(text, "quorate ") => {
+                FluentValue::from(self.commands(note).join("\n"))
+            }
             None => self.word(name, text).map_or_else(|| value(text), FluentValue::from),
         };
         let mut values: Values<'_> = note.args.iter().map(|(k, v)| (Cow::Owned(k.clone()), worded(k, v))).collect();

@@ -32,6 +32,11 @@ impl ClusterFile {
         Ok(Self { path: path.to_owned(), text, cluster, directory, targets: Arc::default() })
     }
 
+    /// The path of the root CA's certificate. Only the machine that created or rotated the CA has it.
+    pub fn root_certificate(&self) -> Option<PathBuf> {
+        Some(self.directory.join(runner::keyring::ROOT_CERTIFICATE)).filter(|path| path.exists())
+    }
+
     /// Another version, which may have other hosts.
     pub(crate) fn version(&self, cluster: Cluster, text: String) -> Self {
         Self { path: self.path.clone(), text, cluster, directory: self.directory.clone(), targets: Arc::default() }

@@ -68,6 +68,7 @@ async fn connect_replicated(session: &Session, file: &ClusterFile) -> Result<(Cl
 /// Changes the primary without data loss. `to` defaults to the synchronous replica.
 pub async fn switchover(session: &Session, file: &ClusterFile, to: Option<&str>) -> Result<RoleChange, Failure> {
     let (cluster, fleet) = connect_replicated(session, file).await?;
+    session.checkpoint()?;
     let (from, to) = order_switchover(&cluster, &fleet, to).await?;
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
     session.report(Level::Progress, note.with("seconds", SWITCHOVER_LIMIT.as_secs()));

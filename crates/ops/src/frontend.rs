@@ -29,10 +29,20 @@ pub trait Frontend: Send + Sync {
     fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret>;
 }
 
+/// Tells prompts apart, for a front end that remembers answers.
+#[derive(Clone, Copy, Debug)]
+pub struct SecretOrigin<'a> {
+    pub cluster: &'a str,
+    /// The key in the cluster file.
+    pub key: &'a str,
+    /// How often this login has asked already: a passphrase was wrong, or belongs to another SSH key.
+    pub repetition: usize,
+}
+
 #[derive(Clone, Copy, Debug)]
 pub enum SecretPrompt<'a> {
-    /// The text of a `prompt:` in the cluster file.
-    Question(&'a str),
+    /// The text of a `prompt:` in the cluster file. Prompts for different secrets may have the same text.
+    Question { text: &'a str, origin: SecretOrigin<'a> },
     /// The passphrase of an SSH key; `retry` after a wrong one.
     Passphrase { key: &'a Path, retry: bool },
 }

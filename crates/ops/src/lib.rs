@@ -47,6 +47,6 @@ pub mod watch;
 pub use cluster_file::{ClusterFile, comma_separated};
 pub use connect::Required;
 pub use failure::{Failure, InvalidFile, Kind, Reason};
-pub use frontend::{Answer, Event, Frontend, Phase, SecretPrompt};
+pub use frontend::{Answer, Event, Frontend, Phase, SecretOrigin, SecretPrompt};
 pub use preview::{Level, Message, Preview, Question, Section, Tolerance};
 pub use session::{Session, Settings, UnknownHostKeys};

@@ -128,6 +128,7 @@ async fn hand_over(
         return Err(Note::new("drain-nobody-left").into());
     }
     let before = maintenance::led(cluster, fleet).await;
+    session.checkpoint()?;
     maintenance::note(fleet, &list).await?;
     if let Err(why) = maintenance::drain(cluster, hosts, fleet).await {
         // A host that still has its pods must not look as if it may be stopped.
@@ -184,6 +185,7 @@ pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> 
     // An earlier release left hosts in maintenance that it removed.
     applied.require_hosts(&hosts.iter().filter(|host| !is_listed(&previous, host)).cloned().collect::<Vec<_>>())?;
     require_any_host(&fleet)?;
+    session.checkpoint()?;
     maintenance::note(&mut fleet, &without(&previous, hosts)).await?;
     Ok(Exited { previous, unreachable: hosts.iter().filter(|host| fleet.absent.contains_key(host)).cloned().collect() })
 }

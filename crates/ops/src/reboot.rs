@@ -68,9 +68,11 @@ pub(crate) async fn one_at_a_time(
                 Note::new("reboot-stopped").with("hosts", as_argument(hosts.iter().skip(done))),
             ));
         }
-        maintenance::enter(session, file, std::slice::from_ref(host), Purpose::Stop).await?;
+        // A stop takes effect between hosts, so that none stays in maintenance.
+        let whole = session.ignoring_cancellation();
+        maintenance::enter(&whole, file, std::slice::from_ref(host), Purpose::Stop).await?;
         restart(session, file, host).await?;
-        maintenance::exit(session, file, std::slice::from_ref(host)).await?;
+        maintenance::exit(&whole, file, std::slice::from_ref(host)).await?;
         health = await_recovery(session, file, &health, host).await?;
         let note =
             if health.state == State::Healthy { Note::new("reboot-done") } else { Note::new("reboot-done-degraded") };

@@ -113,6 +113,11 @@ impl Session {
         if self.is_cancelled() { Err(Failure::cancelled(Note::new("workflow-stopped"))) } else { Ok(()) }
     }
 
+    /// For workflows that are part of a unit of work which must be completed.
+    pub(crate) fn ignoring_cancellation(&self) -> Self {
+        Self { cancellation: CancellationToken::new(), ..self.clone() }
+    }
+
     pub(crate) fn emit(&self, event: Event<'_>) {
         self.frontend.event(event);
     }

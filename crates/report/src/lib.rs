@@ -6,6 +6,7 @@
 pub mod advice;
 mod architecture;
 pub mod backup;
+pub mod console;
 pub mod drill;
 mod line;
 pub mod monitoring;

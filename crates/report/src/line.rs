@@ -23,7 +23,7 @@ impl Line {
     }
 
     pub fn of(tone: Tone, note: &Note, texts: &Texts) -> Self {
-        let commands = note.args.get("lines").into_iter().flat_map(|lines| lines.lines()).map(str::to_owned).collect();
+        let commands = texts.commands(note);
         Self { tone, code: note.code.clone(), text: texts.note(note), subject: None, commands }
     }
 

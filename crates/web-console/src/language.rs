@@ -3,8 +3,8 @@
 use std::convert::Infallible;
 
 use axum::extract::FromRequestParts;
+use axum::http::header;
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, header};
 use messages::Texts;
 use wire::Note;
 
@@ -14,24 +14,20 @@ use crate::api::{Message, Named};
 #[derive(Clone)]
 pub struct Language(pub Texts);
 
-impl Language {
-    pub fn of(headers: &HeaderMap) -> Self {
-        let accepted = headers.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
-        Self(Texts::choose(Some(accepted.unwrap_or("en"))))
-    }
-}
-
 impl<S: Sync> FromRequestParts<S> for Language {
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Infallible> {
-        Ok(Self::of(&parts.headers))
+        let accepted = parts.headers.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).unwrap_or("en");
+        // The operator's console adds texts that name its cluster file in suggested commands.
+        let revised = parts.extensions.get::<Texts>().map(|texts| texts.in_language(accepted));
+        Ok(Self(revised.unwrap_or_else(|| Texts::choose(Some(accepted)))))
     }
 }
 
 impl Message {
     pub fn of(note: &Note, texts: &Texts) -> Self {
-        let commands = note.args.get("lines").into_iter().flat_map(|lines| lines.lines()).map(str::to_owned).collect();
+        let commands = texts.commands(note);
         Self { code: note.code.clone(), text: texts.note(note), host: None, commands }
     }
 

@@ -5,6 +5,8 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use axum::Extension;
+use messages::Texts;
 use ops::{Failure, Settings};
 use secret::Secret;
 use tokio::net::TcpListener;
@@ -14,6 +16,7 @@ use wire::Note;
 use crate::api::{Mode, SessionInfo};
 use crate::guard::Guard;
 use crate::runs::Runs;
+pub use crate::runs::Stopping;
 use crate::server::OperatorParts;
 use crate::session::Sessions;
 use crate::ssh_source::SshSource;
@@ -30,8 +33,9 @@ pub struct Console {
 }
 
 impl Console {
-    /// Listens on loopback only. Port 0 selects a free one. The file need not exist yet.
-    pub async fn start(file: PathBuf, settings: Settings, port: u16) -> Result<Self, Failure> {
+    /// Listens on loopback only. Port 0 selects a free one. The file need not exist yet. Every response keeps the
+    /// revision of `texts`, in the language of its request.
+    pub async fn start(file: PathBuf, settings: Settings, port: u16, texts: Texts) -> Result<Self, Failure> {
         crate::design::check_path(&file)?;
         let unusable =
             |error| Failure::input(Note::new("console-cannot-listen").with("port", port).with("error", error));
@@ -49,6 +53,7 @@ impl Console {
         let runs = Runs::new(Arc::clone(&workspace));
         let guard = Guard { sessions: Arc::clone(&sessions), hosts: ["127.0.0.1", "localhost"].map(Into::into).into() };
         let router = server::router(guard, monitor, Some(OperatorParts { workspace, runs: Arc::clone(&runs) }));
+        let router = router.layer(Extension(texts));
         Ok(Self { address, sessions, runs, server: tokio::spawn(listen::serve(listener, router, None)) })
     }
 
@@ -57,14 +62,9 @@ impl Console {
         Secret::new(format!("http://{}/#token={}", self.address, self.sessions.new_link_token().expose()))
     }
 
-    /// The command that is equivalent to the operation in progress.
-    pub fn running(&self) -> Option<String> {
-        self.runs.running()
-    }
-
-    /// Refuses new operations, stops the current one at its next safe point, and waits for it.
-    pub async fn stop(&self) {
-        self.runs.shut_down().await;
+    /// Refuses new operations, and stops the current one at its next safe point.
+    pub fn stop(&self) -> Option<Stopping> {
+        self.runs.shut_down()
     }
 }
 

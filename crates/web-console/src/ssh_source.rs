@@ -1,7 +1,6 @@
 //! The views' data on the operator's machine, read over SSH. It never prompts.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
@@ -17,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use wire::Note;
 
 use crate::source::{Observation, Source, Unobserved};
-use crate::workspace::Workspace;
+use crate::workspace::{Purpose, Workspace};
 
 const INTERVAL: Duration = Duration::from_secs(2);
 /// Connections that are unused for this long are closed.
@@ -149,27 +148,14 @@ impl Source for SshSource {
 /// A front end that has only the operator's earlier answers.
 struct Answers {
     workspace: Arc<Workspace>,
-    given: Mutex<BTreeMap<Prompt, Option<Secret>>>,
-}
-
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Prompt {
-    Question(String),
-    Passphrase(PathBuf),
+    given: Mutex<BTreeMap<Purpose, Option<Secret>>>,
 }
 
 impl Answers {
-    fn current(&self, prompt: &Prompt) -> Option<Secret> {
-        self.workspace.answer(match prompt {
-            Prompt::Question(question) => SecretPrompt::Question(question),
-            Prompt::Passphrase(key) => SecretPrompt::Passphrase { key, retry: false },
-        })
-    }
-
     fn have_changed(&self) -> bool {
         let given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
-        given.iter().any(|(prompt, answer)| {
-            self.current(prompt).as_ref().map(Secret::expose) != answer.as_ref().map(Secret::expose)
+        given.iter().any(|(purpose, answer)| {
+            self.workspace.answer(purpose).as_ref().map(Secret::expose) != answer.as_ref().map(Secret::expose)
         })
     }
 }
@@ -182,13 +168,12 @@ impl Frontend for Answers {
     }
 
     fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret> {
-        let prompt = match prompt {
-            SecretPrompt::Question(question) => Prompt::Question(question.to_owned()),
-            SecretPrompt::Passphrase { key, retry: false } => Prompt::Passphrase(key.to_owned()),
-            SecretPrompt::Passphrase { retry: true, .. } => return Err(std::io::ErrorKind::NotFound.into()),
-        };
-        let answer = self.current(&prompt);
-        self.given.lock().unwrap_or_else(PoisonError::into_inner).insert(prompt, answer.clone());
+        if matches!(prompt, SecretPrompt::Passphrase { retry: true, .. }) {
+            return Err(std::io::ErrorKind::NotFound.into());
+        }
+        let purpose = Purpose::of(prompt);
+        let answer = self.workspace.answer(&purpose);
+        self.given.lock().unwrap_or_else(PoisonError::into_inner).insert(purpose, answer.clone());
         answer.ok_or_else(|| std::io::Error::other("not entered yet"))
     }
 }

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
-use ops::{ClusterFile, Failure, SecretPrompt, Settings};
+use ops::{ClusterFile, Failure, SecretOrigin, SecretPrompt, Settings};
 use secret::Secret;
 
 pub struct Workspace {
     pub path: PathBuf,
     pub settings: Settings,
     /// The answers to prompts, in memory only. Without them, each observation would need a passphrase.
-    answers: Mutex<BTreeMap<String, Secret>>,
+    answers: Mutex<BTreeMap<Purpose, Secret>>,
 }
 
 impl Workspace {
@@ -24,20 +24,30 @@ impl Workspace {
         ClusterFile::load(&self.path, &self.settings)
     }
 
-    /// The operator's earlier answer to a prompt, unless that has just proved wrong.
-    pub fn answer(&self, prompt: SecretPrompt<'_>) -> Option<Secret> {
-        let is_retry = matches!(prompt, SecretPrompt::Passphrase { retry: true, .. });
-        self.answers.lock().unwrap_or_else(PoisonError::into_inner).get(&key(prompt)).filter(|_| !is_retry).cloned()
+    /// The operator's earlier answer.
+    pub fn answer(&self, purpose: &Purpose) -> Option<Secret> {
+        self.answers.lock().unwrap_or_else(PoisonError::into_inner).get(purpose).cloned()
     }
 
-    pub fn remember(&self, prompt: SecretPrompt<'_>, answer: Secret) {
-        self.answers.lock().unwrap_or_else(PoisonError::into_inner).insert(key(prompt), answer);
+    pub fn remember(&self, purpose: Purpose, answer: Secret) {
+        self.answers.lock().unwrap_or_else(PoisonError::into_inner).insert(purpose, answer);
     }
 }
 
-fn key(prompt: SecretPrompt<'_>) -> String {
-    match prompt {
-        SecretPrompt::Question(question) => format!("question {question}"),
-        SecretPrompt::Passphrase { key, .. } => format!("key {}", key.display()),
+/// What a secret was asked for. An answer is never used for another purpose.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Purpose {
+    Question { cluster: String, key: String, text: String, repetition: usize },
+    Key(PathBuf),
+}
+
+impl Purpose {
+    pub fn of(prompt: SecretPrompt<'_>) -> Self {
+        match prompt {
+            SecretPrompt::Question { text, origin: SecretOrigin { cluster, key, repetition } } => {
+                Self::Question { cluster: cluster.to_owned(), key: key.to_owned(), text: text.to_owned(), repetition }
+            }
+            SecretPrompt::Passphrase { key, .. } => Self::Key(key.to_owned()),
+        }
     }
 }

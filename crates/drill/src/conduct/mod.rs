@@ -189,7 +189,7 @@ impl Conductor<'_> {
     ) -> Result<(Observation, crate::report::Timeline), Note> {
         let mut fleet = self.all_hosts()?;
         let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
-        let (holder, run) = (self.holder.clone(), runner::unique::name("drill"));
+        let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
         let held = self.runtime.block_on(runner::lock::Held::take(self.cluster, &fleet, &facts, holder, run))?;
         self.steady(&mut fleet)?;
         // On disk before anything is broken; from here on the rules are not asked again.

@@ -43,6 +43,7 @@ pub struct Taken {
 pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions) -> Result<Taken, Failure> {
     let mut client = Client::for_database(session, file).await?;
     let identity = if options.no_verify { None } else { Some(client.key().await?) };
+    session.checkpoint()?;
     let taken = client.request(For::Copying, BackupRequest::Take { identity, etcd: options.etcd }).await;
     let (host, reply) = taken.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
     let BackupReply::Taken { backup, removed, own_disk } = reply else { return Err(unexpected_reply(&host)) };

@@ -45,6 +45,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
         // A load must go through the host that takes writes; a mere test restore spares it.
         (work, if_disconnected) = (For::Writing, Note::new("restore-cut-off").with("what", names(load).1));
     }
+    session.checkpoint()?;
     let request = BackupRequest::Restore { backup, until, identity, load, lead: promoted.is_some() };
     let answer = match promoted {
         Some(host) => promotion::restore_as_primary(&client, &host, request).await.map(|reply| (host, reply)),

@@ -78,6 +78,7 @@ pub async fn add(
     let planned = plan(session, &next, &RunOptions::default()).await.inspect_err(|_| {
         session.report(Level::Progress, Note::new("node-not-added").with("path", file.path.display()));
     })?;
+    session.checkpoint()?;
     file.replace_with(session, &next, "nothing")?;
     Ok((next, planned))
 }

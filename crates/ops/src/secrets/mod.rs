@@ -20,6 +20,7 @@ use self::source::read_secret;
 pub use self::source::ssh_targets;
 use crate::failure::Failure;
 use crate::files;
+use crate::frontend::SecretOrigin;
 use crate::session::Session;
 
 type Values = BTreeMap<String, Secret>;
@@ -27,6 +28,7 @@ type Values = BTreeMap<String, Secret>;
 /// A key of the cluster file that refers to secrets.
 #[derive(PartialEq)]
 struct Reference<'c> {
+    cluster: &'c str,
     /// Such as `notify.webhook.urlFrom`.
     key: String,
     /// The names of its values in the cluster state.
@@ -43,7 +45,12 @@ enum Source<'c> {
 fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
     let mut all = Vec::new();
     let mut add = |key: String, name: &str, source| {
-        all.push(Reference { key, names: vec![name.to_owned()], source: Source::Secret(source) });
+        all.push(Reference {
+            cluster: &cluster.name,
+            key,
+            names: vec![name.to_owned()],
+            source: Source::Secret(source),
+        });
     };
     if let Some(database) = &cluster.database {
         for (user, source) in database.logins().into_iter().filter_map(|(user, source)| Some((user, source?))) {
@@ -85,12 +92,16 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
     all.extend(cluster.endpoints.iter().filter_map(|endpoint| {
         let (certificate, key) = endpoint.tls.as_ref()?.files.as_ref()?;
         let (names, source) = (endpoint.tls_secrets().into(), Source::Tls { certificate, key });
-        Some(Reference { key: format!("endpoints[{}].tls", endpoint.name), names, source })
+        Some(Reference { cluster: &cluster.name, key: format!("endpoints[{}].tls", endpoint.name), names, source })
     }));
     all
 }
 
 impl Reference<'_> {
+    fn origin(&self) -> SecretOrigin<'_> {
+        SecretOrigin { cluster: self.cluster, key: &self.key, repetition: 0 }
+    }
+
     fn read(&self, session: &Session) -> Result<Values, Failure> {
         let values = match self.source {
             Source::Secret(source) => self.read_once(session, source).map(|value| vec![value]).map_err(Failure::from),
@@ -110,7 +121,7 @@ impl Reference<'_> {
         if let Some((_, value)) = cache.iter().find(|(known, _)| *known == id) {
             return value.clone();
         }
-        let value = read_secret(session, source);
+        let value = read_secret(session, source, self.origin());
         cache.push((id, value.clone()));
         value
     }
@@ -209,8 +220,11 @@ pub(crate) fn readable(session: &Session, cluster: &Cluster) -> Vec<Secret> {
 /// The passwords of accounts and services that are readable here and differ from the `deployed` ones.
 pub fn changed_passwords(session: &Session, cluster: &Cluster, deployed: &Values) -> Vec<String> {
     let logins = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, source)| (user.to_owned(), source));
+    let references = references(cluster);
     let changed = |(name, source): (String, Option<_>)| {
-        let given = read_secret(session, source?).ok()?;
+        let source = source?;
+        let reference = references.iter().find(|it| it.names.contains(&name) && it.source == Source::Secret(source))?;
+        let given = read_secret(session, source, reference.origin()).ok()?;
         (*deployed.get(&name)? != given).then_some(name)
     };
     logins.chain(cluster.service_secrets()).filter_map(changed).collect()

@@ -1,15 +1,16 @@
 //! Reads a secret from its source, and resolves the credentials for SSH.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use model::{Cluster, SecretSource};
+use model::{Cluster, SecretSource, SshAuth};
 use runner::targets::Operator;
 use secret::Secret;
 use ssh::{Keys, Target};
 use wire::{Note, code};
 
 use crate::failure::Failure;
-use crate::frontend::SecretPrompt;
+use crate::frontend::{SecretOrigin, SecretPrompt};
 use crate::session::Session;
 
 /// How often a passphrase may be wrong, as with `ssh`.
@@ -18,12 +19,39 @@ const ATTEMPTS: usize = 3;
 /// The hosts with everything that logging in to them needs.
 pub async fn ssh_targets(session: &Session, cluster: &Cluster) -> Result<Vec<Target>, Failure> {
     let mut keys = Keys::new(session.settings.ssh_agent.clone()).await;
-    Ok(runner::targets::targets(cluster, &session.settings.home, &mut keys, &mut &*session)?)
+    let mut login = Login { session, cluster, asked: vec![] };
+    Ok(runner::targets::targets(cluster, &session.settings.home, &mut keys, &mut login)?)
 }
 
-impl Operator for &Session {
+struct Login<'a> {
+    session: &'a Session,
+    cluster: &'a Cluster,
+    asked: Vec<SecretSource>,
+}
+
+/// The SSH settings that use this source. They share one answer.
+fn ssh_keys(cluster: &Cluster, source: &SecretSource) -> String {
+    let is_password = |auth: &SshAuth| matches!(auth, SshAuth::Password(password) if password == source);
+    let keys = cluster.hosts.iter().flat_map(|host| {
+        let (ssh, bastion) = (&host.ssh, host.ssh.bastion.as_ref());
+        [
+            ("ssh.passwordFrom", is_password(&ssh.auth)),
+            ("ssh.passphraseFrom", ssh.passphrase.as_ref() == Some(source)),
+            ("ssh.sudo.passwordFrom", ssh.sudo.as_ref().is_some_and(|sudo| sudo.password.as_ref() == Some(source))),
+            ("ssh.bastion.passwordFrom", bastion.is_some_and(|it| is_password(&it.auth))),
+            ("ssh.bastion.passphraseFrom", bastion.is_some_and(|it| it.passphrase.as_ref() == Some(source))),
+        ]
+    });
+    let keys: BTreeSet<_> = keys.filter_map(|(key, is_used)| is_used.then_some(key)).collect();
+    Vec::from_iter(keys).join(", ")
+}
+
+impl Operator for Login<'_> {
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
-        read_secret(self, source)
+        let repetition = self.asked.iter().filter(|asked| *asked == source).count();
+        self.asked.push(source.clone());
+        let key = ssh_keys(self.cluster, source);
+        read_secret(self.session, source, SecretOrigin { cluster: &self.cluster.name, key: &key, repetition })
     }
 
     fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note> {
@@ -31,13 +59,13 @@ impl Operator for &Session {
             return Ok(None);
         }
         // Without an answer, the error about the key says what to do.
-        let answer = self.frontend.secret(SecretPrompt::Passphrase { key, retry: wrong > 0 });
+        let answer = self.session.frontend.secret(SecretPrompt::Passphrase { key, retry: wrong > 0 });
         Ok(answer.ok().filter(|secret| !secret.expose().is_empty()))
     }
 }
 
 /// Reads a secret from where the cluster file says it is.
-pub fn read_secret(session: &Session, source: &SecretSource) -> Result<Secret, Note> {
+pub fn read_secret(session: &Session, source: &SecretSource, origin: SecretOrigin<'_>) -> Result<Secret, Note> {
     match source {
         SecretSource::Env(name) => match std::env::var(name) {
             Ok(text) if text.is_empty() => Err(Note::new(code::SECRET_ENV_EMPTY).with("name", name)),
@@ -52,7 +80,7 @@ pub fn read_secret(session: &Session, source: &SecretSource) -> Result<Secret, N
         }
         SecretSource::Prompt(question) => session
             .frontend
-            .secret(SecretPrompt::Question(question))
+            .secret(SecretPrompt::Question { text: question, origin })
             .map_err(|e| Note::new("secret-prompt-failed").with("question", question).with("error", e)),
     }
 }

@@ -73,16 +73,9 @@ fn suggest_next(report: &Report, file: &Path, texts: &Texts) {
 }
 
 fn describe_console(file: &ClusterFile, texts: &Texts) {
-    let urls = components::console::urls(&file.cluster);
-    if urls.is_empty() {
-        return;
-    }
-    let root = file.directory.join(runner::keyring::ROOT_CERTIFICATE);
-    println!("{}", texts.get("console-deployed", &[("urls", urls.join("  "))]));
-    println!("  {}", texts.get("console-deployed-password", &[("file", render::next::argument(&file.path))]));
-    // Only the machine that created or rotated the CA has this file.
-    if root.exists() {
-        println!("  {}", texts.get("console-deployed-ca", &[("path", root.display().to_string())]));
+    let lines = report::console::access(&file.cluster, &file.path, file.root_certificate().as_deref(), texts);
+    for (index, line) in lines.iter().enumerate() {
+        println!("{}{line}", if index == 0 { "" } else { "  " });
     }
 }
 

@@ -1,7 +1,9 @@
 //! `quorate console`: the web console on this machine.
 
+use std::io::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::Instant;
 
 use clap::Args;
 use messages::Texts;
@@ -11,7 +13,7 @@ use tokio::sync::mpsc;
 use web_console::api::Mode;
 use web_console::operator::Console;
 
-use crate::{exit, render};
+use crate::{exit, render, terminal};
 
 pub const EXAMPLES: &str = "Examples:
   # Design a cluster; the file need not exist yet
@@ -39,7 +41,10 @@ pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> 
     }
     let listen = |kind| signal(kind).map_err(|error| Failure::failed(error.to_string()));
     let (mut interrupt, mut terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
-    let console = Console::start(args.file.clone(), Settings::from_environment(), args.port.unwrap_or(0)).await?;
+    // A handler would undo `nohup`.
+    let mut hangup = (!ignores_hangup()).then(|| listen(SignalKind::hangup())).transpose()?;
+    let (settings, port) = (Settings::from_environment(), args.port.unwrap_or(0));
+    let console = Console::start(args.file.clone(), settings, port, texts.clone()).await?;
     eprintln!("{}", texts.get("console-started", &[("path", args.file.display().to_string())]));
     let mut lines = entered_lines();
     loop {
@@ -49,15 +54,34 @@ pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> 
             Some(()) = lines.recv() => {}
             _ = interrupt.recv() => break,
             _ = terminate.recv() => break,
+            Some(()) = async { hangup.as_mut()?.recv().await } => break,
         }
     }
-    let Some(command) = console.running() else { return Ok(ExitCode::SUCCESS) };
-    eprintln!("{}", texts.get("console-stopping", &[("command", command)]));
-    tokio::select! {
-        () = console.stop() => Ok(ExitCode::from(exit::INTERRUPTED)),
-        // Returning would wait for the run's thread.
-        _ = interrupt.recv() => std::process::exit(i32::from(exit::INTERRUPTED)),
+    let signalled = Instant::now();
+    let Some(run) = console.stop() else { return Ok(ExitCode::SUCCESS) };
+    let phases = run.phases();
+    let warnings = phases.iter().filter_map(terminal::stop_message).map(|(id, host)| texts.get(id, &[("host", host)]));
+    for line in warnings.chain([texts.get("console-stopping", &[("command", run.command().to_owned())])]) {
+        // The terminal may be closed, which must not end the run.
+        let _ = writeln!(std::io::stderr(), "{line}");
     }
+    loop {
+        tokio::select! {
+            () = run.ended() => return Ok(ExitCode::from(exit::INTERRUPTED)),
+            _ = interrupt.recv() => {}
+        }
+        if signalled.elapsed() >= terminal::ECHO {
+            // Returning would wait for the run's thread.
+            std::process::exit(i32::from(exit::INTERRUPTED));
+        }
+    }
+}
+
+fn ignores_hangup() -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let mask = status.lines().find_map(|line| u128::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    // SIGHUP is the lowest bit.
+    mask.is_some_and(|mask| mask & 1 == 1)
 }
 
 /// Reads on a thread of its own, because the runtime would wait for a blocked read when it shuts down.

@@ -38,7 +38,7 @@ pub fn handles_ctrl_c(phase: &Phase) -> bool {
 }
 
 /// The message that says what follows a cancellation in this phase.
-fn stop_message(phase: &Phase) -> Option<(&'static str, String)> {
+pub fn stop_message(phase: &Phase) -> Option<(&'static str, String)> {
     Some(match phase {
         Phase::Reboot => ("reboot-stopping", String::new()),
         Phase::RemoveHosts => ("node-remove-stopping", String::new()),

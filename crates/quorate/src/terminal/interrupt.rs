@@ -13,7 +13,7 @@ use crate::exit;
 use crate::render::pager;
 
 /// One Ctrl-C may arrive twice, from the terminal and from a parent process. Signals within this time count as one.
-const ECHO: Duration = Duration::from_millis(500);
+pub const ECHO: Duration = Duration::from_millis(500);
 
 /// Receives the answer to a question, or `None` for Ctrl-C.
 type Asker = mpsc::Sender<Option<String>>;

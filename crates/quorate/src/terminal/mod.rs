@@ -17,6 +17,8 @@ use ops::{
 use secret::Secret;
 
 use self::display::Display;
+pub use self::display::stop_message;
+pub use self::interrupt::ECHO;
 use self::interrupt::Interrupt;
 use crate::args::FileArgs;
 use crate::render;
@@ -130,7 +132,7 @@ impl Frontend for Terminal {
 
     fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret> {
         let question = match prompt {
-            SecretPrompt::Question(question) => question.to_owned(),
+            SecretPrompt::Question { text, .. } => text.to_owned(),
             SecretPrompt::Passphrase { key, retry } => {
                 let id = if retry { "passphrase-again" } else { "passphrase-question" };
                 self.display.texts.get(id, &[("path", key.display().to_string())])

@@ -1,6 +1,7 @@
 //! Operations, as far as they get without connecting to a host.
 
-use std::process::Command;
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 
@@ -79,10 +80,8 @@ fn invalid_operations_are_refused_before_a_run_starts() {
     let add = |name, address, roles| json!({ "type": "addHost", "name": name, "address": address, "roles": roles });
     for (operation, code) in [
         (json!({ "type": "enterMaintenance", "hosts": [] }), "console-run-no-hosts"),
-        (json!({ "type": "enterMaintenance", "hosts": ["node9"] }), "node-unknown"),
         (json!({ "type": "exitMaintenance", "hosts": ["node1,node2"] }), "console-run-bad-value"),
         (json!({ "type": "exitMaintenance", "hosts": ["--force"] }), "console-run-bad-value"),
-        (json!({ "type": "switchover" }), "db-not-replicated"),
         (json!({ "type": "handover" }), "handover-no-platform"),
         (json!({ "type": "backup" }), "backup-not-asked-for"),
         (add("node4", "nowhere", json!(["control"])), "node-address"),
@@ -163,4 +162,56 @@ fn a_password_is_never_shown_and_is_not_reused_after_a_failure() {
     let again = Run::start(&console, json!({ "type": "apply" }));
     again.answer(&again.asks("secret"), false).expect(204);
     assert_eq!(error_codes(&again.reaches("cancelled")), ["console-run-declined", "no-changes"]);
+}
+
+#[test]
+fn a_host_may_be_only_in_the_applied_file() {
+    let console = console_with(EXAMPLE);
+    for operation in [
+        json!({ "type": "exitMaintenance", "hosts": ["node9"] }),
+        json!({ "type": "switchover", "to": "node9" }),
+        json!({ "type": "replaceHost", "old": "node9", "name": "d", "address": "127.0.0.4", "lost": false }),
+    ] {
+        let reply = console.call("POST", "/api/operations/command", operation).expect(200);
+        assert!(reply["command"].as_str().unwrap().contains("node9"), "{reply}");
+    }
+}
+
+#[test]
+fn a_wrong_passphrase_is_asked_for_again() {
+    let directory = tempfile::tempdir().unwrap();
+    let key = directory.path().join("key");
+    let mut keygen = Command::new("ssh-keygen");
+    assert!(keygen.args(["-q", "-t", "ed25519", "-a", "1", "-N", "right", "-f"]).arg(&key).status().unwrap().success());
+    let old = EXAMPLE.lines().find(|line| line.starts_with("    keyFile:")).unwrap();
+    let login = format!("    keyFile: {}\n    passphraseFrom: {{ prompt: Passphrase }}", key.display());
+    let console = console_with(&EXAMPLE.replace(old, &login));
+    let run = Run::start(&console, json!({ "type": "connect" }));
+    let first = run.asks("secret")["question"]["id"].clone();
+    run.post("answer", json!({ "question": first, "confirmed": true, "secret": "wrong" })).expect(204);
+    assert_ne!(run.asks("secret")["question"]["id"], first);
+}
+
+#[test]
+fn a_hangup_stops_the_console_unless_it_is_ignored() {
+    use rustix::process::{Pid, Signal, kill_process};
+
+    for is_ignored in [false, true] {
+        let directory = tempfile::tempdir().unwrap();
+        let disposition = if is_ignored { "--ignore-signal=HUP" } else { "--default-signal=HUP" };
+        let mut command = Command::new("env");
+        command.args([disposition, env!("CARGO_BIN_EXE_quorate"), "console"]).current_dir(directory.path());
+        let mut process = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut links = BufReader::new(process.stdout.take().unwrap()).lines();
+        links.next().unwrap().unwrap();
+        kill_process(Pid::from_child(&process), Signal::HUP).unwrap();
+        if is_ignored {
+            for _ in 0..3 {
+                process.stdin.as_mut().unwrap().write_all(b"\n").unwrap();
+                assert!(links.next().unwrap().unwrap().contains("#token="));
+            }
+            kill_process(Pid::from_child(&process), Signal::TERM).unwrap();
+        }
+        assert!(process.wait().unwrap().success());
+    }
 }

@@ -9,7 +9,8 @@ use secret::Secret;
 use tokio::runtime::Handle;
 
 use super::run::{Prompt, Run};
-use super::secrets::{Purpose, Remembered};
+use super::secrets::Remembered;
+use crate::workspace::Purpose;
 
 pub struct Browser {
     run: Arc<Run>,
@@ -53,10 +54,10 @@ impl Frontend for Browser {
         let purpose = Purpose::of(prompt);
         let known = self.entered().get(&purpose).cloned().or_else(|| self.remembered.get(&purpose));
         let prompt = match (prompt, known) {
-            (SecretPrompt::Question(_) | SecretPrompt::Passphrase { retry: false, .. }, Some(known)) => {
+            (SecretPrompt::Question { .. } | SecretPrompt::Passphrase { retry: false, .. }, Some(known)) => {
                 return Ok(known);
             }
-            (SecretPrompt::Question(question), None) => Prompt::Secret(question.to_owned()),
+            (SecretPrompt::Question { text, .. }, None) => Prompt::Secret(text.to_owned()),
             (SecretPrompt::Passphrase { key, retry }, _) => Prompt::Passphrase { key: key.to_owned(), retry },
         };
         let Some(secret) = tokio::task::block_in_place(|| Handle::current().block_on(self.run.ask(prompt))) else {

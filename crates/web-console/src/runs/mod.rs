@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use ops::{ClusterFile, Failure};
+use ops::{ClusterFile, Failure, Phase};
 use wire::Note;
 use wire::history::Outcome;
 
@@ -41,6 +41,25 @@ pub struct Runs {
     remembered: Arc<Remembered>,
     answer_limit: Duration,
     list: Mutex<List>,
+}
+
+/// A run that was in progress at the shutdown.
+pub struct Stopping(Arc<Run>);
+
+impl Stopping {
+    /// The equivalent command.
+    pub fn command(&self) -> &str {
+        &self.0.command
+    }
+
+    /// Outermost first.
+    pub fn phases(&self) -> Vec<Phase> {
+        self.0.phases()
+    }
+
+    pub async fn ended(&self) {
+        self.0.ended().await;
+    }
 }
 
 #[derive(Default)]
@@ -70,22 +89,13 @@ impl Runs {
         self.list.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The command that is equivalent to the operation in progress.
-    pub fn running(&self) -> Option<String> {
-        self.list().current().map(|run| run.command.clone())
-    }
-
-    /// Refuses new runs, stops the current one at its next safe point, and waits for it.
-    pub async fn shut_down(&self) {
-        let current = {
-            let mut list = self.list();
-            list.is_closed = true;
-            list.current().cloned()
-        };
-        if let Some(run) = current {
-            run.stop();
-            run.ended().await;
-        }
+    /// Refuses new runs, and stops the current one at its next safe point.
+    pub fn shut_down(&self) -> Option<Stopping> {
+        let mut list = self.list();
+        list.is_closed = true;
+        let run = Arc::clone(list.current()?);
+        run.stop();
+        Some(Stopping(run))
     }
 
     fn get(&self, id: u64) -> Result<Arc<Run>, ApiError> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use messages::Texts;
 use model::HostName;
 use planner::{Plan, PlannedChange, Step};
-use report::{Line, plan as words};
+use report::{Line, Tone, plan as words};
 use runner::{Event, Report, StepOutcome};
 use similar::TextDiff;
 use wire::Note;
@@ -132,9 +132,13 @@ impl PlanProgress {
         if plan.is_empty() {
             blocks.extend(remarks.map(block));
         } else {
+            // The steps may be collapsed, so their reasons are repeated where the operator confirms.
+            let blocked = plan.steps.iter().filter(|step| !self.progress.contains_key(&step.id));
+            let blocked =
+                blocked.filter_map(|step| Some(Line::of(Tone::Bad, step.blocked.as_ref()?, texts).about(&step.id)));
             blocks.push(Block::Plan {
                 steps: planned.chain(added).collect(),
-                remarks: remarks.map(Message::from).collect(),
+                remarks: blocked.chain(remarks).chain(words::total(plan, texts)).map(Message::from).collect(),
             });
         }
         blocks

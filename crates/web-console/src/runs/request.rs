@@ -83,14 +83,14 @@ impl Request {
         match self {
             Self::Connect | Self::Apply => Ok(()),
             Self::Handover => ops::handover::require_platform(cluster),
-            Self::EnterMaintenance(hosts) | Self::ExitMaintenance(hosts) => file.require_hosts(hosts),
-            Self::Switchover(_) if !is_replicated(cluster) => Err(Failure::input(Note::new("db-not-replicated"))),
-            Self::Switchover(to) => file.require_hosts(to.as_slice()),
+            // These refer to the applied file, which may differ from the saved one.
+            Self::EnterMaintenance(_) | Self::ExitMaintenance(_) | Self::Switchover(_) | Self::ReplaceHost { .. } => {
+                Ok(())
+            }
             Self::AddHost(host, _) if cluster.host(&host.name).is_some() => {
                 Err(Failure::input(Note::new("node-there-already").with("host", &host.name)))
             }
             Self::AddHost(..) => Ok(()),
-            Self::ReplaceHost { old, .. } => file.require_hosts(std::slice::from_ref(old)),
             Self::Backup | Self::Restore(_) => match runner::backup::makers(cluster) {
                 Ok(_) => Ok(()),
                 Err(error) => Err(Failure::input(Failure::from(error).reason)),

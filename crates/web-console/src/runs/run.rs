@@ -8,7 +8,7 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use messages::Texts;
 use model::Cluster;
-use ops::Question;
+use ops::{Phase, Question};
 use runner::observe::now_ms;
 use secret::Secret;
 use tokio::sync::{oneshot, watch};
@@ -53,6 +53,8 @@ pub enum Prompt {
         kind: QuestionKind,
         id: &'static str,
         arguments: Vec<(&'static str, String)>,
+        /// Whether the time limit for an answer applies.
+        expires: bool,
     },
     HostKeys(Vec<HostKeyView>),
     /// The text of a `prompt:` in the cluster file.
@@ -80,10 +82,14 @@ impl Prompt {
             Question::LoadBackup if matches!(operation, Operation::Restore { replace: true, .. }) => {
                 QuestionKind::ConfirmDangerous
             }
+            Question::Proceed if matches!(operation, Operation::ReplaceHost { lost: true, .. }) => {
+                QuestionKind::ConfirmDangerous
+            }
             _ => QuestionKind::Confirm,
         };
         let (id, arguments) = question.message();
-        Self::Confirm { kind, id, arguments }
+        // Distributing a root CA takes long, and no lock is held meanwhile.
+        Self::Confirm { kind, id, arguments, expires: !matches!(question, Question::RootDistributed) }
     }
 
     fn is_secret(&self) -> bool {
@@ -92,7 +98,7 @@ impl Prompt {
 
     fn view(&self, id: u64, texts: &Texts) -> QuestionView {
         let (kind, text, host_keys) = match self {
-            Self::Confirm { kind, id, arguments } => (*kind, texts.get(id, arguments), vec![]),
+            Self::Confirm { kind, id, arguments, .. } => (*kind, texts.get(id, arguments), vec![]),
             Self::HostKeys(keys) => (QuestionKind::HostKeys, texts.plain("host-keys-new"), keys.clone()),
             Self::Secret(text) => (QuestionKind::Secret, text.clone(), vec![]),
             Self::Passphrase { key, retry } => {
@@ -135,6 +141,10 @@ impl Run {
         self.transcript.borrow().size()
     }
 
+    pub fn phases(&self) -> Vec<Phase> {
+        self.transcript.borrow().phases.clone()
+    }
+
     pub fn has_ended(&self) -> bool {
         self.status.borrow().end.is_some()
     }
@@ -160,6 +170,7 @@ impl Run {
         if self.cancellation.is_cancelled() {
             return None;
         }
+        let expires = !matches!(prompt, Prompt::Confirm { expires: false, .. });
         let (id, (sender, receiver)) = (NEXT.fetch_add(1, Ordering::Relaxed), oneshot::channel());
         *self.reply.lock().unwrap_or_else(PoisonError::into_inner) = Some((id, sender));
         self.status.send_modify(|status| status.question = Some((id, prompt)));
@@ -167,7 +178,7 @@ impl Run {
             biased;
             () = self.cancellation.cancelled() => Ok(None),
             reply = receiver => reply.ok().flatten().map(Some).ok_or_else(|| Note::new("console-run-declined")),
-            () = tokio::time::sleep(self.answer_limit) => {
+            () = tokio::time::sleep(self.answer_limit), if expires => {
                 Err(Note::new("console-run-expired").with("minutes", self.answer_limit.as_secs() / 60))
             }
         };

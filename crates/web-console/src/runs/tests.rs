@@ -1,15 +1,17 @@
-//! The faults that no request can provoke: a panic, an unanswered question, a flood of events.
+//! What no request can provoke without hosts, such as a panic, an unanswered question or a flood of events.
 
 use std::path::Path;
 
 use futures_util::StreamExt;
 use messages::Texts;
-use ops::Settings;
+use ops::{Frontend, Question, SecretOrigin, SecretPrompt, Settings};
 use report::Tone;
 
 use super::*;
-use crate::api::{RunState, RunView};
+use crate::api::{Block, QuestionKind, RunState, RunView};
 use crate::runs::request::Request;
+use crate::runs::run::Prompt;
+use crate::workspace::Purpose;
 
 fn runs(answer_limit: Duration) -> Arc<Runs> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/three-node.yaml");
@@ -43,7 +45,7 @@ async fn a_panic_fails_the_run_and_ends_its_tasks() {
     };
     let views = follow(&runs, crash).await;
     assert_eq!(ending(&views), (RunState::Failed, vec!["console-run-crashed", "no-changes"]));
-    assert_eq!((Arc::strong_count(&held), runs.running()), (1, None));
+    assert_eq!((Arc::strong_count(&held), runs.list().current().is_some()), (1, false));
 }
 
 #[tokio::test]
@@ -79,7 +81,7 @@ async fn old_runs_are_dropped_and_none_starts_after_the_shutdown() {
         follow(&runs, async |_: &Context| Ok(Outcome::Succeeded)).await;
     }
     assert!(runs.get(1).is_err() && runs.get(2).is_ok());
-    runs.shut_down().await;
+    assert!(runs.shut_down().is_none());
     let (file, workflow) = (runs.workspace.load().unwrap(), async |_: &Context| Ok(Outcome::Succeeded));
     assert!(runs.start((Operation::Apply, String::new()), file, workflow).is_err());
 }
@@ -93,4 +95,80 @@ fn the_command_names_any_other_file_last() {
     ] {
         assert_eq!(request::parse(&Operation::Backup, Path::new(path)).unwrap().1, expected);
     }
+}
+
+fn idle_run(runs: &Runs) -> Arc<Run> {
+    Arc::new(Run::new(1, Operation::Apply, String::new(), runs.workspace.load().unwrap().cluster, Duration::ZERO))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_answer_is_reused_only_for_the_same_secret() {
+    let prompt = |cluster, key, repetition| SecretPrompt::Question {
+        text: "Password",
+        origin: SecretOrigin { cluster, key, repetition },
+    };
+    let (runs, login) = (runs(ANSWER_LIMIT), prompt("shop", "ssh.passwordFrom", 0));
+    runs.remembered.keep(&Purpose::of(login), &secret::Secret::new("entered".to_owned()));
+    let browser = frontend::Browser::new(idle_run(&runs), Arc::clone(&runs.remembered));
+    assert_eq!(browser.secret(login).unwrap().expose(), "entered");
+    for other in [
+        prompt("shop", "database.accounts[app].passwordFrom", 0),
+        prompt("blog", "ssh.passwordFrom", 0),
+        prompt("shop", "ssh.passwordFrom", 1),
+    ] {
+        assert!(browser.secret(other).is_err(), "{other:?}");
+    }
+}
+
+#[tokio::test]
+async fn distributing_a_root_ca_has_no_time_limit() {
+    let run = idle_run(&runs(ANSWER_LIMIT));
+    let asked = run.ask(Prompt::of(&Question::RootDistributed, &run.operation));
+    assert!(tokio::time::timeout(Duration::from_millis(50), asked).await.is_err());
+}
+
+#[test]
+fn replacing_a_lost_host_is_dangerous() {
+    for lost in [false, true] {
+        let [old, name, address] = Default::default();
+        let prompt = Prompt::of(&Question::Proceed, &Operation::ReplaceHost { old, name, address, lost });
+        assert_eq!(matches!(prompt, Prompt::Confirm { kind: QuestionKind::ConfirmDangerous, .. }), lost);
+    }
+}
+
+#[test]
+fn the_remarks_of_a_plan_name_its_blocked_steps() {
+    let step = planner::Step {
+        id: "etcd/a/run".to_owned(),
+        number: 1,
+        component: "etcd".to_owned(),
+        host: "a".into(),
+        stage: planner::Stage::Run,
+        resources: vec![],
+        changes: vec![],
+        needs: vec![],
+        awaits: vec![],
+        disturbs: false,
+        blocked: Some(Note::new("workflow-stopped")),
+        limit_s: 1,
+    };
+    let (cluster, absent, leftovers, differs, remarks) = Default::default();
+    let plan = planner::Plan { cluster, steps: vec![step], absent, leftovers, differs, remarks };
+    let blocks = plan::PlanProgress::new(&plan, 1).blocks(&Texts::choose(Some("en")));
+    let [Block::Plan { remarks, .. }] = blocks.as_slice() else { panic!("expected only a plan") };
+    assert_eq!(Vec::from_iter(remarks.iter().map(|it| it.code.as_str())), ["workflow-stopped", "plan-summary"]);
+}
+
+#[tokio::test]
+async fn a_request_keeps_the_revision_of_suggested_commands() {
+    use axum::extract::FromRequestParts;
+
+    let revised = Texts::choose(Some("en")).revised(|text| text.replace("status`", "status shop.yaml`"));
+    let request = axum::http::Request::builder().header("accept-language", "zh-CN").extension(revised);
+    let (mut parts, ()) = request.body(()).unwrap().into_parts();
+    let texts = crate::language::Language::from_request_parts(&mut parts, &()).await.unwrap().0;
+    let note = Note::new("console-run-crashed").with("error", "-").with("lines", "quorate status");
+    let message = crate::api::Message::of(&note, &texts);
+    assert!(!texts.is_english() && message.text.contains("`quorate status shop.yaml`"), "{}", message.text);
+    assert_eq!(message.commands, ["quorate status shop.yaml"]);
 }

@@ -32,7 +32,7 @@ pub struct Transcript {
     entries: Vec<Entry>,
     /// The index of the plan that is being executed.
     executing: Option<usize>,
-    phases: Vec<Phase>,
+    pub phases: Vec<Phase>,
     /// The transfer in progress, which the next report replaces.
     activity: Option<Wording>,
     failure: Option<Arc<Failure>>,
@@ -136,7 +136,12 @@ impl Transcript {
                 let [english, chinese] = ["en", "zh-CN"].map(|tag| errors(failure, &Texts::choose(Some(tag))));
                 self.add(move |texts| {
                     let messages = if texts.is_english() { &english } else { &chinese };
-                    messages.iter().cloned().map(|message| Block::Message { tone: api::Tone::Bad, message }).collect()
+                    let revised = messages.iter().map(|message| Message {
+                        text: texts.revise(&message.text),
+                        commands: message.commands.iter().map(|command| texts.command(command)).collect(),
+                        ..message.clone()
+                    });
+                    revised.map(|message| Block::Message { tone: api::Tone::Bad, message }).collect()
                 });
             }
             Event::Unhealthy(health) => self.add(health::wording(health, &Default::default())),

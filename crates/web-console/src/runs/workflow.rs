@@ -152,7 +152,12 @@ pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Resu
         Request::Connect => return connect(context).await,
         Request::Apply => {
             return match ops::apply::apply(session, file, &Default::default()).await? {
-                ops::apply::Outcome::Applied(report) => Ok(outcome_of_run(&report)),
+                ops::apply::Outcome::Applied(report) => {
+                    if report.complete() {
+                        describe_console(context);
+                    }
+                    Ok(outcome_of_run(&report))
+                }
                 _ => Err(Failure::cancelled(Note::new("console-run-stopped"))),
             };
         }
@@ -200,6 +205,13 @@ pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Resu
         Request::Drill { faults, expect_loss } => return drill(context, faults, expect_loss, texts).await,
     }
     Ok(Outcome::Succeeded)
+}
+
+fn describe_console(Context { file, run, .. }: &Context) {
+    let (cluster, path, root) = (file.cluster.clone(), file.path.clone(), file.root_certificate());
+    run.write(|transcript| {
+        transcript.add_lines(move |texts| report::console::access(&cluster, &path, root.as_deref(), texts));
+    });
 }
 
 async fn connect(Context { session, file, run }: &Context) -> Result<Outcome, Failure> {

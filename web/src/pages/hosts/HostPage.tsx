@@ -21,7 +21,7 @@ import { WithCluster } from '../shared/StageState';
 
 const BUTTON = { variant: 'default', size: 'xs' } as const;
 
-function Actions({ host: { name, maintenance, reachable }, isReplica }: { host: HostStatus; isReplica: boolean }) {
+function Actions({ host: { name, maintenance }, isReplica }: { host: HostStatus; isReplica: boolean }) {
   const { t } = useTranslation('views');
   return (
     <>
@@ -40,7 +40,7 @@ function Actions({ host: { name, maintenance, reachable }, isReplica }: { host: 
       >
         {t(maintenance ? 'hosts.exitMaintenance' : 'hosts.enterMaintenance')}
       </OperationButton>
-      <OperationButton initial={{ type: 'replaceHost', old: name, lost: !reachable }} {...BUTTON}>
+      <OperationButton initial={{ type: 'replaceHost', old: name }} {...BUTTON}>
         {t('hosts.replace')}
       </OperationButton>
     </>
@@ -68,8 +68,10 @@ function Host({ cluster, name }: { cluster: ClusterStatus; name: string }) {
     (item) => item.host === name && !host.messages.some(({ text }) => text === item.text),
   );
   const messages = [...host.messages, ...advice];
+  // The notice gives the one cause and time for all components of an unreachable host.
+  const details = host.reachable ? {} : { messages: [], downSinceMs: null };
   const members = cluster.components.flatMap(({ id, title, members }) =>
-    members.filter((member) => member.host === name).map((member) => ({ ...member, title, to: componentPath(id) })),
+    members.filter((member) => member.host === name).map((member) => ({ ...member, ...details, title, to: componentPath(id) })),
   );
   const problem = state !== 'healthy' && (
     <>

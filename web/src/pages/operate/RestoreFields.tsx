@@ -17,6 +17,12 @@ function modeOf({ replace, newName, schemas }: Restore): Mode {
   return schemas.length > 0 ? 'empty' : 'test';
 }
 
+/** Without a schema the request would be a test restore. An empty new name keeps it incomplete until one is chosen. */
+function withSchemas(operation: Restore, mode: Mode, schemas: string[]): Restore {
+  if (mode !== 'empty') return { ...operation, schemas };
+  return { ...operation, schemas, newName: schemas.length === 0 ? '' : null };
+}
+
 export function RestoreFields({ operation, onChange }: { operation: Restore; onChange: (operation: Restore) => void }) {
   const { t } = useTranslation('operate');
   const [mode, setMode] = useState(() => modeOf(operation));
@@ -38,12 +44,8 @@ export function RestoreFields({ operation, onChange }: { operation: Restore; onC
     setMode(next);
     // Only a sole schema is preselected, so that a replacement never covers more than the user has named.
     const chosen = operation.schemas.length === 0 && schemas.length === 1 ? schemas : operation.schemas;
-    onChange({
-      ...operation,
-      schemas: next === 'test' ? [] : chosen.slice(0, next === 'copy' ? 1 : undefined),
-      newName: next === 'copy' ? '' : null,
-      replace: next === 'replace',
-    });
+    const changed = { ...operation, newName: next === 'copy' ? '' : null, replace: next === 'replace' };
+    onChange(withSchemas(changed, next, next === 'test' ? [] : chosen.slice(0, next === 'copy' ? 1 : undefined)));
   }
 
   return (
@@ -75,7 +77,7 @@ export function RestoreFields({ operation, onChange }: { operation: Restore; onC
           maxTags={mode === 'copy' ? 1 : undefined}
           comboboxProps={{ withinPortal: false }}
           value={operation.schemas}
-          onChange={(chosen) => onChange({ ...operation, schemas: chosen })}
+          onChange={(chosen) => onChange(withSchemas(operation, mode, chosen))}
         />
       )}
       {mode === 'copy' && (
