@@ -112,7 +112,7 @@ impl Monitor {
         let states = self.shared.state.subscribe();
         futures_util::stream::unfold((states, None::<u64>), move |(mut states, sent)| {
             // A catalogue keeps the service names of the first cluster that it is given.
-            let (monitor, texts) = (Arc::clone(&self), Texts::choose(Some(texts.language_tag())));
+            let (monitor, texts) = (Arc::clone(&self), texts.in_language(texts.language_tag()));
             async move {
                 if sent.is_some() {
                     let _ = timeout(HEARTBEAT, states.changed()).await;
