@@ -1,7 +1,8 @@
 //! The requests of recorders and consoles to an agent, over mutual TLS on its port. None of them changes the history.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+use model::{Cluster, Host};
 use serde::{Deserialize, Serialize};
 use wire::ProbeReport;
 use wire::history::Digest;
@@ -61,4 +62,27 @@ pub struct Overview {
     /// Only of a recorder: its probes of the endpoints, and until when its latest view holds.
     pub as_client: Vec<ProbeReport>,
     pub observed_until_ms: Option<i64>,
+    /// Only of a recorder.
+    #[serde(default)]
+    pub applied: Option<Revision>,
+}
+
+/// The latest revision of the cluster file that a recorder has received.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Revision {
+    pub generation: u64,
+    /// Its [`hosts_digest`].
+    pub hosts: u64,
+}
+
+/// Of the hosts' names, addresses and roles, in any order. It must be the same in every release.
+pub fn hosts_digest(cluster: &Cluster) -> u64 {
+    let line = |host: &Host| {
+        let roles: BTreeSet<_> = host.roles.iter().map(|role| role.word()).collect();
+        format!("{} {} {}\n", host.name, host.address, Vec::from_iter(roles).join(","))
+    };
+    let lines: BTreeSet<_> = cluster.hosts.iter().map(line).collect();
+    // FNV-1a.
+    let bytes = lines.iter().flat_map(|line| line.bytes());
+    bytes.fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
 }

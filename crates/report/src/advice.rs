@@ -11,6 +11,11 @@ use wire::Note;
 use crate::status::{answers, distinct, maintenance, possibly_lost};
 use crate::words;
 
+/// The code of the remark that the observer's own host may be the one that is cut off.
+pub const ISOLATED: &str = "advice-maybe-isolated";
+/// The code of the remark that the observer has another list of hosts than the one that was applied last.
+pub const OUTDATED: &str = "advice-console-outdated";
+
 /// The groups that `apply --recover-with` can restart from one member.
 const RECOVERABLE: [&str; 2] = ["etcd", "galera"];
 /// The most findings of hosts that are listed. The pages of the hosts have all.
@@ -46,7 +51,8 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
         State::Lost => Note::new("advice-bring-back-outage"),
         _ => Note::new("advice-bring-back"),
     };
-    let mut all = Vec::from_iter(about(&down, bring_back));
+    let mut all: Vec<_> = health.remarks.iter().filter(|note| is_caveat(note)).cloned().map(general).collect();
+    all.extend(about(&down, bring_back));
     all.extend(about(&running, Note::new("advice-check-access")));
 
     // While hosts are missing, a finding without a remedy of its own is a symptom of that.
@@ -63,17 +69,24 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     all.extend(findings(health, texts).into_iter().filter(is_useful).take(MAX_FINDINGS));
     all.extend(health.owed.iter().cloned().map(general));
 
+    // These remedies discard data, and an outdated observer may name the wrong hosts.
+    if health.remarks.iter().any(|note| note.code == OUTDATED) {
+        return all;
+    }
     all.extend(possibly_lost(health).map(|host| Advice {
         host: None,
         note: Note::new("advice-replace").with("lines", format!("quorate node replace --lost {host} NAME=ADDRESS")),
         text: texts.get("host-gone-for-good", &[("host", host.to_string())]),
     }));
-    if let Some(survivor) = survivor(cluster, health).filter(|_| running.is_empty() && !down.is_empty()) {
-        let commands = format!("quorate apply --recover-with {survivor}\nquorate secret rotate --authorities");
-        let note = Note::new("advice-last-resort").with("hosts", names(&down)).with("survivor", survivor);
-        all.push(general(note.with("lines", commands)));
+    if running.is_empty() && !down.is_empty() {
+        all.extend(last_resort(cluster, health).map(|note| general(note.with("hosts", names(&down)))));
     }
     all
+}
+
+/// Whether a remark limits how far the other advice can be trusted. Such remarks are the first advice.
+pub fn is_caveat(remark: &Note) -> bool {
+    [ISOLATED, OUTDATED].contains(&remark.code.as_str())
 }
 
 /// The findings of components and of the platform, except on hosts that only give way to others for maintenance.
@@ -87,15 +100,28 @@ fn findings(health: &Health, texts: &Texts) -> Vec<Advice> {
     merged.map(|(host, note, text)| Advice { host: Some(host.clone()), note: note.clone(), text }).collect()
 }
 
-/// The host to recover from, if a group has lost its quorum because at least half of its members are unreachable.
-fn survivor<'c>(cluster: &'c Cluster, health: &Health) -> Option<&'c HostName> {
+/// What remains if the unreachable hosts never return: a backup if they have all copies of the database, or else
+/// recovery from a survivor if a group has lost its quorum because at least half of its members are unreachable.
+fn last_resort(cluster: &Cluster, health: &Health) -> Option<Note> {
+    let is_reached = |name: &&HostName| health.hosts.iter().any(|host| host.reached && host.host == **name);
+    let databases = cluster.database_members();
+    let with_data: Vec<_> = databases.iter().map(|host| &host.name).filter(is_reached).collect();
+    if with_data.is_empty() && !databases.is_empty() {
+        return Some(Note::new("advice-restore-backup"));
+    }
     let lacks_quorum = |group: &&ComponentHealth| {
         RECOVERABLE.contains(&group.component.as_str()) && group.healthy == 0 && 2 * group.unreachable >= group.total
     };
-    let is_reached = |name: &&HostName| health.hosts.iter().any(|host| host.reached && host.host == **name);
-    let groups = health.components.iter().filter(lacks_quorum);
-    let members = groups.flat_map(|group| components::hosts_of(cluster, &group.component));
+    let groups = || health.components.iter().filter(lacks_quorum);
+    let includes_galera = groups().any(|group| group.component == "galera");
+    let members = groups().flat_map(|group| components::hosts_of(cluster, &group.component));
     let survivors: Vec<_> = members.map(|host| &host.name).filter(is_reached).collect();
+    let candidates = survivors.iter().copied().filter(|name| !includes_galera || with_data.contains(name));
     // One that is in both groups recovers both.
-    survivors.iter().copied().min_by_key(|name| Reverse(survivors.iter().filter(|other| *other == name).count()))
+    let survivor = candidates.min_by_key(|name| {
+        Reverse((survivors.iter().filter(|other| *other == name).count(), with_data.contains(name)))
+    })?;
+    let (galera, first) = if includes_galera { ("yes", "quorate db status\n") } else { ("no", "") };
+    let commands = format!("{first}quorate apply --recover-with {survivor}\nquorate secret rotate --authorities");
+    Some(Note::new("advice-last-resort").with("survivor", survivor).with("galera", galera).with("lines", commands))
 }

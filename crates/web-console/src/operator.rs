@@ -20,7 +20,7 @@ pub use crate::runs::Stopping;
 use crate::server::OperatorParts;
 use crate::session::Sessions;
 use crate::ssh_source::SshSource;
-use crate::views::Monitor;
+use crate::views::{BesideRuns, Monitor};
 use crate::workspace::Workspace;
 use crate::{listen, server};
 
@@ -48,9 +48,13 @@ impl Console {
             file: Some(std::path::absolute(&file).unwrap_or_else(|_| file.clone()).display().to_string()),
         }));
         let workspace = Arc::new(Workspace::new(file, settings));
-        let source = Arc::new(SshSource::new(Arc::clone(&workspace)));
-        let monitor = Monitor::start(source, workspace.settings.operator.clone());
         let runs = Runs::new(Arc::clone(&workspace));
+        let (watched, watched_runs) = (Arc::clone(&workspace), Arc::clone(&runs));
+        let source = BesideRuns::start(
+            move || Arc::new(SshSource::new(Arc::clone(&watched))),
+            move || watched_runs.running().is_some(),
+        );
+        let monitor = Monitor::start(source, workspace.settings.operator.clone());
         let guard = Guard { sessions: Arc::clone(&sessions), hosts: ["127.0.0.1", "localhost"].map(Into::into).into() };
         let router = server::router(guard, monitor, Some(OperatorParts { workspace, runs: Arc::clone(&runs) }));
         let router = router.layer(Extension(texts));

@@ -36,6 +36,11 @@ pub trait Source: Send + Sync {
     /// The shortest time between two observations.
     fn interval(&self) -> std::time::Duration;
 
+    /// Whether it must not be asked to observe now. The views then show that the console is connecting.
+    fn is_paused(&self) -> bool {
+        false
+    }
+
     fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>>;
 
     /// The Prometheus metrics of each reachable agent.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use components::history::{Config, recorders};
+use history::protocol::{Revision, hosts_digest};
 use history::record::{Assessment, Contact, Evidence, Observer, Round, assess, client_probes};
 use host_system::{clock, json_file, progress};
 use model::HostName;
@@ -63,6 +64,8 @@ impl<'a> Recorder<'a> {
         (self.config, self.tasks, self.assessed) = (config, JoinSet::new(), None);
         let mut state = self.shared.lock();
         state.is_recorder = self.config.is_some();
+        state.applied =
+            self.config.as_ref().map(|it| Revision { generation: it.generation, hosts: hosts_digest(&it.cluster) });
         let Some(Config { cluster, .. }) = &self.config else { return state.peers.clear() };
         let others = cluster.hosts.iter().filter(|host| host.name.as_str() != self.host);
         let others: Vec<_> =

@@ -110,6 +110,7 @@ impl Server {
             maintenance,
             as_client: state.as_client.values().filter(|_| state.is_recorder).cloned().collect(),
             observed_until_ms: state.observed_until_ms,
+            applied: state.applied,
         }
     }
 

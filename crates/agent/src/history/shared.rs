@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use history::protocol::Revision;
 use history::record::{ClusterClock, Snapshot};
 use host_system::clock;
 use wire::ProbeReport;
@@ -21,6 +22,8 @@ pub struct State {
     /// Whether the clock has ever been compared with others. Until then nothing is recorded.
     pub clock_checked: bool,
     pub is_recorder: bool,
+    /// Of a recorder's configuration.
+    pub applied: Option<Revision>,
     /// With its fingerprint; `None` while the agent is starting.
     pub own: Option<(u64, Arc<Snapshot>)>,
     pub peers: BTreeMap<String, Peer>,
@@ -61,6 +64,7 @@ impl Shared {
             clock,
             clock_checked: saved_correction_ms.is_some(),
             is_recorder: false,
+            applied: None,
             own: None,
             peers: BTreeMap::new(),
             as_client: BTreeMap::new(),

@@ -36,4 +36,17 @@ note-advice-check-access = { $hosts } { $count ->
        *[other] appear
     } to be running, but cannot be queried. Fix the error that is shown for each host
 note-advice-replace = replace a permanently lost host
-note-advice-last-resort = Last resort, only if { $hosts } will never return: power off the lost machines, provision replacements, and recover from { $survivor }. Writes that only the lost hosts had are discarded. Before you start, read docs/troubleshooting.md, “Recover from permanent quorum loss”
+note-advice-last-resort = Last resort, only if { $hosts } will never return. First verify that the lost machines are really powered off, and not merely unreachable from here: otherwise recovery creates two clusters that both accept writes. { $galera ->
+        [yes] Check with `quorate db status` which member has the latest writes. Then provision
+       *[no] Then provision
+    } replacements, and recover from { $survivor }. Writes that only the lost hosts had are discarded. Before you start, read docs/troubleshooting.md, “Recover from permanent quorum loss”
+note-advice-restore-backup = Last resort, only if { $hosts } will never return: no reachable host has a copy of the database, so it must be restored from a backup. First verify that the lost machines are really powered off, and not merely unreachable from here. Writes that the backups lack are lost. Follow docs/total-loss.md
+note-advice-maybe-isolated = This console runs on { $host }, which reaches no majority of the hosts. { $host } may be the one that is cut off, while the others work normally. Before you act, open the console on another host, or run `quorate status`
+note-advice-console-outdated = The console on { $host } has an outdated list of hosts, so this page may omit new hosts or show removed ones. Use the console on another host, or run `quorate status`. Unless a change is still being applied, run `quorate apply` to update { $host }
+
+## What is not known
+
+note-console-backends-unchecked = this console does not check whether the gateways reach the servers of each service. Run `quorate status` to check that
+note-console-platform-unchecked = this console does not run the platform and Kubernetes checks, such as those of pod scheduling, DNS and volumes. Run `quorate status` for these
+note-console-history-incomplete = this console could not load all records of the period, so events are missing. Select a shorter period, or run `quorate history`
+note-watch-platform-pending = the first platform and Kubernetes checks are still running. The cluster is not reported as healthy until they finish

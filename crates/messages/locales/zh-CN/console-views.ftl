@@ -33,4 +33,17 @@ note-advice-bring-back = 请恢复 { $hosts }：检查电源和网络。组件�
 note-advice-bring-back-outage = 请先恢复 { $hosts }：检查电源和网络。这是结束中断的安全方式，组件会带着原有数据自动重新加入。如果之后集群仍不可用，请运行 `quorate apply`
 note-advice-check-access = { $hosts } 似乎仍在运行，但无法查询。请处理各主机显示的错误
 note-advice-replace = 替换永久丢失的主机
-note-advice-last-resort = 最后手段，仅当 { $hosts } 永远无法恢复时使用：关闭丢失的机器，准备替换主机，再从 { $survivor } 恢复。仅存在于丢失主机上的写入将被丢弃。开始前请阅读 docs/zh-CN/troubleshooting.md 的“从多数派永久丢失中恢复”
+note-advice-last-resort = 最后手段，仅当 { $hosts } 永远无法恢复时使用。请先确认丢失的机器确实已关机，而不只是从这里不可达，否则恢复后会出现两个同时接受写入的集群。{ $galera ->
+        [yes] 用 `quorate db status` 查看哪个成员的数据最新。然后
+       *[no] 然后
+    }准备替换主机，再从 { $survivor } 恢复。仅存在于丢失主机上的写入将被丢弃。开始前请阅读 docs/zh-CN/troubleshooting.md 的“从多数派永久丢失中恢复”
+note-advice-restore-backup = 最后手段，仅当 { $hosts } 永远无法恢复时使用：可达的主机上都没有数据库副本，因此必须从备份恢复。请先确认丢失的机器确实已关机，而不只是从这里不可达。备份中没有的写入将会丢失。请按 docs/zh-CN/total-loss.md 操作
+note-advice-maybe-isolated = 此控制台运行在 { $host } 上，该主机无法连接多数主机。被隔离的可能正是 { $host }，而其他主机仍在正常工作。采取措施前，请打开另一台主机上的控制台，或运行 `quorate status`
+note-advice-console-outdated = { $host } 上的控制台使用的主机列表已过时，因此本页可能缺少新主机或显示已移除的主机。请使用另一台主机上的控制台，或运行 `quorate status`。如果当前没有正在应用的变更，请运行 `quorate apply` 更新 { $host }
+
+## 未知的信息
+
+note-console-backends-unchecked = 此控制台不检查网关能否连接各服务的服务器。如需检查，请运行 `quorate status`
+note-console-platform-unchecked = 此控制台不执行平台和 Kubernetes 检查，例如 Pod 调度、DNS 和存储卷检查。如需这些检查，请运行 `quorate status`
+note-console-history-incomplete = 此控制台未能加载该时间段的全部记录，因此缺少部分事件。请缩短时间段，或运行 `quorate history`
+note-watch-platform-pending = 首次平台和 Kubernetes 检查仍在进行。检查完成前，集群不会显示为健康

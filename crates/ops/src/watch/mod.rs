@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use components::inspection::Check;
 use model::HostName;
-use planner::health::Health;
+use planner::health::{Health, State};
 use runner::call;
 use runner::observe::now_ms;
 use runner::status::{Kept, all_kept, status_with_reports};
@@ -73,7 +73,8 @@ struct Applied {
 
 #[derive(Default)]
 struct Platform {
-    latest: Vec<Check>,
+    /// `None` until the first checks have finished.
+    latest: Option<Vec<Check>>,
     started: Option<Instant>,
     running: JoinSet<Vec<Check>>,
 }
@@ -114,7 +115,7 @@ impl Watcher {
         }
         health.remarks.extend(self.applied.as_ref().and_then(|applied| applied.difference.clone()));
         let hosts = self.current_hosts();
-        let health = health.with_platform(self.platform.checks(&hosts).await);
+        let health = with_checks(health, self.platform.checks(&hosts).await);
         Ok(Status { hosts, health, reports, at_ms: now_ms().saturating_add(self.clock_offset_ms) })
     }
 
@@ -170,8 +171,8 @@ impl Watcher {
 
 impl Platform {
     /// The latest results. Starts the next checks in the background if they are due.
-    async fn checks(&mut self, hosts: &Hosts) -> Vec<Check> {
-        let is_failing = self.latest.iter().any(|check| !check.notes.is_empty());
+    async fn checks(&mut self, hosts: &Hosts) -> Option<Vec<Check>> {
+        let is_failing = self.latest.iter().flatten().any(|check| !check.notes.is_empty());
         let interval = if is_failing { FAILING_PLATFORM_INTERVAL } else { PLATFORM_INTERVAL };
         let is_first = self.started.is_none();
         if self.running.is_empty() && self.started.is_none_or(|started| started.elapsed() >= interval) {
@@ -184,10 +185,19 @@ impl Platform {
             false => self.running.try_join_next(),
         };
         if let Some(Ok(checks)) = finished {
-            self.latest = checks;
+            self.latest = Some(checks);
         }
         self.latest.clone()
     }
+}
+
+/// A cluster is not known to be healthy while its platform has not been checked.
+fn with_checks(mut health: Health, checks: Option<Vec<Check>>) -> Health {
+    if checks.is_none() {
+        health.state = health.state.max(State::Degraded);
+        health.remarks.insert(0, Note::new("watch-platform-pending"));
+    }
+    health.with_platform(checks.unwrap_or_default())
 }
 
 fn known_hosts(file: &ClusterFile) -> Option<Vec<u8>> {
@@ -199,4 +209,26 @@ async fn clock_offset_ms(hosts: &Hosts) -> Option<i64> {
     let link = hosts.fleet.links.values().next()?;
     let index = link.call(call::history_index(i64::MAX), CLOCK_LIMIT).await.ok()?;
     Some(index.now_ms.saturating_sub(now_ms()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cluster_is_not_healthy_before_its_platform_is_checked() {
+        let health = Health {
+            cluster: "demo".to_owned(),
+            state: State::Healthy,
+            capabilities: vec![],
+            components: vec![],
+            hosts: vec![],
+            platform: vec![],
+            remarks: vec![],
+            owed: vec![],
+        };
+        assert_eq!(with_checks(health.clone(), Some(vec![])), health);
+        let pending = with_checks(health, None);
+        assert_eq!((pending.state, pending.remarks), (State::Degraded, vec![Note::new("watch-platform-pending")]));
+    }
 }

@@ -10,6 +10,7 @@ use wire::Note;
 use wire::maintenance::Maintenance;
 
 use super::agents::{Contact, Contacts};
+use super::blind_spots;
 use crate::source::Observation;
 
 /// `None` if no agent has anything to report. `here` is the host that serves the console.
@@ -36,6 +37,7 @@ pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) 
     mark_unresponsive(&mut health, &unresponsive);
     let maintenance = Maintenance::latest(overviews().map(|overview| overview.maintenance.clone()));
     health.remarks.extend(runner::maintenance_remarks(&maintenance.hosts));
+    blind_spots::disclose(&mut health, &cluster, here, contacts);
     let reports =
         snapshots.into_iter().map(|(host, snapshot)| (host, Arc::unwrap_or_clone(snapshot).reports)).collect();
     Some(Observation { at_ms: cluster_time(contacts)?, cluster, health, reports })
@@ -75,7 +77,7 @@ fn cluster_time(contacts: &Contacts) -> Option<i64> {
 
 #[cfg(test)]
 mod tests {
-    use history::protocol::Overview;
+    use history::protocol::{Overview, Revision, hosts_digest};
     use history::record::Snapshot;
     use wire::ProbeReport;
 
@@ -96,6 +98,7 @@ mod tests {
             maintenance: Maintenance::default(),
             as_client: vec![],
             observed_until_ms: None,
+            applied: Some(Revision { generation: 2, hosts: hosts_digest(cluster) }),
         };
         Contact::Answered(Arc::new(overview), tokio::time::Instant::now())
     }
@@ -117,5 +120,55 @@ mod tests {
         }
         let silent = all.into_keys().map(|host| (host, Contact::Unresponsive)).collect();
         assert!(observation(cluster, &"node1".into(), &silent).is_none());
+    }
+
+    /// The state, the advice and the remarks on node1.
+    fn seen(file: &str, adjust: impl FnOnce(&mut Contacts)) -> (State, Vec<String>, Vec<String>) {
+        let cluster = Arc::new(model::parse(file).unwrap());
+        let mut contacts: Contacts =
+            cluster.hosts.iter().map(|host| (host.name.clone(), answer(&cluster, host))).collect();
+        adjust(&mut contacts);
+        let health = observation(Arc::clone(&cluster), &"node1".into(), &contacts).unwrap().health;
+        let advice = report::advice::advice(&cluster, &health, &messages::Texts::choose(Some("en")));
+        let advice = advice.into_iter().map(|it| it.note.code).collect();
+        (health.state, advice, health.remarks.into_iter().map(|note| note.code).collect())
+    }
+
+    #[test]
+    fn only_a_later_revision_with_other_hosts_makes_the_console_outdated() {
+        let file = model::preset(model::Preset::ThreeNode);
+        let revise = |contacts: &mut Contacts, generation| {
+            let Some(Contact::Answered(overview, _)) = contacts.get_mut(&HostName::from("node2")) else {
+                unreachable!()
+            };
+            Arc::get_mut(overview).unwrap().applied = Some(Revision { generation, hosts: 0 });
+        };
+        for (generation, state) in [(1, State::Healthy), (2, State::Healthy), (3, State::Degraded)] {
+            assert_eq!(seen(file, |contacts| revise(contacts, generation)).0, state);
+        }
+        let (_, advice, _) = seen(file, |contacts| {
+            revise(contacts, 3);
+            contacts.insert("node3".into(), Contact::Unreachable);
+        });
+        assert_eq!(advice[0], report::advice::OUTDATED);
+        assert!(!advice.contains(&"advice-replace".to_owned()), "{advice:?}");
+    }
+
+    #[test]
+    fn a_console_without_a_majority_first_doubts_itself() {
+        for (dead, first) in [(vec!["node3"], "advice-bring-back"), (vec!["node2", "node3"], report::advice::ISOLATED)]
+        {
+            let cut = |contacts: &mut Contacts| {
+                contacts.extend(dead.iter().map(|host| (HostName::from(*host), Contact::Unreachable)))
+            };
+            assert_eq!(seen(model::preset(model::Preset::ThreeNode), cut).1[0], first);
+        }
+    }
+
+    #[test]
+    fn checks_that_only_status_runs_are_named() {
+        let (_, _, remarks) = seen(include_str!("../../../../examples/services.yaml"), |_| ());
+        assert!(remarks.contains(&"console-backends-unchecked".to_owned()), "{remarks:?}");
+        assert!(!remarks.contains(&"console-platform-unchecked".to_owned()), "{remarks:?}");
     }
 }

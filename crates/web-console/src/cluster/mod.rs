@@ -1,6 +1,7 @@
 //! The read-only console on a control host. It reads from the agents, and needs neither etcd nor the database.
 
 mod agents;
+mod blind_spots;
 mod health;
 mod records;
 mod source;

@@ -141,8 +141,9 @@ impl Evaluator {
                 }
                 Rule::Reading(_) => held.keys().filter_map(|labels| labels.get(INSTANCE).cloned()).collect(),
             };
-            let held_since_ms = since_ms.map_or(oldest.first_seen_ms, |ms| ms.min(oldest.first_seen_ms));
-            let has_lasted = held_since_ms.saturating_add_unsigned(rule.hold_ms()) <= now_ms;
+            // A condition of unknown age may have held for days.
+            let has_lasted = since_ms
+                .is_none_or(|ms| ms.min(oldest.first_seen_ms).saturating_add_unsigned(rule.hold_ms()) <= now_ms);
             let state = if has_lasted { AlertState::Firing } else { AlertState::Pending };
             active.insert(rule.name(), Active { state, since_ms, hosts: hosts.into_iter().collect() });
         }

@@ -2,6 +2,7 @@
 
 mod alerts;
 mod backups;
+mod beside_runs;
 mod certificates;
 mod database;
 mod down_since;
@@ -17,6 +18,7 @@ use std::sync::Arc;
 use ops::Failure;
 use tokio::sync::Semaphore;
 
+pub use self::beside_runs::BesideRuns;
 pub use self::handlers::routes;
 pub use self::monitor::Monitor;
 

@@ -141,8 +141,9 @@ impl Monitor {
         if let Some(cluster) = &state.cluster {
             texts.name_services_of(cluster);
         }
-        let report = self.shared.history(timeline::filter(query, state.now_ms())).await?;
-        Ok(timeline::view(&report, texts))
+        let filter = timeline::filter(query, state.now_ms());
+        let limit = filter.limit;
+        Ok(timeline::view(&self.shared.history(filter).await?, limit, texts))
     }
 
     pub async fn alerts(&self, texts: &Texts) -> Result<AlertsView, Failure> {

@@ -92,8 +92,12 @@ pub(super) async fn run(shared: Arc<Shared>, idle_after: Duration) {
             }
         }
         let (next, started) = (Instant::now() + shared.source.interval(), Moment::now());
-        let outcome = shared.source.observe().await;
-        observer.publish(outcome, started);
+        if shared.source.is_paused() {
+            observer.publish_gap(Stage::Connecting, None);
+        } else {
+            let outcome = observer.observe(next).await;
+            observer.publish(outcome, started);
+        }
         tokio::time::sleep_until(next).await;
     }
 }
@@ -106,6 +110,20 @@ struct Observer<'s> {
 }
 
 impl Observer<'_> {
+    /// A missing file or key is reported at once. So a source that is still busy at `due` has begun to connect.
+    async fn observe(&mut self, due: Instant) -> Result<Observation, Unobserved> {
+        let shared = self.shared;
+        let mut observing = shared.source.observe();
+        if let Ok(outcome) = tokio::time::timeout_at(due, &mut observing).await {
+            return outcome;
+        }
+        let was_blocked = [Stage::NoFile, Stage::NotConnected].contains(&shared.state.borrow().stage);
+        if was_blocked {
+            self.publish_gap(Stage::Connecting, None);
+        }
+        observing.await
+    }
+
     fn publish(&mut self, outcome: Result<Observation, Unobserved>, started: Moment) {
         let (stage, failure) = match outcome {
             Ok(Observation { health, .. }) if health.state == Verdict::Lost && report::status::is_unknown(&health) => {

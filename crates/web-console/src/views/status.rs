@@ -6,7 +6,7 @@ use history::read::Failed;
 use messages::Texts;
 use model::{Endpoint, EndpointKind, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth, Health, HostHealth, State};
-use report::advice::{Advice, advice};
+use report::advice::{Advice, advice, is_caveat};
 use wire::{Note, ProbeReport};
 
 use super::down_since::{self, DownSince};
@@ -49,7 +49,7 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
         database: database::view(observation, &components, texts),
         components,
         advice: advice(cluster, health, texts).into_iter().map(message).collect(),
-        remarks: mapping.messages(&health.remarks),
+        remarks: mapping.messages(health.remarks.iter().filter(|note| !is_caveat(note))),
     }
 }
 

@@ -4,6 +4,7 @@ use history::read::{Entry, Filter, Incident, Outage, Timeline};
 use messages::Texts;
 use ops::history::{Report, unread};
 use report::timeline::{self, Emphasis};
+use wire::Note;
 use wire::history::DAY_MS;
 
 use super::{LATEST_TIME_MS, page_size, selected};
@@ -21,11 +22,15 @@ pub(super) fn filter(query: HistoryQuery, now_ms: i64) -> Filter {
     }
 }
 
-pub(super) fn view(report: &Report<Timeline>, texts: &Texts) -> HistoryView {
+pub(super) fn view(report: &Report<Timeline>, limit: Option<usize>, texts: &Texts) -> HistoryView {
+    // A full page already tells the client that there may be more.
+    let is_cut = report.content.truncated && limit.is_none_or(|limit| report.content.events.len() < limit);
+    let unreachable = report.unreachable.iter().map(|(host, why)| unread(host, why));
+    let warnings = unreachable.chain(is_cut.then(|| Note::new("console-history-incomplete")));
     HistoryView {
         incidents: report.content.incidents.iter().rev().map(|it| incident(it, texts)).collect(),
         entries: report.content.events.iter().rev().map(|it| entry(it, texts)).collect(),
-        warnings: report.unreachable.iter().map(|(host, why)| Message::of(&unread(host, why), texts)).collect(),
+        warnings: warnings.map(|note| Message::of(&note, texts)).collect(),
     }
 }
 

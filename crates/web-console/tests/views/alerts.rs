@@ -7,8 +7,8 @@ use web_console::api::AlertState;
 use crate::support::{GALERA, Scene, english, start};
 
 #[tokio::test]
-async fn a_condition_of_unknown_age_is_pending_and_undated() {
-    for (dead, state) in [(vec![], AlertState::Inactive), (vec!["node2"], AlertState::Pending)] {
+async fn a_condition_of_unknown_age_is_firing_and_undated() {
+    for (dead, state) in [(vec![], AlertState::Inactive), (vec!["node2"], AlertState::Firing)] {
         let view = start(Scene::new(GALERA, &dead)).1.alerts(&english()).await.unwrap();
         let alert = |name: &str| view.alerts.iter().find(|it| it.name == name).unwrap();
         let no_margin = alert("QuorateEtcdNoMargin");
@@ -17,6 +17,23 @@ async fn a_condition_of_unknown_age_is_pending_and_undated() {
         assert_eq!(alert("QuorateEtcdLost").state, AlertState::Inactive);
         assert!(view.age_ms.is_some());
     }
+}
+
+#[tokio::test]
+async fn a_condition_that_began_recently_is_pending() {
+    let (source, monitor) = start(Scene::new(GALERA, &[]));
+    monitor.alerts(&english()).await.unwrap();
+    source.scene.send_replace(Scene::new(GALERA, &["node2"]));
+    for _ in 0..3000 {
+        let view = monitor.alerts(&english()).await.unwrap();
+        let alert = view.alerts.iter().find(|it| it.name == "QuorateEtcdNoMargin").unwrap();
+        if alert.state != AlertState::Inactive {
+            assert_eq!((alert.state, alert.since_ms.is_some()), (AlertState::Pending, true));
+            return;
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(10)).await;
+    }
+    panic!("the alert stayed inactive");
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures_util::StreamExt;
-use web_console::api::{Live, ProbeQuery, Stage};
+use web_console::api::{HistoryQuery, Live, ProbeQuery, Stage};
 use wire::history::{Event, Record};
 
 use crate::support::{GALERA, NOW_MS, Scene, english, eventually, start, start_with_idle_time};
@@ -63,4 +63,14 @@ async fn the_history_dates_a_failure_that_began_before_the_console_started() {
     let since_ms =
         |live: &Live| live.cluster.as_ref()?.components.iter().find(|it| it.id == "etcd")?.members[1].down_since_ms;
     assert_eq!(since_ms(&eventually(&monitor, |live| since_ms(live).is_some()).await), Some(NOW_MS - 600_000));
+}
+
+#[tokio::test]
+async fn a_history_that_the_source_has_cut_says_so() {
+    for cuts_history in [false, true] {
+        let (_, monitor) = start(Scene { history: Some(vec![]), cuts_history, ..Scene::new(GALERA, &[]) });
+        let query = HistoryQuery { since_ms: None, host: None, component: None, limit: None };
+        let warnings = monitor.history(query, &english()).await.unwrap().warnings;
+        assert_eq!(warnings.iter().any(|it| it.text.contains("`quorate history`")), cuts_history);
+    }
 }

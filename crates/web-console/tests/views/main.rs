@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::panic)] // also in helpers of tests
 
 mod alerts;
+mod connecting;
 mod freshness;
 mod status;
 mod support;

@@ -38,11 +38,20 @@ async fn the_last_resort_names_the_survivor_in_both_languages() {
     for (language, is_chinese) in [("en", false), ("zh-CN", true)] {
         let status = status(Scene::new(GALERA, &["node1", "node2"]), language).await;
         let last = status.advice.last().unwrap();
-        assert_eq!(last.commands[0], "quorate apply --recover-with node3");
+        assert_eq!(last.commands[..2], ["quorate db status", "quorate apply --recover-with node3"]);
+        assert!(last.text.contains("`quorate db status`"), "{}", last.text);
         for text in [&last.text, &status.capabilities[0].title, &status.database.unwrap().members[0].role.title] {
             assert_eq!(text.chars().any(|c| ('一'..='龥').contains(&c)), is_chinese, "{text}");
         }
     }
+}
+
+#[tokio::test]
+async fn a_survivor_without_a_database_is_not_offered_for_recovery() {
+    let file = include_str!("../../../../examples/galera-arbitrator.yaml");
+    let status = status(Scene::new(file, &["node1", "node2"]), "en").await;
+    assert!(status.advice.last().unwrap().text.contains("docs/total-loss.md"), "{:#?}", status.advice);
+    assert!(status.advice.iter().flat_map(|it| &it.commands).all(|command| !command.contains("--recover-with")));
 }
 
 #[tokio::test]

@@ -31,6 +31,9 @@ pub struct Scene {
     pub adjust: Option<fn(&str, &mut ProbeReport)>,
     pub fails: bool,
     pub hangs: bool,
+    pub lacks_keys: bool,
+    /// Whether the source omits records of the history.
+    pub cuts_history: bool,
     /// Without it, reads of the history never return.
     pub history: Option<Vec<(u64, Record)>>,
 }
@@ -86,7 +89,9 @@ impl Source for Scripted {
             let mut scenes = self.scene.subscribe();
             let scene = Scene::clone(&scenes.wait_for(|scene| !scene.hangs).await.unwrap());
             self.observations.fetch_add(1, Ordering::SeqCst);
-            if scene.fails {
+            if scene.lacks_keys {
+                Err(Unobserved::NotConnected(Failure::failed("no keys".to_owned())))
+            } else if scene.fails {
                 Err(Unobserved::Failed(Failure::failed("broken".to_owned())))
             } else {
                 Ok(scene.observation())
@@ -104,7 +109,8 @@ impl Source for Scripted {
 
     fn history(&self, filter: Filter) -> BoxFuture<'_, Result<Report<Timeline>, Failure>> {
         let Some(records) = self.scene.borrow().history.clone() else { return Box::pin(std::future::pending()) };
-        let content = timeline(&Records::new(&records, BTreeMap::new()), &filter);
+        let mut content = timeline(&Records::new(&records, BTreeMap::new()), &filter);
+        content.truncated |= self.scene.borrow().cuts_history;
         Box::pin(std::future::ready(Ok(Report { cluster: "demo".to_owned(), content, unreachable: BTreeMap::new() })))
     }
 
@@ -113,12 +119,16 @@ impl Source for Scripted {
     }
 }
 
+pub fn scripted(scene: Scene) -> Arc<Scripted> {
+    Arc::new(Scripted { scene: watch::Sender::new(scene), observations: AtomicUsize::new(0) })
+}
+
 pub fn start(scene: Scene) -> (Arc<Scripted>, Arc<Monitor>) {
     start_with_idle_time(scene, Duration::from_secs(3600))
 }
 
 pub fn start_with_idle_time(scene: Scene, idle_after: Duration) -> (Arc<Scripted>, Arc<Monitor>) {
-    let source = Arc::new(Scripted { scene: watch::Sender::new(scene), observations: AtomicUsize::new(0) });
+    let source = scripted(scene);
     (source.clone(), Monitor::start_with_idle_time(source, "node1".to_owned(), idle_after))
 }
 

@@ -1,0 +1,43 @@
+//! What a console on a control host cannot know. No I/O.
+
+use history::protocol::hosts_digest;
+use model::{Cluster, HostName, Role};
+use planner::health::{Health, State, probes};
+use report::advice::{ISOLATED, OUTDATED};
+use wire::{Note, Probe, ProbeKind};
+
+use super::agents::Contacts;
+
+/// `here` is the host that serves the console.
+pub fn disclose(health: &mut Health, cluster: &Cluster, here: &HostName, contacts: &Contacts) {
+    let caveat = |code: &'static str| Note::new(code).with("host", here).with("lines", "quorate status");
+    if !reaches_majority(health) {
+        health.remarks.push(caveat(ISOLATED));
+    }
+    if is_outdated(cluster, contacts) {
+        health.state = health.state.max(State::Degraded);
+        health.remarks.push(caveat(OUTDATED));
+    }
+    let is_of_backends = |probe: &Probe| matches!(probe.kind, ProbeKind::HaproxyBackends { .. });
+    if cluster.hosts.iter().any(|host| probes(cluster, host).iter().any(is_of_backends)) {
+        health.remarks.push(Note::new("console-backends-unchecked"));
+    }
+    let has_status_probes = components::all().iter().any(|it| !it.monitoring().status_probes(cluster).is_empty());
+    if has_status_probes || components::inspection::is_wanted(cluster) {
+        health.remarks.push(Note::new("console-platform-unchecked"));
+    }
+}
+
+/// Both of all hosts and of the control hosts.
+fn reaches_majority(health: &Health) -> bool {
+    let all: Vec<_> = health.hosts.iter().collect();
+    let control: Vec<_> = health.hosts.iter().filter(|host| host.roles.contains(&Role::Control)).collect();
+    [all, control].iter().all(|hosts| 2 * hosts.iter().filter(|host| host.reached).count() > hosts.len())
+}
+
+/// Whether the latest revision that a recorder knows has other hosts than this console's configuration.
+fn is_outdated(cluster: &Cluster, contacts: &Contacts) -> bool {
+    let own = hosts_digest(cluster);
+    let revisions = contacts.values().filter_map(|contact| contact.overview()?.applied);
+    revisions.max_by_key(|it| (it.generation, it.hosts == own)).is_some_and(|latest| latest.hosts != own)
+}

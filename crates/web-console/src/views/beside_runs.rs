@@ -1,0 +1,109 @@
+//! Coordinates a source with the operations that the console runs on the same hosts.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
+
+use futures_util::future::BoxFuture;
+use history::read::{Filter, Timeline};
+use model::HostName;
+use ops::Failure;
+use ops::backup::Listing;
+use ops::history::Report;
+
+use crate::source::{Observation, Source, Unobserved};
+
+/// Shorter than a run that logs in to a host.
+const RUN_CHECK_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Until a cluster has been seen, it pauses during a run: connecting would upload the binary alongside that run. After a
+/// run, it retries the missing hosts at once.
+pub struct BesideRuns {
+    new_source: Box<dyn Fn() -> Arc<dyn Source> + Send + Sync>,
+    is_running: Box<dyn Fn() -> bool + Send + Sync>,
+    source: Mutex<Arc<dyn Source>>,
+    has_seen_cluster: AtomicBool,
+    /// In the latest observation.
+    has_reached_all: AtomicBool,
+    /// Since the latest observation outside a run.
+    has_run: AtomicBool,
+}
+
+impl BesideRuns {
+    /// A new source must try all hosts without delay.
+    pub fn start(
+        new_source: impl Fn() -> Arc<dyn Source> + Send + Sync + 'static,
+        is_running: impl Fn() -> bool + Send + Sync + 'static,
+    ) -> Arc<Self> {
+        let this = Arc::new(Self {
+            source: Mutex::new(new_source()),
+            new_source: Box::new(new_source),
+            is_running: Box::new(is_running),
+            has_seen_cluster: AtomicBool::new(false),
+            has_reached_all: AtomicBool::new(false),
+            has_run: AtomicBool::new(false),
+        });
+        tokio::spawn(notice_runs(Arc::downgrade(&this)));
+        this
+    }
+
+    fn source(&self) -> Arc<dyn Source> {
+        Arc::clone(&self.source.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    fn notice_run(&self) -> bool {
+        let is_running = (self.is_running)();
+        self.has_run.fetch_or(is_running, Relaxed);
+        is_running
+    }
+}
+
+/// A run can begin and end between two observations.
+async fn notice_runs(source: Weak<BesideRuns>) {
+    while source.upgrade().map(|source| source.notice_run()).is_some() {
+        tokio::time::sleep(RUN_CHECK_INTERVAL).await;
+    }
+}
+
+impl Source for BesideRuns {
+    fn interval(&self) -> Duration {
+        self.source().interval()
+    }
+
+    fn is_paused(&self) -> bool {
+        self.notice_run() && !self.has_seen_cluster.load(Relaxed)
+    }
+
+    fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>> {
+        Box::pin(async {
+            let run_has_ended = !self.notice_run() && self.has_run.swap(false, Relaxed);
+            let starts_over = run_has_ended && !self.has_reached_all.load(Relaxed);
+            let source = if starts_over { (self.new_source)() } else { self.source() };
+            let outcome = source.observe().await;
+            // Until now, the previous source has served the other reads.
+            *self.source.lock().unwrap_or_else(PoisonError::into_inner) = source;
+            let hosts = outcome.as_ref().map(|it| it.health.hosts.as_slice()).unwrap_or_default();
+            self.has_reached_all.store(outcome.is_ok() && hosts.iter().all(|host| host.reached), Relaxed);
+            if hosts.iter().any(|host| host.reached) || matches!(outcome, Err(Unobserved::NotDeployed)) {
+                self.has_seen_cluster.store(outcome.is_ok(), Relaxed);
+            }
+            outcome
+        })
+    }
+
+    fn metrics(&self) -> BoxFuture<'_, Result<BTreeMap<HostName, String>, Failure>> {
+        let source = self.source();
+        Box::pin(async move { source.metrics().await })
+    }
+
+    fn history(&self, filter: Filter) -> BoxFuture<'_, Result<Report<Timeline>, Failure>> {
+        let source = self.source();
+        Box::pin(async move { source.history(filter).await })
+    }
+
+    fn backups(&self) -> BoxFuture<'_, Result<Option<Listing>, Failure>> {
+        let source = self.source();
+        Box::pin(async move { source.backups().await })
+    }
+}
