@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use model::{Host, HostName, Ssh};
 use runner::{Fleet, call};
-use ssh::{Keys, OnUnknownKey, Target, Trust};
+use ssh::{OnUnknownKey, Target, Trust};
 use wire::{ClusterState, Note, query};
 
 use super::{Revisions, STATE_LIMIT, collect, hints, newest, states};
@@ -87,8 +87,7 @@ async fn target(session: &Session, login: &Login) -> Result<Target, Failure> {
         availability: None,
         replaces: None,
     };
-    let mut keys = Keys::new(session.settings.ssh_agent.clone()).await;
-    Ok(runner::targets::target(&host, &session.settings.home, &mut keys, &mut &*session)?)
+    crate::secrets::ssh_target(session, &host).await
 }
 
 /// Holds the pinned keys until the cluster's name is known. No cluster name begins with a dot.

@@ -17,6 +17,7 @@ use wire::note::FILE_KEY;
 use wire::{ClusterState, Note, code};
 
 use self::source::read_secret;
+pub(crate) use self::source::ssh_target;
 pub use self::source::ssh_targets;
 use crate::failure::Failure;
 use crate::files;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use model::{Cluster, SecretSource, SshAuth};
+use model::{Cluster, Host, SecretSource, SshAuth};
 use runner::targets::Operator;
 use secret::Secret;
 use ssh::{Keys, Target};
@@ -19,20 +19,28 @@ const ATTEMPTS: usize = 3;
 /// The hosts with everything that logging in to them needs.
 pub async fn ssh_targets(session: &Session, cluster: &Cluster) -> Result<Vec<Target>, Failure> {
     let mut keys = Keys::new(session.settings.ssh_agent.clone()).await;
-    let mut login = Login { session, cluster, asked: vec![] };
+    let mut login = Login { session, cluster: &cluster.name, hosts: &cluster.hosts, asked: vec![] };
     Ok(runner::targets::targets(cluster, &session.settings.home, &mut keys, &mut login)?)
+}
+
+/// The same for a host whose cluster is not known yet.
+pub async fn ssh_target(session: &Session, host: &Host) -> Result<Target, Failure> {
+    let mut keys = Keys::new(session.settings.ssh_agent.clone()).await;
+    let mut login = Login { session, cluster: host.name.as_str(), hosts: std::slice::from_ref(host), asked: vec![] };
+    Ok(runner::targets::target(host, &session.settings.home, &mut keys, &mut login)?)
 }
 
 struct Login<'a> {
     session: &'a Session,
-    cluster: &'a Cluster,
+    cluster: &'a str,
+    hosts: &'a [Host],
     asked: Vec<SecretSource>,
 }
 
 /// The SSH settings that use this source. They share one answer.
-fn ssh_keys(cluster: &Cluster, source: &SecretSource) -> String {
+fn ssh_keys(hosts: &[Host], source: &SecretSource) -> String {
     let is_password = |auth: &SshAuth| matches!(auth, SshAuth::Password(password) if password == source);
-    let keys = cluster.hosts.iter().flat_map(|host| {
+    let keys = hosts.iter().flat_map(|host| {
         let (ssh, bastion) = (&host.ssh, host.ssh.bastion.as_ref());
         [
             ("ssh.passwordFrom", is_password(&ssh.auth)),
@@ -50,8 +58,8 @@ impl Operator for Login<'_> {
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
         let repetition = self.asked.iter().filter(|asked| *asked == source).count();
         self.asked.push(source.clone());
-        let key = ssh_keys(self.cluster, source);
-        read_secret(self.session, source, SecretOrigin { cluster: &self.cluster.name, key: &key, repetition })
+        let key = ssh_keys(self.hosts, source);
+        read_secret(self.session, source, SecretOrigin { cluster: self.cluster, key: &key, repetition })
     }
 
     fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note> {
