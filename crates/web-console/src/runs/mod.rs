@@ -89,6 +89,11 @@ impl Runs {
         self.list.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// The command that is equivalent to the operation in progress.
+    pub fn running(&self) -> Option<String> {
+        self.list().current().map(|run| run.command.clone())
+    }
+
     /// Refuses new runs, and stops the current one at its next safe point.
     pub fn shut_down(&self) -> Option<Stopping> {
         let mut list = self.list();

@@ -45,7 +45,7 @@ async fn a_panic_fails_the_run_and_ends_its_tasks() {
     };
     let views = follow(&runs, crash).await;
     assert_eq!(ending(&views), (RunState::Failed, vec!["console-run-crashed", "no-changes"]));
-    assert_eq!((Arc::strong_count(&held), runs.list().current().is_some()), (1, false));
+    assert_eq!((Arc::strong_count(&held), runs.running()), (1, None));
 }
 
 #[tokio::test]
