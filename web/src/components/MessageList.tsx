@@ -30,9 +30,11 @@ export function MessageList({ messages, tone, hideHost }: MessageListProps) {
           <div>
             {host && !hideHost && !text.startsWith(host) && <b className={classes.messageHost}>{host}</b>}
             <RichText text={text} />
-            {commands.map((command, position) => (
-              <Command key={position} command={command} />
-            ))}
+            {commands
+              .filter((command) => !text.includes(`\`${command}\``))
+              .map((command, position) => (
+                <Command key={position} command={command} />
+              ))}
           </div>
         </li>
       ))}

@@ -191,7 +191,6 @@ export default {
   },
   incidents: {
     description: 'Failures, their impact, and the events that the hosts recorded.',
-    name: 'Incident #{{id}}',
     ongoing: 'Ongoing',
     resolved: 'Resolved',
     during: 'During: {{command}}',
@@ -200,7 +199,7 @@ export default {
     outage: 'Outage: {{capability}}',
     none: 'No incidents in this period',
     timeline: 'Timeline',
-    timelineOf: 'Timeline of incident #{{id}}',
+    timelineOf: 'Timeline of the incident at {{time}}',
     recentEvents: 'Recent events',
     noEvents: 'No events in this period',
     showEvents: 'Show its events',
@@ -215,7 +214,8 @@ export default {
     none: 'No alert is firing',
     unknown: 'The current state of the alerts is unknown',
     notEvaluated: 'The rules have not been evaluated yet.',
-    other: 'Other rules ({{count}})',
+    other: 'Inactive rules ({{count}})',
+    otherAbout: 'Each rule is listed with the message that it would show if it fired.',
     runbook: 'Runbook',
     state: {
       firing: 'Firing',

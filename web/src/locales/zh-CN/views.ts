@@ -189,7 +189,6 @@ export default {
   },
   incidents: {
     description: '各次故障及其影响，以及主机记录的事件。',
-    name: '事故 #{{id}}',
     ongoing: '尚未恢复',
     resolved: '已恢复',
     during: '期间正在执行：{{command}}',
@@ -198,7 +197,7 @@ export default {
     outage: '中断：{{capability}}',
     none: '这段时间内没有事故',
     timeline: '时间线',
-    timelineOf: '事故 #{{id}} 的时间线',
+    timelineOf: '{{time}} 事故的时间线',
     recentEvents: '近期事件',
     noEvents: '这段时间内没有事件',
     showEvents: '查看相关事件',
@@ -213,7 +212,8 @@ export default {
     none: '没有告警触发',
     unknown: '告警的当前状态未知',
     notEvaluated: '规则尚未评估。',
-    other: '其他规则（{{count}}）',
+    other: '未触发的规则（{{count}}）',
+    otherAbout: '规则旁的文字是它触发时才会显示的消息。',
     runbook: '处理手册',
     state: {
       firing: '已触发',

@@ -71,7 +71,9 @@ function Host({ cluster, name }: { cluster: ClusterStatus; name: string }) {
   // The notice gives the one cause and time for all components of an unreachable host.
   const details = host.reachable ? {} : { messages: [], downSinceMs: null };
   const members = cluster.components.flatMap(({ id, title, members }) =>
-    members.filter((member) => member.host === name).map((member) => ({ ...member, ...details, title, to: componentPath(id) })),
+    members
+      .filter((member) => member.host === name)
+      .map((member) => ({ ...member, ...details, title, to: componentPath(id) })),
   );
   const problem = state !== 'healthy' && (
     <>

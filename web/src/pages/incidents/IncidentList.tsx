@@ -47,7 +47,7 @@ export function IncidentList({ incidents, selected }: { incidents: IncidentView[
                 to={withQuery('/incidents', { ...filters, incident: String(id) })}
                 title={t('incidents.showEvents')}
               >
-                {t('incidents.name', { id })}
+                <RichText text={cause} />
               </Link>
               <ToneBadge tone={endedMs == null ? 'bad' : 'good'}>{t(`incidents.${state}`)}</ToneBadge>
               <span className={classes.when}>
@@ -55,7 +55,6 @@ export function IncidentList({ incidents, selected }: { incidents: IncidentView[
                 {endedMs == null ? <Elapsed sinceMs={startedMs} /> : <Duration ms={endedMs - startedMs} />}
               </span>
             </div>
-            <RichText text={cause} />
             {during && (
               <div className="muted">
                 <RichText text={t('incidents.during', { command: during })} />

@@ -7,6 +7,7 @@ import { useSearchParams } from 'react-router';
 import { useHistory } from '../../api/records';
 import type { ClusterStatus, HistoryView } from '../../api/types';
 import { EmptyState, Limited, PageHeader, Panel } from '../../components';
+import { formatTime } from '../../format';
 import { useSetQuery } from '../../links';
 import { Filters, useFilters } from '../shared/filters';
 import layout from '../shared/layout.module.css';
@@ -24,7 +25,8 @@ function Records({ history: { incidents, entries, warnings }, limit }: { history
   const { t } = useTranslation(['views', 'shell']);
   const setQuery = useSetQuery();
   const parameter = useSearchParams()[0].get('incident');
-  const selected = incidents.find(({ id }) => String(id) === parameter)?.id;
+  const chosen = incidents.find(({ id }) => String(id) === parameter);
+  const selected = chosen?.id;
 
   // The timeline may be below the list of incidents, or scrolled out of view.
   const timeline = useRef<HTMLDivElement>(null);
@@ -37,7 +39,7 @@ function Records({ history: { incidents, entries, warnings }, limit }: { history
       {t('incidents.allEvents')}
     </Button>
   );
-  const title = selected === undefined ? t('incidents.timeline') : t('incidents.timelineOf', { id: selected });
+  const title = chosen ? t('incidents.timelineOf', { time: formatTime(chosen.startedMs) }) : t('incidents.timeline');
   return (
     <Stack>
       <Warnings messages={warnings} />

@@ -106,7 +106,11 @@ export function AlertsPage() {
               <Stack>
                 <ActiveAlerts query={query} stale={stale} />
                 {inactive.length > 0 && (
-                  <Panel title={t('alerts.other', { count: inactive.length })} flush>
+                  <Panel
+                    title={t('alerts.other', { count: inactive.length })}
+                    description={t('alerts.otherAbout')}
+                    flush
+                  >
                     {inactive.map((alert, index) => (
                       <Rule key={`${alert.name} ${index}`} alert={alert} />
                     ))}
