@@ -63,8 +63,9 @@ test('from an empty directory to a healthy cluster', async ({ page, context, sta
   await page.close();
   const tab = await context.newPage();
   await test.step('follow the run in a new tab', async () => {
-    await tab.goto(operator.origin);
-    await tab.getByRole('link', { name: 'Open the run' }).click();
+    // The list has the run even if it ends before a slow browser has opened the tab.
+    await tab.goto(`${operator.origin}/operate`);
+    await tab.getByRole('table', { name: 'Runs' }).getByRole('link', { name: 'Deploy or apply changes' }).click();
     await expect(tab.getByRole('progressbar', { name: 'Progress' })).toBeVisible();
     await screenshot(tab, 'deploy-running');
     await expectRun(tab, 'succeeded');

@@ -95,7 +95,7 @@ test('a backup is restored under a new name', async ({ page }) => {
   await sql('DELETE FROM platform.notes');
 
   await navigate(page, '/backups');
-  const backup = page.locator('[data-backup]').first();
+  const backup = page.locator('[data-backup]').filter({ hasText: 'Database' });
   await expect(backup).toContainText('Verified');
   const id = await backup.getAttribute('data-backup');
   await button(page, `Restore ${id}`).click();

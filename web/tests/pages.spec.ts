@@ -101,7 +101,14 @@ test('a healthy cluster', async ({ page, context, startConsole }) => {
 });
 
 test('markup in a log line stays text', async ({ page, startConsole }) => {
-  await onHost('node1', 'sh', '-c', 'printf "UNIT=etcd.service\\nMESSAGE=%s\\n" "$0" | logger --journald', MARKUP);
+  // The journal attributes root's messages with this field to the unit.
+  await onHost(
+    'node1',
+    'sh',
+    '-c',
+    'printf "OBJECT_SYSTEMD_UNIT=etcd.service\\nMESSAGE=%s\\n" "$0" | logger --journald',
+    MARKUP,
+  );
   await startConsole(labOperator()).signIn(page);
   await navigate(page, '/logs');
   await page.getByLabel('Host', { exact: true }).selectOption('node1');

@@ -9,7 +9,10 @@ const PHONE = { width: 375, height: 740 };
 
 export async function screenshot(page: Page, name: string, fullPage = true): Promise<void> {
   const directory = process.env.CONSOLE_SCREENSHOTS;
-  if (directory) await page.screenshot({ path: join(directory, `${name}.png`), fullPage, animations: 'disabled' });
+  if (!directory) return;
+  // Otherwise the sticky header would cover the middle of the picture.
+  await page.evaluate(() => window.scrollTo(0, 0));
+  await page.screenshot({ path: join(directory, `${name}.png`), fullPage, animations: 'disabled' });
 }
 
 /** Contrast and sizes cannot be judged while data is loading or a transition is running. */

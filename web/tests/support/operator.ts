@@ -2,7 +2,7 @@ import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 
@@ -30,7 +30,10 @@ export class OperatorConsole {
   constructor({ file, stateHome }: OperatorOptions) {
     this.file = file ?? join(this.home, 'cluster.yaml');
     const env = { PATH: process.env.PATH, HOME: this.home, XDG_STATE_HOME: stateHome };
-    this.child = spawn(resolve(setting('QUORATE_PROGRAM')), ['console', this.file], { cwd: this.home, env });
+    this.child = spawn(resolve(setting('QUORATE_PROGRAM')), ['console', basename(this.file)], {
+      cwd: dirname(this.file),
+      env,
+    });
     this.closed = once(this.child, 'close');
     this.child.stderr.on('data', (text) => (this.stderr += text));
     this.links = createInterface(this.child.stdout)[Symbol.asyncIterator]();
