@@ -73,10 +73,9 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     if health.remarks.iter().any(|note| note.code == OUTDATED) {
         return all;
     }
-    all.extend(possibly_lost(health).map(|host| Advice {
-        host: None,
-        note: Note::new("advice-replace").with("lines", format!("quorate node replace --lost {host} NAME=ADDRESS")),
-        text: texts.get("host-gone-for-good", &[("host", host.to_string())]),
+    all.extend(possibly_lost(health).map(|host| {
+        let command = format!("quorate node replace --lost {host} NAME=ADDRESS");
+        general(Note::new("advice-replace").with("host", host).with("lines", command))
     }));
     if running.is_empty() && !down.is_empty() {
         all.extend(last_resort(cluster, health).map(|note| general(note.with("hosts", names(&down)))));

@@ -17,6 +17,7 @@ pub mod engines;
 pub mod execute;
 pub mod fleet;
 pub mod forecast;
+mod greetings;
 mod here;
 pub mod history;
 mod image_copy;

@@ -14,6 +14,7 @@ use wire::state::ClusterSecrets;
 use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code};
 
 use crate::fleet::{Fleet, Replies, partition, successes};
+pub use crate::greetings::Round;
 use crate::maintenance_list::remarks;
 use crate::moving::under_way;
 use crate::observe::FACTS_LIMIT;
@@ -60,14 +61,16 @@ pub async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
 /// of the file that was applied last.
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
     let kept = all_kept(fleet, limit).await;
-    status_with_reports(cluster, fleet, kept, limit).await.0
+    status_with_reports(cluster, fleet, kept, &mut None, limit).await.0
 }
 
-/// The same for a state that was just read, with the probe reports of the reachable hosts.
+/// The same for a state that was just read, with the probe reports of the reachable hosts. A caller that repeats this
+/// keeps `latest` for as long as the cluster file stays the same.
 pub async fn status_with_reports(
     cluster: &Cluster,
     fleet: &mut Fleet,
     kept: Kept,
+    latest: &mut Option<Round>,
     limit: Duration,
 ) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
     let Kept { state, progress, maintained, images } = kept;
@@ -102,7 +105,7 @@ pub async fn status_with_reports(
         None => vec![],
     };
     let probing = Probing { cluster, moving: moving.as_ref() };
-    let (mut answers, mut here) = probing.look(fleet, limit).await;
+    let (mut answers, mut here) = probing.look_again(fleet, latest, limit).await;
     if !late(&answers).is_empty() {
         // Everybody, since what the others said is a second old by now: two halves that were well at different moments do
         // not make a healthy cluster.
@@ -177,6 +180,26 @@ impl Probing<'_> {
     async fn look(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
         let ask = fleet.ask_all(limit, |name| Some(call::probe(self.probes(name)?)));
         tokio::join!(ask, self.clients_here())
+    }
+
+    /// The same, without the probes that the latest round makes unnecessary.
+    async fn look_again(
+        &self,
+        fleet: &mut Fleet,
+        latest: &mut Option<Round>,
+        limit: Duration,
+    ) -> (Probed, Vec<ProbeReport>) {
+        if let Some(round) = latest.as_ref().filter(|round| round.is_reusable()) {
+            let others = |name: &HostName| {
+                Some(call::probe(self.probes(name)?.into_iter().filter(|probe| !round.skips(&probe.name)).collect()))
+            };
+            if let Some(completed) = round.complete(fleet.ask_all(limit, others).await) {
+                return completed;
+            }
+        }
+        let (answers, here) = self.look(fleet, limit).await;
+        *latest = Some(Round::new(self.cluster, answers.clone(), here.clone()));
+        (answers, here)
     }
 
     /// The health that a round of probes shows; `here`: what this machine saw where clients come.

@@ -35,7 +35,8 @@ note-advice-check-access = { $hosts } { $count ->
         [one] appears
        *[other] appear
     } to be running, but cannot be queried. Fix the error that is shown for each host
-note-advice-replace = replace a permanently lost host
+note-advice-replace = If { $host } is permanently lost, replace it
+console-leader = { $component } leader
 note-advice-last-resort = Last resort, only if { $hosts } will never return. First verify that the lost machines are really powered off, and not merely unreachable from here: otherwise recovery creates two clusters that both accept writes. { $galera ->
         [yes] Check with `quorate db status` which member has the latest writes. Then provision
        *[no] Then provision

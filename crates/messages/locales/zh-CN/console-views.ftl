@@ -32,7 +32,8 @@ console-certificate-kubernetes = Kubernetes API server 证书
 note-advice-bring-back = 请恢复 { $hosts }：检查电源和网络。组件会自动重新加入。集群恢复健康之前，不要停止其他主机
 note-advice-bring-back-outage = 请先恢复 { $hosts }：检查电源和网络。这是结束中断的安全方式，组件会带着原有数据自动重新加入。如果之后集群仍不可用，请运行 `quorate apply`
 note-advice-check-access = { $hosts } 似乎仍在运行，但无法查询。请处理各主机显示的错误
-note-advice-replace = 替换永久丢失的主机
+note-advice-replace = 如果 { $host } 已永久丢失，请替换它
+console-leader = { $component } leader
 note-advice-last-resort = 最后手段，仅当 { $hosts } 永远无法恢复时使用。请先确认丢失的机器确实已关机，而不只是从这里不可达，否则恢复后会出现两个同时接受写入的集群。{ $galera ->
         [yes] 用 `quorate db status` 查看哪个成员的数据最新。然后
        *[no] 然后

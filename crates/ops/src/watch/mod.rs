@@ -62,6 +62,7 @@ pub struct Watcher {
     applied: Option<Applied>,
     connections: Connections,
     platform: Platform,
+    round: Option<runner::status::Round>,
     clock_offset_ms: i64,
 }
 
@@ -83,7 +84,7 @@ impl Watcher {
     /// Contacts no host yet.
     pub fn new(session: Session, file: ClusterFile) -> Self {
         let (known_hosts, connections, platform) = (known_hosts(&file), Connections::default(), Platform::default());
-        Self { session, file, known_hosts, applied: None, connections, platform, clock_offset_ms: 0 }
+        Self { session, file, known_hosts, applied: None, connections, platform, round: None, clock_offset_ms: 0 }
     }
 
     /// Whether the cluster file or the pinned keys have changed.
@@ -104,11 +105,12 @@ impl Watcher {
         Ok(self.current_hosts())
     }
 
-    /// The result of `quorate status`. The platform's checks are slower, and are repeated less often.
+    /// The result of `quorate status`. The checks of the platform and of the database's endpoints are repeated less often.
     pub async fn status(&mut self) -> Result<Status, Unwatched> {
         let kept = self.refresh().await?;
         let before = self.current_hosts();
-        let probing = status_with_reports(&before.applied.cluster, &mut self.connections.fleet, kept, PROBES);
+        let probing =
+            status_with_reports(&before.applied.cluster, &mut self.connections.fleet, kept, &mut self.round, PROBES);
         let ((mut health, reports), offset_ms) = tokio::join!(probing, clock_offset_ms(&before));
         if let Some(offset_ms) = offset_ms.filter(|ms| ms.abs_diff(self.clock_offset_ms) > CLOCK_PRECISION_MS) {
             self.clock_offset_ms = offset_ms;
@@ -151,7 +153,7 @@ impl Watcher {
         let is_settled = revision.is_none() && !self.connections.has_broken();
         if let Some(revision) = revision {
             self.connections.revise(&revision.file.cluster);
-            (self.applied, self.platform) = (Some(revision), Platform::default());
+            (self.applied, self.platform, self.round) = (Some(revision), Platform::default(), None);
         }
         Ok((kept, is_settled))
     }

@@ -125,6 +125,11 @@ impl Mapping<'_> {
         }
     }
 
+    fn role(&self, id: &str) -> String {
+        let role = self.texts.role(id);
+        if components::by_id(id).is_some() { self.texts.get("console-leader", &[("component", role)]) } else { role }
+    }
+
     fn host(&self, host: &HostHealth) -> HostStatus {
         let Observation { cluster, health, .. } = self.observation;
         let maintenance = report::status::maintenance(health).find(|note| note.args.get("host") == Some(&host.host.0));
@@ -137,7 +142,7 @@ impl Mapping<'_> {
             reachable: host.reached,
             maintenance: maintenance.is_some(),
             down_since_ms: self.down_since.get(&Failed::Host(host.host.to_string())).copied(),
-            leads: host.leads.iter().map(|id| Named { id: id.clone(), title: self.texts.role(id) }).collect(),
+            leads: host.leads.iter().map(|id| Named { id: id.clone(), title: self.role(id) }).collect(),
             messages: self.messages(maintenance.into_iter().chain(&host.notes)),
         }
     }
