@@ -47,20 +47,22 @@ test('from an empty directory to a healthy cluster', async ({ page, context, sta
     await button(page, 'Trust these keys').click();
   });
 
-  await test.step('review and confirm the plan', async () => {
-    await expectQuestion(page, 'confirm');
-    const plan = page.getByRole('region', { name: 'Plan' });
+  await expectQuestion(page, 'confirm');
+  await page.close();
+  await test.step('resume in a new tab, confirm the plan, and close that tab too', async () => {
+    const tab = await context.newPage();
+    await tab.goto(operator.origin);
+    await tab.getByRole('link', { name: 'Open the run' }).click();
+    const plan = tab.getByRole('region', { name: 'Plan' });
     await plan.getByRole('button', { name: /^names in \/etc\/hosts/ }).click();
     await plan.getByRole('button', { name: /^node1/ }).click();
     await plan.getByRole('button', { name: 'Show the diff' }).click();
     await expect(plan.getByRole('region', { name: /^Diff of/ })).toContainText(`+${hosts[1]!.address}`);
-    await screenshot(page, 'deploy-plan');
-    await button(page, 'Confirm').click();
-    await expect(plan.getByRole('progressbar')).toBeVisible();
-    await expectRun(page, 'running');
+    await screenshot(tab, 'deploy-plan');
+    await Promise.all([tab.waitForResponse(/\/answer$/), button(tab, 'Confirm').click()]);
+    await tab.close();
   });
 
-  await page.close();
   const tab = await context.newPage();
   await test.step('follow the run in a new tab', async () => {
     // The list has the run even if it ends before a slow browser has opened the tab.

@@ -68,8 +68,8 @@ test('the page outlives its host and the quorum', async ({ page }) => {
   await test.step('kill a second host', async () => {
     const killedAt = Date.now();
     await killHost(second);
+    await expect.poll(() => servingHost(page)).toBe(survivor);
     await expectCluster(page, 'down');
-    expect(await servingHost(page)).toBe(survivor);
     await expect(page.getByRole('heading', { name: /^Outage:.*database/ })).toBeVisible();
     const since = async (host: string) => {
       const row = down.getByRole('listitem').filter({ has: page.getByRole('link', { name: host, exact: true }) });
@@ -84,13 +84,15 @@ test('the page outlives its host and the quorum', async ({ page }) => {
   });
 
   await test.step('kill the last host', async () => {
+    // The overview of an outage has nothing healthy that could turn stale.
+    await page.locator(`[data-host=${survivor}]`).getByRole('link').click();
     await expect(page.locator('main [data-state=healthy]').first()).toBeVisible();
     await killHost(survivor);
     await expect(clusterState(page)).toHaveText('Stale');
     await expect(page.locator('main [data-state=lost]')).toContainText(/The data shown is \d\d s old/);
     await expect(page.locator('[data-state=healthy]')).toHaveCount(0);
     await expect(page.getByText('Healthy', { exact: true })).toHaveCount(0);
-    await screenshot(page, 'cluster-overview.stale');
+    await screenshot(page, 'cluster-host.stale');
   });
 
   expect(await page.evaluate(() => performance.timeOrigin), 'the page was never reloaded').toBe(loadedAt);

@@ -95,11 +95,14 @@ test('a backup is restored under a new name', async ({ page }) => {
   await sql('DELETE FROM platform.notes');
 
   await navigate(page, '/backups');
-  const backup = page.locator('[data-backup]').filter({ hasText: 'Database' });
+  const backup = page.locator('[data-backup]').filter({ hasText: 'Database' }).first();
   await expect(backup).toContainText('Verified');
   const id = await backup.getAttribute('data-backup');
   await button(page, `Restore ${id}`).click();
   await page.getByRole('radio', { name: 'Restore under a new name' }).check();
+  const schema = page.getByRole('textbox', { name: 'Schema', exact: true });
+  await schema.fill('platform');
+  await schema.press('Enter');
   await page.getByLabel('New schema name').fill('copy');
   await inspect(page, 'restore-form');
   await start(page, `quorate db restore ${id} --schema platform --as copy`);

@@ -142,15 +142,15 @@ test('a cluster with a dead host', async ({ page, context, startConsole }) => {
   await expect(page.locator(`[data-host=${VICTIM}]`)).toHaveAttribute('data-state', 'unreachable');
   await expect(page.locator('[data-incident][data-state=ongoing]')).toBeVisible();
   await expectCluster(page, 'degraded');
-  await inspectEveryPage(page, 'degraded');
-
-  await navigate(page, '/');
   for (const language of LANGUAGES) {
     await setLanguage(page, language);
     await expect(page.locator('[data-capability=database] h3')).toHaveText(language === 'en' ? /database/i : '数据库');
     await waitUntilSettled(page);
+    await page.mouse.move(0, 0);
     await screenshot(page, `readme.${language}`, false);
   }
+
+  await inspectEveryPage(page, 'degraded');
   await page.close();
   await inspectClusterConsole(await context.newPage(), 'degraded');
 });
