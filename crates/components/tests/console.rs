@@ -43,17 +43,7 @@ fn a_plain_key_selects_the_most_dependable_virtual_ip_of_the_control_hosts() {
 }
 
 #[test]
-fn unusable_settings_are_refused() {
-    for (name, console, code) in [
-        ("three-node", "{ endpoint: platfrom }", "console-endpoint-unknown"),
-        ("three-node", "{ port: 443 }", "out-of-range"),
-        ("three-node", "{ endpoint: database, port: 3306 }", "console-port"),
-        ("dce-5", "{ endpoint: platform }", "console-needs-vip"),
-        ("replication-balanced", "{ endpoint: platform }", "console-candidates"),
-    ] {
-        let codes: Vec<_> = with(name, console).unwrap_err().0.iter().map(|problem| problem.code).collect();
-        assert_eq!(codes, [code], "{console}");
-    }
+fn a_port_of_another_component_is_a_clash() {
     for (port, other) in [(9346, Some("agent")), (2379, Some("etcd")), (9443, None)] {
         let cluster = with("three-node", &format!("{{ port: {port} }}")).unwrap();
         let clash = components::console_clash(&cluster).map(|(_, note)| note.args["component"].clone());

@@ -297,3 +297,21 @@ fn a_mistyped_address_is_doubted_and_a_name_may_end_in_a_number() {
     }
     assert_eq!(doubts("db.01"), []);
 }
+
+#[test]
+fn unusable_console_settings() {
+    let with = |name: &str, console: &str| {
+        let example = std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR")));
+        model::parse(&format!("{}  console: {console}\n", example.unwrap()))
+    };
+    for (name, console, code) in [
+        ("three-node", "{ endpoint: platfrom }", "console-endpoint-unknown"),
+        ("three-node", "{ port: 443 }", "out-of-range"),
+        ("three-node", "{ endpoint: database, port: 3306 }", "console-port"),
+        ("dce-5", "{ endpoint: platform }", "console-needs-vip"),
+        ("replication-balanced", "{ endpoint: platform }", "console-candidates"),
+    ] {
+        let codes: Vec<_> = with(name, console).unwrap_err().0.iter().map(|problem| problem.code).collect();
+        assert_eq!(codes, [code], "{console}");
+    }
+}
