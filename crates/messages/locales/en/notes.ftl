@@ -106,7 +106,7 @@ note-file-stale = this file differs from the cluster's configuration revision { 
     }. Make sure that the diff above contains only your own changes, then retry with --from-generation { $generation }
 diff-deployed = deployed on the cluster
 diff-local = your file
-note-host-of-other-cluster = { $host } belongs to cluster { $cluster }. Check its address, or destroy that cluster first
+note-host-of-other-cluster = { $host } belongs to cluster { $cluster }. If you renamed the cluster, set `metadata.name` back to { $cluster }. Otherwise check the address, or destroy that cluster first
 note-state-missing = { $host } belongs to this cluster, but no reachable control host has the cluster state (configuration, certificates, passwords). Bring the other control hosts online first
 note-state-newer = a concurrent run has already stored configuration revision { $generation } of { $cluster } on this host. Check `quorate plan`
 note-state-no-majority = only { $stored } of { $keepers } control hosts stored the new cluster state, so it was not applied. Bring a majority online, then retry

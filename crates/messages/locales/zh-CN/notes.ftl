@@ -106,7 +106,7 @@ note-file-stale = 此文件与集群的配置版本 { $generation }{ $by ->
     }。请确认上面的差异只包含您自己的改动，再用 --from-generation { $generation } 运行
 diff-deployed = 集群上已部署的文件
 diff-local = 您的文件
-note-host-of-other-cluster = { $host } 属于集群 { $cluster }：请更正这里的地址，或先卸载那个集群
+note-host-of-other-cluster = { $host } 属于集群 { $cluster }：如果您改了集群名称，请把 `metadata.name` 改回 { $cluster }；否则请更正这里的地址，或先卸载那个集群
 note-state-missing = { $host } 属于本集群，但可达的控制主机都没有集群状态（文件、证书、密码）：请先恢复其他控制主机
 note-state-newer = 这台主机已有 { $cluster } 的配置版本 { $generation }：另一次运行更早完成；请查看 `quorate plan`
 note-state-no-majority = { $keepers } 台控制主机中只有 { $stored } 台保存了新状态；没有据此做任何改动：请先恢复多数派，再重新运行

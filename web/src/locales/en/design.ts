@@ -80,6 +80,7 @@ export default {
     cluster: 'Cluster',
     name: 'Cluster name',
     nameAbout: 'Lower-case letters, digits and hyphens.',
+    nameDeployed: 'This cluster is deployed as {{name}}, and cannot be renamed. Another name describes a new cluster.',
     console: 'Serve a read-only console from the cluster',
     consoleAbout: 'Every control host serves it, so it stays available when a host fails.',
     sshAbout: 'How this machine logs in to the hosts. A user other than root needs sudo.',

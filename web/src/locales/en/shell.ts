@@ -36,7 +36,7 @@ export default {
   },
   stage: {
     connecting: 'Connecting',
-    noFile: 'No cluster file',
+    noFile: 'No valid file',
     notConnected: 'Not connected',
     notDeployed: 'Not deployed',
     unavailable: 'No status',

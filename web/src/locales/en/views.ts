@@ -33,9 +33,13 @@ export default {
       text: 'There is no valid cluster file yet. Choose a preset, edit its hosts, and see which failures it tolerates. This needs no hosts.',
       action: 'Design a cluster',
     },
+    invalidFile: {
+      title: 'The cluster file has an error',
+      text: 'The console cannot use the file until it is fixed. The cluster itself is not affected.',
+    },
     notConnected: {
       title: 'Connect to the hosts',
-      text: 'The console needs you to confirm the SSH host keys or to enter a passphrase. Connecting changes nothing on the hosts.',
+      text: 'The console is not logged in to the hosts. Connect to confirm host keys or enter a passphrase; that changes nothing. If the login is refused, check the SSH user and key file in the cluster file.',
       action: 'Connect',
     },
     notDeployed: {

@@ -80,6 +80,7 @@ export default {
     cluster: '集群',
     name: '集群名称',
     nameAbout: '只能包含小写字母、数字和连字符。',
+    nameDeployed: '该集群已部署为 {{name}}，不能改名。使用其他名称表示一个新集群。',
     console: '在集群内提供只读控制台',
     consoleAbout: '每台控制主机都会提供，因此主机故障时仍然可用。',
     sshAbout: '本机登录各主机的方式。非 root 用户需要 sudo 权限。',

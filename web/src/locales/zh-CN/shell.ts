@@ -39,7 +39,7 @@ export default {
   },
   stage: {
     connecting: '正在连接',
-    noFile: '没有集群文件',
+    noFile: '没有有效的文件',
     notConnected: '未连接',
     notDeployed: '未部署',
     unavailable: '无法获取状态',

@@ -15,12 +15,15 @@ export interface Failure {
   messages: Message[];
 }
 
+/** The state of such a member is unknown because of its host's agent, which the host reports. */
+const isUnobserved = (messages: Message[]) => messages.some(({ code }) => code === 'console-member-unknown');
+
 /** Capabilities that are down, then failed hosts, then failed members of the remaining hosts. */
 export function listFailures({ capabilities, hosts, components }: ClusterStatus): Failure[] {
   const absent = new Set(hosts.filter((host) => !host.reachable || host.maintenance).map((host) => host.name));
   const members = components.flatMap(({ id, title, members }) =>
     members
-      .filter(({ host, state }) => state !== 'healthy' && !absent.has(host))
+      .filter(({ host, state, messages }) => state !== 'healthy' && !absent.has(host) && !isUnobserved(messages))
       .map(({ host, state, downSinceMs, messages }) => ({
         key: `member ${id} ${host}`,
         title,

@@ -1,7 +1,7 @@
 // What the views show until there is a cluster status.
 
 import { Button, Stack } from '@mantine/core';
-import { CloudOff, KeyRound, PencilRuler, Rocket } from 'lucide-react';
+import { CloudOff, FileX, KeyRound, PencilRuler, Rocket } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useTranslation } from 'react-i18next';
 import { Link } from 'react-router';
@@ -12,7 +12,13 @@ import { useLive } from '../../live/useLive';
 import { useSession } from '../../session/useSession';
 import { OperationButton } from '../operate/OperationButton';
 
-const ICONS = { noFile: PencilRuler, notConnected: KeyRound, notDeployed: Rocket, unavailable: CloudOff };
+const ICONS = {
+  noFile: PencilRuler,
+  invalidFile: FileX,
+  notConnected: KeyRound,
+  notDeployed: Rocket,
+  unavailable: CloudOff,
+};
 
 export function StageState() {
   const { t } = useTranslation('views');
@@ -25,8 +31,9 @@ export function StageState() {
       </Panel>
     );
   }
+  const detailed = reported === 'noFile' && errors.length > 0 ? 'invalidFile' : reported;
   // The read-only console cannot take any of the next steps.
-  const stage = isOperator ? reported : 'unavailable';
+  const stage = isOperator ? detailed : 'unavailable';
   const isFirstStep = stage === 'noFile';
   const actions = isOperator && (
     <>

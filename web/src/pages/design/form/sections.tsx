@@ -5,6 +5,7 @@ import { useRef } from 'react';
 import { useTranslation } from 'react-i18next';
 
 import { Panel } from '../../../components';
+import { useLive } from '../../../live/useLive';
 import classes from '../design.module.css';
 import {
   addNetwork,
@@ -27,6 +28,7 @@ interface Props {
 export function ClusterSection({ values }: Props) {
   const { t } = useTranslation('design');
   const { apply } = useFormContext();
+  const deployedName = useLive().cluster?.name;
   const ssh = (key: keyof FormValues['ssh']) => ({
     path: [...SSH, key],
     value: values.ssh[key],
@@ -37,7 +39,7 @@ export function ClusterSection({ values }: Props) {
       <Stack gap="sm">
         <Field
           label={t('form.name')}
-          description={t('form.nameAbout')}
+          description={deployedName ? t('form.nameDeployed', { name: deployedName }) : t('form.nameAbout')}
           path={['metadata', 'name']}
           value={values.name}
         />
