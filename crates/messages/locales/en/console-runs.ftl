@@ -15,6 +15,7 @@ note-console-run-bad-value = invalid value “{ $value }”
 note-console-run-needs-schema = select a schema to load it under another name or to replace it
 note-console-run-unreachable = no host is reachable. Check the addresses and the SSH settings in the cluster file
 note-console-run-connected = Connected to { $hosts }.
+note-console-password-stale = the console on { $hosts } keeps the old password. When such a host returns, it accepts the old password and existing sessions, and rejects the new password. `quorate status` does not report this. Run `quorate apply` as soon as the host is reachable
 console-run-health = Cluster health: { $state }
 console-run-capability-margin = { $state }, failure tolerance { $margin }
 console-run-members = { $healthy } of { $total } members are healthy

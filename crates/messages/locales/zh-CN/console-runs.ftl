@@ -15,6 +15,7 @@ note-console-run-bad-value = 无效的值“{ $value }”
 note-console-run-needs-schema = 要以其他名称导入或进行替换，请先选择一个库
 note-console-run-unreachable = 所有主机均不可达。请检查集群文件中的地址和 SSH 设置
 note-console-run-connected = 已连接到 { $hosts }。
+note-console-password-stale = { $hosts } 上的控制台仍保留旧密码。这些主机恢复后会接受旧密码和已有会话，并拒绝新密码。`quorate status` 不会报告此情况。请在主机可以连接后立即运行 `quorate apply`
 console-run-health = 集群健康状况：{ $state }
 console-run-capability-margin = { $state }，容错能力 { $margin }
 console-run-members = { $total } 个成员中有 { $healthy } 个健康

@@ -2,12 +2,15 @@
 
 mod ca;
 
+use std::collections::BTreeMap;
+
+use model::{Cluster, Console, HostName, Role};
 use runner::renew::Renew;
 use serde::Serialize;
 use wire::Note;
 
 pub(crate) use self::ca::{CaRotation, Cause, describe_impact, describe_kubernetes_impact};
-use crate::cluster_file::ClusterFile;
+use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Section};
@@ -107,9 +110,23 @@ async fn confirm(
 
 /// Renews secrets that a single run distributes to all hosts.
 async fn renew_everywhere(session: &Session, file: &ClusterFile, renew: Renew) -> Result<(), Failure> {
-    match run::run(session, file, &RunOptions::default(), Mode::confirmed(renew)).await? {
+    match run::run(session, file, &RunOptions::default(), Mode::confirmed(renew.clone())).await? {
         None => Err(Failure::cancelled(Note::new("secret-as-before"))),
         Some(report) if run::reached_all_hosts(&report) => Ok(()),
-        Some(_) => Err(Failure::failed(Note::new("secret-not-everywhere"))),
+        Some(report) => {
+            if let Some(warning) = stale_console_warning(&file.cluster, &renew, &report.absent) {
+                session.report(Level::Warning, warning);
+            }
+            Err(Failure::failed(Note::new("secret-not-everywhere")))
+        }
     }
+}
+
+/// Each console checks its own copy of the password. A rotation does not advance the cluster's generation, so `status`
+/// cannot report a host that has missed it.
+fn stale_console_warning(cluster: &Cluster, renew: &Renew, absent: &BTreeMap<HostName, Note>) -> Option<Note> {
+    let is_rotated = matches!(renew, Renew::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD));
+    let control = cluster.with_role(Role::Control).into_iter().map(|host| &host.name);
+    let hosts = comma_separated(control.filter(|host| absent.contains_key(*host)));
+    (is_rotated && !hosts.is_empty()).then(|| Note::new("console-password-stale").with("hosts", hosts))
 }
