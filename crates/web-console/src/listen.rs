@@ -10,10 +10,11 @@ use axum::{Extension, Router};
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
-use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpListener;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
+use tokio_rustls::server::TlsStream;
 
 const MAX_CONNECTIONS: usize = 256;
 /// A browser opens six. Several users may share an address.
@@ -24,6 +25,14 @@ const HEADER_TIMEOUT: Duration = Duration::from_secs(15);
 /// Ends the connection of a client that has stopped reading.
 const LIFETIME: Duration = Duration::from_secs(900);
 const MAX_HEADER_BYTES: usize = 32 * 1024;
+/// The first byte of a TLS connection.
+const TLS_HANDSHAKE_RECORD: u8 = 0x16;
+/// In both languages, because the request is not parsed.
+const USE_HTTPS: &str = "HTTP/1.1 400 Bad Request\r\n\
+    Content-Type: text/plain; charset=utf-8\r\n\
+    Connection: close\r\n\r\n\
+    This port requires HTTPS. Replace http:// with https:// in the address.\n\
+    此端口需要 HTTPS。请将地址中的 http:// 改为 https://。\n";
 
 /// The client's address, as an extension of each request.
 #[derive(Clone, Copy)]
@@ -74,13 +83,27 @@ pub async fn serve(listener: TcpListener, router: Router, tls: Option<Tls>) -> I
             match tls {
                 None => answer(stream, router, client).await,
                 Some(tls) => {
-                    if let Ok(Ok(stream)) = timeout(HANDSHAKE_TIMEOUT, tls().accept(stream)).await {
+                    if let Ok(Ok(Some(stream))) = timeout(HANDSHAKE_TIMEOUT, handshake(stream, &tls)).await {
                         answer(stream, router, client).await;
                     }
                 }
             }
         });
     }
+}
+
+/// Returns `None` after it has told a client without TLS to use HTTPS.
+async fn handshake(mut stream: TcpStream, tls: &Tls) -> std::io::Result<Option<TlsStream<TcpStream>>> {
+    let mut first = [0];
+    stream.peek(&mut first).await?;
+    if first == [TLS_HANDSHAKE_RECORD] {
+        return tls().accept(stream).await.map(Some);
+    }
+    stream.write_all(USE_HTTPS.as_bytes()).await?;
+    stream.shutdown().await?;
+    // Closing with unread data would reset the connection, and the client could lose the response.
+    tokio::io::copy(&mut stream.take(MAX_HEADER_BYTES as u64), &mut tokio::io::sink()).await?;
+    Ok(None)
 }
 
 async fn answer(stream: impl AsyncRead + AsyncWrite + Unpin, router: Router, client: IpAddr) {

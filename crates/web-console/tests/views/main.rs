@@ -5,5 +5,6 @@
 mod alerts;
 mod connecting;
 mod freshness;
+mod listen;
 mod status;
 mod support;
