@@ -10,7 +10,7 @@ use messages::Texts;
 use ops::{Failure, Settings};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
-use web_console::api::Mode;
+use web_console::api::{Message, Mode};
 use web_console::operator::Console;
 
 use crate::{exit, render, terminal};
@@ -67,7 +67,7 @@ pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> 
     }
     loop {
         tokio::select! {
-            () = run.ended() => return Ok(ExitCode::from(exit::INTERRUPTED)),
+            () = run.ended() => break,
             _ = interrupt.recv() => {}
         }
         if signalled.elapsed() >= terminal::ECHO {
@@ -75,6 +75,20 @@ pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> 
             std::process::exit(i32::from(exit::INTERRUPTED));
         }
     }
+    for message in run.outcome(texts) {
+        let _ = print_message(&message);
+    }
+    run.flush().await;
+    Ok(ExitCode::from(exit::INTERRUPTED))
+}
+
+fn print_message(Message { text, host, commands, .. }: &Message) -> std::io::Result<()> {
+    let mut stderr = std::io::stderr();
+    match host {
+        Some(host) => writeln!(stderr, "{host}: {text}")?,
+        None => writeln!(stderr, "{text}")?,
+    }
+    commands.iter().try_for_each(|command| writeln!(stderr, "    {command}"))
 }
 
 fn ignores_hangup() -> bool {

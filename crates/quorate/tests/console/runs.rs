@@ -215,3 +215,35 @@ fn a_hangup_stops_the_console_unless_it_is_ignored() {
         assert!(process.wait().unwrap().success());
     }
 }
+
+#[test]
+fn ctrl_c_prints_the_outcome_and_sends_the_final_state() {
+    use rustix::process::{Pid, Signal, kill_process};
+
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("cluster.yaml"), EXAMPLE).unwrap();
+    let mut command = crate::support::quorate(directory.path());
+    command.arg("console").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut process = command.spawn().unwrap();
+    let link = BufReader::new(process.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+    let (origin, secret) = link.split_once("/#token=").unwrap();
+    let agent = ureq::Agent::config_builder().proxy(None).build().new_agent();
+    let session = agent.post(format!("{origin}/api/session")).content_type("application/json");
+    let session = session.send(json!({ "secret": secret }).to_string()).unwrap().body_mut().read_to_string().unwrap();
+    let bearer = format!("Bearer {}", serde_json::from_str::<Value>(&session).unwrap()["token"].as_str().unwrap());
+    let start = agent.post(format!("{origin}/api/runs")).header("authorization", &bearer);
+    start.content_type("application/json").send(drill().to_string()).unwrap();
+    let events = agent.get(format!("{origin}/api/runs/1/events")).header("authorization", &bearer).call().unwrap();
+    let mut states = BufReader::new(events.into_body().into_reader()).lines().filter_map(|line| {
+        let view: Value = serde_json::from_str(line.unwrap().strip_prefix("data:")?).unwrap();
+        Some(view["summary"]["state"].clone())
+    });
+    assert!(states.any(|state| state == "waiting"));
+
+    kill_process(Pid::from_child(&process), Signal::INT).unwrap();
+    assert_eq!(states.last().unwrap(), "cancelled");
+    let output = process.wait_with_output().unwrap();
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    assert_eq!(output.status.code(), Some(130));
+    assert!(stderr.contains("stopped on request") && stderr.contains("No changes were made"), "{stderr}");
+}

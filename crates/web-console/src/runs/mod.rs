@@ -18,6 +18,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use axum::http::StatusCode;
+use messages::Texts;
 use ops::{ClusterFile, Failure, Phase};
 use wire::Note;
 use wire::history::Outcome;
@@ -26,7 +27,7 @@ pub use self::routes::routes;
 use self::run::Run;
 use self::secrets::Remembered;
 use self::workflow::Context;
-use crate::api::Operation;
+use crate::api::{Message, Operation};
 use crate::error::ApiError;
 use crate::workspace::Workspace;
 
@@ -35,6 +36,10 @@ const MAX_RUNS: usize = 50;
 const MAX_BYTES: usize = 64 << 20;
 /// A question may hold the run lock, which a closed tab must not keep.
 const ANSWER_LIMIT: Duration = Duration::from_secs(600);
+/// How long a shutdown waits for the event streams to produce a run's final state.
+const STREAM_LIMIT: Duration = Duration::from_secs(2);
+/// For the connections to write that state.
+const WRITE_DELAY: Duration = Duration::from_millis(300);
 
 pub struct Runs {
     workspace: Arc<Workspace>,
@@ -59,6 +64,17 @@ impl Stopping {
 
     pub async fn ended(&self) {
         self.0.ended().await;
+    }
+
+    /// The result and the errors of the run, once it has ended.
+    pub fn outcome(&self, texts: &Texts) -> Vec<Message> {
+        self.0.outcome(texts)
+    }
+
+    /// Gives open event streams a limited time to send the final state.
+    pub async fn flush(&self) {
+        let _ = tokio::time::timeout(STREAM_LIMIT, self.0.unwatched()).await;
+        tokio::time::sleep(WRITE_DELAY).await;
     }
 }
 

@@ -136,9 +136,11 @@ impl PlanProgress {
             let blocked = plan.steps.iter().filter(|step| !self.progress.contains_key(&step.id));
             let blocked =
                 blocked.filter_map(|step| Some(Line::of(Tone::Bad, step.blocked.as_ref()?, texts).about(&step.id)));
+            // The page shows the totals itself, except for the number of blocked steps.
+            let total = words::total(plan, texts).filter(|_| plan.steps.iter().any(|step| step.blocked.is_some()));
             blocks.push(Block::Plan {
                 steps: planned.chain(added).collect(),
-                remarks: blocked.chain(remarks).chain(words::total(plan, texts)).map(Message::from).collect(),
+                remarks: blocked.chain(remarks).chain(total).map(Message::from).collect(),
             });
         }
         blocks

@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use wire::Note;
 
 use super::transcript::Transcript;
-use crate::api::{Answer, HostKeyView, Operation, QuestionKind, QuestionView, RunState, RunSummary, RunView};
+use crate::api::{Answer, HostKeyView, Message, Operation, QuestionKind, QuestionView, RunState, RunSummary, RunView};
 use crate::error::ApiError;
 
 pub struct Run {
@@ -151,6 +151,16 @@ impl Run {
 
     pub async fn ended(&self) {
         let _ = self.status.subscribe().wait_for(|status| status.end.is_some()).await;
+    }
+
+    /// Waits until no event stream follows this run.
+    pub async fn unwatched(&self) {
+        self.status.closed().await;
+    }
+
+    pub fn outcome(&self, texts: &Texts) -> Vec<Message> {
+        texts.name_services_of(&self.cluster);
+        self.transcript.borrow().outcome(texts)
     }
 
     pub fn end(&self, state: RunState) {

@@ -16,6 +16,8 @@ use crate::api::{self, Block, Message, Named, ToleranceChange};
 
 /// The size of a typical entry without diffs.
 const ENTRY_BYTES: usize = 1024;
+/// Notes that ask the operator to back up a key. They arrive as progress, among which they would be overlooked.
+const KEY_NOTES: [&str; 3] = ["key-made-root", "key-made-backup", "secret-backup-key-rotated"];
 
 /// Translates data that it has captured.
 type Wording = Arc<dyn Fn(&Texts) -> Vec<Block> + Send + Sync>;
@@ -32,6 +34,8 @@ pub struct Transcript {
     entries: Vec<Entry>,
     /// The index of the plan that is being executed.
     executing: Option<usize>,
+    /// The index of the first entry that reports the result of the latest plan or drill.
+    result: Option<usize>,
     pub phases: Vec<Phase>,
     /// The transfer in progress, which the next report replaces.
     activity: Option<Wording>,
@@ -70,6 +74,7 @@ impl Transcript {
 
     fn add_note(&mut self, level: Level, note: Note) {
         let tone = match level {
+            _ if KEY_NOTES.contains(&note.code.as_str()) => Tone::Warning,
             Level::Info | Level::Paragraph | Level::Progress => Tone::Plain,
             Level::Caution | Level::Notice | Level::Warning => Tone::Warning,
         };
@@ -151,7 +156,7 @@ impl Transcript {
                 if let Some(plan) = self.current_plan() {
                     report.outcomes.iter().for_each(|(step, outcome)| plan.end_step(step, outcome.clone()));
                 }
-                self.executing = None;
+                (self.executing, self.result) = (None, Some(self.entries.len()));
                 self.add_lines(plan::incomplete(report, announced));
                 self.add(health::wording(&report.health, &report::run::explained(report, deferred)));
                 let conclusion = report::run::Conclusion::of(report, explains_resumption);
@@ -178,6 +183,7 @@ impl Transcript {
 
     /// Progress appears in the plan that was shown. A later phase of a workflow has a plan that was not.
     fn begin(&mut self, plan: &Plan) {
+        self.result = None;
         let is_shown = |entry: &Entry| matches!(entry, Entry::Plan(shown) if shown.is_preview_of(plan));
         self.executing = self.entries.iter().rposition(is_shown);
         if self.executing.is_none() {
@@ -219,6 +225,7 @@ impl Transcript {
 
     pub fn end_drill(&mut self, report: drill::Report) {
         self.current_drill().into_iter().for_each(|drill| drill.end(&report));
+        self.result = Some(self.entries.len());
         self.add_lines(move |texts| {
             let mut lines = report::drill::summary::findings(&report, texts);
             lines.push(report::drill::summary::verdict(&report, texts));
@@ -260,6 +267,15 @@ impl Transcript {
         let is_executing = matches!(self.phases.last(), Some(Phase::Execute { .. }));
         let shown = self.phases.iter().filter(|phase| !is_executing || **phase != Phase::Run);
         shown.map(|phase| named(phase, texts)).collect()
+    }
+
+    /// The messages about the result, followed by the errors.
+    pub fn outcome(&self, texts: &Texts) -> Vec<Message> {
+        let entries = self.entries.iter().skip(self.result.unwrap_or(self.entries.len()));
+        let blocks = entries.flat_map(|entry| if let Entry::Fixed(wording) = entry { wording(texts) } else { vec![] });
+        let messages =
+            blocks.filter_map(|it| if let Block::Message { message, .. } = it { Some(message) } else { None });
+        messages.chain(self.errors(texts)).collect()
     }
 
     pub fn errors(&self, texts: &Texts) -> Vec<Message> {
