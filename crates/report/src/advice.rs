@@ -15,7 +15,11 @@ use crate::words;
 pub const ISOLATED: &str = "advice-maybe-isolated";
 /// The code of the remark that the observer has another list of hosts than the one that was applied last.
 pub const OUTDATED: &str = "advice-console-outdated";
+/// The code of the remark that the history shows an ongoing network partition.
+pub const PARTITIONED: &str = "advice-partitioned";
 
+/// The findings that announce an automatic takeover, which needs a quorum.
+const TAKEOVERS: [&str; 1] = ["agent-no-writer"];
 /// The groups that `apply --recover-with` can restart from one member.
 const RECOVERABLE: [&str; 2] = ["etcd", "galera"];
 /// The most findings of hosts that are listed. The pages of the hosts have all.
@@ -54,9 +58,13 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     let mut all: Vec<_> = health.remarks.iter().filter(|note| is_caveat(note)).cloned().map(general).collect();
     all.extend(about(&down, bring_back));
     all.extend(about(&running, Note::new("advice-check-access")));
+    // An unfinished change explains the findings of the components that it has not deployed yet.
+    all.extend(health.owed.iter().cloned().map(general));
 
     // While hosts are missing, a finding without a remedy of its own is a symptom of that.
-    let is_useful = |it: &Advice| unreachable.is_empty() || it.text.contains('`') || it.note.args.contains_key("lines");
+    let is_cause = |it: &Advice| unreachable.is_empty() || it.text.contains('`') || it.note.args.contains_key("lines");
+    let has_quorum = !health.components.iter().any(has_lost_quorum);
+    let is_useful = |it: &Advice| is_cause(it) && (has_quorum || !TAKEOVERS.contains(&it.note.code.as_str()));
     let mut capabilities: Vec<_> = health.capabilities.iter().collect();
     capabilities.sort_by_key(|capability| Reverse(capability.state));
     let mut listed = BTreeSet::new();
@@ -67,7 +75,6 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     };
     all.extend(notes.map(on_holder).filter(is_useful));
     all.extend(findings(health, texts).into_iter().filter(is_useful).take(MAX_FINDINGS));
-    all.extend(health.owed.iter().cloned().map(general));
 
     // These remedies discard data, and an outdated observer may name the wrong hosts.
     if health.remarks.iter().any(|note| note.code == OUTDATED) {
@@ -85,7 +92,11 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
 
 /// Whether a remark limits how far the other advice can be trusted. Such remarks are the first advice.
 pub fn is_caveat(remark: &Note) -> bool {
-    [ISOLATED, OUTDATED].contains(&remark.code.as_str())
+    [ISOLATED, OUTDATED, PARTITIONED].contains(&remark.code.as_str())
+}
+
+fn has_lost_quorum(group: &ComponentHealth) -> bool {
+    RECOVERABLE.contains(&group.component.as_str()) && group.healthy == 0
 }
 
 /// The findings of components and of the platform, except on hosts that only give way to others for maintenance.
@@ -108,9 +119,7 @@ fn last_resort(cluster: &Cluster, health: &Health) -> Option<Note> {
     if with_data.is_empty() && !databases.is_empty() {
         return Some(Note::new("advice-restore-backup"));
     }
-    let lacks_quorum = |group: &&ComponentHealth| {
-        RECOVERABLE.contains(&group.component.as_str()) && group.healthy == 0 && 2 * group.unreachable >= group.total
-    };
+    let lacks_quorum = |group: &&ComponentHealth| has_lost_quorum(group) && 2 * group.unreachable >= group.total;
     let groups = || health.components.iter().filter(lacks_quorum);
     let includes_galera = groups().any(|group| group.component == "galera");
     let members = groups().flat_map(|group| components::hosts_of(cluster, &group.component));

@@ -87,7 +87,9 @@ pub fn messages(failure: &Failure, texts: &Texts) -> Vec<Message> {
         Reason::InvalidFile(file) => {
             all.extend(file.problems.0.iter().take(crate::design::MAX_PROBLEMS).map(|problem| {
                 let [what, why] = [None, Some("reason")].map(|part| texts.problem(problem, part));
-                let text = format!("{}:{}: {what}: {why}", file.path.display(), problem.span.line);
+                // Both are complete sentences.
+                let space = if texts.is_english() { " " } else { "" };
+                let text = format!("{}:{}: {what}{space}{why}", file.path.display(), problem.span.line);
                 Message { code: problem.code.to_owned(), ..Message::plain(text) }
             }))
         }

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::BoxFuture;
 use history::read::{Filter, Timeline};
+use messages::Texts;
 use model::HostName;
 use ops::backup::Listing;
 use ops::history::Report;
@@ -16,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 use wire::Note;
 
 use crate::source::{Observation, Source, Unobserved};
+use crate::views::FILE_INVALID;
 use crate::workspace::{Purpose, Workspace};
 
 const INTERVAL: Duration = Duration::from_secs(2);
@@ -37,6 +39,8 @@ struct Watching {
 struct InUse {
     watcher: Watcher,
     used: Instant,
+    /// Why the saved file cannot replace the one that the watcher uses.
+    file_error: Option<Failure>,
 }
 
 impl SshSource {
@@ -51,12 +55,16 @@ impl SshSource {
     }
 
     /// The watcher for the present file, pinned keys and answers. A new one retries all hosts at once.
+    /// An error in the file does not end the observation of a deployed cluster.
     async fn current(&self) -> Result<tokio::sync::OwnedMutexGuard<InUse>, Unobserved> {
         let mut watching = self.watching.lock().await;
         if let Some(Watching { shared, answers }) = watching.as_ref() {
             let mut current = Arc::clone(shared).lock_owned().await;
-            if !current.watcher.is_outdated() && !answers.have_changed() {
-                current.used = Instant::now();
+            current.used = Instant::now();
+            let is_outdated = current.watcher.is_outdated() || answers.have_changed();
+            let may_continue = is_outdated && current.watcher.has_found_cluster() && self.workspace.path.exists();
+            current.file_error = if may_continue { self.workspace.load().err() } else { None };
+            if !is_outdated || current.file_error.is_some() {
                 return Ok(current);
             }
         }
@@ -66,8 +74,8 @@ impl SshSource {
             workspace.load().map_err(|failure| Unobserved::NoFile(workspace.path.exists().then_some(failure)))?;
         let answers = Arc::new(Answers { workspace: Arc::clone(workspace), given: Mutex::default() });
         let session = Session::new(workspace.settings.clone(), answers.clone(), CancellationToken::new());
-        let shared =
-            Arc::new(tokio::sync::Mutex::new(InUse { watcher: Watcher::new(session, file), used: Instant::now() }));
+        let in_use = InUse { watcher: Watcher::new(session, file), used: Instant::now(), file_error: None };
+        let shared = Arc::new(tokio::sync::Mutex::new(in_use));
         tokio::spawn(close_unused(Arc::downgrade(&shared), Arc::downgrade(&self.hosts)));
         *watching = Some(Watching { shared: Arc::clone(&shared), answers });
         Ok(shared.lock_owned().await)
@@ -75,13 +83,26 @@ impl SshSource {
 
     async fn status(&self) -> Result<Status, Unobserved> {
         let mut current = self.current().await?;
-        Ok(current.watcher.status().await?)
+        let mut status = current.watcher.status().await?;
+        if let Some(failure) = &current.file_error {
+            status.health.remarks.insert(0, invalid_file(failure));
+        }
+        Ok(status)
     }
 
     fn observed_hosts(&self) -> Result<Hosts, Failure> {
         let hosts = self.hosts.lock().unwrap_or_else(PoisonError::into_inner).clone();
         hosts.ok_or_else(|| Failure::failed(Note::new("console-not-observed")))
     }
+}
+
+/// A file's problems are not notes, so the remark carries the first one in each language.
+fn invalid_file(failure: &Failure) -> Note {
+    ["en", "zh-CN"].into_iter().fold(Note::new(FILE_INVALID), |note, language| {
+        let texts = Texts::choose(Some(language));
+        let first = crate::error::messages(failure, &texts).into_iter().next();
+        note.with(texts.language_tag(), first.map(|message| message.text).unwrap_or_default())
+    })
 }
 
 /// Ends with the watcher.

@@ -6,6 +6,8 @@ note-console-no-current-data = there is no current data, because the cluster can
 note-console-no-host-reached = no host is reachable, so the cluster state is unknown; it may still be healthy. Check the network between this console and the hosts
 note-console-backups-reported = the backup target was not listed. These are the recent backups that the hosts have reported, and retention may have deleted some. To list the target, run `quorate db backup --list`, `quorate snapshot list` or `quorate storage backup --list`
 note-watch-keys-unconfirmed = this machine has no confirmed SSH host key for { $hosts }. Connect, and verify the fingerprints
+note-watch-secret-needed = a passphrase or password is needed to log in to the hosts. Connect to enter it
+note-console-file-invalid = the saved cluster file has an error, so the console monitors the cluster with the last valid version. Correct it before you run an operation: { $error }
 
 component-endpoint = endpoint
 
@@ -35,6 +37,7 @@ note-advice-check-access = { $hosts } { $count ->
         [one] appears
        *[other] appear
     } to be running, but cannot be queried. Fix the error that is shown for each host
+note-advice-partitioned = The history shows that a network partition has cut off { $hosts }. Check the network and the firewalls between { $hosts } and the other hosts first: the other findings may be symptoms of the partition
 note-advice-replace = If { $host } is permanently lost, replace it
 console-leader = { $component } leader
 note-advice-last-resort = Last resort, only if { $hosts } will never return. First verify that the lost machines are really powered off, and not merely unreachable from here: otherwise recovery creates two clusters that both accept writes. { $galera ->

@@ -6,6 +6,8 @@ note-console-no-current-data = 无法观测集群，因此没有最新数据。�
 note-console-no-host-reached = 所有主机均不可达，因此集群状态未知，它可能仍在正常工作。请检查控制台与主机之间的网络
 note-console-backups-reported = 未能列出备份目标的内容。以下是主机近期报告的备份，其中一些可能已按保留策略删除。如需完整列表，请运行 `quorate db backup --list`、`quorate snapshot list` 或 `quorate storage backup --list`
 note-watch-keys-unconfirmed = 本机尚未确认 { $hosts } 的 SSH 主机密钥。请连接并核对指纹
+note-watch-secret-needed = 登录主机需要口令或密码。请连接并输入
+note-console-file-invalid = 已保存的集群文件有错误，因此控制台使用上一个有效版本监控集群。请先修正再执行操作：{ $error }
 
 component-endpoint = 端点
 
@@ -32,6 +34,7 @@ console-certificate-kubernetes = Kubernetes API server 证书
 note-advice-bring-back = 请恢复 { $hosts }：检查电源和网络。组件会自动重新加入。集群恢复健康之前，不要停止其他主机
 note-advice-bring-back-outage = 请先恢复 { $hosts }：检查电源和网络。这是结束中断的安全方式，组件会带着原有数据自动重新加入。如果之后集群仍不可用，请运行 `quorate apply`
 note-advice-check-access = { $hosts } 似乎仍在运行，但无法查询。请处理各主机显示的错误
+note-advice-partitioned = 历史记录显示 { $hosts } 已被网络分区隔离。请先检查 { $hosts } 与其他主机之间的网络和防火墙：其余问题可能只是分区的表现
 note-advice-replace = 如果 { $host } 已永久丢失，请替换它
 console-leader = { $component } leader
 note-advice-last-resort = 最后手段，仅当 { $hosts } 永远无法恢复时使用。请先确认丢失的机器确实已关机，而不只是从这里不可达，否则恢复后会出现两个同时接受写入的集群。{ $galera ->

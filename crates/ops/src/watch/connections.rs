@@ -82,7 +82,7 @@ impl Connections {
             Some(targets) => targets,
             None => {
                 let targets = crate::secrets::ssh_targets(session, &file.cluster).await;
-                let targets = targets.map_err(Unwatched::NotConnected)?;
+                let targets = targets.map_err(|failure| Unwatched::NotConnected(without_terminal_advice(failure)))?;
                 file.targets.get_or_init(|| targets)
             }
         };
@@ -182,6 +182,17 @@ impl Connections {
 
 fn retry_delay(refusals: usize) -> Duration {
     REFUSED_RETRY_S.iter().take(refusals).next_back().map_or(RETRY, |seconds| Duration::from_secs(*seconds))
+}
+
+/// A watcher never prompts, so the advice to run in a terminal does not apply.
+fn without_terminal_advice(failure: Failure) -> Failure {
+    let note = failure.to_note();
+    // The codes of inner notes are arguments.
+    let mut codes = note.args.values().chain([&note.code]);
+    if codes.any(|code| ["ssh-key-encrypted", "secret-prompt-failed"].contains(&code.as_str())) {
+        return Failure::input(Note::new("watch-secret-needed"));
+    }
+    failure
 }
 
 fn unconfirmed(hosts: &[HostName]) -> Failure {

@@ -93,6 +93,11 @@ impl Watcher {
             || known_hosts(&self.file) != self.known_hosts
     }
 
+    /// Whether the hosts have reported an applied revision.
+    pub fn has_found_cluster(&self) -> bool {
+        self.applied.is_some()
+    }
+
     /// Closes the connections until the next call. Refused logins are not retried any sooner.
     pub fn disconnect(&mut self) {
         self.connections.close();

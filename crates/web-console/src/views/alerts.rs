@@ -13,13 +13,15 @@ use tokio::sync::watch;
 
 use super::down_since;
 use super::moment::{Moment, millis};
-use super::observer::{Seen, Shared};
+use super::observer::{Seen, Shared, State};
 use crate::api::{AlertState, AlertView, AlertsView, Severity, Stage};
 
 /// In intervals of the source.
 const PERIOD: u32 = 3;
 /// After a longer gap between two evaluations, it is unknown whether a condition has held.
 const MAX_GAP: Duration = Duration::from_secs(30);
+/// How long the first evaluation waits for the history, whose dates tell pending alerts from firing ones.
+const FIRST_DATES: Duration = Duration::from_secs(5);
 
 enum Rule {
     Members(Alert),
@@ -102,6 +104,8 @@ struct Evaluator {
     /// The words in the rules. Other metrics are not kept.
     words: BTreeSet<String>,
     metrics: Metrics,
+    /// In the previous evaluation, by name.
+    firing: BTreeSet<String>,
     previous: Option<Moment>,
 }
 
@@ -111,7 +115,7 @@ impl Evaluator {
         let rules: Vec<_> = Rule::all(&cluster).filter_map(parsed).collect();
         let text: Vec<_> = rules.iter().map(|(rule, ..)| rule.expression()).collect();
         let words = text.iter().flat_map(|text| text.split(ends_name)).map(str::to_owned).collect();
-        Self { cluster, rules, words, metrics: Metrics::default(), previous: None }
+        Self { cluster, rules, words, metrics: Metrics::default(), firing: BTreeSet::new(), previous: None }
     }
 
     fn continues(&self, cluster: &Cluster) -> bool {
@@ -144,9 +148,13 @@ impl Evaluator {
             // A condition of unknown age may have held for days.
             let has_lasted = since_ms
                 .is_none_or(|ms| ms.min(oldest.first_seen_ms).saturating_add_unsigned(rule.hold_ms()) <= now_ms);
-            let state = if has_lasted { AlertState::Firing } else { AlertState::Pending };
+            // A date that arrives late does not take an alert back.
+            let is_firing = has_lasted || self.firing.contains(&rule.name());
+            let state = if is_firing { AlertState::Firing } else { AlertState::Pending };
             active.insert(rule.name(), Active { state, since_ms, hosts: hosts.into_iter().collect() });
         }
+        self.firing =
+            active.iter().filter(|(_, it)| it.state == AlertState::Firing).map(|(name, _)| name.clone()).collect();
         Evaluation { cluster: Arc::clone(&self.cluster), started, active }
     }
 }
@@ -177,7 +185,13 @@ pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<A
     let (mut states, mut kept) = (shared.state.subscribe(), None::<Evaluator>);
     loop {
         let observed = states.wait_for(|state| state.stage == Stage::Observed).await.map(|state| state.seen.clone());
-        let Ok(Some(seen)) = observed else { return };
+        let Ok(Some(mut seen)) = observed else { return };
+        if seen.is_dating && !kept.as_ref().is_some_and(|it| it.continues(&seen.observation.cluster)) {
+            let is_dated = |state: &State| state.seen.as_ref().is_none_or(|seen| !seen.is_dating);
+            let _ = tokio::time::timeout(FIRST_DATES, states.wait_for(is_dated)).await;
+            let Some(latest) = states.borrow().seen.clone() else { continue };
+            seen = latest;
+        }
         let started = Moment::now();
         if let Ok(scraped) = shared.source.metrics().await {
             let previous = kept.take();

@@ -24,6 +24,10 @@ pub struct BesideRuns {
     is_running: Box<dyn Fn() -> bool + Send + Sync>,
     source: Mutex<Arc<dyn Source>>,
     has_seen_cluster: AtomicBool,
+    /// Whether there was no cluster, or not even a file, at some time since a cluster was last seen.
+    expects_no_cluster: AtomicBool,
+    /// Whether that was reported during a run, which may deploy the cluster.
+    has_assumed: AtomicBool,
     /// In the latest observation.
     has_reached_all: AtomicBool,
     /// Since the latest observation outside a run.
@@ -41,6 +45,8 @@ impl BesideRuns {
             new_source: Box::new(new_source),
             is_running: Box::new(is_running),
             has_seen_cluster: AtomicBool::new(false),
+            expects_no_cluster: AtomicBool::new(false),
+            has_assumed: AtomicBool::new(false),
             has_reached_all: AtomicBool::new(false),
             has_run: AtomicBool::new(false),
         });
@@ -72,21 +78,39 @@ impl Source for BesideRuns {
     }
 
     fn is_paused(&self) -> bool {
-        self.notice_run() && !self.has_seen_cluster.load(Relaxed)
+        if self.notice_run() {
+            !self.has_seen_cluster.load(Relaxed) && !self.expects_no_cluster.load(Relaxed)
+        } else {
+            // One pause withdraws the assumption, because the first observation after the run can take a while.
+            self.has_assumed.swap(false, Relaxed)
+        }
     }
 
     fn observe(&self) -> BoxFuture<'_, Result<Observation, Unobserved>> {
         Box::pin(async {
-            let run_has_ended = !self.notice_run() && self.has_run.swap(false, Relaxed);
+            let is_running = self.notice_run();
+            if is_running && !self.has_seen_cluster.load(Relaxed) && self.expects_no_cluster.load(Relaxed) {
+                self.has_assumed.store(true, Relaxed);
+                return Err(Unobserved::NotDeployed);
+            }
+            let run_has_ended = !is_running && self.has_run.swap(false, Relaxed);
             let starts_over = run_has_ended && !self.has_reached_all.load(Relaxed);
-            let source = if starts_over { (self.new_source)() } else { self.source() };
-            let outcome = source.observe().await;
+            let mut source = if starts_over { (self.new_source)() } else { self.source() };
+            let mut outcome = source.observe().await;
+            if starts_over && matches!(outcome, Err(Unobserved::NoFile(Some(_)))) {
+                // Only the previous source has the last valid file.
+                source = self.source();
+                outcome = source.observe().await;
+            }
             // Until now, the previous source has served the other reads.
             *self.source.lock().unwrap_or_else(PoisonError::into_inner) = source;
             let hosts = outcome.as_ref().map(|it| it.health.hosts.as_slice()).unwrap_or_default();
             self.has_reached_all.store(outcome.is_ok() && hosts.iter().all(|host| host.reached), Relaxed);
             if hosts.iter().any(|host| host.reached) || matches!(outcome, Err(Unobserved::NotDeployed)) {
                 self.has_seen_cluster.store(outcome.is_ok(), Relaxed);
+            }
+            if outcome.is_ok() || matches!(outcome, Err(Unobserved::NotDeployed | Unobserved::NoFile(None))) {
+                self.expects_no_cluster.store(outcome.is_err(), Relaxed);
             }
             outcome
         })

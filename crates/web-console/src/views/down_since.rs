@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use components::Subject;
-use history::read::{Failed, Filter, unresolved};
+use history::read::{Entry, Failed, Filter, unresolved};
 use planner::health::{CapabilityHealth, Health, State};
 use tokio::task::JoinSet;
+use wire::Note;
 use wire::history::DAY_MS;
 
 use super::observer::Shared;
@@ -19,6 +20,8 @@ const TOLERANCE_MS: i64 = 10_000;
 /// The agents take a few seconds to record a failure, and never record some. So the delay between reads doubles.
 const FIRST_DELAY: Duration = Duration::from_secs(3);
 const MAX_DELAY: Duration = Duration::from_secs(300);
+/// Only the history shows that a partition has ended.
+const PARTITION_DELAY: Duration = Duration::from_secs(15);
 const SEARCHED_MS: i64 = 30 * DAY_MS;
 const SEARCHED_ENTRIES: usize = 2000;
 
@@ -29,7 +32,9 @@ pub(super) type DownSince = BTreeMap<Failed, i64>;
 pub(super) struct Tracker {
     down: BTreeMap<Failed, Down>,
     previous_ms: Option<i64>,
-    reading: JoinSet<DownSince>,
+    /// The hosts that have a failure, and that the history shows as cut off.
+    partitioned: BTreeSet<String>,
+    reading: JoinSet<Recorded>,
     read_at: Option<Instant>,
     delay: Duration,
 }
@@ -41,9 +46,26 @@ struct Down {
     is_recorded: bool,
 }
 
+/// The unresolved failures of the history.
+#[derive(Default)]
+struct Recorded {
+    since: DownSince,
+    partitioned: BTreeSet<String>,
+}
+
+impl Recorded {
+    fn of(entries: &[Entry]) -> Self {
+        let since = unresolved(entries);
+        let is_open = |host: &String, entry: &Entry| since.get(&Failed::Host(host.clone())) == Some(&entry.at_ms);
+        let partitions = entries.iter().filter(|entry| entry.note.code == "history-host-partitioned");
+        let partitioned = partitions.filter_map(|it| it.host.clone().filter(|host| is_open(host, it))).collect();
+        Self { since, partitioned }
+    }
+}
+
 impl Tracker {
     /// Never waits: it reads the history in the background, and uses the result in a later call.
-    pub fn update(&mut self, observation: &Observation, shared: &Shared) -> DownSince {
+    pub fn update(&mut self, observation: &Observation, shared: &Shared) {
         let Observation { health, at_ms, .. } = observation;
         if self.previous_ms.is_some_and(|ms| !(-MAX_GAP_MS..=MAX_GAP_MS).contains(&at_ms.saturating_sub(ms))) {
             *self = Self::default();
@@ -59,23 +81,55 @@ impl Tracker {
         if let Some(Ok(recorded)) = self.reading.try_join_next() {
             self.adopt(&recorded, health);
         }
-        let is_due = self.reading.is_empty() && self.read_at.is_none_or(|at| at.elapsed() >= self.delay);
-        if is_due && self.down.values().any(|down| !down.is_recorded) {
+        self.forget_recovered_hosts();
+        let is_partitioned = !self.partitioned.is_empty();
+        let delay = if is_partitioned { self.delay.min(PARTITION_DELAY) } else { self.delay };
+        let is_due = self.reading.is_empty() && self.read_at.is_none_or(|at| at.elapsed() >= delay);
+        if is_due && (is_partitioned || self.down.values().any(|down| !down.is_recorded)) {
             if self.read_at.replace(Instant::now()).is_some() {
                 self.delay = MAX_DELAY.min(self.delay * 2);
             }
             let since_ms = Some(at_ms.saturating_sub(SEARCHED_MS));
             let read = shared.history(Filter { since_ms, limit: Some(SEARCHED_ENTRIES), ..Filter::default() });
-            self.reading.spawn(async { read.await.map(|it| unresolved(&it.content.events)).unwrap_or_default() });
+            self.reading.spawn(async { read.await.map(|it| Recorded::of(&it.content.events)).unwrap_or_default() });
         }
+    }
+
+    /// Whether a read of the history is under way that may date a failure of unknown age.
+    pub fn is_dating(&self) -> bool {
+        !self.reading.is_empty() && self.down.values().any(|down| down.since_ms.is_none())
+    }
+
+    /// Waits for that read. After `limit`, it continues in the background.
+    pub async fn wait_for_dates(&mut self, health: &Health, limit: Duration) {
+        if let Ok(Some(Ok(recorded))) = tokio::time::timeout(limit, self.reading.join_next()).await {
+            self.adopt(&recorded, health);
+            self.forget_recovered_hosts();
+        }
+    }
+
+    pub fn down_since(&self) -> DownSince {
         self.down.iter().filter_map(|(failed, down)| Some((failed.clone(), down.since_ms?))).collect()
     }
 
-    fn adopt(&mut self, recorded: &DownSince, health: &Health) {
+    /// The remark about the hosts that a network partition has cut off.
+    pub fn partition(&self) -> Option<Note> {
+        let hosts: Vec<_> = self.partitioned.iter().map(String::as_str).collect();
+        (!hosts.is_empty()).then(|| Note::new(report::advice::PARTITIONED).with("hosts", hosts.join(", ")))
+    }
+
+    fn forget_recovered_hosts(&mut self) {
+        self.partitioned.retain(|name| {
+            self.down.keys().any(|it| matches!(it, Failed::Host(host) | Failed::Member { host, .. } if host == name))
+        });
+    }
+
+    fn adopt(&mut self, recorded: &Recorded, health: &Health) {
+        self.partitioned.clone_from(&recorded.partitioned);
         for (failed, down) in &mut self.down {
             // The end of an earlier failure may not have been recorded yet.
             let is_plausible = |ms: &i64| down.worked_ms.is_none_or(|worked_ms| *ms >= worked_ms - TOLERANCE_MS);
-            let times = causes(failed, health).into_iter().filter_map(|cause| recorded.get(&cause).copied());
+            let times = causes(failed, health).into_iter().filter_map(|cause| recorded.since.get(&cause).copied());
             if let Some(ms) = times.filter(is_plausible).min() {
                 (down.since_ms, down.is_recorded) = (Some(down.since_ms.map_or(ms, |own| own.min(ms))), true);
             }

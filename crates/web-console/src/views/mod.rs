@@ -24,6 +24,8 @@ pub use self::monitor::Monitor;
 
 /// The end of the year 9999. Later times cannot be formatted.
 pub(crate) const LATEST_TIME_MS: i64 = 253_402_300_799_000;
+/// The code of the remark that the saved cluster file is invalid. Its arguments are the error, by language tag.
+pub(crate) const FILE_INVALID: &str = "console-file-invalid";
 const DEFAULT_PAGE: usize = 200;
 const MAX_PAGE: usize = 2000;
 

@@ -19,6 +19,9 @@ use super::{exclusively, status};
 use crate::api::{ClusterStatus, Stage};
 use crate::source::{Observation, Source, Unobserved};
 
+/// How long the first observation waits for the history to date the failures that it has found.
+const FIRST_DATES: Duration = Duration::from_secs(1);
+
 /// What the background tasks and the requests share.
 pub(super) struct Shared {
     pub source: Arc<dyn Source>,
@@ -43,6 +46,8 @@ pub(super) struct State {
 pub(super) struct Seen {
     pub observation: Observation,
     pub down_since: DownSince,
+    /// Whether a later observation may have more of these dates.
+    pub is_dating: bool,
     /// No part of the observation is older.
     pub started: Moment,
     received: Moment,
@@ -96,7 +101,7 @@ pub(super) async fn run(shared: Arc<Shared>, idle_after: Duration) {
             observer.publish_gap(Stage::Connecting, None);
         } else {
             let outcome = observer.observe(next).await;
-            observer.publish(outcome, started);
+            observer.publish(outcome, started).await;
         }
         tokio::time::sleep_until(next).await;
     }
@@ -124,12 +129,12 @@ impl Observer<'_> {
         observing.await
     }
 
-    fn publish(&mut self, outcome: Result<Observation, Unobserved>, started: Moment) {
+    async fn publish(&mut self, outcome: Result<Observation, Unobserved>, started: Moment) {
         let (stage, failure) = match outcome {
             Ok(Observation { health, .. }) if health.state == Verdict::Lost && report::status::is_unknown(&health) => {
                 (Stage::Unavailable, Some(no_host_reached(&health)))
             }
-            Ok(observation) => return self.publish_observation(observation, started),
+            Ok(observation) => return self.publish_observation(observation, started).await,
             Err(Unobserved::NoFile(failure)) => (Stage::NoFile, failure),
             Err(Unobserved::NotConnected(failure)) => (Stage::NotConnected, Some(failure)),
             Err(Unobserved::NotDeployed) => (Stage::NotDeployed, None),
@@ -138,10 +143,18 @@ impl Observer<'_> {
         self.publish_gap(stage, failure);
     }
 
-    fn publish_observation(&mut self, observation: Observation, started: Moment) {
+    async fn publish_observation(&mut self, mut observation: Observation, started: Moment) {
         let received = Moment::now();
-        let down_since = self.tracker.update(&observation, self.shared);
-        let seen = Arc::new(Seen { observation, down_since, started, received });
+        self.tracker.update(&observation, self.shared);
+        let is_first = self.rendered.is_none();
+        if is_first && self.tracker.is_dating() {
+            self.tracker.wait_for_dates(&observation.health, FIRST_DATES).await;
+            // The clients that wait for this observation are not idle.
+            self.shared.demand.send_replace(Instant::now());
+        }
+        observation.health.remarks.extend(self.tracker.partition());
+        let (down_since, is_dating) = (self.tracker.down_since(), self.tracker.is_dating());
+        let seen = Arc::new(Seen { observation, down_since, is_dating, started, received });
         let rendered = Some(seen.status(&Texts::choose(Some("en"))));
         let has_changed = std::mem::replace(&mut self.rendered, rendered) != self.rendered;
         self.shared.state.send_modify(|state| {

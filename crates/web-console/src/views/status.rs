@@ -10,7 +10,7 @@ use report::advice::{Advice, advice, is_caveat};
 use wire::{Note, ProbeReport};
 
 use super::down_since::{self, DownSince};
-use super::{database, selected};
+use super::{FILE_INVALID, database, selected};
 use crate::api::{
     CapabilityStatus, ClusterStatus, ComponentStatus, Condition, EndpointStatus, HostStatus, MemberStatus, Message,
     Named, PlannedEndpoint, ProbeQuery, ProbeResult,
@@ -40,6 +40,7 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
     let components: Vec<_> = health.components.iter().map(|component| mapping.component(component)).collect();
     let message =
         |Advice { host, note, text }| Message { host: host.map(|host| host.0), text, ..Message::of(&note, texts) };
+    let remarks: Vec<_> = health.remarks.iter().filter(|note| !is_caveat(note)).map(|it| remark(it, texts)).collect();
     ClusterStatus {
         name: health.cluster.clone(),
         state: condition(health.state),
@@ -49,7 +50,14 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
         database: database::view(observation, &components, texts),
         components,
         advice: advice(cluster, health, texts).into_iter().map(message).collect(),
-        remarks: mapping.messages(health.remarks.iter().filter(|note| !is_caveat(note))),
+        remarks: mapping.messages(&remarks),
+    }
+}
+
+fn remark(note: &Note, texts: &Texts) -> Note {
+    match note.args.get(texts.language_tag()) {
+        Some(error) if note.code == FILE_INVALID => Note::new(FILE_INVALID).with("error", error),
+        _ => note.clone(),
     }
 }
 
@@ -116,11 +124,10 @@ impl Mapping<'_> {
             (false, true) => Condition::Healthy,
             _ => Condition::Degraded,
         };
-        let since_ms = self.down_since.get(&down_since::member(&of.component, name)).copied();
         MemberStatus {
             host: name.to_string(),
             state,
-            down_since_ms: since_ms.filter(|_| state == Condition::Down),
+            down_since_ms: self.down_since.get(&down_since::member(&of.component, name)).copied(),
             messages: self.messages(notes),
         }
     }

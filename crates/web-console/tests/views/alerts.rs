@@ -3,8 +3,9 @@
 use messages::Texts;
 use survival::alerts::{Alert, alerts, reading_alerts};
 use web_console::api::AlertState;
+use wire::history::{Event, Record};
 
-use crate::support::{GALERA, Scene, english, start};
+use crate::support::{GALERA, NOW_MS, Scene, english, start};
 
 #[tokio::test]
 async fn a_condition_of_unknown_age_is_firing_and_undated() {
@@ -34,6 +35,15 @@ async fn a_condition_that_began_recently_is_pending() {
         tokio::time::sleep(std::time::Duration::from_millis(10)).await;
     }
     panic!("the alert stayed inactive");
+}
+
+#[tokio::test]
+async fn the_first_evaluation_uses_the_dates_of_the_history() {
+    let event = Event::MemberFailed { component: "etcd".into(), reason: None };
+    let history = Some(vec![(0, Record { at_ms: NOW_MS - 1000, host: "node2".into(), event })]);
+    let view = start(Scene { history, ..Scene::new(GALERA, &["node2"]) }).1.alerts(&english()).await.unwrap();
+    let alert = view.alerts.iter().find(|it| it.name == "QuorateEtcdNoMargin").unwrap();
+    assert_eq!((alert.state, alert.since_ms), (AlertState::Pending, Some(NOW_MS - 1000)));
 }
 
 #[test]

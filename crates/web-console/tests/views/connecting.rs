@@ -47,3 +47,23 @@ async fn the_first_run_has_the_hosts_to_itself_and_leaves_no_back_off() {
     running.store(true, SeqCst);
     assert!(!source.is_paused(), "a deployed cluster is observed during a run");
 }
+
+#[tokio::test]
+async fn a_cluster_is_not_deployed_until_its_first_run_ends() {
+    let hosts = scripted(Scene { is_undeployed: true, ..Scene::default() });
+    let (shared, running) = (Arc::clone(&hosts), Arc::new(AtomicBool::new(false)));
+    let is_running = Arc::clone(&running);
+    let source = BesideRuns::start(move || -> Arc<dyn Source> { shared.clone() }, move || is_running.load(SeqCst));
+    let monitor = Monitor::start(source.clone(), "operator".to_owned());
+    eventually(&monitor, |live| live.stage == Stage::NotDeployed).await;
+
+    running.store(true, SeqCst);
+    let observations = hosts.observations.load(SeqCst);
+    tokio::time::sleep(10 * source.interval()).await;
+    assert_eq!(monitor.live(&english()).await.stage, Stage::NotDeployed);
+    assert_eq!(hosts.observations.load(SeqCst), observations);
+
+    hosts.scene.send_modify(|scene| scene.hangs = true);
+    running.store(false, SeqCst);
+    until_connecting(&monitor).await;
+}

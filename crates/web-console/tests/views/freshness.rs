@@ -62,7 +62,7 @@ async fn the_history_dates_a_failure_that_began_before_the_console_started() {
     let (_, monitor) = start(Scene { history: Some((0..).zip(records).collect()), ..Scene::new(GALERA, &["node2"]) });
     let since_ms =
         |live: &Live| live.cluster.as_ref()?.components.iter().find(|it| it.id == "etcd")?.members[1].down_since_ms;
-    assert_eq!(since_ms(&eventually(&monitor, |live| since_ms(live).is_some()).await), Some(NOW_MS - 600_000));
+    assert_eq!(since_ms(&monitor.live(&english()).await), Some(NOW_MS - 600_000));
 }
 
 #[tokio::test]

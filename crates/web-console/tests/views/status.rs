@@ -4,6 +4,7 @@ use messages::Texts;
 use web_console::api::Condition::{Degraded, Down, Healthy};
 use web_console::api::{ClusterStatus, Tone};
 use wire::Note;
+use wire::history::{Event, Record};
 
 use crate::support::{GALERA, NOW_MS, Scene, english, start};
 
@@ -65,7 +66,12 @@ async fn a_lagging_replica_is_degraded_and_shows_its_lag() {
             report.note = (!report.ok).then(|| Note::new("replication-lags").with("lag", 8000).with("seconds", 8));
         }
     });
-    let database = status(scene, "en").await.database.unwrap();
+    let event = Event::MemberFailed { component: "replication".into(), reason: None };
+    scene.history = Some(vec![(0, Record { at_ms: NOW_MS - 60_000, host: "node3".into(), event })]);
+    let status = status(scene, "en").await;
+    let member = &status.components.iter().find(|it| it.id == "replication").unwrap().members[2];
+    assert_eq!((member.state, member.down_since_ms), (Degraded, Some(NOW_MS - 60_000)));
+    let database = status.database.unwrap();
     assert_eq!((database.mode.as_str(), database.primary.as_deref()), ("replication", Some("node1")));
     let members: Vec<_> = database.members.iter().map(|it| (it.role.id.as_str(), it.state, it.lag_ms)).collect();
     assert_eq!(members, [("primary", Healthy, None), ("replica", Healthy, Some(0)), ("replica", Degraded, Some(8000))]);
@@ -97,4 +103,18 @@ async fn certificates_warn_when_their_alert_would() {
     let expected = [(day, Tone::Bad), (NOW_MS + 29 * day, Tone::Warning), (NOW_MS + 31 * day, Tone::Good)];
     assert_eq!(certificates.iter().map(|it| (it.expires_ms, it.tone)).collect::<Vec<_>>(), expected);
     assert!(certificates[0].remedy.contains("quorate apply"));
+}
+
+#[tokio::test]
+async fn no_takeover_is_promised_without_a_quorum() {
+    for (dead, is_promised) in [(vec!["node1"], true), (vec!["node1", "node2"], false)] {
+        let mut scene = Scene::new(GALERA, &dead);
+        scene.adjust = Some(|_, report| {
+            if report.component == "agent" {
+                (report.ok, report.note) = (false, Some(Note::new("agent-no-writer")));
+            }
+        });
+        let advice = status(scene, "en").await.advice;
+        assert_eq!(advice.iter().any(|it| it.code == "agent-no-writer"), is_promised, "{advice:#?}");
+    }
 }

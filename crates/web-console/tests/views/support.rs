@@ -32,6 +32,7 @@ pub struct Scene {
     pub fails: bool,
     pub hangs: bool,
     pub lacks_keys: bool,
+    pub is_undeployed: bool,
     /// Whether the source omits records of the history.
     pub cuts_history: bool,
     /// Without it, reads of the history never return.
@@ -91,6 +92,8 @@ impl Source for Scripted {
             self.observations.fetch_add(1, Ordering::SeqCst);
             if scene.lacks_keys {
                 Err(Unobserved::NotConnected(Failure::failed("no keys".to_owned())))
+            } else if scene.is_undeployed {
+                Err(Unobserved::NotDeployed)
             } else if scene.fails {
                 Err(Unobserved::Failed(Failure::failed("broken".to_owned())))
             } else {
