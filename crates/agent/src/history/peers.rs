@@ -60,7 +60,7 @@ impl Poller {
         };
         if self.shared.lock().peers.get(&self.name).is_some_and(|peer| peer.connection == Some(Connection::Unreachable))
         {
-            self.note(Connection::NoAgent, begun_ms);
+            self.note(Connection::Hung, begun_ms);
         }
         let establish = async {
             let mut stream = handshake(stream, self.address).await?;
@@ -71,7 +71,8 @@ impl Poller {
         match timeout(HANDSHAKE_LIMIT, establish).await {
             Ok(Ok(connection)) => connection,
             Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => Connection::Incompatible,
-            _ => Connection::NoAgent,
+            Ok(Err(_)) => Connection::NoAgent,
+            Err(_) => Connection::Hung,
         }
     }
 

@@ -1,6 +1,6 @@
 //! The additional work of an agent that is a recorder: it turns what it polls into a view of the cluster.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -36,8 +36,8 @@ pub struct Recorder<'a> {
     assessed: Option<(Inputs, Assessment)>,
 }
 
-/// The snapshots' fingerprints, the client probes' results, and whether a change is being applied.
-type Inputs = (BTreeMap<String, u64>, Vec<bool>, bool);
+/// The snapshots' fingerprints, the agentless hosts, the client probes' results, and whether a change is being applied.
+type Inputs = (BTreeMap<String, u64>, BTreeSet<HostName>, Vec<bool>, bool);
 
 impl<'a> Recorder<'a> {
     pub fn new(host: &'a str, shared: &'a Shared, store: &'a StoreHandle) -> Self {
@@ -92,8 +92,12 @@ impl<'a> Recorder<'a> {
         let own = Contact { state: HostState::Reachable, silent_since_ms: None };
         let mut contacts = BTreeMap::from([(self.host.to_owned(), own)]);
         let mut current: BTreeMap<&str, _> = state.own.iter().map(|own| (self.host, own)).collect();
+        let mut agentless = BTreeSet::new();
         for (name, peer) in &state.peers {
             let Some(host_state) = classify(peer, uptime_ms, changing) else { return vec![] };
+            if host_state == HostState::Unresponsive && peer.connection != Some(Connection::Hung) {
+                agentless.insert(HostName::from(name.as_str()));
+            }
             let silent_since_ms = peer.silent_since_ms.map(|since_ms| state.clock.at(since_ms));
             contacts.insert(name.clone(), Contact { state: host_state, silent_since_ms });
             current.extend(
@@ -101,12 +105,13 @@ impl<'a> Recorder<'a> {
             );
         }
         let fingerprints = current.iter().map(|(name, (fingerprint, _))| ((*name).to_owned(), *fingerprint)).collect();
-        let inputs: Inputs = (fingerprints, state.as_client.values().map(|report| report.ok).collect(), changing);
+        let inputs: Inputs =
+            (fingerprints, agentless.clone(), state.as_client.values().map(|report| report.ok).collect(), changing);
         self.assessed.take_if(|(before, _)| *before != inputs);
         let (_, assessment) = self.assessed.get_or_insert_with(|| {
             let snapshots = current.iter().map(|(name, (_, snapshot))| (HostName::from(*name), Arc::clone(snapshot)));
             let as_client: Vec<_> = state.as_client.values().cloned().collect();
-            let evidence = Evidence { snapshots: &snapshots.collect(), as_client: &as_client };
+            let evidence = Evidence { snapshots: &snapshots.collect(), agentless: &agentless, as_client: &as_client };
             (inputs, assess(&config.cluster, config.previous.as_ref().filter(|_| changing), evidence))
         });
         let age = self.modified.and_then(|modified| modified.elapsed().ok()).unwrap_or_default();

@@ -50,8 +50,10 @@ pub struct Peer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Connection {
     Established,
-    /// The host accepts or refuses connections, but its agent has no snapshot to offer.
+    /// The host refuses or closes connections, or its agent has no snapshot yet.
     NoAgent,
+    /// The kernel accepts connections, but nothing answers: the agent hangs, or the whole host is paused.
+    Hung,
     /// The handshake fails, as it does with an agent of an earlier release.
     Incompatible,
     Unreachable,

@@ -8,12 +8,17 @@ use model::{Cluster, HostName};
 use planner::health::{ClusterReports, Health, State, health_from, probes};
 use wire::{COPYING, HEALING, Note, Probe, ProbeReport};
 
+use super::agentless;
 use super::local::Snapshot;
+use crate::WRITER;
 
 #[derive(Clone, Copy)]
 pub struct Evidence<'a> {
     /// Of the hosts that the recorder reaches.
     pub snapshots: &'a BTreeMap<HostName, Arc<Snapshot>>,
+    /// Hosts without a snapshot whose agent is stopped or starting. A host that accepts a connection and then stays
+    /// silent is not among them, because it may be paused.
+    pub agentless: &'a BTreeSet<HostName>,
     /// The results of the recorder's own [`client_probes`].
     pub as_client: &'a [ProbeReport],
 }
@@ -63,7 +68,14 @@ pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostN
     let untried = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
     let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(untried).collect();
     let seen = ClusterReports { cluster, reports: &reports, absent, moving: None };
-    health_from(seen, &as_client)
+    let mut health = health_from(seen, &as_client);
+    agentless::retract_outages(&mut health, seen, &as_client, evidence);
+    if cluster.database_members().len() > 1 {
+        for host in health.hosts.iter_mut().filter(|it| evidence.snapshots.get(&it.host).is_some_and(|it| it.writer)) {
+            host.leads.insert(WRITER.to_owned());
+        }
+    }
+    health
 }
 
 fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
@@ -80,9 +92,7 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     let mut assessment = Assessment { writers: writers.collect(), ..Assessment::default() };
     for whole in &health.capabilities {
         let id = whole.capability.id();
-        let needs_writes = |foundation: &BTreeSet<Capability>| {
-            whole.capability != Capability::Reads && foundation.contains(&Capability::Database)
-        };
+        let needs_writes = |foundation: &BTreeSet<Capability>| needs_writes(whole.capability, foundation);
         let works = match writable {
             Some(writable) if whole.capability == Capability::Database => writable,
             Some(false) if needs_writes(&components::foundation(cluster, whole.capability)) => false,
@@ -102,7 +112,11 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     assessment
 }
 
-fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
+pub(super) fn needs_writes(capability: Capability, foundation: &BTreeSet<Capability>) -> bool {
+    capability != Capability::Reads && foundation.contains(&Capability::Database)
+}
+
+pub(super) fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
     ProbeReport { component, name, ok: true, note: None, readings: BTreeMap::new(), took_ms: 0 }
 }
 
@@ -110,7 +124,7 @@ fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
 ///
 /// The rule of `database` says whether there can be a writer, which is also true throughout a failover. An outage ends
 /// only when there is a writer and the endpoint leads to a server.
-fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: &Health) -> Option<bool> {
+pub(super) fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: &Health) -> Option<bool> {
     let members = cluster.database_members();
     let writes = |host: &&model::Host| evidence.snapshots.get(&host.name).is_some_and(|snapshot| snapshot.writer);
     let ports = components::published(cluster).into_iter();
@@ -154,7 +168,8 @@ mod tests {
         };
         let as_client: Vec<_> =
             client_probes(&cluster, hosts[0]).into_iter().map(|probe| report(probe, endpoints_answer, false)).collect();
-        let evidence = Evidence { snapshots: &hosts.iter().map(snapshot).collect(), as_client: &as_client };
+        let snapshots = hosts.iter().map(snapshot).collect();
+        let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &as_client };
         assess(&cluster, None, evidence).subjects.into_iter().filter(|(_, works)| !works).map(|(id, _)| id).collect()
     }
 

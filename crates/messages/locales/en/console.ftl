@@ -19,6 +19,10 @@ note-console-bad-request = invalid request: { $error }
 note-console-not-found = not found
 note-console-read-only = this console is read-only. To design a cluster, run `quorate console` on your own machine
 note-console-not-observed = the cluster has not been observed yet. Try again in a few seconds
+note-console-start-agent = the agent does not respond on { $hosts }. Check it and restart it on { $count ->
+        [one] that host
+       *[other] each of these hosts
+    }
 console-template-three-node = Three hosts
 console-template-three-node-about = Each host runs etcd, the database and a gateway. Any one can fail.
 console-template-five-node = Five hosts

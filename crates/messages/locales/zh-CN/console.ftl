@@ -19,6 +19,7 @@ note-console-bad-request = 无效的请求：{ $error }
 note-console-not-found = 未找到
 note-console-read-only = 此控制台为只读。如需设计集群，请在自己的机器上运行 `quorate console`
 note-console-not-observed = 尚未获得集群的观测结果。请几秒后重试
+note-console-start-agent = { $hosts } 上的 agent 无响应。请在相应主机上检查并重启 agent
 console-template-three-node = 三台主机
 console-template-three-node-about = 每台主机都运行 etcd、数据库和网关，可容忍任意一台故障。
 console-template-five-node = 五台主机

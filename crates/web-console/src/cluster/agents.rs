@@ -36,7 +36,9 @@ pub type Stream = TlsStream<TcpStream>;
 #[derive(Clone)]
 pub enum Contact {
     Answered(Arc<Overview>, Instant),
-    /// The host accepts or refuses connections, but its agent does not answer.
+    /// The host refuses or closes connections: it is online, and its agent is stopped.
+    Refused,
+    /// The kernel accepts connections, but nothing answers: the agent hangs, or the whole host is paused.
     Unresponsive,
     Unreachable,
 }
@@ -123,7 +125,7 @@ impl Agents {
         }
         // Only a new connection distinguishes a dead host from a hung agent, for which the kernel still answers.
         let stream = connect(address).await.map_err(|error| match error.kind() {
-            ErrorKind::ConnectionRefused => (Contact::Unresponsive, error),
+            ErrorKind::ConnectionRefused => (Contact::Refused, error),
             _ => (Contact::Unreachable, error),
         })?;
         let establish = async {
@@ -134,7 +136,10 @@ impl Agents {
         };
         let result: io::Result<Overview> =
             timeout(HANDSHAKE_LIMIT, establish).await.unwrap_or_else(|elapsed| Err(elapsed.into()));
-        result.map_err(|error| (Contact::Unresponsive, error))
+        result.map_err(|error| match error.kind() {
+            ErrorKind::ConnectionReset | ErrorKind::BrokenPipe | ErrorKind::UnexpectedEof => (Contact::Refused, error),
+            _ => (Contact::Unresponsive, error),
+        })
     }
 }
 

@@ -1,6 +1,6 @@
 //! Turns the agents' answers into an observation. No I/O.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use history::record::Evidence;
@@ -16,6 +16,7 @@ use crate::source::Observation;
 /// `None` if no agent has anything to report. `here` is the host that serves the console.
 pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) -> Option<Observation> {
     let (mut snapshots, mut absent, mut unresponsive) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
+    let mut agentless = BTreeSet::new();
     for host in cluster.hosts.iter().map(|host| &host.name) {
         let contact = contacts.get(host);
         if let Some(snapshot) = contact.and_then(|contact| contact.overview()?.snapshot.clone()) {
@@ -25,6 +26,9 @@ pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) 
         } else {
             absent.insert(host.clone(), Note::new("console-agent-unresponsive"));
             unresponsive.push(host);
+            if host == here || matches!(contact, Some(Contact::Refused | Contact::Answered(..))) {
+                agentless.insert(host.clone());
+            }
         }
     }
     if snapshots.is_empty() {
@@ -32,7 +36,7 @@ pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) 
     }
     let overviews = || contacts.get(here).into_iter().chain(contacts.values()).filter_map(Contact::overview);
     let as_client = overviews().map(|overview| overview.as_client.as_slice()).find(|reports| !reports.is_empty());
-    let evidence = Evidence { snapshots: &snapshots, as_client: as_client.unwrap_or_default() };
+    let evidence = Evidence { snapshots: &snapshots, agentless: &agentless, as_client: as_client.unwrap_or_default() };
     let mut health = history::record::health(&cluster, evidence, &absent);
     mark_unresponsive(&mut health, &unresponsive);
     let maintenance = Maintenance::latest(overviews().map(|overview| overview.maintenance.clone()));
@@ -43,7 +47,7 @@ pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) 
     Some(Observation { at_ms: cluster_time(contacts)?, cluster, health, reports })
 }
 
-/// These hosts are online. Their members still count as failed, because nothing shows that they work.
+/// These hosts are online. Their members add no failure tolerance, because nothing shows that they work.
 fn mark_unresponsive(health: &mut Health, hosts: &[&HostName]) {
     if hosts.is_empty() {
         return;
@@ -59,8 +63,20 @@ fn mark_unresponsive(health: &mut Health, hosts: &[&HostName]) {
     }
     let names: Vec<_> = hosts.iter().map(|host| host.as_str()).collect();
     let note = Note::new("console-counted-as-failed").with("hosts", names.join(", "));
+    let remedy = Note::new("console-start-agent")
+        .with("hosts", names.join(", "))
+        .with("count", hosts.len())
+        .with("lines", "systemctl status quorate-agent\nsystemctl restart quorate-agent");
+    // The advice lists the notes of capabilities and then those of components, each in their order.
     for capability in health.capabilities.iter_mut().filter(|capability| capability.state != State::Healthy) {
+        capability.notes.insert(0, remedy.clone());
         capability.notes.push(note.clone());
+    }
+    if health.capabilities.iter().all(|capability| capability.state == State::Healthy)
+        && let Some(component) = health.components.iter_mut().find(|it| it.failed.iter().any(|it| hosts.contains(&it)))
+        && let Some(host) = component.failed.iter().find(|host| hosts.contains(host))
+    {
+        component.notes.insert(0, (host.clone(), remedy));
     }
 }
 

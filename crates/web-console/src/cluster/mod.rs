@@ -7,6 +7,9 @@ mod records;
 mod source;
 mod tls;
 
+pub use agents::{Contact, Contacts};
+pub use health::observation;
+
 use std::fmt::Display;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::path::Path;

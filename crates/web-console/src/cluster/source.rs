@@ -92,7 +92,7 @@ impl AgentSource {
         })?;
         let unreachable = contacts.iter().filter_map(|(host, contact)| match contact {
             Contact::Answered(..) => None,
-            Contact::Unresponsive => Some((host.clone(), Note::new("console-agent-unresponsive"))),
+            Contact::Refused | Contact::Unresponsive => Some((host.clone(), Note::new("console-agent-unresponsive"))),
             Contact::Unreachable => Some((host.clone(), Note::new("console-host-unreachable"))),
         });
         Ok(Report { cluster: self.cluster.name.clone(), content, unreachable: unreachable.collect() })

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::panic)] // also in helpers of tests
 
+mod agents;
 mod alerts;
 mod connecting;
 mod freshness;
