@@ -245,5 +245,5 @@ fn ctrl_c_prints_the_outcome_and_sends_the_final_state() {
     let output = process.wait_with_output().unwrap();
     let stderr = String::from_utf8(output.stderr).unwrap();
     assert_eq!(output.status.code(), Some(130));
-    assert!(stderr.contains("stopped on request") && stderr.contains("No changes were made"), "{stderr}");
+    assert!(stderr.contains("Rerun this command") && stderr.contains("No changes were made"), "{stderr}");
 }
