@@ -40,6 +40,8 @@ pub struct Kept {
     progress: BTreeMap<HostName, Progress>,
     maintained: Vec<Maintained>,
     images: BTreeMap<HostName, Condition>,
+    /// Hosts that have missed a rotation, which does not advance the generation.
+    old_passwords: Vec<HostName>,
 }
 
 /// Reads the stored state of all connected hosts.
@@ -47,14 +49,20 @@ pub async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
     let answers = fleet.ask_all(limit, |_| Some(call::kept())).await;
     let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
+    let mut passwords = BTreeMap::new();
     for (host, kept) in successes(answers) {
+        passwords.extend(kept.state.as_ref().map(|it| (host.clone(), (it.generation, it.secrets.passwords.clone()))));
         // A removal is noted on the hosts that stay, and is no new generation.
         state = state.into_iter().chain(kept.state).max_by_key(|s| (s.version(), s.left.len(), s.leaving.len()));
         images.extend(kept.image.map(|condition| (host.clone(), condition)));
         progress.insert(host, kept.progress);
         maintained.push(kept.maintenance);
     }
-    Kept { state, progress, maintained: Maintenance::latest(maintained).hosts, images }
+    passwords.retain(|_, (generation, own)| {
+        state.as_ref().is_some_and(|newest| newest.generation == *generation && newest.secrets.passwords != *own)
+    });
+    let old_passwords = passwords.into_keys().collect();
+    Kept { state, progress, maintained: Maintenance::latest(maintained).hosts, images, old_passwords }
 }
 
 /// Runs every probe once on every connected host, tries from this machine what clients use, and asks what hosts still lack
@@ -73,7 +81,7 @@ pub async fn status_with_reports(
     latest: &mut Option<Round>,
     limit: Duration,
 ) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
-    let Kept { state, progress, maintained, images } = kept;
+    let Kept { state, progress, maintained, images, old_passwords } = kept;
     let of_images = |condition, note: Note| {
         let hosts: Vec<_> = images.iter().filter(|(_, is)| **is == condition).map(|(host, _)| host.as_str()).collect();
         (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
@@ -90,6 +98,10 @@ pub async fn status_with_reports(
     let owed = match state {
         Some(state) => {
             let mut lacks = owed(state.generation, &keepers(cluster), &progress);
+            if !old_passwords.is_empty() && lacks.iter().all(|note| note.code != UNDER_WAY) {
+                let hosts = crate::fleet::comma_separated(&old_passwords);
+                lacks.push(Note::new("status-old-passwords").with("hosts", hosts));
+            }
             let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
             let replacing: Vec<_> = replacing.collect();
             // Their advice is a plain `apply`, which ends no replacement, be it of a host or of the authorities.

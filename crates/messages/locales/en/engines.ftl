@@ -73,6 +73,7 @@ note-engines-damaged = the uploaded image was corrupt and has been deleted. Retr
 note-engines-not-here = the engine image is missing on this host. Run `quorate apply --engines IMAGE` with the cluster's image
 note-engines-lack = the engine image does not include { $package }, which this host needs. Rebuild it with `quorate engines build --for CLUSTER.YAML`
 note-status-engines-verified = dm-verity checks the image on { $hosts }
+note-status-old-passwords = { $hosts } missed a password rotation, so the old password may still work there. Run `quorate apply`
 note-status-engines-unusable = the engine image is missing or corrupt on { $hosts }: engines may crash or fail to start. Check `journalctl -b -u 'quorate-engines@*'` and `dmesg` there. Upload it again with `quorate apply --engines IMAGE`, then reboot the host
 note-status-engines-replaced = the corrupt engine image on { $hosts } was replaced, but engines are still running from the old copy. Run `quorate node reboot HOST`. If no other host can take over, run `systemctl reboot` there during a maintenance window
 note-preflight-cgroups = { $program } needs cgroup controllers that this host does not offer: { $controllers }. Remove `cgroup_disable=` from the kernel's command line, or boot the distribution's standard kernel

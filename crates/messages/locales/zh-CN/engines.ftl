@@ -73,6 +73,7 @@ note-engines-damaged = 收到的镜像已损坏，已发送的部分已删除：
 note-engines-not-here = 该主机上没有引擎镜像：请用集群所用的镜像运行 `quorate apply --engines IMAGE`
 note-engines-lack = 镜像中没有 { $package }，而该主机需要从镜像获取它：请用 `quorate engines build --for CLUSTER.YAML` 构建镜像
 note-status-engines-verified = { $hosts } 上的镜像由 dm-verity 校验
+note-status-old-passwords = { $hosts } 错过了密码轮换，旧密码在那里可能仍然有效。请运行 `quorate apply`
 note-status-engines-unusable = { $hosts } 上的引擎镜像缺失或已损坏，引擎可能崩溃或无法启动。请在主机上查看 `journalctl -b -u 'quorate-engines@*'` 和 `dmesg`；`quorate apply --engines IMAGE` 会重新发送镜像，之后需要重启主机
 note-status-engines-replaced = { $hosts } 上的引擎仍在使用已被替换的损坏镜像副本。请运行 `quorate node reboot HOST`；如果没有其他主机可以接管，请在可以接受服务中断时在该主机上运行 `systemctl reboot`
 note-preflight-cgroups = { $program } 需要的 cgroup 控制器在该主机上不可用：{ $controllers }。请从内核命令行中去掉 `cgroup_disable=`，或启动发行版的标准内核

@@ -122,8 +122,7 @@ async fn renew_everywhere(session: &Session, file: &ClusterFile, renew: Renew) -
     }
 }
 
-/// Each console checks its own copy of the password. A rotation does not advance the cluster's generation, so `status`
-/// cannot report a host that has missed it.
+/// Each console checks its own copy of the password.
 fn stale_console_warning(cluster: &Cluster, renew: &Renew, absent: &BTreeMap<HostName, Note>) -> Option<Note> {
     let is_rotated = matches!(renew, Renew::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD));
     let control = cluster.with_role(Role::Control).into_iter().map(|host| &host.name);

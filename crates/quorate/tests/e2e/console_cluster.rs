@@ -239,3 +239,19 @@ fn it_follows_rotations_and_upgrades() {
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate/console; ss -Hltn sport = :9350").1, "");
 }
+
+#[test]
+fn a_host_that_missed_a_rotation_is_reported_until_the_next_apply() {
+    let (mut demo, _) = with_console("e2e-console-missed");
+    let old_password = demo.password(PASSWORD);
+    demo.lab.kill("node2").unwrap();
+    demo.run(&["secret", "rotate", "--account", PASSWORD, "--yes"]).expect(1);
+    demo.lab.start("node2").unwrap();
+    eventually("status names the host", Duration::from_secs(60), || {
+        let status = demo.run(&["status", "--json"]);
+        status.code == 3 && status.stdout.contains("status-old-passwords")
+    });
+    demo.apply().expect(0);
+    demo.status().expect(0);
+    assert_eq!(Client::new(&demo).sign_in(&address(&demo, "node2"), &old_password), 401);
+}
