@@ -9,8 +9,8 @@ use net::framed::call;
 use tokio::io::{AsyncRead, AsyncWrite};
 use wire::history::{Digest, Line};
 
-/// About 5,000 records. Parsing them takes several times as much memory.
-const MAX_BYTES: usize = 1 << 20;
+/// About 2,500 records. Parsing them takes several times as much memory.
+const MAX_BYTES: usize = 512 << 10;
 const HOURS_PER_DAY: i64 = 24;
 
 /// The lines that were read last, so that a repeated query fetches only the hours that have changed.
@@ -140,7 +140,7 @@ mod tests {
         for step_ms in [1, HOUR_MS / 100] {
             let times: Vec<_> = (0..1500).map(|n| n * step_ms).collect();
             let (loaded, incomplete, _) = load(&mut Cache::default(), &times).await;
-            assert!(incomplete && loaded.len() > 900 && times.ends_with(&loaded), "{}", loaded.len());
+            assert!(incomplete && loaded.len() > MAX_BYTES / 1150 && times.ends_with(&loaded), "{}", loaded.len());
         }
     }
 }
