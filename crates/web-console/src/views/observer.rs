@@ -19,8 +19,10 @@ use super::{exclusively, status};
 use crate::api::{ClusterStatus, Stage};
 use crate::source::{Observation, Source, Unobserved};
 
-/// How long the first observation waits for the history to date the failures that it has found.
-const FIRST_DATES: Duration = Duration::from_secs(1);
+/// The first observation waits half an interval, within these bounds, for the history to date its failures. On a
+/// control host that has just taken over the virtual IP, the wait delays the news of the failure.
+const MIN_FIRST_DATES: Duration = Duration::from_millis(250);
+const MAX_FIRST_DATES: Duration = Duration::from_secs(1);
 
 /// What the background tasks and the requests share.
 pub(super) struct Shared {
@@ -148,7 +150,8 @@ impl Observer<'_> {
         self.tracker.update(&observation, self.shared);
         let is_first = self.rendered.is_none();
         if is_first && self.tracker.is_dating() {
-            self.tracker.wait_for_dates(&observation.health, FIRST_DATES).await;
+            let limit = (self.shared.source.interval() / 2).clamp(MIN_FIRST_DATES, MAX_FIRST_DATES);
+            self.tracker.wait_for_dates(&observation.health, limit).await;
             // The clients that wait for this observation are not idle.
             self.shared.demand.send_replace(Instant::now());
         }
