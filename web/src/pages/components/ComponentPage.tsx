@@ -8,11 +8,11 @@ import { EmptyState, PageHeader, Panel, StateBadge } from '../../components';
 import { hostPath } from '../../links';
 import { useLive } from '../../live/useLive';
 import { RecentEvents } from '../incidents/Timeline';
-import layout from '../shared/layout.module.css';
-import { LogsButton } from '../shared/LogsButton';
-import { MembersTable } from '../shared/MembersTable';
-import { ProbesPanel } from '../shared/ProbesPanel';
-import { WithCluster } from '../shared/StageState';
+import layout from '../common/layout.module.css';
+import { LogsButton } from '../common/LogsButton';
+import { MembersTable } from '../common/MembersTable';
+import { ProbesPanel } from '../common/ProbesPanel';
+import { WithCluster } from '../common/StageState';
 
 function Component({ id, component }: { id: string; component?: ComponentStatus }) {
   const { t } = useTranslation(['views', 'shell']);

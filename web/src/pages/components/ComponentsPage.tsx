@@ -6,8 +6,8 @@ import { DataTable, PageHeader, Panel, StateBadge } from '../../components';
 import { componentPath } from '../../links';
 import { bySeverity } from '../../live/state';
 import { useLive } from '../../live/useLive';
-import { HostLinks } from '../shared/HostLinks';
-import { WithCluster } from '../shared/StageState';
+import { HostLinks } from '../common/HostLinks';
+import { WithCluster } from '../common/StageState';
 
 /** `brief` omits the affected hosts. */
 export function ComponentsTable({ components, brief }: { components: ComponentStatus[]; brief?: boolean }) {

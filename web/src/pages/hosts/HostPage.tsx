@@ -12,12 +12,12 @@ import { useLive } from '../../live/useLive';
 import { domainTitles } from '../../topology/domains';
 import { RecentEvents } from '../incidents/Timeline';
 import { OperationButton } from '../operate/OperationButton';
-import layout from '../shared/layout.module.css';
-import { LogsButton } from '../shared/LogsButton';
-import { MembersTable } from '../shared/MembersTable';
-import { ProbesPanel } from '../shared/ProbesPanel';
-import { Since } from '../shared/Since';
-import { WithCluster } from '../shared/StageState';
+import layout from '../common/layout.module.css';
+import { LogsButton } from '../common/LogsButton';
+import { MembersTable } from '../common/MembersTable';
+import { ProbesPanel } from '../common/ProbesPanel';
+import { Since } from '../common/Since';
+import { WithCluster } from '../common/StageState';
 
 const BUTTON = { variant: 'default', size: 'xs' } as const;
 

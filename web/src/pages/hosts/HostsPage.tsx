@@ -11,8 +11,8 @@ import { bySeverity, hostState, shownState, STATE_TONES, type State } from '../.
 import { useLive } from '../../live/useLive';
 import { domainTitles } from '../../topology/domains';
 import { OperationButton } from '../operate/OperationButton';
-import { Since } from '../shared/Since';
-import { WithCluster } from '../shared/StageState';
+import { Since } from '../common/Since';
+import { WithCluster } from '../common/StageState';
 
 /** Such as "2 of 3 hosts healthy". Stale data gives only the total. */
 export function useHostCount(hosts: HostStatus[]): string {

@@ -9,10 +9,10 @@ import type { ClusterStatus, HistoryView } from '../../api/types';
 import { EmptyState, Limited, PageHeader, Panel } from '../../components';
 import { formatTime } from '../../format';
 import { useSetQuery } from '../../links';
-import { Filters, useFilters } from '../shared/filters';
-import layout from '../shared/layout.module.css';
-import { Loaded, Warnings } from '../shared/Loaded';
-import { WithCluster } from '../shared/StageState';
+import { Filters, useFilters } from '../common/filters';
+import layout from '../common/layout.module.css';
+import { Loaded, Warnings } from '../common/Loaded';
+import { WithCluster } from '../common/StageState';
 import { IncidentList } from './IncidentList';
 import { Timeline } from './Timeline';
 

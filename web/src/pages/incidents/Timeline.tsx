@@ -8,7 +8,7 @@ import type { HistoryEntry } from '../../api/types';
 import { EmptyState, Panel, RichText, Time, ToneIcon } from '../../components';
 import { formatDate } from '../../format';
 import { hostPath, withQuery } from '../../links';
-import { Loaded } from '../shared/Loaded';
+import { Loaded } from '../common/Loaded';
 import classes from './incidents.module.css';
 
 const RECENT_EVENTS = 8;

@@ -5,7 +5,7 @@ import { Limited, MessageList, StateBadge } from '../../components';
 import { bySeverity, shownState, STATE_TONES } from '../../live/state';
 import { formatTolerance } from '../../survey/tolerance';
 import { ToleranceMeter } from '../../survey/ToleranceMeter';
-import { Since } from '../shared/Since';
+import { Since } from '../common/Since';
 import classes from './overview.module.css';
 
 interface CapabilityCardProps {

@@ -7,7 +7,7 @@ import type { ClusterStatus } from '../../api/types';
 import { Command, Limited, MessageList, Notice, StateBadge, ToneIcon } from '../../components';
 import { formatList } from '../../format';
 import { STATE_TONES } from '../../live/state';
-import { Since } from '../shared/Since';
+import { Since } from '../common/Since';
 import { listFailures, weakest, type Failure } from './failures';
 import classes from './overview.module.css';
 

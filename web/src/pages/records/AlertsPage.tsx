@@ -7,10 +7,10 @@ import type { AlertsView, AlertView } from '../../api/types';
 import { Notice, PageHeader, Panel, RichText, ToneBadge } from '../../components';
 import { formatDuration } from '../../format';
 import { useLive } from '../../live/useLive';
-import { HostLinks } from '../shared/HostLinks';
-import { Loaded, useQueryAge } from '../shared/Loaded';
-import { Since } from '../shared/Since';
-import { WithCluster } from '../shared/StageState';
+import { HostLinks } from '../common/HostLinks';
+import { Loaded, useQueryAge } from '../common/Loaded';
+import { Since } from '../common/Since';
+import { WithCluster } from '../common/StageState';
 import classes from './records.module.css';
 
 const TONES = { critical: 'bad', warning: 'warning', info: 'info' } as const;

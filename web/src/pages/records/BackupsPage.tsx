@@ -21,8 +21,8 @@ import {
 import { formatBytes, formatList } from '../../format';
 import { useSession } from '../../session/useSession';
 import { OperationButton } from '../operate/OperationButton';
-import { Loaded, Warnings } from '../shared/Loaded';
-import { WithCluster } from '../shared/StageState';
+import { Loaded, Warnings } from '../common/Loaded';
+import { WithCluster } from '../common/StageState';
 
 function When({ ms }: { ms: number }) {
   return (

@@ -19,8 +19,8 @@ import {
 import { formatDate } from '../../format';
 import { hostPath } from '../../links';
 import { useLive } from '../../live/useLive';
-import { Loaded } from '../shared/Loaded';
-import { WithCluster } from '../shared/StageState';
+import { Loaded } from '../common/Loaded';
+import { WithCluster } from '../common/StageState';
 
 function Certificates({ certificates, stale }: { certificates: CertificateView[]; stale: boolean }) {
   const { t } = useTranslation(['views', 'shell']);

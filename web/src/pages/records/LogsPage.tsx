@@ -8,9 +8,9 @@ import { useLogs } from '../../api/records';
 import type { ClusterStatus, LogLineView } from '../../api/types';
 import { CopyButton, EmptyState, PageHeader, Panel } from '../../components';
 import { formatTime } from '../../format';
-import { Filters, QuerySelect, useFilters } from '../shared/filters';
-import { Loaded, Warnings } from '../shared/Loaded';
-import { WithCluster } from '../shared/StageState';
+import { Filters, QuerySelect, useFilters } from '../common/filters';
+import { Loaded, Warnings } from '../common/Loaded';
+import { WithCluster } from '../common/StageState';
 import classes from './records.module.css';
 
 const RANGES = [5, 15, 60, 360, 1440, 10_080];

@@ -10,7 +10,7 @@ import { hostPath } from '../../links';
 import { useLive } from '../../live/useLive';
 import { TopologyDiagram } from '../../topology/TopologyDiagram';
 import { OperationButton } from '../operate/OperationButton';
-import { StageState } from '../shared/StageState';
+import { StageState } from '../common/StageState';
 
 const MODES = ['galera', 'replication', 'single', 'external'] as const;
 
