@@ -37,6 +37,11 @@ impl ClusterFile {
         Some(self.directory.join(runner::keyring::ROOT_CERTIFICATE)).filter(|path| path.exists())
     }
 
+    /// Validates a text that is not saved yet. `path` names it in errors.
+    pub fn validate(path: &Path, text: &str) -> Result<Cluster, Failure> {
+        parse(path, text, false)
+    }
+
     /// Another version, which may have other hosts.
     pub(crate) fn version(&self, cluster: Cluster, text: String) -> Self {
         Self { path: self.path.clone(), text, cluster, directory: self.directory.clone(), targets: Arc::default() }

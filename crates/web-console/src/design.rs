@@ -9,8 +9,8 @@ use axum::http::StatusCode;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use messages::Texts;
-use model::{Cluster, Problem};
-use ops::{Failure, InvalidFile, Reason, files};
+use model::Problem;
+use ops::{ClusterFile, Failure, files};
 use ring::digest::{SHA256, digest};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -34,13 +34,6 @@ pub fn check_path(path: &Path) -> Result<(), Failure> {
     let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let is_usable = path != Path::new("-") && (path.is_file() || (!path.exists() && directory.is_dir()));
     if is_usable { Ok(()) } else { Err(Failure::input(Note::new("console-bad-path").with("path", path.display()))) }
-}
-
-pub fn parse(path: &Path, text: &str) -> Result<Cluster, Failure> {
-    model::parse(text).map_err(|problems| {
-        let file = InvalidFile { path: path.to_owned(), text: text.to_owned(), problems, edited: false };
-        Failure::input(Reason::InvalidFile(Box::new(file)))
-    })
 }
 
 fn read(path: &Path) -> Result<Option<String>, Failure> {
@@ -89,7 +82,7 @@ fn save(path: &Path, request: &SaveFile) -> Result<SavedFile, ApiError> {
     if former.as_ref().is_some_and(|former| former.contains("\r\n")) {
         text = text.replace('\n', "\r\n");
     }
-    parse(path, &text)?;
+    ClusterFile::validate(path, &text)?;
     let is_saved = match &former {
         Some(former) => files::replace(path, former, &text)?,
         None => files::create(path, &text)?,

@@ -38,9 +38,6 @@ const USE_HTTPS: &str = "HTTP/1.1 400 Bad Request\r\n\
 #[derive(Clone, Copy)]
 pub struct Peer(pub IpAddr);
 
-/// Supplies the TLS configuration for each connection, so that a renewed certificate needs no restart.
-pub type Tls = Arc<dyn Fn() -> TlsAcceptor + Send + Sync>;
-
 type Counts = Arc<Mutex<HashMap<IpAddr, usize>>>;
 
 /// One of the limited connections.
@@ -66,7 +63,7 @@ impl Drop for Slot {
     }
 }
 
-pub async fn serve(listener: TcpListener, router: Router, tls: Option<Tls>) -> Infallible {
+pub async fn serve(listener: TcpListener, router: Router, tls: Option<TlsAcceptor>) -> Infallible {
     let counts = Counts::default();
     loop {
         let Ok((stream, address)) = listener.accept().await else {
@@ -93,11 +90,11 @@ pub async fn serve(listener: TcpListener, router: Router, tls: Option<Tls>) -> I
 }
 
 /// Returns `None` after it has told a client without TLS to use HTTPS.
-async fn handshake(mut stream: TcpStream, tls: &Tls) -> std::io::Result<Option<TlsStream<TcpStream>>> {
+async fn handshake(mut stream: TcpStream, tls: &TlsAcceptor) -> std::io::Result<Option<TlsStream<TcpStream>>> {
     let mut first = [0];
     stream.peek(&mut first).await?;
     if first == [TLS_HANDSHAKE_RECORD] {
-        return tls().accept(stream).await.map(Some);
+        return tls.accept(stream).await.map(Some);
     }
     stream.write_all(USE_HTTPS.as_bytes()).await?;
     stream.shutdown().await?;

@@ -41,7 +41,7 @@ impl Calculator {
 
     fn cluster(&self, text: Option<&str>) -> Result<Arc<Cluster>, ApiError> {
         match (text, self.monitor.cluster(), &self.workspace) {
-            (Some(text), _, Some(workspace)) => Ok(Arc::new(crate::design::parse(&workspace.path, text)?)),
+            (Some(text), _, Some(workspace)) => Ok(Arc::new(ops::ClusterFile::validate(&workspace.path, text)?)),
             (Some(_), _, None) => Err(ApiError::new(StatusCode::FORBIDDEN, Note::new("console-read-only"))),
             (None, Some(observed), _) => Ok(observed),
             (None, None, Some(workspace)) => Ok(Arc::new(workspace.load()?.cluster)),

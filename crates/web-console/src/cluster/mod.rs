@@ -61,7 +61,7 @@ async fn serve(Config { host, port, names, cluster }: Config, password: &Secret)
     let monitor = Monitor::start(Arc::new(AgentSource::start(cluster, host.clone(), connector)), host.to_string());
     tracing::info!(port, "serving the console");
     tokio::select! {
-        never = listen::serve(listener, server::router(guard, monitor, None), Some(Arc::new(move || acceptor.clone()))) => {
+        never = listen::serve(listener, server::router(guard, monitor, None), Some(acceptor)) => {
             match never {}
         }
         () = binary_replaced() => tracing::info!("the binary was replaced; restarting"),
