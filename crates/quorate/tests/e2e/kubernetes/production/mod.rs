@@ -1,0 +1,53 @@
+//! The features of a production cluster. Deploying takes minutes, so they run as stages on shared clusters.
+
+mod controlplane;
+mod failover;
+mod network;
+mod nodes;
+mod placement;
+mod runtime;
+
+use crate::support::Demo;
+
+/// A check that receives a healthy cluster and leaves it healthy.
+type Stage = (&'static str, fn(&mut Demo));
+
+const STAGES: &[Stage] = &[
+    // Control plane
+
+    // Nodes
+
+    // Runtime
+
+    // Network
+
+    // Placement
+
+    // Failover
+];
+
+impl Demo {
+    /// Sets a key under `platform` to a one-line YAML value.
+    pub fn set_platform(&self, key: &str, value: &str) {
+        self.unset_platform(key);
+        self.edit("\n  platform: {", &format!("\n  platform: {{\n     {key}: {value},\n    "));
+    }
+
+    /// Removes a key that [`Demo::set_platform`] added.
+    pub fn unset_platform(&self, key: &str) {
+        let (text, start) = (std::fs::read_to_string(self.file()).unwrap(), format!("     {key}: "));
+        let kept = text.lines().filter(|line| !line.starts_with(&start)).map(|line| format!("{line}\n"));
+        std::fs::write(self.file(), kept.collect::<String>()).unwrap();
+    }
+}
+
+#[test]
+fn all_stages() {
+    let mut demo =
+        Demo::with_kubernetes("e2e-kube-stages", (super::EXAMPLE, "node4"), 5, &["1.34.3"], lab::Release::Trixie);
+    demo.start_pods();
+    for (name, stage) in STAGES {
+        println!("stage: {name}");
+        stage(&mut demo);
+    }
+}
