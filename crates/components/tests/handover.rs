@@ -25,7 +25,7 @@ fn example(name: &str, changes: &[(&str, &str)]) -> String {
 fn prepared(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String>> {
     let cluster = model::parse(&example(name, changes)).unwrap();
     let logins =
-        cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::logins(&cluster));
+        cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(&cluster));
     let names = logins.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
     let passwords = names.map(|name| (name, Secret::new(PASSWORD.to_owned()))).collect();
     let facts = |host: &model::Host| {
@@ -150,6 +150,113 @@ fn cloudpods_chart_gets_the_database_and_the_address_of_quorates_kubernetes() {
     assert_eq!(prepared("cloudpods-kubernetes", &[("3.11.9", "3.11")]).unwrap_err(), ["handover-cloudpods-version"]);
 }
 
+fn codes(handover: &Handover) -> Vec<&str> {
+    handover.steps.iter().map(|step| step.code.as_str()).collect()
+}
+
+/// The commands, followed by the files.
+fn everything(handover: &Handover) -> String {
+    let files: Vec<_> = handover.files.iter().map(|(name, text)| format!("\n== {name}\n{}", text.expose())).collect();
+    commands(handover) + &files.concat()
+}
+
+#[test]
+fn rainbond_6_gets_shared_volumes_and_two_consoles() {
+    let handover = prepared("rainbond-6", &[]).unwrap();
+    let values = yaml(&handover, "rainbond-values.yaml");
+    assert_eq!(values["operator"]["env"][1], json!({ "name": "STORAGE_CLASS_NAME", "value": "shared" }));
+    assert_eq!(
+        [&values["Cluster"]["replicas"], &values["Cluster"]["uiDatabase"]["password"]],
+        [&json!(2), &json!(PASSWORD)]
+    );
+    assert!(!components::wants_etcd_secret(&model::parse(&example("rainbond-6", &[])).unwrap()));
+    insta::assert_snapshot!(everything(&handover));
+}
+
+#[test]
+fn rainbond_6_reports_why_its_console_or_volumes_are_not_redundant() {
+    type Case<'a> = (&'a [(&'a str, &'a str)], Option<&'a str>, &'a str);
+    let no_class = (", storageClass: shared", "");
+    let export = ("  storage:\n", "  storage:\n    export: { vip: 10.88.0.106 }\n");
+    let cases: [Case<'_>; 4] = [
+        (&[no_class, export], Some("nfs-client"), "handover-rainbond6-console"),
+        (&[no_class], None, "handover-rainbond6-console-storage"),
+        (&[("6.9.3", "6.8.1")], Some("shared"), "handover-rainbond-one-console"),
+        (&[("6.9.3", "6.3.4")], None, "handover-rainbond-one-console"),
+    ];
+    for (changes, class, console) in cases {
+        let handover = prepared("rainbond-6", changes).unwrap();
+        let (values, codes) = (yaml(&handover, "rainbond-values.yaml"), codes(&handover));
+        assert_eq!(values["operator"]["env"][1]["value"].as_str(), class, "{changes:?}");
+        assert_eq!(codes.contains(&"handover-rainbond6-local"), class.is_none(), "{changes:?}");
+        assert_eq!(codes.last(), Some(&console), "{changes:?}");
+    }
+    let built_in = ("capability: artifacts", "capability: control");
+    let mirror = ("storageClass:", "registryMirrors: { goodrain.me: 'http://goodrain.me' }, storageClass:");
+    let asks = |changes: &[_]| codes(&prepared("rainbond-6", changes).unwrap()).contains(&"handover-rainbond6-mirror");
+    assert_eq!([asks(&[]), asks(&[built_in]), asks(&[built_in, mirror])], [false, true, false]);
+}
+
+#[test]
+fn rainbond_6_is_refused_without_kubernetes_or_with_etcd_on_its_gateways_port() {
+    assert_eq!(
+        prepared("rainbond-5.17-external", &[("version: 5.17", "version: 6.9")]).unwrap_err(),
+        ["handover-needs-kubernetes"]
+    );
+    assert_eq!(
+        prepared("rainbond-6", &[("  storage:\n", "  etcd: { clientPort: 12379 }\n  storage:\n")]).unwrap_err(),
+        ["platform-ports-etcd ports=12379"]
+    );
+}
+
+#[test]
+fn rancher_2_is_served_at_the_virtual_ip_without_an_ingress_controller() {
+    let handover = prepared("rancher-2", &[]).unwrap();
+    let expected = json!({
+        "hostname": "rancher.example.com", "bootstrapPassword": PASSWORD, "replicas": 3, "antiAffinity": "required",
+        "tls": "external", "privateCA": true, "ingress": { "enabled": false },
+    });
+    assert_eq!(yaml(&handover, "rancher-values.yaml"), expected);
+    assert_eq!(yaml(&handover, "rancher-service.yaml")["spec"]["externalIPs"], json!(["10.88.0.100"]));
+    insta::assert_snapshot!(everything(&handover));
+}
+
+#[test]
+fn rancher_2_follows_the_sites_load_balancer_registry_and_proxy() {
+    let balancer = ("vip: 10.88.0.100, names: [rancher.example.com]", "external: { address: lb.example.com }");
+    let registry =
+        "  services: [{ name: hub, external: { address: hub.example.com }, capability: artifacts }]\n  endpoints:";
+    let proxy = ("kind: rancher,", "kind: rancher, proxy: 'http://proxy.example.com:3128',");
+    let with =
+        |version| prepared("rancher-2", &[balancer, ("  endpoints:", registry), proxy, ("2.15.0", version)]).unwrap();
+    let handover = with("2.15");
+    let values = yaml(&handover, "rancher-values.yaml");
+    assert_eq!([&values["hostname"], &values["systemDefaultRegistry"]], ["lb.example.com", "hub.example.com"]);
+    assert_eq!([&values["useBundledSystemChart"], &values["rancherImage"]], [&json!(true), &Value::Null]);
+    assert!(values["noProxy"].as_str().unwrap().contains("10.96.0.0/16"), "{values}");
+    let addresses = json!(["10.88.0.11", "10.88.0.12", "10.88.0.13"]);
+    assert_eq!(yaml(&handover, "rancher-service.yaml")["spec"]["externalIPs"], addresses);
+    assert!(codes(&handover).contains(&"handover-rancher2-forward") && commands(&handover).contains("'~2.15.0'"));
+    assert_eq!(yaml(&with("2.12.2"), "rancher-values.yaml")["rancherImage"], "hub.example.com/rancher/rancher");
+}
+
+#[test]
+fn ocboot_is_named_by_the_tag_that_installs_the_expected_kubernetes() {
+    for (version, line) in [("3.10.15", "plain"), ("3.11.7", "plain"), ("3.11.9", "master"), ("4.0.3", "master")] {
+        let handover = prepared("cloudpods-3", &[("3.11.9", version)]).unwrap();
+        let step = handover.steps.iter().find(|step| step.code == "handover-cloudpods").unwrap();
+        assert_eq!([&step.args["line"], &step.args["version"]], [line, &format!("v{version}")]);
+    }
+}
+
+#[test]
+fn cloudpods_console_is_replicated_through_its_operator() {
+    insta::assert_snapshot!(commands(&prepared("cloudpods-3", &[("3.11.9", "4.0.3")]).unwrap()));
+    let two = ("13, roles: [control, compute,", "13, roles: [control,");
+    let lines = commands(&prepared("cloudpods-kubernetes", &[("3.11.9", "4.0.3"), two]).unwrap());
+    assert!(lines.contains("preferredDuring") && !lines.contains("requiredDuring"), "updates would block: {lines}");
+}
+
 #[test]
 fn grctl_adds_managers_before_the_others() {
     let nas = ("glusterfs: { replicas: 2 }", "external: { address: nas.example.com }");
@@ -210,7 +317,9 @@ fn no_example_has_a_component_at_a_port_of_its_platform() {
         "rainbond-5.1-split",
         "rainbond-5.17",
         "rainbond-5.17-external",
+        "rainbond-6",
         "rancher-1.6",
+        "rancher-2",
     ] {
         let refusals = prepared(name, &[]).err().unwrap_or_default();
         assert!(refusals.iter().all(|refusal| !refusal.starts_with("platform-ports")), "{name}: {refusals:?}");

@@ -166,6 +166,7 @@ codes! {
     PLATFORM_VERSION = "platform-version" ["kind", "version", "expected"];
     PLATFORM_DATABASE_ALONE = "platform-database-alone" ["kind", "version"];
     PLATFORM_NO_DATABASE = "platform-without-database" ["kind"];
+    PLATFORM_NO_KUBERNETES = "platform-without-kubernetes" [];
     SERVICE_PLACE_NONE = "service-place-missing" ["service"];
     SERVICE_PLACE_SEVERAL = "service-place-several" ["service"];
     NEEDS_WITHOUT_HOSTS = "needs-without-hosts" ["service"];

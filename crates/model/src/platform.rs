@@ -24,10 +24,35 @@ impl Platform {
     /// Whether Helm can put it on a Kubernetes that its installer has not brought.
     pub fn has_chart(self) -> bool {
         match self.kind {
-            PlatformKind::Rainbond => self.version == Some((5, 17)),
+            PlatformKind::Rainbond => self.version == Some((5, 17)) || self.is_rainbond_6(),
             PlatformKind::Cloudpods => self.version >= Some((3, 11)),
-            PlatformKind::Rancher | PlatformKind::Dce | PlatformKind::Kubernetes => false,
+            PlatformKind::Rancher => self.is_rancher_2(),
+            PlatformKind::Dce | PlatformKind::Kubernetes => false,
         }
+    }
+
+    /// Whether it is Rainbond 6, which has a different chart than 5.17 and needs no etcd.
+    pub fn is_rainbond_6(self) -> bool {
+        self.kind == PlatformKind::Rainbond && matches!(self.version, Some((6, _)))
+    }
+
+    /// Whether it is Rancher 2, which runs on Kubernetes. Without a version, `rancher` means 1.6.
+    pub fn is_rancher_2(self) -> bool {
+        self.kind == PlatformKind::Rancher && matches!(self.version, Some((2, _)))
+    }
+
+    /// Whether its control plane keeps its state in a database.
+    pub fn uses_database(self) -> bool {
+        match self.kind {
+            PlatformKind::Cloudpods | PlatformKind::Rainbond => true,
+            PlatformKind::Rancher => !self.is_rancher_2(),
+            PlatformKind::Kubernetes | PlatformKind::Dce => false,
+        }
+    }
+
+    /// Whether it stores data of its own in the Kubernetes etcd, and needs a certificate for it.
+    pub fn is_etcd_client(self) -> bool {
+        self.kind == PlatformKind::Rainbond && !self.is_rainbond_6()
     }
 
     /// Whether that is grctl, of Rainbond 5.1.
@@ -49,9 +74,9 @@ pub struct Offline {
 pub enum PlatformKind {
     /// Cloudpods, which runs on Kubernetes.
     Cloudpods,
-    /// Rainbond, as of version 5.1 or on a Kubernetes of its own (5.17).
+    /// Rainbond, as of version 5.1 or on Kubernetes (5.17 and 6).
     Rainbond,
-    /// Rancher 1.6, which stores all state in its database.
+    /// Rancher 1.6, which stores all state in its database, or Rancher 2 on Kubernetes.
     Rancher,
     /// Kubernetes without another platform.
     Kubernetes,
@@ -77,14 +102,6 @@ impl PlatformKind {
     /// The kind that is written like this.
     pub fn from_word(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|k| k.word() == word)
-    }
-
-    /// Whether its control plane keeps its state in a database.
-    pub const fn uses_database(self) -> bool {
-        match self {
-            Self::Cloudpods | Self::Rainbond | Self::Rancher => true,
-            Self::Kubernetes | Self::Dce => false,
-        }
     }
 
     /// Whether its control plane keeps its state in etcd.

@@ -169,6 +169,17 @@ fn cloudpods_on_quorates_kubernetes_survives_any_one_host() {
 }
 
 #[test]
+fn the_infrastructure_of_rainbond_6_and_rancher_2_survives_any_one_host() {
+    let (rainbond, rancher) = (plan("rainbond-6"), plan("rancher-2"));
+    for (name, plan, capability) in
+        [("rainbond-6", &rainbond, Control), ("rainbond-6", &rainbond, Storage), ("rancher-2", &rancher, Control)]
+    {
+        claim(name, plan, capability, "1: node1+node2 node1+node3 node2+node3");
+        assert_eq!(plan.later(), "", "it can be deployed today");
+    }
+}
+
+#[test]
 fn dce_with_a_standby_for_its_bootstrap_host() {
     let plan = plan("dce-5");
     claim("DCE-1", &plan, Artifacts, "1: node4+node1");

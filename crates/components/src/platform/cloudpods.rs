@@ -7,7 +7,7 @@ use wire::Note;
 
 use super::installer::first;
 use super::site::{Handover, Site, text, unquoted};
-use super::{cloudpods_chart, ranges};
+use super::{cloudpods_chart, ranges, replicas};
 use crate::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
 
@@ -19,7 +19,26 @@ pub(super) const SCRIPT: (u32, u32) = (3, 11);
 
 /// Whether ocboot installs k3s, and not Kubernetes 1.15: unasked, it does so after 3.11.7.
 pub(super) fn on_k3s(platform: Platform) -> bool {
-    platform.version.is_none_or(|version| (version, platform.patch.unwrap_or(u32::MAX)) > (SCRIPT, 7))
+    release(platform).is_none_or(|release| release > (SCRIPT, 7))
+}
+
+/// Without a patch number, the newest release of the minor version.
+fn release(platform: Platform) -> Option<((u32, u32), u32)> {
+    Some((platform.version?, platform.patch.unwrap_or(u32::MAX)))
+}
+
+/// The newest Debian that ocboot accepts, for the known releases.
+pub(super) fn newest_debian(platform: Platform) -> Option<u32> {
+    match release(platform)? {
+        (version, _) if version < SCRIPT => Some(11),
+        (SCRIPT, ..12) => Some(12),
+        (version, _) => (version <= (4, 0)).then_some(13),
+    }
+}
+
+/// Whether ocboot switches Debian and Ubuntu hosts to cgroup v1, which takes a reboot.
+pub(super) fn needs_cgroup_v1(platform: Platform) -> bool {
+    matches!(release(platform), Some(((3, 10), 14..) | (SCRIPT, 1..12)))
 }
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
@@ -67,7 +86,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let content = render(
         include_str!("ocboot.yml.j2"),
         context! {
-            cluster => cluster.name.as_str(), version => text(version),
+            cluster => cluster.name.as_str(), version => text(&version),
             endpoint => text(site.address(endpoint)), moves => moves.to_string(), minio => (!masters.is_empty()).to_string(),
             primary => node(primary), primary_computes => computes(primary).to_string(),
             masters => masters.iter().map(|host| node(host)).collect::<Vec<_>>(),
@@ -83,7 +102,9 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let mut steps: Vec<_> = unquoted(&database).into_iter().collect();
     // CP-8. No host can see it.
     steps.push(Note::new("handover-cloudpods-virtual"));
-    steps.push(Note::new("handover-cloudpods").with("host", &primary.name).with("lines", install));
+    // ocboot has two lines of tags, and in 3.11 only the `master-` line installs k3s.
+    let download = Note::new("handover-cloudpods").with("line", if k3s { "master" } else { "plain" });
+    steps.push(download.with("version", version).with("host", &primary.name).with("lines", install));
     if k3s && !moves && site.address(endpoint) != primary.address.to_string() {
         steps.push(Note::new("handover-cloudpods-name").with("address", site.address(endpoint)));
     }
@@ -93,5 +114,6 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         steps.push(Note::new("handover-cloudpods-bridge"));
     }
     steps.push(Note::new("handover-cloudpods-after").with("address", site.address(endpoint)));
+    steps.extend(((major, minor) >= SCRIPT).then(|| replicas::of_cloudpods("default", masters.len() + 1)));
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
 }

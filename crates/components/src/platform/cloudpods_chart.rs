@@ -6,6 +6,7 @@ use secret::Secret;
 use wire::Note;
 
 use super::installer::first;
+use super::replicas;
 use super::site::{Handover, Site, text, unquoted};
 use crate::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
@@ -57,6 +58,7 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
         }
         .with("address", &address),
         Note::new("handover-chart-admin").with("lines", admin),
+        replicas::of_cloudpods("default-cloudpods", cluster.workers().len()),
     ];
     let steps = unquoted(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })

@@ -7,12 +7,13 @@ use model::{Cluster, DatabaseMode, Platform, PlatformKind, Role};
 use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
-use super::cloudpods::SCRIPT;
+use super::cloudpods::{needs_cgroup_v1, newest_debian};
 use super::installer::{is_node, platform};
 use crate::component::At;
 
 /// The size of a manager's root filesystem that grctl wants.
 const GRCTL_ROOT_GIB: u64 = 30;
+const CGROUP_V1: &str = "systemd.unified_cgroup_hierarchy=0";
 
 fn processors() -> Query<Option<String>> {
     query::file("/sys/devices/system/cpu/online")
@@ -20,6 +21,10 @@ fn processors() -> Query<Option<String>> {
 
 fn overcommit() -> Query<Option<String>> {
     query::file("/proc/sys/vm/overcommit_memory")
+}
+
+fn command_line() -> Query<Option<String>> {
+    query::file("/proc/cmdline")
 }
 
 fn root_size() -> Query<Output> {
@@ -33,7 +38,7 @@ fn nbd() -> Query<Option<Note>> {
 
 pub(super) fn queries(platform: Platform) -> Vec<FactQuery> {
     match platform.kind {
-        PlatformKind::Cloudpods => vec![processors().into(), nbd().into()],
+        PlatformKind::Cloudpods => vec![processors().into(), nbd().into(), command_line().into()],
         _ if platform.by_grctl() => vec![processors().into(), overcommit().into(), root_size().into()],
         _ => vec![],
     }
@@ -73,20 +78,19 @@ pub(super) fn objections(at: At<'_>) -> Vec<Note> {
         _ if platform.by_grctl() => of_grctl(at, control).into(),
         PlatformKind::Dce => vec![small(at, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
         // What a kernel leaves of 8 GB.
-        PlatformKind::Rancher if control => vec![small(at, "platform-rancher-small", 1, 7400)],
+        PlatformKind::Rancher if control && !platform.is_rancher_2() => {
+            vec![small(at, "platform-rancher-small", 1, 7400)]
+        }
         PlatformKind::Rainbond | PlatformKind::Rancher | PlatformKind::Kubernetes => vec![],
     };
     found.into_iter().flatten().collect()
 }
 
-fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 5] {
+fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 6] {
     let name = at.facts.hostname.to_lowercase();
     let unnamed = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
     let rename = format!("hostnamectl set-hostname {}", at.host.name);
-    // Of later releases nothing is known.
-    let newest =
-        platform.version.filter(|version| *version <= SCRIPT).map(|version| if version == SCRIPT { 12 } else { 11 });
-    let unknown = debian(at).zip(newest).filter(|(debian, newest)| debian > newest);
+    let unknown = debian(at).zip(newest_debian(platform)).filter(|(debian, newest)| debian > newest);
     [
         // It rounds so many MiB up to 6 GiB.
         small(at, "platform-cloudpods-small", 4, 5581),
@@ -97,12 +101,25 @@ fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 5] {
         at.fact(&nbd())
             .is_some_and(Option::is_some)
             .then(|| Note::new("platform-cloudpods-nbd").with("release", &at.facts.kernel)),
+        reboot_by_ocboot(at, platform),
         // CP-10.
         ["enforcing", "permissive"].contains(&at.facts.selinux.as_str()).then(|| {
             let lines = "sed -i 's/^SELINUX=.*/SELINUX=disabled/' /etc/selinux/config";
             Note::new("platform-cloudpods-selinux").with("mode", &at.facts.selinux).with("lines", lines)
         }),
     ]
+}
+
+/// ocboot would edit GRUB and then stop or reboot the hosts, without regard for the quorums of the database and etcd.
+fn reboot_by_ocboot(at: At<'_>, platform: Platform) -> Option<Note> {
+    let booted_with = at.fact(&command_line())?.as_ref()?;
+    let affected = needs_cgroup_v1(platform) && ["debian", "ubuntu"].contains(&at.facts.os.as_str());
+    (affected && !booted_with.contains(CGROUP_V1)).then(|| {
+        let lines = format!(
+            "echo 'GRUB_CMDLINE_LINUX=\"$GRUB_CMDLINE_LINUX {CGROUP_V1}\"' >> /etc/default/grub && update-grub"
+        );
+        Note::new("platform-cloudpods-reboot").with("host", &at.host.name).with("lines", lines)
+    })
 }
 
 fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
@@ -125,17 +142,6 @@ fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
     ]
 }
 
-/// Where Quorate's Kubernetes is newer than the platform's guide knows.
-pub(super) fn of_kubernetes(cluster: &Cluster) -> Option<Note> {
-    let (code, newest) = match platform(cluster)?.kind {
-        PlatformKind::Rainbond => ("platform-rainbond-kubernetes", 27),
-        PlatformKind::Cloudpods => ("platform-cloudpods-kubernetes", 24),
-        PlatformKind::Rancher | PlatformKind::Dce | PlatformKind::Kubernetes => return None,
-    };
-    let newer = cluster.kubernetes.as_ref().filter(|kubernetes| kubernetes.minor > newest);
-    newer.map(|kubernetes| Note::new(code).with("version", kubernetes.version()))
-}
-
 /// What else an installer stops at in the file as a whole.
 pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
     let servers = u32::try_from(cluster.with_role(Role::Control).len()).ok()?;
@@ -144,7 +150,7 @@ pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
         (PlatformKind::Cloudpods, Some(DatabaseMode::External { user, .. })) => {
             Some(Note::new("platform-cloudpods-grants").with("user", user))
         }
-        (PlatformKind::Rancher, Some(mode)) => {
+        (PlatformKind::Rancher, Some(mode)) if platform(cluster)?.uses_database() => {
             let allowed = match mode {
                 DatabaseMode::Galera(galera) => galera.max_connections,
                 DatabaseMode::Replication(replication) => replication.max_connections,
@@ -163,12 +169,15 @@ mod tests {
     use wire::{Fact, Facts};
 
     use super::*;
+    use crate::platform::versions::unsupported_kubernetes;
 
     const CLOUDPODS: &str = include_str!("../../../../examples/cloudpods-3.yaml");
     const CHART: &str = include_str!("../../../../examples/cloudpods-kubernetes.yaml");
     const GRCTL: &str = include_str!("../../../../examples/rainbond-5.1-shared.yaml");
     const DCE: &str = include_str!("../../../../examples/dce-5.yaml");
     const RANCHER: &str = include_str!("../../../../examples/rancher-1.6.yaml");
+    const RANCHER_2: &str = include_str!("../../../../examples/rancher-2.yaml");
+    const RAINBOND_6: &str = include_str!("../../../../examples/rainbond-6.yaml");
 
     /// Of the first control host, which is sound but for this.
     fn said(file: &str, wrong: impl Fn(&mut Facts)) -> String {
@@ -182,7 +191,7 @@ mod tests {
         notes
             .into_iter()
             .chain(of_file(&cluster))
-            .chain(of_kubernetes(&cluster))
+            .chain(unsupported_kubernetes(&cluster))
             .map(|note| note.to_string())
             .collect::<Vec<_>>()
             .join("; ")
@@ -205,7 +214,20 @@ mod tests {
         let two = DCE.replace("13, roles: [control, ", "13, roles: [etcd, ");
         let few = RANCHER.replace("galera: {}", "galera: { maxConnections: 150 }");
         let newer = CHART.replace("1.24.17", "1.25.0");
-        let cases: [Case<'_>; 24] = [
+        let (later, four) = (CLOUDPODS.replace("3.11.9", "3.11.12"), CLOUDPODS.replace("3.11.9", "4.0.3"));
+        let (rancher_12, on_23) = (RANCHER_2.replace("2.15.0", "2.12.3"), RAINBOND_6.replace("1.34.3", "1.23.17"));
+        let cases: [Case<'_>; 35] = [
+            (RANCHER_2, |f| f.memory_mib = 4096, ""),
+            (&rancher_12, |_| (), "platform-rancher2-kubernetes newest=1.33 version=v1.34.3"),
+            (RAINBOND_6, |_| (), ""),
+            (&on_23, |_| (), "platform-rainbond6-kubernetes version=v1.23.17"),
+            (CLOUDPODS, |f| answer(f, command_line(), "ro quiet\n"), "platform-cloudpods-reboot host=node1"),
+            (CLOUDPODS, |f| answer(f, command_line(), "ro systemd.unified_cgroup_hierarchy=0\n"), ""),
+            (&later, |f| answer(f, command_line(), "ro quiet\n"), ""),
+            (&four, |f| answer(f, command_line(), "ro quiet\n"), ""),
+            (&later, |f| f.os_version = "13".into(), ""),
+            (&four, |f| f.os_version = "13".into(), ""),
+            (&four, |f| f.os_version = "14".into(), "platform-cloudpods-debian debian=14 newest=13"),
             (CHART, |f| f.memory_mib = 3900, ""),
             (&newer, |_| (), "platform-cloudpods-kubernetes version=v1.25.0"),
             (CLOUDPODS, |f| (f.memory_mib, f.os_version) = (5581, "12".into()), ""),

@@ -9,7 +9,7 @@ use wire::{FactQuery, Note};
 
 use super::installer::{self, first};
 use super::site::{Handover, KEY, Site, word};
-use super::{cloudpods, dce, ports, rainbond, rancher};
+use super::{cloudpods, dce, ports, rainbond, rainbond6, rancher, rancher2};
 use crate::shared::{Catalog, placement};
 
 /// The input of the installer that the file names, or all that keeps it from working. `file` is the path of the cluster
@@ -30,6 +30,8 @@ pub fn prepare(catalog: Catalog, site: Site<'_>, file: &str) -> Result<Handover,
 
 fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
     match site.cluster.platform.map(|platform| (platform.kind, platform)) {
+        Some((_, platform)) if platform.is_rainbond_6() => rainbond6::prepare(site, platform),
+        Some((_, platform)) if platform.is_rancher_2() => rancher2::prepare(site, platform),
         Some((PlatformKind::Cloudpods, platform)) => cloudpods::prepare(site, platform),
         Some((PlatformKind::Rainbond, platform)) => rainbond::prepare(site, platform),
         Some((PlatformKind::Rancher, platform)) => rancher::prepare(site, platform),
@@ -45,7 +47,8 @@ pub(super) fn lacks(catalog: Catalog, cluster: &Cluster) -> Option<Note> {
         return None;
     }
     let users = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(catalog.logins(cluster));
-    let passwords = users.map(|user| (user.to_owned(), Secret::new(String::new()))).collect();
+    let names = users.chain(rancher2::secret(cluster));
+    let passwords = names.map(|name| (name.to_owned(), Secret::new(String::new()))).collect();
     let why = for_installer(Site { cluster, passwords: &passwords, facts: &BTreeMap::new() }).err()?;
     Some(Note::new("platform-lacks").with_note("why", &why))
 }

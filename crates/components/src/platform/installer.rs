@@ -23,7 +23,13 @@ pub(crate) fn on_our_kubernetes(cluster: &Cluster) -> bool {
 
 /// Whether the platform keeps data of its own in the etcd of Quorate's Kubernetes.
 pub fn wants_etcd_secret(cluster: &Cluster) -> bool {
-    on_our_kubernetes(cluster) && cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond)
+    on_our_kubernetes(cluster) && cluster.platform.is_some_and(Platform::is_etcd_client)
+}
+
+/// The argument of Helm's `--version`: the platform's exact release, or the newest patch of its minor version.
+pub(super) fn chart_version(platform: Platform) -> String {
+    let (major, minor) = platform.version.unwrap_or_default();
+    platform.patch.map_or_else(|| format!("'~{major}.{minor}.0'"), |patch| format!("{major}.{minor}.{patch}"))
 }
 
 /// Whether the installer makes a host a node of its Kubernetes.

@@ -22,10 +22,14 @@ pub(crate) mod listeners;
 pub(crate) mod needs;
 mod ports;
 mod rainbond;
+mod rainbond6;
 pub(crate) mod rancher;
+mod rancher2;
 mod ranges;
 pub(crate) mod registry;
+mod replicas;
 pub(crate) mod site;
+mod versions;
 
 use model::{Cluster, Host, Owner, PlatformKind, Role};
 use wire::{FactQuery, Note};
@@ -77,6 +81,10 @@ impl Component for Platform {
     fn logins(&self, cluster: &Cluster) -> Vec<&'static str> {
         installers_login(cluster).into_iter().collect()
     }
+
+    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
+        rancher2::secret(cluster).into_iter().collect()
+    }
 }
 
 impl Preflight for Platform {
@@ -113,7 +121,7 @@ impl FailureModel for Platform {
         if cluster.endpoint(model::CONTROL).is_none() {
             lower.push(Capability::Ingress);
         }
-        if platform.kind.uses_database() {
+        if platform.uses_database() {
             lower.push(Capability::Database);
         }
         if platform.kind.uses_etcd() && !platform.has_installer() {

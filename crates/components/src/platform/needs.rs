@@ -8,7 +8,7 @@ use wire::{FactQuery, Note};
 
 use super::installer::platform;
 use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
-use super::{demands, registry};
+use super::{demands, registry, versions};
 use crate::component::{At, Finding, Severity};
 use crate::shared::Catalog;
 
@@ -57,7 +57,7 @@ pub(crate) fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
         let of_file = super::handover::lacks(catalog, at.cluster)
             .into_iter()
             .chain(demands::of_file(at.cluster))
-            .chain(demands::of_kubernetes(at.cluster));
+            .chain(versions::unsupported_kubernetes(at.cluster));
         found.extend(overlaps(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
             severity: Severity::Warning,
             note,

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Cluster, ETCD_PORTS, Host, Kubernetes, Platform, PlatformKind, Role};
 use wire::Note;
 
-use super::cloudpods;
 use super::installer::{self, CONSOLE, RANCHER, is_node, platform};
+use super::{cloudpods, rancher2};
 use crate::component::{Deployable, Port};
 use crate::shared::{Catalog, ids};
 
@@ -19,6 +19,8 @@ const WEB: [u16; 2] = [80, 443];
 pub(super) const RAINBOND: [u16; 3] = [6060, CONSOLE, 8443];
 /// Of its gateway's own: a node that has one of them in use is no gateway to its operator.
 const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
+/// The other ports of the gateway of Rainbond 6: APISIX, its controller, and the controller's embedded etcd.
+const RAINBOND_6_GATEWAY: [u16; 6] = [7080, 8099, 8889, 9009, 9180, 12379];
 /// What the script of 5.1 wants free on a manager besides.
 const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
 
@@ -34,7 +36,9 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
             [&kubernetes[..], &[(control, &WEB[..]), (control && old, &OLD_CONTROL_PLANE)]].concat()
         }
         Some(PlatformKind::Rainbond) if cluster.kubernetes.is_some() => {
-            vec![(gateway, &WEB[..]), (gateway, &RAINBOND_GATEWAY), (gateway, &RAINBOND)]
+            let six = cluster.platform.is_some_and(Platform::is_rainbond_6);
+            let own: &[u16] = if six { &RAINBOND_6_GATEWAY } else { &RAINBOND_GATEWAY };
+            vec![(gateway, &WEB[..]), (gateway, own), (gateway, &RAINBOND)]
         }
         Some(PlatformKind::Rainbond) => {
             let grctl = control && cluster.platform.is_some_and(Platform::by_grctl);
@@ -43,6 +47,9 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
             [&kubernetes[..], &own].concat()
         }
         Some(PlatformKind::Dce) => kubernetes.into(),
+        Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
+            vec![(control && rancher2::uses_host_addresses(cluster), &[443])]
+        }
         Some(PlatformKind::Rancher) => vec![(control, &RANCHER)],
         Some(PlatformKind::Kubernetes) | None => vec![],
     };

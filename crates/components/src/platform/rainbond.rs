@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use minijinja::context;
+use minijinja::{Value, context};
 use model::{Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, Storage};
 use secret::Secret;
 use wire::Note;
@@ -18,6 +18,7 @@ const GRDATA: &str = "/grdata";
 const PASSWORD: &str = "database-password";
 /// Its storage class is `nfs-client`, as the guide wants it (R517-8).
 const PROVISIONER: &str = "nfs-subdir-external-provisioner";
+pub(super) const NFS_CLASS: &str = "nfs-client";
 const CHARTS: &str = "https://openchart.goodrain.com/goodrain/rainbond";
 /// The last release of 5.17.
 const LATEST: u32 = 3;
@@ -131,13 +132,14 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
         Note::new("handover-grctl-add").with("lines", adds.join("\n")),
         Note::new("handover-grctl-region").with("lines", "quorate handover --update-region"),
         Note::new("handover-grctl-etcd").with("lines", members.join(",")),
+        Note::new("handover-grctl-console"),
     ];
     let steps = unquoted(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
 }
 
 /// The step that makes a storage class over an NFS export.
-fn provisioner(site: Site<'_>) -> Result<Note, Note> {
+pub(super) fn provisioner(site: Site<'_>) -> Result<Note, Note> {
     let storage = class::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
     let lines = format!(
         "helm repo add {PROVISIONER} https://kubernetes-sigs.github.io/{PROVISIONER}\n\
@@ -149,12 +151,17 @@ fn provisioner(site: Site<'_>) -> Result<Note, Note> {
     Ok(Note::new("handover-rainbond-storage").with("path", path(site)).with("lines", lines))
 }
 
-fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
-    let cluster = site.cluster;
-    let (first, endpoint) = (first(cluster)?, site.endpoint(model::PLATFORM)?);
+/// The user and password of the external registry.
+fn registry_account(site: Site<'_>) -> Option<(&str, &str)> {
+    let (service, _) = super::registry::of(site.cluster)?;
+    let password = site.passwords.get(&service.secret(model::ACCOUNT_SECRET))?;
+    Some((&service.account.as_ref()?.user, password.expose()))
+}
+
+/// The template variables that the charts of 5.17 and 6 have in common.
+pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
+    let (cluster, endpoint) = (site.cluster, site.endpoint(model::PLATFORM)?);
     let (region, console) = (site.login_to("region")?, site.login_to("console")?);
-    let class = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.as_ref());
-    let provisioner = class.is_none().then(|| provisioner(site)).transpose()?;
     let node = |host: &Host| {
         let words: [(&[Role], _); 3] = [
             (&[Role::Control], "controlplane"),
@@ -170,26 +177,38 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let login = |login: &Login<'_>| {
         context! { host => text(&login.host), port => login.port, user => text(login.user), password => text(login.password.expose()) }
     };
-    let registry = super::registry::of(cluster);
-    let account = |service: &model::Service| {
-        let password = site.passwords.get(&service.secret(model::ACCOUNT_SECRET))?;
-        Some((service.account.as_ref()?.user.clone(), password.expose()))
-    };
-    let (account, registry) =
-        (registry.and_then(|(service, _)| account(service)), registry.map(|(_, address)| address));
-    let (user, password) = account.clone().unwrap_or_default();
+    let registry = super::registry::of(cluster).map(|(_, address)| address);
+    let (user, password) = registry_account(site).unwrap_or_default();
     let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
+    Ok(context! {
+        cluster => cluster.name.as_str(), endpoint => text(site.address(endpoint)),
+        registry => registry.map(text), user => text(user), password => text(password),
+        nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
+        builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
+        region => login(&region), console => login(&console),
+    })
+}
+
+/// What the operator must know about the registry and the database before installing either chart.
+pub(super) fn cautions(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
+    let anonymous = super::registry::of(site.cluster).filter(|_| registry_account(site).is_none());
+    let registry = anonymous.map(|(_, address)| Note::new("handover-rainbond-registry").with("registry", address));
+    let mariadb = (!site.cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb"));
+    registry.into_iter().chain(mariadb)
+}
+
+fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let (first, common) = (first(cluster)?, chart_context(site)?);
+    let class = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.as_ref());
+    let provisioner = class.is_none().then(|| provisioner(site)).transpose()?;
     let ours = cluster.kubernetes.is_some();
     let port = if ours { model::places::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
     let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
     let values = context! {
-        containerd => ours, class => class.map(text), secret => wire::kubernetes::ETCD_SECRET[1],
-        cluster => cluster.name.as_str(), version => text(format!("v5.17.{patch}-release")),
-        endpoint => text(site.address(endpoint)), registry => registry.map(text), user => text(user), password => text(password),
-        nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
-        builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
-        ranges => ranges::instead_of(ranges::RKE, cluster),
-        members => members.map(text).collect::<Vec<_>>(), region => login(&region), console => login(&console),
+        six => false, containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],
+        class => class.map_or_else(|| NFS_CLASS.to_owned(), text), version => text(format!("v5.17.{patch}-release")),
+        ranges => ranges::instead_of(ranges::RKE, cluster), members => members.map(text).collect::<Vec<_>>(), ..common
     };
     let file = |template| Secret::new(render(template, values.clone()));
     let rke = (!ours).then(|| ("cluster.yml", file(include_str!("rke.yml.j2"))));
@@ -203,16 +222,12 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
             .with("host", &first.name),
     ];
     steps.extend(provisioner);
-    steps.extend(
-        registry
-            .filter(|_| account.is_none())
-            .map(|address| Note::new("handover-rainbond-registry").with("registry", address)),
-    );
-    steps.extend((!cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb")));
+    steps.extend(cautions(site));
     // The charts of version 6 do not read these values.
     let install = format!(
         "helm repo add rainbond {CHARTS}\nhelm install rainbond rainbond/rainbond-cluster --version '<6' -n rbd-system -f values.yaml"
     );
     steps.push(Note::new("handover-helm").with("lines", install));
+    steps.push(Note::new("handover-rainbond-one-console"));
     Ok(Handover { files, steps })
 }

@@ -13,6 +13,12 @@ pub fn faults(file: &str, text: &str) -> Vec<String> {
         "cloudpods-values.yaml" => include_str!("cloudpods-chart.yaml"),
         "cluster.yml" => include_str!("rke.yaml"),
         "values.yaml" => include_str!("rainbond-chart.yaml"),
+        "rainbond-values.yaml" => include_str!("rainbond-6-chart.yaml"),
+        "rancher-values.yaml" => include_str!("rancher-chart.yaml"),
+        // Kubernetes objects, which the API server validates in the lab tests.
+        "rancher-service.yaml" | "rainbond-console-volume.yaml" => {
+            "{apiVersion!: v1, kind!: text, metadata!: any, spec!: any}"
+        }
         "clusterConfig.yaml" | "clusterConfig-standby.yaml" => include_str!("dce.yaml"),
         "database-password" | "rancher.env" => return vec![],
         _ => panic!("no installer is known to read {file}"),

@@ -557,15 +557,16 @@ problem-kubernetes-key = `{ $key }` only applies to kubernetes, but the platform
        *[no] Remove `{ $key }`.
     }
 
-problem-kubernetes-beneath = `kubernetes` only applies to rainbond with `version: 5.17`, and to cloudpods with `version` 3.11 or later.
+problem-kubernetes-beneath = `kubernetes` only applies to rainbond 5.17 and 6, cloudpods 3.11 or later, and rancher 2.
     .reason = { $kind ->
         [kubernetes] This platform is Kubernetes itself.
-       *[other] Other installers cannot use an existing Kubernetes cluster.
+       *[other] Quorate generates Helm values only for these versions.
     }
     .hint = { $kind ->
         [kubernetes] Set its version as `version`, and remove this key.
         [rainbond] Set a supported `version`, or remove this key: its installer then deploys Kubernetes.
         [cloudpods] Set a supported `version`, or remove this key: ocboot then deploys Kubernetes.
+        [rancher] For Rancher 2, set `version`, such as 2.15.0. For Rancher 1.6, remove this key.
        *[other] Remove this key.
     }
 
@@ -617,7 +618,7 @@ kubernetes-needs = { $why ->
     [members] give every control host the etcd role too, because each API server uses its local member; or remove `etcd: shared`
     [rights] remove `etcd: shared`: Rainbond gets full access to the Kubernetes etcd and must not have access to the cluster's etcd
     [mount] for `storageClass`, mount the shared storage on all nodes at the same path outside /home and /root: configure `storage` with `glusterfs` or an `external` export, and check the roles under its `mounts`
-    [secret] remove `etcdProxy`: only Rainbond gets a certificate for the Kubernetes etcd
+    [secret] remove `etcdProxy`: only Rainbond 5.17 gets a certificate for the Kubernetes etcd
     [ipv6] give every control and compute host an IPv4 address
     [overlap] choose `podNetwork` (default 10.244.0.0/16) and `serviceNetwork` (10.96.0.0/16) so that they overlap neither each other nor the hosts' networks
     [apart] put all control and compute hosts into one network, as the bridge plugin requires, or set a `networkPlugin`
@@ -676,7 +677,7 @@ problem-time-server-inside = `{ $server }` is part of this cluster, not an upstr
 problem-platform-version = Unsupported or malformed { $kind } version `{ $version }`.
     .reason = The platform's database requirements depend on its version.
     .hint = { $kind ->
-        [rancher] Only Rancher 1.6 is supported. Rancher 2 runs on Kubernetes: deploy `kind: kubernetes`, then install Rancher with Helm.
+        [rancher] Use Rancher 1.6, or 2.9 or later, such as 2.15.0.
         [dce] Only DCE 5 is supported. Write a version such as 5.0.
        *[other] Use a supported release series, in digits and dots, such as { $expected }.
     }
@@ -684,6 +685,10 @@ problem-platform-version = Unsupported or malformed { $kind } version `{ $versio
 problem-platform-database-alone = The database of { $kind } { $version } would be a single point of failure.
     .reason = The platform's HA guide requires an external or highly available database. By default, the only copy is on the first management node, and the control plane fails with that host.
     .hint = Use galera: {"{}"} or replication: {"{}"} under spec.database, or external: {"{ host: …, user: … }"} for one that exists.
+
+problem-platform-without-kubernetes = No Kubernetes version is configured for Rancher 2.
+    .reason = Rancher 2 runs on a Kubernetes cluster that Quorate deploys.
+    .hint = Add `kubernetes` under `platform`, such as `kubernetes: 1.34.3`.
 
 problem-platform-without-database = No database is configured for { $kind }.
     .reason = Its control plane depends on a database, which is needed to calculate the failure tolerance.

@@ -557,15 +557,16 @@ problem-kubernetes-key = `{ $key }` 只对 kubernetes 有效，而此平台是 {
        *[no] 请删除 `{ $key }`。
     }
 
-problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 和 `version` 不低于 3.11 的 cloudpods 有意义。
+problem-kubernetes-beneath = `kubernetes` 只适用于 rainbond 5.17 和 6、cloudpods 3.11 及更高版本，以及 rancher 2。
     .reason = { $kind ->
         [kubernetes] 此平台本身就是 Kubernetes。
-       *[other] 其他安装程序不接受并非由它部署的 Kubernetes。
+       *[other] Quorate 只为这些版本生成 Helm values。
     }
     .hint = { $kind ->
         [kubernetes] 请把版本写在 `version` 中，并删除此键。
         [rainbond] 请设置受支持的 `version`；或删除此键，由它的安装程序部署 Kubernetes。
         [cloudpods] 请设置受支持的 `version`；或删除此键，由 ocboot 部署 Kubernetes。
+        [rancher] 使用 Rancher 2 时请设置 `version`，例如 2.15.0；使用 Rancher 1.6 时请删除此键。
        *[other] 请删除此键。
     }
 
@@ -617,7 +618,7 @@ kubernetes-needs = { $why ->
     [members] 请让每台 control 主机也具有 etcd 角色，因为 API 服务器只连接本机的成员；或删除 `etcd: shared`
     [rights] 请删除 `etcd: shared`：Rainbond 会得到 Kubernetes etcd 的全部权限，而它不应拥有集群 etcd 的权限
     [mount] 使用 `storageClass` 时，所有控制平面节点和工作节点须把共享存储挂载到 /home 和 /root 之外的同一路径：请写带 `glusterfs` 或 `external` 导出的 `storage`，并检查其 `mounts` 下的角色
-    [secret] 请删除 `etcdProxy`：只有 Rainbond 会得到 Kubernetes etcd 的证书
+    [secret] 请删除 `etcdProxy`：只有 Rainbond 5.17 会得到 Kubernetes etcd 的证书
     [ipv6] 请为每台 control 和 compute 主机使用 IPv4 地址
     [overlap] 请选择互不重叠、也不与主机网络重叠的 `podNetwork`（默认 10.244.0.0/16）和 `serviceNetwork`（默认 10.96.0.0/16）
     [apart] 请把所有 control 和 compute 主机放在同一个网络中（网桥只在同一网络的主机间路由），或指定 `networkPlugin`
@@ -676,7 +677,7 @@ problem-time-server-inside = `{ $server }` 属于本集群，不是上游时间�
 problem-platform-version = { $kind } 版本 `{ $version }` 不受支持或格式错误。
     .reason = 平台对数据库的要求取决于它的版本。
     .hint = { $kind ->
-        [rancher] 只支持 Rancher 1.6。Rancher 2 运行在 Kubernetes 上：请部署 `kind: kubernetes`，再用 Helm 安装 Rancher。
+        [rancher] 请使用 Rancher 1.6，或 2.9 及更高版本，例如 2.15.0。
         [dce] 只支持 DCE 5。请写 5.0 这样的版本。
        *[other] 请只用数字写版本号，例如 { $expected }。
     }
@@ -684,6 +685,10 @@ problem-platform-version = { $kind } 版本 `{ $version }` 不受支持或格式
 problem-platform-database-alone = { $kind } { $version } 的数据库存在单点故障。
     .reason = 它的高可用指南要求使用外部数据库或高可用数据库：默认情况下，唯一的数据在首台管理主机上，该主机故障后管理功能失效。
     .hint = 请在 spec.database 中写 galera: {"{}"} 或 replication: {"{}"}；已有的数据库写 external: {"{ host: …, user: … }"}。
+
+problem-platform-without-kubernetes = 未给 Rancher 2 配置 Kubernetes 版本。
+    .reason = Rancher 2 运行在由 Quorate 部署的 Kubernetes 集群上。
+    .hint = 请在 `platform` 下添加 `kubernetes`，例如 `kubernetes: 1.34.3`。
 
 problem-platform-without-database = 未给 { $kind } 配置数据库。
     .reason = 它的控制平面依赖数据库；不知道数据库在哪里，就无法计算可容忍故障数。

@@ -187,7 +187,8 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let asked = spec.storage.as_ref().and_then(|at| at.value.backup.as_ref()).zip(storage.as_ref());
     let files_backup = asked.and_then(|(at, storage)| files_backup::check(at, (storage, &hosts), others, &mut found));
     let offline = platform::offline(spec, &mut found);
-    let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd());
+    // The gateway of Rainbond 6 listens on 12379, where the cluster's etcd would move to, and leaves 2379 free.
+    let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd() && !(p.is_rainbond_6() && kubernetes.is_some()));
     let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
     let by = owners::of_etcd(spec, &hosts, &services, &mut found);
     let etcd = etcd(spec.etcd.as_ref(), by, beside, &mut found);

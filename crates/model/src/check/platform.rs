@@ -23,16 +23,22 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
     }
     // A database inside the platform is one of its services: the plan then says openly where it is.
     let among_services = spec.services.iter().any(is_database);
-    if kind.uses_database() && spec.database.is_none() && !among_services {
+    let version = at.value.version.as_ref().and_then(|v| version(kind, v, found));
+    let patch = at.value.version.as_ref().and_then(|v| v.value.split('.').nth(2)?.parse().ok());
+    let platform = Platform { kind, version, patch };
+    // Whether Rancher needs a database depends on its version, which may be a finding of its own.
+    let undecided = kind == PlatformKind::Rancher && at.value.version.is_some() && version.is_none();
+    if platform.uses_database() && !undecided && spec.database.is_none() && !among_services {
         found.add(codes::PLATFORM_NO_DATABASE.at(word.span).arg("kind", kind.word()));
     }
-    let version = at.value.version.as_ref().and_then(|v| version(kind, v, found));
+    if platform.is_rancher_2() && at.value.kubernetes.is_none() {
+        found.add(codes::PLATFORM_NO_KUBERNETES.at(word.span));
+    }
     if kind == PlatformKind::Rainbond && version == Some((5, 1)) && database_alone(spec, hosts) {
         let finding = codes::PLATFORM_DATABASE_ALONE.at(word.span);
         found.add(finding.arg("kind", kind.word()).arg("version", "5.1"));
     }
-    let patch = at.value.version.as_ref().and_then(|v| v.value.split('.').nth(2)?.parse().ok());
-    Some(Platform { kind, version, patch })
+    Some(platform)
 }
 
 pub(super) fn offline(spec: &raw::Spec, found: &mut Findings) -> Option<Offline> {
@@ -66,14 +72,14 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
         (Some(Ok(major)), Some(Ok(minor)), true) => Some((major, minor)),
         _ => None,
     };
-    // What is known of the others' later versions fits them; Rancher 2 stands on Kubernetes and has no database.
-    let version = version.filter(|v| kind != PlatformKind::Rancher || *v == (1, 6));
+    // What is known of the others' later versions fits them.
+    let version = version.filter(|v| kind != PlatformKind::Rancher || matches!(v, (1, 6) | (2, 9..)));
     // The versions of DCE 5's installer begin with 0.
     let version = version.filter(|v| kind != PlatformKind::Dce || [0, 5].contains(&v.0));
     if version.is_none() {
         let expected = match kind {
-            PlatformKind::Rancher => "1.6",
-            PlatformKind::Rainbond => "5.1, 5.17",
+            PlatformKind::Rancher => "1.6, 2.15",
+            PlatformKind::Rainbond => "5.1, 5.17, 6.9",
             PlatformKind::Cloudpods => "3.11",
             PlatformKind::Kubernetes => "1.30.3",
             PlatformKind::Dce => "5.0",

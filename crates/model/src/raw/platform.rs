@@ -13,8 +13,8 @@ use crate::yaml::At;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Platform {
-    /// `cloudpods`, `rainbond`, `rancher` (1.6), `dce` (5) or `kubernetes`. The first three need a database:
-    /// `spec.database`, or a service with the capability `database`.
+    /// `cloudpods`, `rainbond`, `rancher` (1.6 unless `version` is set), `dce` (5) or `kubernetes`. Cloudpods, Rainbond
+    /// and Rancher 1.6 need a database: `spec.database`, or a service with the capability `database`.
     ///
     /// Example: `rainbond`
     #[schemars(with = "PlatformKind")]
@@ -26,8 +26,8 @@ pub(crate) struct Platform {
     pub version: Option<At<String>>,
     /// For `dce`: paths of the installation media on each bootstrap host.
     pub offline: Option<At<Offline>>,
-    /// For `rainbond` 5.17 and `cloudpods` 3.11 or later: the Kubernetes version that Quorate deploys. The Kubernetes
-    /// keys then apply to it.
+    /// For `rainbond` 5.17 and 6, `cloudpods` 3.11 or later, and `rancher` 2: the Kubernetes version that Quorate
+    /// deploys. The Kubernetes keys then apply to it.
     ///
     /// Default: installed by the platform
     /// Example: `1.27.16`
@@ -74,7 +74,7 @@ pub(crate) struct Platform {
     /// Example: `shared`
     /// See: docs/kubernetes.md#provision-persistent-volumes
     pub storage_class: Option<At<String>>,
-    /// For `rainbond` with `kubernetes`: exposes the Kubernetes etcd at 127.0.0.1:2379 on workers. The value `grpc`
+    /// For `rainbond` 5.17 with `kubernetes`: exposes the Kubernetes etcd at 127.0.0.1:2379 on workers. The value `grpc`
     /// uses etcd's grpc-proxy.
     ///
     /// Default: `false`

@@ -186,10 +186,11 @@ fn platforms() {
     };
     platform("kind: rainbond, version: 5.17", &[]);
     platform("kind: rancher, version: v1.6.30", &[]);
-    platform("kind: rancher, version: 2.8", &["14:39 platform-version expected=1.6 kind=rancher version=2.8"]);
+    platform("kind: rancher, version: 2.8", &["14:39 platform-version expected=1.6, 2.15 kind=rancher version=2.8"]);
+    platform("kind: rancher, version: 2.10", &["14:21 platform-without-kubernetes"]);
     platform(
         "kind: rainbond, version: newest",
-        &["14:40 platform-version expected=5.1, 5.17 kind=rainbond version=newest"],
+        &["14:40 platform-version expected=5.1, 5.17, 6.9 kind=rainbond version=newest"],
     );
     let none = (DATABASE, "{ name: other, dns: { name: db }, ports: [1] }");
     case(

@@ -62,6 +62,18 @@ fn rainbond_alone_takes_one_and_its_gateways_and_builders_are_workers() {
 }
 
 #[test]
+fn rainbond_6_and_rancher_2_have_their_own_requirements() {
+    let rainbond = include_str!("../../../../examples/rainbond-6.yaml");
+    assert_eq!(model::parse(rainbond).unwrap().etcd.client_port, 2379, "its gateway listens on 12379");
+    assert_eq!(found(rainbond, "etcdProxy: true"), "kubernetes-lacks why=secret");
+    assert_eq!(found(rainbond, "etcd: shared"), "");
+    let rancher = include_str!("../../../../examples/rancher-2.yaml");
+    assert_eq!(found(rancher, "drainSeconds: 9"), "", "it needs no database");
+    let unversioned = found(&rancher.replace("version: 2.15.0, ", ""), "drainSeconds: 9");
+    assert!(unversioned.contains("kubernetes-beneath kind=rancher"), "{unversioned}");
+}
+
+#[test]
 fn a_file_that_cannot_be_deployed_is_good_for_calculations_unless_it_has_keys_for_deploying() {
     let etcd_apart = EXAMPLE.replace("13, roles: [control]", "13, roles: [etcd]");
     let two_networks = EXAMPLE

@@ -57,6 +57,9 @@ spec:
             let checked = demo.run(&["check", "--hosts"]).expect(0);
             checked.stdout + &checked.stderr
         };
+        assert!(said().says(msg!("note-platform-cloudpods-reboot", host = "node1")), "{}", said());
+        // The first release that accepts cgroup v2.
+        demo.edit("3.11.9", "3.11.12");
         assert!(!said().contains("ocboot"), "{}", said());
         for installer in ["grctl", "kubespray"] {
             assert_eq!(demo.unmet(installer, "node1", &format!("{}11", demo.prefix())), [""; 0], "{installer}");

@@ -81,7 +81,8 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
     const RANCHER: &str = "MySQL 5.6, 5.7, MariaDB 10";
     const CLOUDPODS: &str = "MariaDB 5.5+, MySQL 5.7, 8.0";
     let Server { family, version } = server;
-    let kind = platform.map(|p| p.kind);
+    // Rancher 2 does not use the database.
+    let kind = platform.filter(|p| !p.is_rancher_2()).map(|p| p.kind);
     let profile = platform.and_then(|p| p.version);
     match (kind, family) {
         (Some(PlatformKind::Rainbond), MySql) => {
@@ -92,6 +93,8 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
                 (5, 6) if old => Allowed,
                 (8, 0) if new => Allowed,
                 (5, 6) | (8, 0) if !old && !new => Depends,
+                // Rainbond 6 ships MySQL 8.0, and does not exclude later versions.
+                (8.., _) if platform.is_some_and(Platform::is_rainbond_6) => Unnamed(NEW),
                 _ if old => Refused(OLD),
                 _ if new => Refused(NEW),
                 _ => Refused("MySQL 5.6, 5.7, 8.0"),
@@ -180,6 +183,8 @@ mod tests {
             (Some((Rainbond, None)), "refused depends allowed depends refused unnamed unnamed unnamed unnamed"),
             (Some((Rainbond, Some((5, 8)))), "refused depends allowed depends refused unnamed unnamed unnamed unnamed"),
             (Some((Rancher, Some((1, 6)))), "refused allowed allowed refused refused unnamed allowed unnamed unnamed"),
+            (Some((Rainbond, Some((6, 9)))), "refused refused allowed allowed unnamed unnamed unnamed unnamed unnamed"),
+            (Some((Rancher, Some((2, 15)))), "refused allowed allowed allowed allowed refused allowed allowed unnamed"),
             (Some((Cloudpods, None)), "unnamed unnamed allowed allowed unnamed allowed allowed allowed unnamed"),
             (Some((Kubernetes, None)), "refused allowed allowed allowed allowed refused allowed allowed unnamed"),
             (None, "refused allowed allowed allowed allowed refused allowed allowed unnamed"),

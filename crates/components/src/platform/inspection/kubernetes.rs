@@ -5,10 +5,11 @@ use serde::Deserialize;
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, exists, failed, has, is, is_manager, plain, reached, run};
+use super::check::{Check, exists, failed, has, is_manager, plain, reached, run};
 use crate::component::ClusterFacts;
 use crate::platform::cloudpods_chart::{NAMESPACE, WEB};
 use crate::platform::installer::{CONSOLE, is_node, on_our_kubernetes, platform};
+use crate::platform::rancher2;
 
 /// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
 const ACCESS: [&str; 4] = [
@@ -82,16 +83,21 @@ fn console() -> String {
     format!("{}/{CONSOLE}", wire::SEEN_DIR)
 }
 
-/// The service of Cloudpods' console, at whose port nothing listens on a host.
-fn web() -> Query<Output> {
-    let path = format!("/api/v1/namespaces/{NAMESPACE}/services/{WEB}");
-    run(&[KUBECTL[0], "--kubeconfig", ACCESS[0], "get", "--raw", &path])
+/// Reads the Service of a console that kube-proxy serves, so that no host has a listener on its port.
+fn web(cluster: &Cluster) -> Option<Query<Output>> {
+    let (namespace, name) = match platform(cluster)?.kind {
+        PlatformKind::Cloudpods => (NAMESPACE, WEB),
+        PlatformKind::Rancher => (rancher2::NAMESPACE, rancher2::RELEASE),
+        PlatformKind::Rainbond | PlatformKind::Dce | PlatformKind::Kubernetes => return None,
+    };
+    let path = format!("/api/v1/namespaces/{namespace}/services/{name}");
+    Some(run(&[KUBECTL[0], "--kubeconfig", ACCESS[0], "get", "--raw", &path]))
 }
 
 pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     // Quorate's own Kubernetes has its probes.
     if on_our_kubernetes(cluster) {
-        let web = is(cluster, PlatformKind::Cloudpods).then(|| is_manager(host).then(|| web().into()));
+        let web = web(cluster).map(|web| is_manager(host).then(|| web.into()));
         return web.unwrap_or_else(|| Some(exists(&console()))).into_iter().collect();
     }
     let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
@@ -99,8 +105,9 @@ pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 }
 
 pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
-    let has_console =
-        |host: &Host| has(view, host, &console()) || view.fact(&host.name, &web()).is_some_and(Result::is_ok);
+    let web = web(view.cluster);
+    let has_service = |host: &Host| web.as_ref().and_then(|web| view.fact(&host.name, web)).is_some_and(Result::is_ok);
+    let has_console = |host: &Host| has(view, host, &console()) || has_service(host);
     reached(view).any(|host| has_console(host) || ACCESS.iter().any(|path| has(view, host, path)))
 }
 

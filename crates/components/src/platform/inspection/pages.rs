@@ -34,6 +34,10 @@ fn of_platform(cluster: &Cluster) -> Vec<Page> {
         Some(PlatformKind::Dce) => at(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", ""),
         // That of 5.1 runs on the first manager, and grctl tells of it.
         Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => at(gateways, "http", &format!(":{CONSOLE}")),
+        Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
+            let page = |address| Page { url: format!("https://{}/ping", in_url(address)), of: None, says: "pong" };
+            managers.map(page).into_iter().collect()
+        }
         Some(PlatformKind::Rancher) => cluster.with_role(Role::Control).into_iter().map(ping).collect(),
         Some(PlatformKind::Rainbond | PlatformKind::Kubernetes) | None => vec![],
     }

@@ -12,7 +12,7 @@ note-platform-swap = the platform's kubelet will not start with swap enabled. Re
 note-platform-kernel = kernel { $release } cannot run the platform's containers, which require Linux 3.10 or later with the modules { $modules }
 note-platform-registry-silent = this host cannot use the registry at { $url }, so it cannot run images built by Rainbond: { $error }
 note-platform-registry-other = { $url } is not a container registry (status { $status }), so this host cannot run images built by Rainbond. Check the `address` of that service in the cluster file
-note-platform-cloudpods-small = ocboot requires 4 CPUs and 6 GB of memory; this host has { $processors } and { $mib } MiB. For a test installation, run ocboot with IGNORE_ALL_CHECKS=true
+note-platform-cloudpods-small = ocboot requires 4 CPUs and 6 GB of memory; this host has { $processors } and { $mib } MiB. For a test installation, set IGNORE_ALL_CHECKS=true. ocboot.sh does not pass this variable on, so add `-e IGNORE_ALL_CHECKS=true` to `buildah run` in that script
 note-platform-cloudpods-localhost = ocboot rejects a hostname that is localhost or starts with a digit. Set another hostname:
 note-platform-cloudpods-debian = ocboot for this Cloudpods version supports Debian up to { $newest }, but this host runs Debian { $debian }. Choose a supported combination, such as Cloudpods 3.11 on Debian 12
 note-platform-cloudpods-nbd = ocboot requires the nbd module, which kernel { $release } does not have. Install the distribution's full kernel
@@ -37,16 +37,39 @@ note-handover-cloudpods-endpoint = Cloudpods manages the endpoint `{ $endpoint }
 note-handover-cloudpods-vrid = ocboot would derive VRID 0 from { $vip }, which keepalived rejects. Choose another virtual IP
 note-handover-cloudpods-ipv6 = ocboot cannot use { $vip }: it only supports IPv4. Choose another virtual IP
 note-handover-cloudpods-masters = ocboot runs virtual machines on either all or none of the control plane nodes after the first ({ $first }). Assign the compute role to all or none of them
-note-handover-rainbond-version = only the Rainbond 5.1 and 5.17 installers are supported. Set `platform.version` to one of them, then run `quorate apply`
+note-handover-rainbond-version = only the Rainbond 5.1, 5.17 and 6 installers are supported. Set `platform.version` to one of them, then run `quorate apply`
 note-handover-rainbond-mysql = Rainbond 5.1 requires MySQL 5.6 or 5.7. Configure such a server under `database.external`, then run `quorate apply`
 note-handover-rancher-version = Galera requires Rancher { $oldest } or later. Raise `platform.version`, then run `quorate apply`
 note-platform-rancher-image = service { $service } runs a Rancher version older than { $oldest }, whose tables lack the primary keys that Galera requires. Use a newer image, with its tag before the digest, and pass --db-strict-enforcing
 note-handover-logins = The installer needs SSH access from { $host } to these hosts. Run this on this machine to set up its key and known hosts:
-note-handover-cloudpods = On { $host }, download the ocboot release (github.com/yunionio/ocboot) that matches the version in the cluster file. Copy config.yml into its directory, and run:
+note-handover-cloudpods = On { $host }, download ocboot (github.com/yunionio/ocboot) at { $line ->
+        [master] the tag master-{ $version }-N with the highest N. Do not use the tag { $version }: in 3.11, those tags install an older Kubernetes and reject Debian 12
+       *[plain] the tag { $version }
+    }. Copy config.yml into its directory, and run:
 note-handover-cloudpods-bridge = The installer moves the address of each compute host to the bridge br0. The virtual IPs follow automatically.
 note-handover-cloudpods-after = Open https://{ $address }, log in as admin with the default password admin@123, and change the password.
 note-handover-rancher = Copy rancher.env to { $host }, and run there:
 note-handover-rancher-after = Publish port { $port } of these hosts as a service with `protocol: websocket`, or put your own load balancer in front of it. Register agents with that endpoint's name.
+note-platform-cloudpods-reboot = this ocboot release requires cgroup v1. It would edit GRUB, and then stop or reboot the hosts without protecting quorum. Run the command below on this host first. Then reboot it before the first `apply`, or afterwards with `quorate node reboot { $host }`:
+note-platform-rainbond6-kubernetes = Rainbond 6 requires Kubernetes 1.24 or later, but the cluster file specifies { $version }. Raise `platform.kubernetes`
+note-platform-rancher2-kubernetes = the chart of this Rancher version accepts Kubernetes up to { $newest }, but the cluster file specifies { $version }. Choose a newer Rancher, or an older Kubernetes before the first `apply`: Kubernetes cannot be downgraded
+note-handover-needs-kubernetes = this version of the platform is installed with Helm on a Kubernetes cluster that Quorate deploys. Set `platform.kubernetes`, for example to 1.34.3, then run `quorate apply`
+note-handover-console-one-node = The console has one replica, because only one node can run it.
+note-handover-cloudpods-console = Run two replicas of the console's web server and API gateway, on different nodes. The other services, including keystone, keep one replica. If you use the Helm chart, repeat this after each `helm upgrade`:
+note-handover-grctl-console = grctl runs the console only on the first management node. For more replicas, deploy the console as a Rainbond application, as Rainbond's high availability guide describes.
+note-handover-rainbond-one-console = Keep the console (rbd-app-ui) at one replica. Before Rainbond 6.9, each pod signs logins with its own key, so replicas reject each other's sessions. If its node fails, the console is unavailable until the pod is rescheduled.
+note-handover-rainbond6-ready = Copy the generated files to { $host } or another control plane node, install helm, and run the next steps there as root.
+note-handover-rainbond6-local = Rainbond will store its data on local volumes, which are unavailable while their node is down. For shared volumes, use Rainbond 6.4 or later and set `platform.storageClass` before you install it.
+note-handover-rainbond6-mirror = Nodes pull from Rainbond's built-in registry over HTTP. Add `goodrain.me: 'http://goodrain.me'` to `platform.registryMirrors`, and run `quorate apply`. Do not edit the containerd configuration, which Quorate overwrites.
+note-handover-rainbond6-admin-ports = Block ports 9180 and 12379 of the gateway hosts for all other machines. Rainbond's gateway serves its admin API there, with a publicly known key.
+note-handover-rainbond6-install = Install Rainbond. In an air-gapped site, download the chart elsewhere with `helm pull`, pass its file, and add the images to your bundle or set Cluster.rainbondImageRepository:
+note-handover-rainbond6-console = Immediately afterwards, give the console a shared volume and two replicas on different nodes. After a `helm upgrade`, check that it still has two:
+note-handover-rainbond6-console-storage = The console has one replica, because a second one needs a shared volume.
+note-handover-rancher2-ca = Copy the generated files to { $host } or another control plane node, install helm, and run the next steps there as root. Create the CA from which Rancher issues its certificate. To use your own CA, skip openssl and provide the two files:
+note-handover-rancher2-air-gapped = Rancher will use its bundled system charts. In an air-gapped site, add the images in its release's rancher-images.txt to your registry or bundle, download the chart elsewhere with `helm pull`, and pass its file in the next step.
+note-handover-rancher2-install = Install Rancher:
+note-handover-rancher2-forward = Forward TCP port 443 of { $address } to port 443 of the control plane nodes. Do not terminate TLS on the load balancer.
+note-handover-rancher2-after = Trust rancher-ca.crt in your browser, and open https://{ $hostname }. Log in as admin with the bootstrapPassword in rancher-values.yaml, change the password, and confirm this URL as the server URL.
 note-handover-grctl = Copy database-password to the directory of grctl on { $host }{ $path ->
         [guessed] . The cluster file sets no `export` for the NFS server, so correct the path below
        *[known] {""}

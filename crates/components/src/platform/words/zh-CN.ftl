@@ -12,7 +12,7 @@ note-platform-swap = swap 已开启，平台的 kubelet 因此无法启动。请
 note-platform-kernel = 平台的容器需要 Linux 3.10 或更高版本以及模块 { $modules }；内核 { $release } 不满足要求
 note-platform-registry-silent = 此主机无法使用位于 { $url } 的镜像仓库，因此无法启动 Rainbond 构建的任何镜像：{ $error }
 note-platform-registry-other = { $url } 不是镜像仓库（状态码 { $status }），因此此主机无法启动 Rainbond 构建的任何镜像。请检查文件中该服务的 `address`
-note-platform-cloudpods-small = ocboot 需要 4 个 CPU 和 6 GB 内存；此主机有 { $processors } 个处理器和 { $mib } MiB 内存。仅作试用时，可带上 IGNORE_ALL_CHECKS=true 运行 ocboot
+note-platform-cloudpods-small = ocboot 需要 4 个 CPU 和 6 GB 内存；此主机有 { $processors } 个处理器和 { $mib } MiB 内存。仅作试用时，可设置 IGNORE_ALL_CHECKS=true。ocboot.sh 不会传递该变量，请在脚本的 `buildah run` 后加上 `-e IGNORE_ALL_CHECKS=true`
 note-platform-cloudpods-localhost = 主机名为 localhost 或以数字开头时 ocboot 会中止。请为它设置名称：
 note-platform-cloudpods-debian = 此版本 Cloudpods 的 ocboot 最高支持 Debian { $newest }，遇到 Debian { $debian } 会中止。请选用受支持的组合，例如 Cloudpods 3.11 和 Debian 12
 note-platform-cloudpods-nbd = ocboot 需要 nbd 模块，但内核 { $release } 不含该模块。请安装发行版的完整内核
@@ -37,16 +37,39 @@ note-handover-cloudpods-endpoint = Cloudpods 自行管理端点 `{ $endpoint }`�
 note-handover-cloudpods-vrid = ocboot 由地址 { $vip } 算出的 VRID 是 0，keepalived 不接受。请换一个虚拟 IP
 note-handover-cloudpods-ipv6 = ocboot 只能漂移 IPv4 地址，而 { $vip } 不是。请另选一个虚拟 IP
 note-handover-cloudpods-masters = 对于首个控制平面节点（{ $first }）之外的控制平面节点，ocboot 要么都运行虚拟机，要么都不运行。请让它们都有或都没有 compute 角色
-note-handover-rainbond-version = 仅支持 Rainbond 5.1 和 5.17 的安装程序。请在 `platform.version` 中写其中之一，然后运行 `quorate apply`
+note-handover-rainbond-version = 仅支持 Rainbond 5.1、5.17 和 6 的安装程序。请在 `platform.version` 中写其中之一，然后运行 `quorate apply`
 note-handover-rainbond-mysql = Rainbond 5.1 只支持 MySQL 5.6 和 5.7。请在 `database.external` 下指定这样的服务器，然后运行 `quorate apply`
 note-handover-rancher-version = Rancher 从 { $oldest } 起才支持 Galera。请在 `platform.version` 中写更高的版本，然后运行 `quorate apply`
 note-platform-rancher-image = 服务 { $service } 运行的 Rancher 低于 { $oldest }，它的表缺少 Galera 所需的主键。请改用更新的镜像，把标签写在摘要之前，并加上 --db-strict-enforcing
 note-handover-logins = 安装程序需要从 { $host } 免密登录这些主机，目前还不能。请在本机运行以下命令，为它配置密钥并登记这些主机：
-note-handover-cloudpods = 把与文件中版本相同的 ocboot 发行版（github.com/yunionio/ocboot）下载到 { $host }。把 config.yml 复制到它的目录，并在该主机上运行：
+note-handover-cloudpods = 在 { $host } 上下载 ocboot（github.com/yunionio/ocboot），{ $line ->
+        [master] 标签为 master-{ $version }-N，取最大的 N。不要使用标签 { $version }：在 3.11 中，这类标签安装旧版 Kubernetes，且不接受 Debian 12
+       *[plain] 标签为 { $version }
+    }。把 config.yml 复制到它的目录，并运行：
 note-handover-cloudpods-bridge = 安装程序会把每台计算主机的地址移到网桥 br0。虚拟 IP 会自动跟随。
 note-handover-cloudpods-after = 打开 https://{ $address }，用 admin 和默认密码 admin@123 登录，并修改该密码。
 note-handover-rancher = 把 rancher.env 复制到 { $host }，并在该主机上运行：
 note-handover-rancher-after = 请把这些主机的 { $port } 端口以 `protocol: websocket` 发布为服务，或在其前面放置您自己的负载均衡器。agent 请用该端点的名称注册。
+note-platform-cloudpods-reboot = 此版本的 ocboot 要求 cgroup v1。它会修改 GRUB，然后中止安装或重启主机，且不保护法定人数。请先在此主机上运行以下命令，再在首次 `apply` 之前重启；已经部署的集群请使用 `quorate node reboot { $host }`：
+note-platform-rainbond6-kubernetes = Rainbond 6 要求 Kubernetes 1.24 或更高版本，而集群文件中是 { $version }。请提高 `platform.kubernetes`
+note-platform-rancher2-kubernetes = 此版本 Rancher 的 chart 最高接受 Kubernetes { $newest }，而集群文件中是 { $version }。请选用更新的 Rancher，或在首次 `apply` 之前选用较旧的 Kubernetes：Kubernetes 无法降级
+note-handover-needs-kubernetes = 此版本的平台通过 Helm 安装在由 Quorate 部署的 Kubernetes 上。请设置 `platform.kubernetes`（例如 1.34.3），然后运行 `quorate apply`
+note-handover-console-one-node = 只有一个节点能运行控制台，因此控制台只有一个副本。
+note-handover-cloudpods-console = 让控制台的 Web 服务器和 API 网关各以两个副本运行在不同节点上。keystone 等其他服务仍为单副本。使用 Helm chart 时，每次 `helm upgrade` 之后请重新执行：
+note-handover-grctl-console = grctl 只在第一个管理节点上运行控制台。如需多个副本，请按 Rainbond 的高可用指南把控制台部署为 Rainbond 应用。
+note-handover-rainbond-one-console = 请让控制台（rbd-app-ui）保持单副本。在 Rainbond 6.9 之前，每个 Pod 用各自的密钥签发登录令牌，副本之间互不认可会话。所在节点故障时，控制台在 Pod 重新调度之前不可用。
+note-handover-rainbond6-ready = 把生成的文件复制到 { $host }（或另一个控制平面节点），安装 helm，并在该主机上以 root 执行后续步骤。
+note-handover-rainbond6-local = Rainbond 将把数据存放在本地卷上，节点故障期间这些卷不可用。如需共享卷，请使用 Rainbond 6.4 或更高版本，并在安装之前设置 `platform.storageClass`。
+note-handover-rainbond6-mirror = 节点通过 HTTP 从 Rainbond 的内置镜像仓库拉取镜像。请在 `platform.registryMirrors` 中添加 `goodrain.me: 'http://goodrain.me'`，然后运行 `quorate apply`。不要修改 containerd 的配置，Quorate 会覆盖它。
+note-handover-rainbond6-admin-ports = 请禁止其他机器访问网关主机的 9180 和 12379 端口。Rainbond 的网关在这些端口上提供管理 API，其密钥是公开的。
+note-handover-rainbond6-install = 安装 Rainbond。离线环境中，请在别处用 `helm pull` 下载 chart 并改用其文件，同时把镜像加入离线包，或设置 Cluster.rainbondImageRepository：
+note-handover-rainbond6-console = 紧接着为控制台配置共享卷，并让它以两个副本运行在不同节点上。执行 `helm upgrade` 之后，请确认仍有两个副本：
+note-handover-rainbond6-console-storage = 第二个副本需要共享卷，因此控制台只有一个副本。
+note-handover-rancher2-ca = 把生成的文件复制到 { $host }（或另一个控制平面节点），安装 helm，并在该主机上以 root 执行后续步骤。先创建 Rancher 用来签发证书的 CA。如需使用自己的 CA，请跳过 openssl 并提供这两个文件：
+note-handover-rancher2-air-gapped = Rancher 将使用内置的系统 chart。离线环境中，请把该版本 rancher-images.txt 中的镜像加入镜像仓库或离线包，在别处用 `helm pull` 下载 chart，并在下一步改用其文件。
+note-handover-rancher2-install = 安装 Rancher：
+note-handover-rancher2-forward = 把 { $address } 的 TCP 443 端口转发到各控制平面节点的 443 端口。不要在负载均衡器上终止 TLS。
+note-handover-rancher2-after = 在浏览器中信任 rancher-ca.crt，然后打开 https://{ $hostname }。以 admin 和 rancher-values.yaml 中的 bootstrapPassword 登录，修改密码，并确认以该地址作为服务器 URL。
 note-handover-grctl = 把 database-password 复制到 { $host } 上 grctl 所在的目录{ $path ->
         [guessed] 。文件指定了 NFS 服务器却没有写 `export`，请修改下面的路径
        *[known] {""}

@@ -2,6 +2,7 @@
 
 mod authorities;
 mod bare;
+mod charts;
 mod cloudpods;
 mod grown;
 mod pinned;

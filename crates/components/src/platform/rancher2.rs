@@ -1,0 +1,110 @@
+//! Rancher 2, installed by its Helm chart on Quorate's Kubernetes.
+//!
+//! It needs neither an ingress controller nor cert-manager: kube-proxy forwards port 443 of the `control` endpoint to
+//! Rancher's pods, which terminate TLS with a certificate that they issue from the CA in the Secret `tls-rancher`.
+
+use std::collections::BTreeSet;
+
+use minijinja::context;
+use model::{Cluster, Endpoint, EndpointKind, Kubernetes, Platform};
+use secret::Secret;
+use wire::Note;
+
+use super::installer::{chart_version, first};
+use super::registry;
+use super::site::{Handover, Site, text};
+use crate::shared::{addresses, render};
+
+pub(super) const NAMESPACE: &str = "cattle-system";
+/// The name of the Helm release, and therefore of its Deployment and Service.
+pub(super) const RELEASE: &str = "rancher";
+const VALUES: &str = "rancher-values.yaml";
+const SERVICE: &str = "rancher-service.yaml";
+/// `stable` lacks the first releases of each minor version.
+const CHARTS: &str = "https://releases.rancher.com/server-charts/latest";
+const PASSWORD: &str = "rancher/bootstrap-password";
+const MAX_REPLICAS: usize = 3;
+
+/// The name of the generated bootstrap password among the cluster's secrets.
+pub(super) fn secret(cluster: &Cluster) -> Option<&'static str> {
+    cluster.platform.filter(|platform| platform.is_rancher_2()).map(|_| PASSWORD)
+}
+
+/// Whether clients reach Rancher at the control plane nodes' own addresses, because the endpoint has no virtual IP.
+pub(super) fn uses_host_addresses(cluster: &Cluster) -> bool {
+    cluster.endpoint(model::CONTROL).is_some_and(|endpoint| !matches!(endpoint.kind, EndpointKind::Vip(_)))
+}
+
+/// The endpoint's default name is only in the hosts' /etc/hosts, so browsers and downstream clusters get its address.
+fn hostname(cluster: &Cluster, endpoint: &Endpoint) -> String {
+    if endpoint.names.is_empty() {
+        addresses::address(cluster, endpoint)
+    } else {
+        addresses::known_as(cluster, endpoint)
+    }
+}
+
+fn no_proxy(cluster: &Cluster, kubernetes: &Kubernetes, hostname: &str) -> String {
+    let networks = cluster.networks.iter().map(|network| network.cidr.to_string());
+    let inside = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
+    let names = ["localhost", "127.0.0.0/8", ".svc", ".cluster.local", hostname].map(str::to_owned);
+    let all: BTreeSet<_> = networks.chain(inside).chain(names).chain(kubernetes.no_proxy.clone()).collect();
+    Vec::from_iter(all).join(",")
+}
+
+pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let kubernetes = cluster.kubernetes.as_ref().ok_or_else(|| Note::new("handover-needs-kubernetes"))?;
+    let endpoint = site.endpoint(model::CONTROL)?;
+    let password =
+        site.passwords.get(PASSWORD).ok_or_else(|| Note::new("handover-no-password").with("user", "admin"))?;
+    let (hostname, replicas) = (hostname(cluster, endpoint), cluster.workers().len().min(MAX_REPLICAS));
+    let registry = registry::of(cluster).map(|(_, address)| address);
+    // Before 2.12.3, the chart does not apply `systemDefaultRegistry` to Rancher's own image.
+    let needs_image = (platform.version, platform.patch.unwrap_or(u32::MAX)) < (Some((2, 12)), 3);
+    let air_gapped = registry.is_some() || cluster.bootstrap.is_some();
+    let addresses: Vec<_> = if uses_host_addresses(cluster) {
+        cluster.masters().iter().map(|host| text(host.address)).collect()
+    } else {
+        vec![text(site.address(endpoint))]
+    };
+    let values = context! {
+        cluster => cluster.name.as_str(), hostname => text(&hostname), password => text(password.expose()),
+        replicas, air_gapped, registry => registry.map(text),
+        image => registry.filter(|_| needs_image).map(|address| text(format!("{address}/rancher/rancher"))),
+        proxy => kubernetes.proxy.as_ref().map(text), no_proxy => text(no_proxy(cluster, kubernetes, &hostname)),
+        namespace => NAMESPACE, release => RELEASE, addresses => addresses.join(", "),
+    };
+    let file = |template| Secret::new(render(template, values.clone()));
+    let files = vec![
+        (VALUES, file(include_str!("rancher-values.yaml.j2"))),
+        (SERVICE, file(include_str!("rancher-service.yaml.j2"))),
+    ];
+    let install = format!(
+        "kubectl apply -f {SERVICE}\nhelm repo add rancher-latest {CHARTS}\n\
+         helm install {RELEASE} rancher-latest/rancher --version {} -n {NAMESPACE} -f {VALUES}",
+        chart_version(platform)
+    );
+    let forward = matches!(endpoint.kind, EndpointKind::External { .. })
+        .then(|| Note::new("handover-rancher2-forward").with("address", site.address(endpoint)));
+    let mut steps = vec![Note::new("handover-rancher2-ca").with("host", &first(cluster)?.name).with("lines", ca())];
+    steps.extend(air_gapped.then(|| Note::new("handover-rancher2-air-gapped")));
+    steps.push(Note::new("handover-rancher2-install").with("lines", install));
+    steps.extend((replicas < 2).then(|| Note::new("handover-console-one-node")));
+    steps.extend(forward);
+    steps.push(Note::new("handover-rancher2-after").with("hostname", hostname));
+    Ok(Handover { files, steps })
+}
+
+/// Rancher signs its certificate with `tls-rancher`, and hands `tls-ca` to its agents.
+fn ca() -> String {
+    let kubectl = format!("kubectl -n {NAMESPACE} create secret");
+    [
+        "(umask 077; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 \\",
+        "  -subj /CN=rancher-ca -keyout rancher-ca.key -out rancher-ca.crt)",
+        &format!("kubectl create namespace {NAMESPACE}"),
+        &format!("{kubectl} tls tls-rancher --cert rancher-ca.crt --key rancher-ca.key"),
+        &format!("{kubectl} generic tls-ca --from-file cacerts.pem=rancher-ca.crt"),
+    ]
+    .join("\n")
+}
