@@ -31,6 +31,7 @@ spec:
   storage:
     glusterfs: {}                           # needs a dedicated filesystem at /srv/glusterfs
 
+  # Kubernetes 1.31 and later need etcd 3.5.11 or later, which Debian 13 ships and Debian 12 does not.
   platform: { kind: rainbond, version: 6.9.3, kubernetes: 1.34.3, storageClass: shared }
 
   services:

@@ -23,4 +23,5 @@ spec:
     # The Kubernetes API on port 6443, and Rancher on port 443. The first name is Rancher's hostname.
     - { name: control, vip: 10.88.0.100, names: [rancher.example.com] }
 
+  # Kubernetes 1.31 and later need etcd 3.5.11 or later, which Debian 13 ships and Debian 12 does not.
   platform: { kind: rancher, version: 2.15.0, kubernetes: 1.34.3 }
