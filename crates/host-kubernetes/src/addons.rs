@@ -48,6 +48,7 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
     let mut facts = ApiFacts {
         addons,
         etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
+        lacks_network_probe: !super::probe_pods::is_installed(api)?,
         storage_classes,
         own_classes,
         volumes: volumes::by_mount(api)?,

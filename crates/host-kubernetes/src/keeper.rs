@@ -29,6 +29,8 @@ const RENEWAL: Turn = Turn { name: "quorate-renewal", lasts_ms: 600_000 };
 pub fn keep(run_delegated_probes: fn()) {
     // A master that waits for its pods must not leave the routes alone meanwhile.
     thread::spawn(|| repeat(|node| network(node).and(back_in_use(&node.name, None).map_err(Error::Noted)), || true));
+    let mut loaded = None;
+    thread::spawn(move || repeat(|_| super::host_network::maintain(&mut loaded), || true));
     // The shared storage may keep them waiting for long.
     let (mut served, mut mounted) = (None, None);
     thread::spawn(move || repeat(|node| volumes::serve(node, &mut served), || true));

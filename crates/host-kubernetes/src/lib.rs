@@ -7,11 +7,14 @@ mod credentials;
 mod drain;
 mod etcd_secret;
 mod facts;
+mod host_network;
 mod keeper;
 mod master;
 mod node;
 mod pod;
+mod pod_network;
 mod probe;
+mod probe_pods;
 mod quota;
 mod release;
 mod reset;
@@ -57,6 +60,7 @@ pub fn perform(work: &Work) -> Result<(), Error> {
         Work::Joined => master::joined(),
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
+        Work::NetworkProbe { image } => probe_pods::install(image),
         Work::EtcdSecret => etcd_secret::make(),
         Work::StorageClass { name } => volumes::make_class(name),
         Work::NoStorageClass { name } => volumes::remove_class(name),

@@ -30,6 +30,9 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::Quota { address } => return super::quota::probe(*address),
         Check::Schedules { image } => return super::pod::probe(image),
         Check::Resolves => return super::addons::probe(),
+        Check::PodNetwork { dns, api } => {
+            return super::pod_network::probe(*dns, *api).unwrap_or_else(ProbeResult::bad);
+        }
         Check::Binds { class } => return super::volumes::probe(class),
         Check::Ready => return ready().unwrap_or_else(ProbeResult::bad),
         Check::Service { address } => service(*address),

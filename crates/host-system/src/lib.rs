@@ -19,6 +19,7 @@ pub mod maintenance;
 pub mod mounts;
 pub mod names;
 pub mod netlink;
+pub mod netns;
 pub mod network;
 pub mod probes;
 pub mod processes;

@@ -35,8 +35,9 @@ pub fn run() {
 fn publish(probe: &Probe) -> Result<(), Error> {
     let ProbeKind::Delegated { path, kind } = &probe.kind else { return Ok(()) };
     let report = probes::run_all(&[Probe { kind: (**kind).clone(), ..probe.clone() }]).pop();
-    // The state of CoreDNS is unknown without an API server, which has its own alerts.
-    let conclusive = report.filter(|report| report.ok || **kind != ProbeKind::Kubernetes(Check::Resolves));
+    // These results are unknown without an API server, which has its own alerts.
+    let needs_api = matches!(**kind, ProbeKind::Kubernetes(Check::Resolves | Check::PodNetwork { .. }));
+    let conclusive = report.filter(|report| report.ok || !needs_api);
     match conclusive.and_then(|report| serde_json::to_vec(&report.note?).ok()) {
         Some(note) => replace(path, &note, 0o644),
         None if path.exists() => fs::remove_file(path).map_err(Error::file("cannot remove", path)),

@@ -26,6 +26,11 @@ pub fn address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(I
     })
 }
 
+/// Whether any server returns an IPv4 address for the name over UDP.
+pub fn resolves(servers: &[SocketAddr], name: &str, limit: Duration) -> bool {
+    ask(servers, (name, TYPE::A), udp, limit, |data| matches!(data, RData::A(_)).then_some(())).is_some()
+}
+
 /// An address's name. By UDP, as the C library asks.
 pub fn name(servers: &[SocketAddr], address: IpAddr, limit: Duration) -> Option<String> {
     let pointer = |data: &RData<'_>| if let RData::PTR(name) = data { Some(name.0.to_string()) } else { None };

@@ -286,6 +286,7 @@ fn names_and_kubernetes_add_ons_raise_alerts() {
     for (id, name, alert) in [
         ("names", "listed", "QuorateNamesMissing:node1"),
         ("kube-addons", "service", "QuorateKubeAddonsService:node1"),
+        ("kube-addons", "network", "QuorateKubeAddonsNetwork:node1"),
         ("kube-addons", "dns", "QuorateKubeAddonsDns"),
         ("kube-etcd-proxy", "reads", "QuorateKubeEtcdProxyDown:node1"),
     ] {

@@ -11,9 +11,9 @@ use crate::fleet::Fleet;
 use crate::link::Link;
 
 /// For one probe.
-const ANSWER: Duration = Duration::from_secs(3);
+pub(crate) const ANSWER: Duration = Duration::from_secs(3);
 /// A probe has one second, which a busy engine may miss.
-const TRIES: usize = 3;
+pub(crate) const TRIES: usize = 3;
 
 pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
     let mut all = Vec::new();
@@ -22,6 +22,9 @@ pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check
             let hosts = component.hosts(cluster);
             let links: Vec<_> = hosts.into_iter().filter_map(|host| fleet.links.get(&host.name)).collect();
             all.extend(check(&links, name, probe).await);
+        }
+        if let Some(survey) = component.monitoring().survey(cluster) {
+            all.extend(crate::survey::run(&survey, &component.hosts(cluster), fleet).await);
         }
     }
     all

@@ -45,6 +45,7 @@ mod settle;
 pub mod snapshot;
 pub mod state;
 pub mod status;
+mod survey;
 pub mod targets;
 pub mod transfers;
 pub mod unique;

@@ -12,6 +12,15 @@ pub struct Opening {
     pub what: Traffic,
     /// Who sends them; empty: anybody.
     pub from: BTreeSet<IpAddr>,
+    /// Whether the cluster may work without it, as with a port that only some network plugins use.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub optional: bool,
+}
+
+impl Opening {
+    pub fn required(what: Traffic, from: BTreeSet<IpAddr>) -> Self {
+        Self { what, from, optional: false }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -22,13 +31,19 @@ pub enum Traffic {
     Udp(BTreeSet<u16>),
     /// What the holders of virtual IPs tell each other (IP protocol 112).
     Vrrp,
+    /// IP-in-IP tunnels (IP protocol 4).
+    IpInIp,
+    /// Forwarding for this pod network: everything from it, and connections to it from [`Opening::from`].
+    Pods(String),
+    /// Connections from this pod network to the host itself.
+    PodsToHost(String),
 }
 
 /// What a host's firewall refuses of the openings that the host needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Refusal {
-    /// Who keeps the rules: `nftables`, `ufw`, `firewalld` or `iptables`.
+    /// Who keeps the rules: `nftables`, `ufw`, `firewalld`, `iptables` or `Docker`.
     pub by: String,
     pub refused: Vec<Opening>,
     /// Commands that open it, to be copied.
@@ -45,21 +60,24 @@ impl Refusal {
 
     /// Whether hosts of the cluster are shut out, and not only its clients.
     pub fn parts_hosts(&self) -> bool {
-        self.refused.iter().any(|o| !o.from.is_empty())
+        self.refused.iter().any(|o| !o.from.is_empty() && !o.optional)
     }
 }
 
-/// The ports and protocols of openings, for a message: `2379, 2380, 123/udp, VRRP`.
+/// The ports and protocols of openings, for a message: `2379, 2380, 123/udp, VRRP, 10.244.0.0/16 (FORWARD)`.
 pub fn what(openings: &[Opening]) -> String {
     let (mut ports, mut udp) = (BTreeSet::new(), BTreeSet::<u16>::new());
-    let mut vrrp = false;
+    let mut others = Vec::new();
     for opening in openings {
         match &opening.what {
             Traffic::Tcp(more) => ports.extend(more),
             Traffic::Udp(more) => udp.extend(more),
-            Traffic::Vrrp => vrrp = true,
+            Traffic::Vrrp => others.push("VRRP".to_owned()),
+            Traffic::IpInIp => others.push("IP-in-IP".to_owned()),
+            Traffic::Pods(network) => others.push(format!("{network} (FORWARD)")),
+            Traffic::PodsToHost(network) => others.push(format!("{network} (INPUT)")),
         }
     }
     let ports = ports.iter().map(u16::to_string).chain(udp.iter().map(|port| format!("{port}/udp")));
-    ports.chain(vrrp.then(|| "VRRP".to_owned())).collect::<Vec<_>>().join(", ")
+    ports.chain(others).collect::<Vec<_>>().join(", ")
 }

@@ -73,6 +73,12 @@ pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
 /// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
 pub const ADMINS: &str = "quorate:admins";
 
+/// Readings of [`Check::PodNetwork`], each a list of nodes separated by spaces: the peers that answered, those that did not,
+/// and, if a DNS query failed, the nodes of the DNS servers.
+pub const PEERS_REACHED: &str = "peersReached";
+pub const PEERS_UNREACHED: &str = "peersUnreached";
+pub const DNS_UNANSWERED: &str = "dnsUnanswered";
+
 /// Of the storage class; and the directory of the shared storage that has its volumes.
 pub const PROVISIONER: &str = "quorate.dev/shared-storage";
 pub const VOLUMES: &str = "kube-volumes";
@@ -228,6 +234,8 @@ pub enum Work {
     Kubelet { version: String, drain: bool },
     /// Through a master. `ready`: the nodes are waited for, so that CoreDNS' pods spread over them.
     Addons { addons: Addons, nodes: BTreeMap<String, Roles>, ready: bool },
+    /// Through a control plane node: every node runs an idle pod of this image, for [`Check::PodNetwork`].
+    NetworkProbe { image: String },
     /// Through a master: the Secret [`ETCD_SECRET`] gets a certificate for Kubernetes' etcd.
     EtcdSecret,
     /// Through a master: there is a class of [`PROVISIONER`] with this name.
@@ -259,6 +267,7 @@ impl Work {
             Self::Joined => "controlPlaneReady:own".to_owned(),
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
+            Self::NetworkProbe { .. } => "kubernetesNetworkProbe:kube-system".to_owned(),
             Self::EtcdSecret => format!("kubernetesSecret:{}", ETCD_SECRET.join("/")),
             Self::StorageClass { name } => format!("kubernetesStorageClass:{name}"),
             Self::NoStorageClass { name } => format!("kubernetesStorageClassEnd:{name}"),
@@ -311,6 +320,9 @@ pub struct ApiFacts {
     /// [`ETCD_SECRET`] is good, or the operator's own.
     #[serde(default)]
     pub etcd_secret: bool,
+    /// The DaemonSet of [`Work::NetworkProbe`] does not exist.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_network_probe: bool,
     /// By name, each with its provisioner.
     #[serde(default)]
     pub storage_classes: BTreeMap<String, String>,
@@ -351,6 +363,9 @@ pub enum Check {
     Schedules { image: String },
     /// A pod of CoreDNS is ready.
     Resolves,
+    /// This node's probe pod reaches those of other nodes, and resolves a name. The addresses are those of the DNS and API
+    /// Services. Not ok if the pods cannot be listed; without readings if this node has no probe pod.
+    PodNetwork { dns: SocketAddr, api: SocketAddr },
     /// This storage class is there, and no claim waits long for a volume.
     Binds { class: String },
     /// Kubernetes calls this node ready, as far as it can be asked.

@@ -52,6 +52,7 @@ impl Resource {
                 | Work::Joined
                 | Work::Kubelet { version: _, drain: _ }
                 | Work::Addons { addons: _, nodes: _, ready: _ }
+                | Work::NetworkProbe { image: _ }
                 | Work::EtcdSecret
                 | Work::StorageClass { name: _ }
                 | Work::NoStorageClass { name: _ }

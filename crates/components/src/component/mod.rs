@@ -68,10 +68,11 @@ mod monitoring;
 pub(crate) mod package;
 mod preflight;
 mod rule;
+mod survey;
 
 use model::{Cluster, Host, HostName};
 use wire::engines::Image;
-use wire::{FactQuery, Facts, Resource};
+use wire::{FactQuery, Facts, Opening, Resource};
 
 pub use agreement::Agreement;
 pub use authorities::OwnAuthorities;
@@ -85,6 +86,7 @@ pub use monitoring::{AlertRule, Gauge, HealthCheck, Metric, Monitoring, Reports}
 pub use package::Package;
 pub use preflight::{Finding, Preflight, Severity};
 pub use rule::{Capability, Losses, Rule, quorum, succession};
+pub use survey::{Survey, SurveyReports, SurveyResult};
 
 /// The methods of this trait and of the optional ones are pure functions of the cluster file and the observed facts.
 pub trait Component: Declaration + Sync {
@@ -134,6 +136,11 @@ pub trait Component: Declaration + Sync {
 
     /// The ports that it listens on, for preflight and firewall rules.
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        vec![]
+    }
+
+    /// The traffic of a network that its hosts route, for preflight and firewall rules.
+    fn routed_traffic(&self, cluster: &Cluster) -> Vec<Opening> {
         vec![]
     }
 

@@ -6,7 +6,7 @@ use model::{Cluster, Host, HostName};
 use wire::reach::Choice;
 use wire::{Note, Probe, ProbeReport};
 
-use super::markers;
+use super::{Survey, markers};
 
 /// How a running component is observed.
 pub trait Monitoring: markers::Monitoring {
@@ -30,6 +30,11 @@ pub trait Monitoring: markers::Monitoring {
     /// host cannot tell; a note on a successful report is the fault.
     fn status_probes(&self, cluster: &Cluster) -> Vec<(&'static str, Probe)> {
         vec![]
+    }
+
+    /// A check of the traffic between its hosts that only `status` runs, on all of them in parallel.
+    fn survey(&self, cluster: &Cluster) -> Option<Survey> {
+        None
     }
 
     /// Whether the alerts on the number of healthy members count this one. Not if its probes need root, for example.

@@ -14,8 +14,13 @@ use crate::shared::ids::FIREWALL as ID;
 pub struct Firewall(pub Catalog);
 declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
-/// What must get through to a host.
+/// What must get through to a host, or through it.
 pub fn openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
+    let here = catalog.all().iter().filter(|it| it.hosts(cluster).iter().any(|other| other.name == host.name));
+    port_openings(catalog, cluster, host).into_iter().chain(here.flat_map(|it| it.routed_traffic(cluster))).collect()
+}
+
+fn port_openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let mut ports: BTreeMap<Caller, BTreeSet<u16>> = BTreeMap::new();
     let (mut udp, mut vrrp) = (BTreeSet::new(), false);
     for component in catalog.all() {
@@ -46,15 +51,15 @@ pub fn openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening
             ports.retain(|p| !clients.contains(p));
         }
         if !ports.is_empty() {
-            openings.push(Opening { what: Traffic::Tcp(ports), from });
+            openings.push(Opening::required(Traffic::Tcp(ports), from));
         }
     }
     if !udp.is_empty() {
-        openings.push(Opening { what: Traffic::Udp(udp), from: cluster.hosts.iter().map(|h| h.address).collect() });
+        openings.push(Opening::required(Traffic::Udp(udp), cluster.hosts.iter().map(|h| h.address).collect()));
     }
     if vrrp {
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| h.address).collect();
-        openings.push(Opening { what: Traffic::Vrrp, from: others });
+        openings.push(Opening::required(Traffic::Vrrp, others));
     }
     openings
 }
@@ -80,7 +85,8 @@ impl Monitoring for Firewall {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let vips =
             cluster.vips().map(|(_, vip)| vip.address).chain(cluster.service_vips().map(|(_, vip)| vip)).collect();
-        let kind = ProbeKind::Firewall { openings: openings(self.0, cluster, host), vips };
+        // Routed traffic may bypass the rules, so `status` evaluates them only after a survey has failed.
+        let kind = ProbeKind::Firewall { openings: port_openings(self.0, cluster, host), vips };
         vec![Probe { component: ID.to_owned(), name: "lets-in".to_owned(), kind }]
     }
 
@@ -110,6 +116,7 @@ mod tests {
                     Traffic::Tcp(ports) => format!("{ports:?} from {}", from.join(" ")),
                     Traffic::Udp(ports) => format!("udp {ports:?} from {}", from.join(" ")),
                     Traffic::Vrrp => format!("vrrp from {}", from.join(" ")),
+                    other => format!("{other:?}"),
                 }
             })
             .collect();

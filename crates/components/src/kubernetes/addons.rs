@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
-use wire::{FactQuery, Probe, ProbeKind};
+use wire::{FactQuery, Opening, Probe, ProbeKind};
 
 use super::nodes::{act, delegated, roles, seen};
-use super::{configuration, joining, volumes};
+use super::{configuration, joining, pod_network, volumes};
 use crate::component::*;
 use crate::platform::{installer, needs, registry};
 use crate::shared::ids::{self, KUBE_ADDONS as ID};
@@ -25,6 +25,10 @@ const DESCRIPTOR: Descriptor = Descriptor {
 impl Component for Addons {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.nodes()
+    }
+
+    fn routed_traffic(&self, cluster: &Cluster) -> Vec<Opening> {
+        pod_network::openings(cluster)
     }
 }
 
@@ -67,6 +71,8 @@ impl Membership for Addons {
         membership.remarks.extend(classes.iter().filter_map(volumes::remark));
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
+            (!done || has.cluster.as_ref().is_some_and(|has| has.lacks_network_probe))
+                .then(|| pod_network::install_probe(wanted)),
             secret.then_some(Work::EtcdSecret),
             lags(|has| has.former_authorities).then_some(Work::ForgetAuthorities),
             tell.then_some(Work::TellPods),
@@ -88,7 +94,12 @@ impl Monitoring for Addons {
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         let control_plane = cluster.masters().iter().any(|master| master.name == host.name);
         let dns = control_plane.then(|| probe(ID, "dns", ProbeKind::Kubernetes(Check::Resolves)));
-        self.probes(cluster, host).into_iter().chain(dns).map(|probe| (None, delegated(probe))).collect()
+        let network = cluster.kubernetes.as_ref().map(pod_network::network_probe);
+        self.probes(cluster, host).into_iter().chain(dns).chain(network).map(|probe| (None, delegated(probe))).collect()
+    }
+
+    fn survey(&self, cluster: &Cluster) -> Option<Survey> {
+        pod_network::survey(cluster)
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
@@ -107,6 +118,12 @@ impl Monitoring for Addons {
                 critical: false,
             },
             AlertRule { name: "dns", expression: format!("min({}) == 0", passes("dns")), hold_s: 120, critical: false },
+            AlertRule {
+                name: "network",
+                expression: format!("{} == 0", passes("network")),
+                hold_s: 300,
+                critical: false,
+            },
         ];
         watches.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }

@@ -8,12 +8,14 @@ pub mod authorities;
 pub(crate) mod balancer;
 mod configuration;
 pub(crate) mod grpc_proxy;
+mod host_network;
 mod image;
 mod joining;
 pub(crate) mod kubelet;
 pub(crate) mod masters;
 mod mirrors;
 mod nodes;
+mod pod_network;
 pub(crate) mod runtime;
 mod skew;
 mod volumes;
@@ -23,6 +25,7 @@ use crate::shared::ids;
 pub use crate::shared::ids::{KUBE_ETCD as ETCD, KUBERNETES as ID};
 pub use balancer::BALANCER;
 pub use configuration::{endpoint, kubeconfig};
+pub use host_network::NETWORK_MANAGER_CONFIG;
 pub use kubelet::PORT as KUBELET_PORT;
 
 /// All of its components.

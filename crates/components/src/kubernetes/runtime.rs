@@ -9,13 +9,13 @@ use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::nodes::{self, act, pki_file, roles, seen};
-use super::{configuration, image, mirrors, skew, volumes};
+use super::{configuration, host_network, image, mirrors, skew, volumes};
 use crate::component::*;
 use crate::registry::{containerd, pair};
 use crate::shared::ids::{self, CONTAINERD as ID};
 use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{
-    cgroups, directory, images, kernel_settings, packages, plain_file, probe, render, room, running, touch,
+    cgroups, directory, forwarding, images, packages, plain_file, probe, render, room, running, touch,
 };
 
 pub struct Runtime;
@@ -116,7 +116,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
         ),
     ]);
     resources.extend(mirrors::desired(at.cluster));
-    resources.extend(kernel_settings("/etc/sysctl.d/91-quorate-kubernetes.conf", include_str!("sysctl.conf")));
+    resources.extend(host_network::resources(at));
     resources
         .extend(subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])));
     if subnet.is_none() {
@@ -150,7 +150,10 @@ impl Component for Runtime {
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::containerds);
-        std::iter::once(FactQuery::Kubernetes).chain(replaced.into_iter().flatten()).collect()
+        [FactQuery::Kubernetes, host_network::network_manager().into()]
+            .into_iter()
+            .chain(replaced.into_iter().flatten())
+            .collect()
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -173,7 +176,7 @@ impl Component for Runtime {
 
 impl Preflight for Runtime {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        [skew::containerds(), cgroups::queries()].concat()
+        [skew::containerds(), cgroups::queries(), vec![forwarding::sysctl_conf().into()]].concat()
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -181,6 +184,7 @@ impl Preflight for Runtime {
             .into_iter()
             .chain(cgroups::lacking(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
             .map(|note| Finding { severity: Severity::Error, note, of_cluster: false })
+            .chain(forwarding::finding(at))
             .collect()
     }
 

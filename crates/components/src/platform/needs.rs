@@ -11,6 +11,7 @@ use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
 use super::{demands, registry, versions};
 use crate::component::{At, Finding, Severity};
 use crate::shared::Catalog;
+use crate::shared::forwarding::{finding as forwarding_override, sysctl_conf};
 
 /// Without them containers have no files and no network.
 const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
@@ -29,7 +30,10 @@ fn modules() -> Query<Option<Note>> {
 
 pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
     let Some(platform) = platform(cluster) else { return vec![] };
-    let kubernetes = platform.kind.uses_etcd().then(|| [swaps().into(), forwarding().into(), modules().into()]);
+    let kubernetes = platform
+        .kind
+        .uses_etcd()
+        .then(|| [swaps().into(), forwarding().into(), sysctl_conf().into(), modules().into()]);
     kubernetes.into_iter().flatten().chain(demands::queries(platform)).chain(registry::query(cluster)).collect()
 }
 
@@ -41,8 +45,7 @@ pub(crate) fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     }
     // Not Quorate's to set: `destroy` would take it back from under the platform.
     if matches!(at.fact(&forwarding()), Some(Some(text)) if text.trim() == "0") {
-        let lines =
-            "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/80-forward.conf && sysctl -p /etc/sysctl.d/80-forward.conf";
+        let lines = "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/99-zz-forward.conf && sysctl -p /etc/sysctl.d/99-zz-forward.conf";
         notes.push(Note::new("platform-forwarding").with("lines", lines));
     }
     if at.fact(&modules()).is_some_and(Option::is_some) {
@@ -53,6 +56,8 @@ pub(crate) fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     notes.extend(taken(catalog, at));
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
+    // On Quorate's own Kubernetes, the runtime component reports it.
+    found.extend(forwarding_override(at).filter(|_| at.cluster.kubernetes.is_none()));
     if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
         let of_file = super::handover::lacks(catalog, at.cluster)
             .into_iter()

@@ -6,6 +6,7 @@ mod catalog;
 pub(crate) mod cgroups;
 pub(crate) mod credentials;
 pub(crate) mod files;
+pub(crate) mod forwarding;
 pub(crate) mod ids;
 pub(crate) mod images;
 pub(crate) mod packages;

@@ -6,7 +6,8 @@ use std::net::IpAddr;
 use serde::{Deserialize, Serialize};
 use wire::{Opening, Traffic};
 
-use super::rules::{Table, VRRP};
+use super::rules::{IP_IN_IP, Packet, Table, VRRP};
+use super::{docker, pod_rules, policies};
 
 /// Marks rules as Quorate's where they can carry a word.
 pub const MARK: &str = "quorate";
@@ -19,6 +20,8 @@ pub enum Frontend {
     /// Rules that were loaded by iptables, by hand or by netfilter-persistent.
     Iptables,
     Nftables,
+    /// The DROP policy that Docker sets on the FORWARD chain of iptables.
+    Docker,
 }
 
 impl Frontend {
@@ -33,27 +36,38 @@ impl Frontend {
         }
     }
 
+    /// The owner of the chain that refuses a packet.
+    pub fn refusing(table: &Table, chain: &str, packet: &Packet) -> Self {
+        let has_docker = chain == "FORWARD" && table.chains.contains_key("DOCKER");
+        match Self::of(table) {
+            Self::Iptables if has_docker && table.leaves_to_policy(chain, packet) => Self::Docker,
+            frontend => frontend,
+        }
+    }
+
     pub fn name(self) -> &'static str {
         match self {
             Self::Firewalld => "firewalld",
             Self::Ufw => "ufw",
             Self::Iptables => "iptables",
             Self::Nftables => "nftables",
+            Self::Docker => "Docker",
         }
     }
 
     /// What an operator types. nftables' own lines last until its rules are loaded again.
     pub fn lines(self, openings: &[Opening], place: &Place) -> Vec<String> {
         match self {
-            Self::Nftables => insertions(openings, &place.chains).iter().map(|rule| format!("nft '{rule}'")).collect(),
+            Self::Nftables => insertions(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),
             Self::Ufw => ufw(openings).iter().map(|rule| format!("ufw {}", rule.join(" "))).collect(),
             Self::Firewalld => {
                 let zone = place.zone.as_ref().map(|z| format!(" --zone={z}")).unwrap_or_default();
                 let rules = rich_rules(openings);
                 let permanent = rules.iter().map(|r| format!("firewall-cmd --permanent{zone} --add-rich-rule='{r}'"));
-                permanent.chain(["firewall-cmd --reload".to_owned()]).collect()
+                permanent.chain(policies::lines(openings, place)).chain(["firewall-cmd --reload".to_owned()]).collect()
             }
             Self::Iptables => iptables(openings),
+            Self::Docker => docker::rules(openings).iter().map(|rule| format!("iptables {rule}")).collect(),
         }
     }
 }
@@ -65,17 +79,36 @@ pub struct Place {
     pub chains: BTreeSet<(String, String)>,
     /// firewalld's zone of the interface by which the other hosts come; `None`: its default.
     pub zone: Option<String>,
+    /// The chains that refuse forwarded traffic.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub forward_chains: BTreeSet<(String, String)>,
+    /// firewalld is older than 0.9, which introduced policies.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_policies: bool,
+}
+
+impl Place {
+    pub fn all_chains(&self) -> impl Iterator<Item = &(String, String)> {
+        self.chains.union(&self.forward_chains)
+    }
 }
 
 /// Rules that go before all others of the chains that refuse.
-pub fn insertions(openings: &[Opening], chains: &BTreeSet<(String, String)>) -> Vec<String> {
+pub fn insertions(openings: &[Opening], place: &Place) -> Vec<String> {
     let mut rules = Vec::new();
-    for (table, chain) in chains {
+    for (table, chain) in &place.forward_chains {
+        let insertion = |what| format!("insert rule {table} {chain} {what} accept comment \"{MARK}\"");
+        rules.extend(pod_rules::nftables(openings).into_iter().map(insertion));
+    }
+    for (table, chain) in &place.chains {
         for opening in openings {
             let what = match &opening.what {
                 Traffic::Tcp(ports) => format!("tcp dport {{ {} }}", listed(ports, ", ")),
                 Traffic::Udp(ports) => format!("udp dport {{ {} }}", listed(ports, ", ")),
                 Traffic::Vrrp => format!("meta l4proto {VRRP}"),
+                Traffic::IpInIp => format!("meta l4proto {IP_IN_IP}"),
+                Traffic::PodsToHost(network) => format!("ip saddr {network}"),
+                Traffic::Pods(_) => continue,
             };
             for from in kinds(&opening.from) {
                 let from = match from.first() {
@@ -98,9 +131,12 @@ pub fn ufw(openings: &[Opening]) -> Vec<Vec<String>> {
         Traffic::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
         Traffic::Udp(ports) => format!("allow proto udp from {from} to any port {}", listed(ports, ",")),
         Traffic::Vrrp => format!("allow proto vrrp from {from}"),
+        Traffic::PodsToHost(network) => format!("allow from {network}"),
+        Traffic::IpInIp | Traffic::Pods(_) => String::new(),
     };
     let lines = each_source(openings, |from, what| rule(&from.map_or("any".to_owned(), |a| a.to_string()), what));
-    lines.iter().map(|l| l.split(' ').map(str::to_owned).collect()).collect()
+    let lines = lines.into_iter().filter(|line| !line.is_empty()).chain(pod_rules::ufw(openings));
+    lines.map(|l| l.split(' ').map(str::to_owned).collect()).collect()
 }
 
 /// firewalld's rich rules.
@@ -114,6 +150,9 @@ pub fn rich_rules(openings: &[Opening]) -> Vec<String> {
             Traffic::Tcp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"tcp\"")).collect(),
             Traffic::Udp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"udp\"")).collect(),
             Traffic::Vrrp => vec!["protocol value=\"vrrp\"".to_owned()],
+            Traffic::IpInIp => vec![format!("protocol value=\"{IP_IN_IP}\"")],
+            // A zone's rules cover neither forwarding nor the pods' interfaces.
+            Traffic::Pods(_) | Traffic::PodsToHost(_) => vec![],
         };
         whats.iter().map(|what| format!("rule {from}{what} accept")).collect::<Vec<_>>().join("\n")
     });
@@ -127,6 +166,9 @@ fn iptables(openings: &[Opening]) -> Vec<String> {
             Traffic::Tcp(ports) => format!("-p tcp -m multiport --dports {}", listed(ports, ",")),
             Traffic::Udp(ports) => format!("-p udp -m multiport --dports {}", listed(ports, ",")),
             Traffic::Vrrp => format!("-p {VRRP}"),
+            Traffic::IpInIp => format!("-p {IP_IN_IP}"),
+            Traffic::PodsToHost(network) => format!("-s {network}"),
+            Traffic::Pods(_) => continue,
         };
         for from in kinds(&opening.from) {
             let program = if from.first().is_some_and(IpAddr::is_ipv6) { "ip6tables" } else { "iptables" };
@@ -134,6 +176,7 @@ fn iptables(openings: &[Opening]) -> Vec<String> {
             lines.push(format!("{program} -I INPUT {from}{what} -j ACCEPT"));
         }
     }
+    lines.extend(pod_rules::iptables(openings).iter().map(|what| format!("iptables -I FORWARD {what} -j ACCEPT")));
     lines
 }
 
@@ -158,6 +201,6 @@ fn kinds(from: &BTreeSet<IpAddr>) -> Vec<BTreeSet<IpAddr>> {
     [v4, v6].into_iter().filter(|kind| !kind.is_empty()).collect()
 }
 
-fn listed<T: ToString>(items: &BTreeSet<T>, between: &str) -> String {
+pub fn listed<T: ToString>(items: &BTreeSet<T>, between: &str) -> String {
     items.iter().map(T::to_string).collect::<Vec<_>>().join(between)
 }

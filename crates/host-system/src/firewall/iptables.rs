@@ -1,6 +1,6 @@
 //! The rules of ufw and of whoever else speaks iptables, as `iptables-save` tells them.
 
-use super::rules::{Rule, TCP, Table, Test, Then, UDP, VRRP};
+use super::rules::{IP_IN_IP, Rule, TCP, Table, Test, Then, UDP, VRRP};
 
 /// The filter's table, if it has a say in what arrives for the host.
 pub fn table(listing: &str, v6: bool) -> Option<Table> {
@@ -14,8 +14,11 @@ pub fn table(listing: &str, v6: bool) -> Option<Table> {
             let mut words = chain.split(' ');
             let name = words.next().unwrap_or_default();
             table.chains.entry(name.to_owned()).or_default();
-            if name == "INPUT" {
-                table.entries.push((name.to_owned(), words.next() != Some("DROP")));
+            let entry = (name.to_owned(), words.next() != Some("DROP"));
+            match name {
+                "INPUT" => table.entries.push(entry),
+                "FORWARD" => table.forward_entries.push(entry),
+                _ => {}
             }
         } else if let Some((chain, rule)) = line.strip_prefix("-A ").filter(|_| filter).and_then(|l| l.split_once(' '))
         {
@@ -62,11 +65,14 @@ fn rule(text: &str) -> Rule {
             }
             "-s" => value().parse().map_or(Test::Unknown, |net| Test::Source { nets: vec![net], not }),
             "-i" => Test::Interface(vec![value().to_owned()]),
+            "-o" => Test::OutInterface(vec![value().to_owned()]),
+            "-d" => value().parse().map_or(Test::Unknown, |net| Test::Destination(vec![net])),
             "-p" => Test::Protocol(match value() {
                 "tcp" => vec![TCP],
                 "udp" => vec![UDP],
                 "vrrp" => vec![VRRP],
-                "all" => vec![TCP, UDP, VRRP],
+                "ipencap" | "ipv4" => vec![IP_IN_IP],
+                "all" => vec![IP_IN_IP, TCP, UDP, VRRP],
                 other => other.parse::<u8>().into_iter().collect(),
             }),
             "--state" | "--ctstate" => Test::State(value().split(',').any(|s| s == "NEW")),

@@ -4,7 +4,6 @@
 //! `/etc/nftables.conf` as one transaction, so the openings stand at that file's end: whoever loads it again, by the unit or by
 //! hand, loads them too, and there is no moment without them.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -12,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use wire::{Difference, Note, Opening};
 
 use super::frontends::{self, Frontend, MARK, Place};
-use super::{Shut, look};
+use super::{Shut, docker, look, policies};
 use crate::Error;
 use crate::command::{self, SHORT};
 use crate::resources::{holds_block, put_block, remove_block, with_block};
@@ -36,18 +35,23 @@ struct Opened {
 /// Whether it can be opened so that it lasts: not where nobody knows what loads the rules.
 pub(super) fn possible(shut: &Shut) -> bool {
     match shut.frontend {
-        Frontend::Ufw | Frontend::Firewalld => true,
+        Frontend::Ufw | Frontend::Firewalld | Frontend::Docker => true,
         Frontend::Iptables => false,
         Frontend::Nftables => fs::read_to_string(RULES).is_ok_and(|rules| {
             let mut lines = rules.lines().map(str::trim_start).filter(|l| !l.starts_with('#'));
-            lines.any(|l| l.contains("hook input") || l.starts_with("include"))
+            lines.any(|l| l.contains("hook input") || l.contains("hook forward") || l.starts_with("include"))
         }),
     }
 }
 
+/// What a run must deal with. Optional traffic does not stop it at a firewall that Quorate cannot manage.
+fn blocking(openings: &[Opening]) -> Option<Shut> {
+    look(openings).filter(|shut| possible(shut) || shut.refused.iter().any(|opening| !opening.optional))
+}
+
 pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error> {
     let opened: Option<Opened> = store.read(RECORD)?;
-    let shut = look(openings);
+    let shut = blocking(openings);
     let lasts = |o: &Opened| o.frontend != Frontend::Nftables || holds_block(Path::new(RULES), MARKER, &block(o));
     Ok(match (opened, shut) {
         (None, None) => Difference::None,
@@ -63,11 +67,18 @@ pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error>
 
 /// Opens all of them: which of them the operator has opened himself, and may shut again, is not known.
 pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), Error> {
-    let shut = look(openings);
+    let mut shut = blocking(openings);
     if let Some(shut) = shut.as_ref().filter(|s| !possible(s)) {
         return Err(refused("firewall-unmanaged", shut));
     }
     store.own(cluster, KEY, || Ok(Before::Nothing))?;
+    // Docker often runs alongside another firewall, which is the one on record.
+    if docker::open(openings)? {
+        shut = blocking(openings);
+    }
+    if let Some(shut) = shut.as_ref().filter(|shut| shut.frontend == Frontend::Docker) {
+        return Err(refused("firewall-still-refuses", shut));
+    }
     let before: Option<Opened> = store.read(RECORD)?;
     let (frontend, mut place) = match (&shut, &before) {
         (Some(shut), _) => (shut.frontend, shut.place.clone()),
@@ -76,6 +87,8 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
     };
     let same = before.as_ref().filter(|b| b.frontend == frontend);
     place.chains.extend(same.into_iter().flat_map(|b| b.place.chains.clone()));
+    place.forward_chains.extend(same.into_iter().flat_map(|b| b.place.forward_chains.clone()));
+    place.lacks_policies = frontend == Frontend::Firewalld && policies::are_missing(openings);
     let opened = Opened { frontend, openings: openings.to_vec(), place };
     // Before the first change: what is on record and not there is taken back without harm.
     store.write(RECORD, &opened)?;
@@ -83,21 +96,25 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
         Frontend::Nftables => open_nftables(&opened)?,
         Frontend::Ufw => {
             for rule in frontends::ufw(openings) {
-                ufw(&[], &rule, &["comment", MARK])?;
+                ufw(&rule, &["comment", MARK])?;
             }
         }
-        Frontend::Firewalld => each_rich_rule(&opened, &frontends::rich_rules(openings), "add")?,
-        Frontend::Iptables => {}
+        Frontend::Firewalld => {
+            policies::open(openings, &opened.place)?;
+            each_rich_rule(&opened, &frontends::rich_rules(openings), "add")?;
+        }
+        Frontend::Iptables | Frontend::Docker => {}
     }
     if let Some(before) = &before {
         shut_again(before, Some(&opened))?;
     }
-    look(openings).map_or(Ok(()), |still| Err(refused("firewall-still-refuses", &still)))
+    blocking(openings).map_or(Ok(()), |still| Err(refused("firewall-still-refuses", &still)))
 }
 
 /// Shuts what was opened; whether there was anything.
 pub fn take_back(store: &Store) -> Result<bool, Error> {
-    let Some(opened) = store.read::<Opened>(RECORD)? else { return Ok(false) };
+    let closed = docker::close()?;
+    let Some(opened) = store.read::<Opened>(RECORD)? else { return Ok(closed) };
     shut_again(&opened, None)?;
     // What is not on record was never opened, should the file ask for it again.
     let record = store.root().join(RECORD);
@@ -118,38 +135,41 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
         // The rules of a frontend that goes on were replaced as a whole.
         Frontend::Nftables if now.is_none() => {
             remove_block(Path::new(RULES), MARKER)?;
-            let deletions = marked(&before.place.chains);
+            let deletions = marked(&before.place);
             if deletions.is_empty() { Ok(()) } else { nft(&deletions) }
         }
         Frontend::Ufw => {
             let wanted = now.map(|n| frontends::ufw(&n.openings)).unwrap_or_default();
             for rule in frontends::ufw(&before.openings).iter().filter(|r| !wanted.contains(r)) {
+                let mut deletion = rule.clone();
+                deletion.insert(usize::from(rule.first().is_some_and(|word| word == "route")), "delete".to_owned());
                 // One that the operator has deleted is gone, and that is all.
-                if let Err(error) = ufw(&["delete"], rule, &[]) {
+                if let Err(error) = ufw(&deletion, &[]) {
                     tracing::warn!(%error, "cannot delete a ufw rule; it may already be gone");
                 }
             }
             Ok(())
         }
         Frontend::Firewalld => {
+            policies::close((&before.openings, &before.place), now.map(|now| (now.openings.as_slice(), &now.place)))?;
             let wanted = now.filter(|n| n.place.zone == before.place.zone);
             let wanted = wanted.map(|n| frontends::rich_rules(&n.openings)).unwrap_or_default();
             let mut rules = frontends::rich_rules(&before.openings);
             rules.retain(|r| !wanted.contains(r));
             each_rich_rule(before, &rules, "remove")
         }
-        Frontend::Nftables | Frontend::Iptables => Ok(()),
+        Frontend::Nftables | Frontend::Iptables | Frontend::Docker => Ok(()),
     }
 }
 
 /// The end of nftables' file. What is added first is there already, or the whole file could not be loaded.
 fn block(opened: &Opened) -> String {
     let mut lines = Vec::new();
-    for (table, chain) in &opened.place.chains {
+    for (table, chain) in opened.place.all_chains() {
         lines.push(format!("add table {table}"));
         lines.push(format!("add chain {table} {chain}"));
     }
-    lines.extend(frontends::insertions(&opened.openings, &opened.place.chains));
+    lines.extend(frontends::insertions(&opened.openings, &opened.place));
     lines.join("\n") + "\n"
 }
 
@@ -163,16 +183,16 @@ fn open_nftables(opened: &Opened) -> Result<(), Error> {
         remove_block(rules, MARKER)?;
         return Err(error);
     }
-    let mut changes = marked(&opened.place.chains);
-    changes.extend(frontends::insertions(&opened.openings, &opened.place.chains));
+    let mut changes = marked(&opened.place);
+    changes.extend(frontends::insertions(&opened.openings, &opened.place));
     nft(&changes)
 }
 
 /// Deletes the live rules that bear Quorate's mark.
-fn marked(chains: &BTreeSet<(String, String)>) -> Vec<String> {
+fn marked(place: &Place) -> Vec<String> {
     let mark = format!("comment \"{MARK}\"");
     let mut deletions = Vec::new();
-    for (table, chain) in chains {
+    for (table, chain) in place.all_chains() {
         let words: Vec<&str> =
             ["--handle", "list", "chain"].into_iter().chain(table.split(' ')).chain([&**chain]).collect();
         // No such chain: somebody has taken all of it away.
@@ -189,9 +209,8 @@ fn nft(changes: &[String]) -> Result<(), Error> {
     command::succeed("nft", &[&changes.join("\n")], SHORT).map(drop)
 }
 
-fn ufw(before: &[&str], rule: &[String], after: &[&str]) -> Result<(), Error> {
-    let words: Vec<&str> =
-        before.iter().copied().chain(rule.iter().map(String::as_str)).chain(after.iter().copied()).collect();
+fn ufw(rule: &[String], after: &[&str]) -> Result<(), Error> {
+    let words: Vec<&str> = rule.iter().map(String::as_str).chain(after.iter().copied()).collect();
     command::succeed("ufw", &words, SHORT).map(drop)
 }
 

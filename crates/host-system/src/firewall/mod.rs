@@ -4,11 +4,15 @@
 //! loaded by hand. In nftables an accept ends its own chain only, and a drop anywhere is final, so nothing is opened by a
 //! table beside the operator's: the opening stands among his rules, put there in the way of whoever keeps them.
 
+mod docker;
 mod frontends;
 mod iptables;
 mod manage;
 mod nft;
 mod outsiders;
+mod pod_rules;
+mod pods;
+mod policies;
 mod rules;
 
 use std::collections::BTreeSet;
@@ -22,7 +26,7 @@ pub use manage::{apply, observe, take_back};
 
 use crate::command::{self, SHORT};
 use frontends::{Frontend, Place};
-use rules::{Packet, TCP, Table, UDP, VRRP};
+use rules::{IP_IN_IP, Packet, TCP, Table, UDP, VRRP};
 
 /// What a firewall refuses, and where.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,6 +91,7 @@ fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> 
             let asked = command::succeed("firewall-cmd", &[&format!("--get-zone-of-interface={}", i.name)], SHORT);
             asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty())
         });
+        shut.place.lacks_policies = policies::are_missing(openings);
     }
     shut
 }
@@ -125,14 +130,19 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
     let mut place = Place::default();
     let mut frontend = None;
     // Of several firewalls the first is named; once it is open, the next.
-    let mut refuses = |source: Option<IpAddr>, protocol: u8, port: Option<u16>| {
-        let packet = Packet { source, local: source.is_some_and(|s| own.contains(&s)), v6, protocol, port };
+    let mut refuses = |packet: Packet| {
         let mut refused = false;
         for table in tables {
-            if let Some(chain) = table.refuses(&packet)
-                && *frontend.get_or_insert(Frontend::of(table)) == Frontend::of(table)
-            {
-                place.chains.insert((table.name.clone(), chain.to_owned()));
+            let Some(chain) = table.refuses(&packet) else { continue };
+            let owner = Frontend::refusing(table, chain, &packet);
+            // ufw has no syntax for this protocol, and Calico inserts an iptables rule for it.
+            if packet.protocol == IP_IN_IP && matches!(owner, Frontend::Ufw | Frontend::Iptables) {
+                continue;
+            }
+            if *frontend.get_or_insert(owner) == owner {
+                let forwarded = packet.pod.is_some_and(|pod| pod.is_forwarded());
+                let chains = if forwarded { &mut place.forward_chains } else { &mut place.chains };
+                chains.insert((table.name.clone(), chain.to_owned()));
                 refused = true;
             }
         }
@@ -140,12 +150,27 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
     };
     let mut refused = Vec::new();
     for opening in openings {
+        if let Some(packets) = pods::packets(opening, own) {
+            // Each packet may be refused by another chain, so all are evaluated.
+            if packets.into_iter().filter(|packet| refuses(*packet)).count() > 0 {
+                refused.push(opening.clone());
+            }
+            continue;
+        }
         // Those who are let in need no line.
         let mut from = BTreeSet::new();
         let mut refuses_any = |protocol: u8, port: Option<u16>| {
-            let mut refused = opening.from.is_empty() && refuses(None, protocol, port);
+            let packet = |source: Option<IpAddr>| Packet {
+                source,
+                local: source.is_some_and(|s| own.contains(&s)),
+                v6,
+                protocol,
+                port,
+                pod: None,
+            };
+            let mut refused = opening.from.is_empty() && refuses(packet(None));
             for source in &opening.from {
-                if refuses(Some(*source), protocol, port) {
+                if refuses(packet(Some(*source))) {
                     from.insert(*source);
                     refused = true;
                 }
@@ -161,11 +186,15 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
             Traffic::Tcp(ports) => of_ports(TCP, ports).map(Traffic::Tcp),
             Traffic::Udp(ports) => of_ports(UDP, ports).map(Traffic::Udp),
             Traffic::Vrrp => refuses_any(VRRP, None).then_some(Traffic::Vrrp),
+            Traffic::IpInIp => refuses_any(IP_IN_IP, None).then_some(Traffic::IpInIp),
+            Traffic::Pods(_) | Traffic::PodsToHost(_) => None,
         };
-        refused.extend(what.map(|what| Opening { what, from }));
+        refused.extend(what.map(|what| Opening { what, from, optional: opening.optional }));
     }
     Some(Shut { frontend: frontend?, refused, place })
 }
 
+#[cfg(test)]
+mod pod_tests;
 #[cfg(test)]
 mod tests;

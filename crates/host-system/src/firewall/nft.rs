@@ -6,12 +6,12 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 use serde_json::Value;
 
-use super::rules::{Rule, TCP, Table, Test, Then, UDP, VRRP};
+use super::rules::{IP_IN_IP, Rule, TCP, Table, Test, Then, UDP, VRRP};
 
 /// Tables that Quorate makes: the gate in front of a database, and the faults of drills.
 const OURS: &str = "quorate";
 
-/// Every table that has a say in what arrives for the host.
+/// Every table that has a say in what arrives for the host, or is forwarded by it.
 pub fn tables(listing: &str) -> Vec<Table> {
     let Ok(listing) = serde_json::from_str::<Value>(listing) else { return vec![] };
     let items = listing["nftables"].as_array().map(Vec::as_slice).unwrap_or_default();
@@ -37,8 +37,11 @@ pub fn tables(listing: &str) -> Vec<Table> {
         (table.name, table.v6) = (format!("{family} {name}"), v6);
         if item.get("chain").is_some() {
             table.chains.entry(text(of, "name")).or_default();
-            if of["hook"] == "input" && of["type"] == "filter" {
-                table.entries.push((text(of, "name"), of["policy"] != "drop"));
+            let entry = (text(of, "name"), of["policy"] != "drop");
+            match of["hook"].as_str().filter(|_| of["type"] == "filter") {
+                Some("input") => table.entries.push(entry),
+                Some("forward") => table.forward_entries.push(entry),
+                _ => {}
             }
         } else {
             let set = |set: &str| sets.get(&(family.clone(), name.clone(), set.to_owned())).copied();
@@ -46,7 +49,7 @@ pub fn tables(listing: &str) -> Vec<Table> {
             table.chains.entry(text(of, "chain")).or_default().extend(rules);
         }
     }
-    tables.into_values().filter(|t| !t.entries.is_empty()).collect()
+    tables.into_values().filter(|t| !t.entries.is_empty() || !t.forward_entries.is_empty()).collect()
 }
 
 /// One rule; several where it looks its verdict up.
@@ -115,10 +118,14 @@ fn test<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option
         values.iter().map(|v| range(v)).collect::<Option<Vec<_>>>().map(|ranges| Test::Port { of, ranges, not })
     } else if payload("ip", "saddr") || payload("ip6", "saddr") {
         values.iter().map(|v| networks(v)).collect::<Option<Vec<_>>>().map(|n| Test::Source { nets: n.concat(), not })
+    } else if payload("ip", "daddr") {
+        values.iter().map(|v| networks(v)).collect::<Option<Vec<_>>>().map(|n| Test::Destination(n.concat()))
     } else if payload("ip", "protocol") || payload("ip6", "nexthdr") || left["meta"]["key"] == "l4proto" {
         Some(Test::Protocol(values.iter().filter_map(|v| protocol(v)).collect()))
     } else if left["meta"]["key"] == "iifname" || left["meta"]["key"] == "iif" {
         Some(Test::Interface(words().map(str::to_owned).collect()))
+    } else if left["meta"]["key"] == "oifname" || left["meta"]["key"] == "oif" {
+        Some(Test::OutInterface(words().map(str::to_owned).collect()))
     } else if left["meta"]["key"] == "nfproto" {
         Some(Test::Family { v6: words().any(|w| w == "ipv6") })
     } else if left["ct"]["key"] == "state" {
@@ -171,6 +178,7 @@ fn protocol(value: &Value) -> Option<u8> {
     match value.as_str() {
         Some("tcp") => Some(TCP),
         Some("udp") => Some(UDP),
+        Some("ipencap" | "ipv4") => Some(IP_IN_IP),
         Some("vrrp") => Some(VRRP),
         _ => value.as_u64().and_then(|n| u8::try_from(n).ok()),
     }

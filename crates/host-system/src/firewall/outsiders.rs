@@ -20,18 +20,18 @@ pub(super) fn shut_out(tables: &[Table], inside: &BTreeSet<IpAddr>, openings: &[
     let shut = |port: u16| {
         let (mut frontend, mut place) = (None, Place::default());
         for source in &sources {
-            let packet = Packet { source: Some(*source), local: false, v6, protocol: TCP, port: Some(port) };
+            let packet = Packet { source: Some(*source), local: false, v6, protocol: TCP, port: Some(port), pod: None };
             let (table, chain) = tables.iter().find_map(|table| Some((table, table.refuses(&packet)?)))?;
             if *frontend.get_or_insert(Frontend::of(table)) == Frontend::of(table) {
                 place.chains.insert((table.name.clone(), chain.to_owned()));
             }
         }
-        let refused = vec![Opening { what: Traffic::Tcp([port].into()), from: BTreeSet::new() }];
+        let refused = vec![Opening::required(Traffic::Tcp([port].into()), BTreeSet::new())];
         Some((port, Shut { frontend: frontend?, refused, place }))
     };
     let for_clients = openings.iter().filter(|o| o.from.is_empty()).filter_map(|o| match &o.what {
         Traffic::Tcp(ports) => Some(ports),
-        Traffic::Udp(_) | Traffic::Vrrp => None,
+        _ => None,
     });
     if sources.len() > SOURCES { vec![] } else { for_clients.flatten().copied().filter_map(shut).collect() }
 }

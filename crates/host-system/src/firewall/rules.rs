@@ -8,6 +8,8 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
+use super::pods::{PodPacket, Side};
+
 /// What arrives: the first packet of a connection, or a protocol's own.
 #[derive(Clone, Copy, Debug)]
 pub struct Packet {
@@ -19,8 +21,14 @@ pub struct Packet {
     pub protocol: u8,
     /// `None` for VRRP.
     pub port: Option<u16>,
+    /// Set for pod traffic. Without a `source`, it comes from any address of the pod network.
+    pub pod: Option<PodPacket>,
 }
 
+/// kube-proxy's chain. It accepts only established connections and those that it has marked for a Service.
+const KUBE_FORWARD: &str = "KUBE-FORWARD";
+
+pub const IP_IN_IP: u8 = 4;
 pub const TCP: u8 = 6;
 pub const UDP: u8 = 17;
 pub const VRRP: u8 = 112;
@@ -36,6 +44,18 @@ pub enum Answer {
 impl From<bool> for Answer {
     fn from(yes: bool) -> Self {
         if yes { Self::Yes } else { Self::No }
+    }
+}
+
+impl std::ops::Not for Answer {
+    type Output = Self;
+
+    fn not(self) -> Self {
+        match self {
+            Self::Yes => Self::No,
+            Self::No => Self::Yes,
+            Self::Unknown => Self::Unknown,
+        }
     }
 }
 
@@ -58,6 +78,9 @@ pub enum Test {
     Protocol(Vec<u8>),
     /// Names of interfaces; only the loopback interface tells something.
     Interface(Vec<String>),
+    /// Names of outgoing interfaces, and IPv4 destinations. Both are known only for pod traffic.
+    OutInterface(Vec<String>),
+    Destination(Vec<IpNet>),
     /// Whether it holds of the first packet of a connection.
     State(bool),
     Family {
@@ -80,6 +103,19 @@ impl Test {
     }
 
     fn of(&self, packet: &Packet) -> Answer {
+        if let Some(pod) = &packet.pod {
+            match self {
+                Self::Source { nets, not }
+                    if packet.source.is_none() && nets.iter().all(|net| net.addr().is_ipv4()) =>
+                {
+                    return if *not { !pod.is_within(nets) } else { pod.is_within(nets) };
+                }
+                Self::Destination(nets) if pod.is_forwarded() => return pod.is_within(nets),
+                Self::Interface(names) => return pod.uses_interface(Side::In, names),
+                Self::OutInterface(names) => return pod.uses_interface(Side::Out, names),
+                _ => {}
+            }
+        }
         match self {
             Self::Source { nets, .. } if nets.iter().any(|net| net.addr().is_ipv6() != packet.v6) => Answer::No,
             Self::Source { nets, not } => match packet.source {
@@ -102,12 +138,8 @@ impl Test {
             Self::State(new) => (*new).into(),
             Self::Family { v6 } => (*v6 == packet.v6).into(),
             Self::UnknownOf(protocol) if *protocol != packet.protocol => Answer::No,
-            Self::UnknownOf(_) | Self::Unknown => Answer::Unknown,
-            Self::Not(test) => match test.of(packet) {
-                Answer::Yes => Answer::No,
-                Answer::No => Answer::Yes,
-                Answer::Unknown => Answer::Unknown,
-            },
+            Self::OutInterface(_) | Self::Destination(_) | Self::UnknownOf(_) | Self::Unknown => Answer::Unknown,
+            Self::Not(test) => !test.of(packet),
         }
     }
 }
@@ -152,6 +184,8 @@ pub struct Table {
     pub chains: BTreeMap<String, Vec<Rule>>,
     /// The chains that arriving packets come to, and whether what no rule decides is let in.
     pub entries: Vec<(String, bool)>,
+    /// The same for forwarded packets.
+    pub forward_entries: Vec<(String, bool)>,
     /// The addresses that it is about; `None`: of both kinds.
     pub v6: Option<bool>,
 }
@@ -183,7 +217,14 @@ impl Table {
             Fate::Out => true,
             Fate::Open => !open,
         };
-        self.entries.iter().find(refuses).map(|(chain, _)| chain.as_str())
+        let entries =
+            if packet.pod.is_some_and(|pod| pod.is_forwarded()) { &self.forward_entries } else { &self.entries };
+        entries.iter().find(refuses).map(|(chain, _)| chain.as_str())
+    }
+
+    /// Whether no rule decides about the packet, so that the chain's policy applies.
+    pub fn leaves_to_policy(&self, chain: &str, packet: &Packet) -> bool {
+        self.walk(chain, packet, 0) == Fate::Open
     }
 
     fn walk(&self, chain: &str, packet: &Packet, depth: usize) -> Fate {
@@ -201,6 +242,7 @@ impl Table {
                 Then::Refuse if sure => return end(Fate::Out, left),
                 Then::Return if sure => return Fate::Open,
                 Then::Return => left = true,
+                Then::Jump(next) if next == KUBE_FORWARD => {}
                 Then::Jump(next) | Then::Goto(next) if depth < DEPTH => match self.walk(next, packet, depth + 1) {
                     Fate::In => return Fate::In,
                     Fate::Out if sure => return end(Fate::Out, left),

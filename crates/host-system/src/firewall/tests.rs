@@ -26,12 +26,12 @@ fn rule(chain: &str, statements: &str) -> String {
 
 fn ports(ports: &[u16], from: &[&str]) -> Opening {
     let from = from.iter().map(|a| a.parse().unwrap()).collect();
-    Opening { what: Traffic::Tcp(ports.iter().copied().collect()), from }
+    Opening::required(Traffic::Tcp(ports.iter().copied().collect()), from)
 }
 
 fn needed() -> Vec<Opening> {
     let from = ["10.0.0.2".parse().unwrap()].into();
-    vec![ports(&[2379, 2380], &["10.0.0.1", "10.0.0.2"]), ports(&[80], &[]), Opening { what: Traffic::Vrrp, from }]
+    vec![ports(&[2379, 2380], &["10.0.0.1", "10.0.0.2"]), ports(&[80], &[]), Opening::required(Traffic::Vrrp, from)]
 }
 
 /// What is refused on the host 10.0.0.1, and by whom.
@@ -121,8 +121,11 @@ fn ufw_is_asked_in_its_own_words() {
 
 #[test]
 fn the_lines_open_what_is_refused() {
-    let place =
-        Place { chains: [("inet filter".to_owned(), "input".to_owned())].into(), zone: Some("internal".to_owned()) };
+    let place = Place {
+        chains: [("inet filter".to_owned(), "input".to_owned())].into(),
+        zone: Some("internal".to_owned()),
+        ..Place::default()
+    };
     let lines = |frontend: Frontend| frontend.lines(&needed(), &place);
     assert_eq!(
         lines(Frontend::Nftables),
@@ -181,7 +184,7 @@ fn rules_that_let_in_the_hosts_and_nobody_else_are_known() {
 
 #[test]
 fn a_port_of_udp_is_not_that_of_tcp() {
-    let ntp = [Opening { what: Traffic::Udp([123].into()), from: ["10.0.0.2".parse().unwrap()].into() }];
+    let ntp = [Opening::required(Traffic::Udp([123].into()), ["10.0.0.2".parse().unwrap()].into())];
     let lines = |tables: &[Table]| {
         shut(tables, &BTreeSet::new(), &ntp).map(|shut| shut.frontend.lines(&shut.refused, &shut.place))
     };

@@ -116,7 +116,7 @@ fn found(wrong: &dyn Fn(&mut Facted)) -> Vec<String> {
 /// The host's firewall refuses these ports to the others.
 fn refuse(facts: &mut Facted, host: &str, ports: &[u16], from: &[&str]) {
     let from = from.iter().map(|a| a.parse().unwrap()).collect();
-    let refused = vec![wire::Opening { what: wire::Traffic::Tcp(ports.iter().copied().collect()), from }];
+    let refused = vec![wire::Opening::required(wire::Traffic::Tcp(ports.iter().copied().collect()), from)];
     let lines = vec!["open it".to_owned()];
     let refusal = wire::Refusal { by: "nftables".to_owned(), refused, lines, manageable: true };
     at(facts, host).answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));

@@ -20,7 +20,8 @@ const STAGES: &[Stage] = &[
     // Runtime
 
     // Network
-
+    ("pod network", network::a_firewall_between_pods_is_named_and_opened),
+    ("forwarding", network::forwarding_survives_sysctl_conf),
     // Placement
 
     // Failover

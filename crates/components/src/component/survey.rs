@@ -1,0 +1,30 @@
+//! Checks of the traffic between hosts, which only a comparison of all hosts' results can attribute.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::HostName;
+use wire::{Note, Opening, Probe, ProbeReport};
+
+/// A probe that runs on all hosts of a component in parallel. A failed report means that the host cannot tell.
+#[derive(Clone, Debug)]
+pub struct Survey {
+    /// The name of its line in `status`.
+    pub name: &'static str,
+    pub probe: Probe,
+    /// Finds the faults. It must ignore traffic to hosts without a report, whose failure is reported elsewhere.
+    pub evaluate: fn(&SurveyReports) -> SurveyResult,
+    /// The traffic that the probe depends on. A suspect's firewall that refuses any of it is reported as the cause.
+    pub openings: Vec<Opening>,
+    /// The note for such a firewall. Its arguments are `by`, `what` and `lines`.
+    pub firewall_note: &'static str,
+}
+
+pub type SurveyReports = BTreeMap<HostName, ProbeReport>;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SurveyResult {
+    /// Each host that was checked, with its fault.
+    pub hosts: BTreeMap<HostName, Option<Note>>,
+    /// The hosts whose firewall could cause the faults.
+    pub suspects: BTreeSet<HostName>,
+}

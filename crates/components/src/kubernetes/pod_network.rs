@@ -1,0 +1,169 @@
+//! The pod network: the traffic that firewalls must allow, and the attribution of failed probes to nodes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::{Cluster, HostName, Kubernetes, NetworkPlugin};
+use wire::kubernetes::{Check, DNS_UNANSWERED, PAUSE, PEERS_REACHED, PEERS_UNREACHED, Work};
+use wire::registry::some_of;
+use wire::{Note, Opening, Probe, ProbeKind, Traffic};
+
+use crate::component::{Survey, SurveyReports, SurveyResult};
+use crate::shared::ids::KUBE_ADDONS;
+use crate::shared::probe;
+
+/// Calico's BGP, Cilium's health checks, and Calico's Typha.
+const PLUGIN_TCP_PORTS: [u16; 3] = [179, 4240, 5473];
+/// VXLAN of Calico, and of flannel and Cilium.
+const PLUGIN_UDP_PORTS: [u16; 2] = [4789, 8472];
+
+pub(super) fn openings(cluster: &Cluster) -> Vec<Opening> {
+    let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
+    let nodes: BTreeSet<_> = cluster.nodes().iter().map(|node| node.address).collect();
+    // Another plugin may add its own rules or bypass netfilter, and the cluster file does not say which ports it uses.
+    let other_plugin = kubernetes.plugin != NetworkPlugin::Bridge;
+    let from_nodes = |what| Opening { what, from: nodes.clone(), optional: other_plugin };
+    let mut openings = vec![
+        from_nodes(Traffic::Pods(kubernetes.pods.to_string())),
+        Opening { what: Traffic::PodsToHost(kubernetes.pods.to_string()), from: BTreeSet::new(), optional: true },
+    ];
+    if other_plugin {
+        let tunnels = [Traffic::Tcp(PLUGIN_TCP_PORTS.into()), Traffic::Udp(PLUGIN_UDP_PORTS.into()), Traffic::IpInIp];
+        openings.extend(tunnels.map(from_nodes));
+    }
+    openings
+}
+
+pub(super) fn install_probe(kubernetes: &Kubernetes) -> Work {
+    Work::NetworkProbe { image: format!("{}/{PAUSE}", kubernetes.image_repository) }
+}
+
+pub(super) fn network_probe(kubernetes: &Kubernetes) -> Probe {
+    let check =
+        Check::PodNetwork { dns: (kubernetes.service(10), 53).into(), api: (kubernetes.service(1), 443).into() };
+    probe(KUBE_ADDONS, "network", ProbeKind::Kubernetes(check))
+}
+
+pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
+    let probe = network_probe(cluster.kubernetes.as_ref()?);
+    let mut openings = openings(cluster);
+    openings.retain(|opening| !matches!(opening.what, Traffic::PodsToHost(_)));
+    Some(Survey { name: "network", probe, evaluate, openings, firewall_note: "kubernetes-pods-firewalled" })
+}
+
+/// One attempt to reach a pod on another node.
+struct Attempt<'r> {
+    from: &'r str,
+    to: &'r str,
+    succeeded: bool,
+}
+
+/// A node is isolated if all attempts from it, or all attempts to it, have failed. Other nodes are not blamed for those.
+fn evaluate(reports: &SurveyReports) -> SurveyResult {
+    let checked: BTreeMap<&str, _> = reports
+        .iter()
+        .filter(|(_, report)| report.readings.contains_key(PEERS_REACHED))
+        .map(|(host, report)| (host.as_str(), &report.readings))
+        .collect();
+    let listed = |node: &str, reading: &str| -> Vec<&str> {
+        let names = checked.get(node).and_then(|readings| readings.get(reading)).map_or("", String::as_str);
+        checked.keys().copied().filter(|other| names.split(' ').any(|name| name == *other)).collect()
+    };
+    let mut attempts = Vec::new();
+    for from in checked.keys().copied() {
+        for (reading, succeeded) in [(PEERS_REACHED, true), (PEERS_UNREACHED, false)] {
+            attempts.extend(listed(from, reading).into_iter().map(|to| Attempt { from, to, succeeded }));
+        }
+    }
+    let is_isolated = |node: &&str| {
+        let outgoing = attempts.iter().filter(|it| it.from == *node).map(|it| it.succeeded).max();
+        let incoming = attempts.iter().filter(|it| it.to == *node).map(|it| it.succeeded).max();
+        outgoing == Some(false) || incoming == Some(false)
+    };
+    let isolated: BTreeSet<&str> = checked.keys().copied().filter(is_isolated).collect();
+    let mut result = SurveyResult::default();
+    for node in checked.keys().copied() {
+        let connected = |reading| -> Vec<String> {
+            listed(node, reading).into_iter().filter(|other| !isolated.contains(other)).map(str::to_owned).collect()
+        };
+        let unreached = connected(PEERS_UNREACHED);
+        let fault = if isolated.contains(node) {
+            result.suspects.insert(node.into());
+            Some(Note::new("kubernetes-pods-isolated"))
+        } else if !unreached.is_empty() {
+            result.suspects.extend(unreached.iter().map(String::as_str).chain([node]).map(HostName::from));
+            Some(Note::new("kubernetes-pods-unreachable").with("peers", some_of(&unreached)))
+        } else {
+            // If all DNS servers are on failed nodes, those nodes are the cause.
+            (!connected(DNS_UNANSWERED).is_empty()).then(|| Note::new("kubernetes-pods-no-dns"))
+        };
+        result.hosts.insert(node.into(), fault);
+    }
+    result
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::ProbeReport;
+
+    use super::*;
+
+    /// The faults and suspects among the nodes a to d. `failed` lists attempts such as `ab`; `dns` maps a node whose query
+    /// failed to the nodes of the servers.
+    fn evaluated(reporting: &str, failed: &str, dns: &[(char, &str)]) -> (String, String) {
+        let report = |node: char| {
+            let peers = |fails: bool| {
+                let peers =
+                    "abcd".chars().filter(|peer| *peer != node && failed.contains(&format!("{node}{peer}")) == fails);
+                peers.map(String::from).collect::<Vec<_>>().join(" ")
+            };
+            let mut readings =
+                BTreeMap::from([(PEERS_REACHED.to_owned(), peers(false)), (PEERS_UNREACHED.to_owned(), peers(true))]);
+            readings
+                .extend(dns.iter().filter(|it| it.0 == node).map(|it| (DNS_UNANSWERED.to_owned(), it.1.to_owned())));
+            let (component, name) = (KUBE_ADDONS.to_owned(), "network".to_owned());
+            (
+                HostName::from(node.to_string().as_str()),
+                ProbeReport { component, name, ok: true, note: None, readings, took_ms: 1 },
+            )
+        };
+        let result = evaluate(&reporting.chars().map(report).collect());
+        let faults = result.hosts.iter().filter_map(|(host, note)| Some(format!("{host} {}", note.as_ref()?)));
+        let faults = faults.collect::<Vec<_>>().join("; ").replace("kubernetes-pods-", "");
+        (faults, result.suspects.iter().map(HostName::as_str).collect())
+    }
+
+    #[test]
+    fn each_cause_is_reported_once() {
+        for (case, reporting, failed, dns, faults, suspects) in [
+            ("healthy", "abcd", "", &[][..], "", ""),
+            ("both directions", "abcd", "ad bd cd da db dc", &[('d', "a b")], "d isolated", "d"),
+            ("inbound only", "abcd", "ad bd cd", &[], "d isolated", "d"),
+            ("outbound only", "abcd", "da db dc", &[], "d isolated", "d"),
+            ("one route", "abcd", "ab", &[], "a unreachable peers=b", "ab"),
+            ("a node is down", "abc", "ad bd cd", &[], "", ""),
+            ("DNS was on that node", "abc", "ad bd cd", &[('a', "d")], "", ""),
+            ("DNS is on the isolated node", "abcd", "ad bd cd", &[('a', "d")], "d isolated", "d"),
+            ("only DNS", "abcd", "", &[('a', "b c")], "a no-dns", ""),
+            ("the last node", "a", "ab ac ad", &[], "", ""),
+        ] {
+            assert_eq!(evaluated(reporting, failed, dns), (faults.to_owned(), suspects.to_owned()), "{case}");
+        }
+    }
+
+    #[test]
+    fn only_the_bridge_plugin_has_required_openings() {
+        let mut cluster = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
+        let described = |cluster: &Cluster| {
+            let (optional, required): (Vec<_>, Vec<_>) = openings(cluster).into_iter().partition(|it| it.optional);
+            [required, optional].map(|openings| wire::firewall::what(&openings).replace("10.244.0.0/16", "pods"))
+        };
+        assert_eq!(described(&cluster), ["pods (FORWARD)", "pods (INPUT)"]);
+        cluster.kubernetes.as_mut().unwrap().plugin = NetworkPlugin::None;
+        assert_eq!(
+            described(&cluster),
+            ["", "179, 4240, 5473, 4789/udp, 8472/udp, pods (FORWARD), pods (INPUT), IP-in-IP"]
+        );
+        cluster.kubernetes = None;
+        assert!(openings(&cluster).is_empty() && survey(&cluster).is_none());
+    }
+}

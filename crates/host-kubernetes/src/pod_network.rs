@@ -1,0 +1,145 @@
+//! Probes the pod network from inside this node's probe pod, so that packets take the same path as those of any other pod.
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::net::{IpAddr, SocketAddr, TcpStream};
+use std::time::Duration;
+use std::{fs, thread};
+
+use host_system::{Error, netns};
+use net::probes::{LIMIT, ProbeResult};
+use serde_json::Value;
+use wire::Note;
+use wire::kubernetes::{DNS_UNANSWERED, PEERS_REACHED, PEERS_UNREACHED};
+
+use super::api::{self, items};
+use super::probe_pods::{DNS_SERVICE, NAME, PORT};
+use super::settings;
+
+/// The number of nodes that each node probes, so that the cost grows linearly with the cluster.
+const PEERS: usize = 6;
+const TIMEOUT: Duration = Duration::from_millis(600);
+/// For a peer that has just answered.
+const RECHECK_TIMEOUT: Duration = Duration::from_millis(60);
+/// The Service sends each query to a random server, which may be on a failed node.
+const DNS_QUERIES: usize = 8;
+const DNS_NAME: &str = "kubernetes.default.svc.cluster.local";
+
+/// Pod addresses by node.
+type Pods = BTreeMap<String, IpAddr>;
+
+/// The note is for the alert, which cannot compare nodes. `status` uses the readings.
+pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeResult, Note> {
+    let (node, api) = (settings().map_err(|error| error.note())?.name, api::node(Some(LIMIT))?);
+    let endpoints = |service: &str| {
+        let found = api.get(&format!("/api/v1/namespaces/kube-system/endpoints/{service}"))?;
+        Ok::<_, Note>(ready_pods(&found.unwrap_or_default()))
+    };
+    let pods = endpoints(NAME)?;
+    let Some(own) = pods.get(&node) else { return Ok(ProbeResult::good()) };
+    let (dns_pods, peers) = (endpoints(DNS_SERVICE)?, peers(&pods, &node));
+    let (seen, services_work) = thread::scope(|scope| {
+        let services = scope.spawn(|| TcpStream::connect_timeout(&api_service, TIMEOUT).is_ok());
+        (netns::run_in(*own, || exchange(&peers, dns)), services.join().unwrap_or(false))
+    });
+    let seen = seen.map_err(|error| Error::file("cannot enter a network namespace in", "/run/netns")(error).note())?;
+    // After a reboot, the API still lists the pod's previous address for a while.
+    let Some((answered, resolves)) = seen else { return Ok(ProbeResult::good()) };
+    let names = |wanted: bool| {
+        let matching = peers.iter().zip(&answered).filter(|(_, answered)| **answered == wanted);
+        matching.map(|((name, _), _)| *name).collect::<Vec<_>>().join(" ")
+    };
+    let mut result = ProbeResult::good().reading(PEERS_REACHED, names(true)).reading(PEERS_UNREACHED, names(false));
+    // Other probes report an unready CoreDNS and a broken kube-proxy.
+    if !resolves && !dns_pods.is_empty() && services_work {
+        result = result.reading(DNS_UNANSWERED, dns_pods.into_keys().collect::<Vec<_>>().join(" "));
+        result.note = Some(Note::new("kubernetes-pods-no-dns"));
+    }
+    if !peers.is_empty() && !answered.contains(&true) {
+        result.note = Some(Note::new("kubernetes-pods-isolated"));
+    }
+    Ok(result)
+}
+
+/// `addresses` omits pods that are starting, terminating, or on a node that is not ready.
+fn ready_pods(endpoints: &Value) -> Pods {
+    let addresses = items(&endpoints["subsets"]).flat_map(|subset| items(&subset["addresses"]));
+    addresses.filter_map(|it| Some((it["nodeName"].as_str()?.to_owned(), it["ip"].as_str()?.parse().ok()?))).collect()
+}
+
+/// The nodes that follow this one in a ring, so that every node is also the target of as many.
+fn peers<'p>(pods: &'p Pods, node: &str) -> Vec<(&'p str, IpAddr)> {
+    let all = pods.iter().map(|(name, address)| (name.as_str(), *address));
+    all.clone().filter(|(name, _)| *name > node).chain(all.filter(|(name, _)| *name < node)).take(PEERS).collect()
+}
+
+/// Runs in the pod's namespace. Returns whether each peer answered, and whether DNS did.
+fn exchange(peers: &[(&str, IpAddr)], dns: SocketAddr) -> (Vec<bool>, bool) {
+    let errors_before = icmp_errors();
+    let (mut answered, resolves) = thread::scope(|scope| {
+        let attempts: Vec<_> = peers.iter().map(|(_, address)| scope.spawn(|| answers(*address, TIMEOUT))).collect();
+        let resolves = net::dns::resolves(&[dns; DNS_QUERIES], DNS_NAME, TIMEOUT);
+        (attempts.into_iter().map(|attempt| attempt.join().unwrap_or(false)).collect::<Vec<_>>(), resolves)
+    });
+    // A firewall's ICMP rejection yields the same error as a peer's reset. The pod is idle, so its counter tells them apart.
+    if icmp_errors() != errors_before {
+        for ((_, address), answered) in peers.iter().zip(&mut answered).filter(|(_, answered)| **answered) {
+            let before = icmp_errors();
+            *answered = answers(*address, RECHECK_TIMEOUT) && icmp_errors() == before;
+        }
+    }
+    (answered, resolves)
+}
+
+fn answers(address: IpAddr, timeout: Duration) -> bool {
+    let error = TcpStream::connect_timeout(&(address, PORT).into(), timeout).err();
+    error.is_none_or(|error| error.kind() == ErrorKind::ConnectionRefused)
+}
+
+/// The number of "destination unreachable" messages that this thread's namespace has received.
+fn icmp_errors() -> Option<u64> {
+    unreachable_count(&fs::read_to_string("/proc/thread-self/net/snmp").ok()?)
+}
+
+fn unreachable_count(snmp: &str) -> Option<u64> {
+    let mut rows = snmp.lines().filter(|line| line.starts_with("Icmp:")).map(str::split_whitespace);
+    rows.next()?.zip(rows.next()?).find(|(name, _)| *name == "InDestUnreachs")?.1.parse().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn every_node_probes_and_is_probed_by_the_same_number_of_peers() {
+        for size in [1, 2, 7, 100] {
+            let pods: Pods = (0..size).map(|n| (format!("node{n}"), IpAddr::from([10, 244, n, 2]))).collect();
+            let expected = PEERS.min(pods.len() - 1);
+            for node in pods.keys() {
+                let probes = |source: &&String| peers(&pods, source).iter().any(|(name, _)| name == node);
+                assert_eq!([peers(&pods, node).len(), pods.keys().filter(probes).count()], [expected; 2], "{node}");
+                assert!(!probes(&node));
+            }
+        }
+    }
+
+    #[test]
+    fn only_ready_pods_are_probed() {
+        let endpoints = json!({ "subsets": [{
+            "addresses": [{ "ip": "10.244.1.2", "nodeName": "a" }],
+            "notReadyAddresses": [{ "ip": "10.244.2.2", "nodeName": "b" }],
+        }] });
+        assert_eq!(ready_pods(&endpoints), Pods::from([("a".to_owned(), IpAddr::from([10, 244, 1, 2]))]));
+        assert!(ready_pods(&Value::Null).is_empty());
+    }
+
+    #[test]
+    fn the_icmp_counter_is_found_by_its_name() {
+        let snmp =
+            "Ip: Forwarding\nIp: 1\nIcmp: InMsgs InErrors InDestUnreachs\nIcmp: 9 1 7\nIcmpMsg: InType3\nIcmpMsg: 7\n";
+        assert_eq!(unreachable_count(snmp), Some(7));
+        assert!(icmp_errors().is_some());
+    }
+}

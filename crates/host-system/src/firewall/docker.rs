@@ -1,0 +1,54 @@
+//! Forwarding for pods on a host where Docker has set the policy of iptables' FORWARD chain to DROP.
+//!
+//! The rules need not survive a reboot. Docker sets that policy only if it enables IP forwarding itself, and a node enables it
+//! earlier during boot.
+
+use wire::{Opening, Traffic};
+
+use super::frontends::{Frontend, MARK};
+use super::{addresses, pod_rules, shut, tables};
+use crate::Error;
+use crate::command::{self, SHORT};
+
+/// The arguments of iptables for each rule. They are appended, so that network policies are evaluated first.
+pub fn rules(openings: &[Opening]) -> Vec<String> {
+    let rule = |what| format!("-A FORWARD {what} -m comment --comment {MARK} -j ACCEPT");
+    pod_rules::iptables(openings).into_iter().map(rule).collect()
+}
+
+/// Adds the rules if Docker's policy blocks pod traffic, and returns whether it did.
+pub fn open(openings: &[Opening]) -> Result<bool, Error> {
+    let forwarded: Vec<_> = openings.iter().filter(|it| matches!(it.what, Traffic::Pods(_))).cloned().collect();
+    if forwarded.is_empty() {
+        return Ok(false);
+    }
+    let mut tables = tables();
+    tables.retain(|table| Frontend::of(table) == Frontend::Iptables);
+    let own = addresses(&crate::addresses::interfaces());
+    if shut(&tables, &own, &forwarded).is_none_or(|shut| shut.frontend != Frontend::Docker) {
+        return Ok(false);
+    }
+    // The previous rules are deleted last, so that running pods are not interrupted.
+    let previous = deletions();
+    rules(&forwarded).iter().chain(&previous).try_for_each(|rule| iptables(rule))?;
+    Ok(true)
+}
+
+/// Deletes the rules, and returns whether there were any.
+pub fn close() -> Result<bool, Error> {
+    let deletions = deletions();
+    deletions.iter().try_for_each(|rule| iptables(rule))?;
+    Ok(!deletions.is_empty())
+}
+
+fn deletions() -> Vec<String> {
+    // A host without iptables has no such rules.
+    let listed = command::succeed("iptables", &["-w", "-S", "FORWARD"], SHORT).map(|it| it.stdout).unwrap_or_default();
+    let (listed, ending) = (listed.replace('"', ""), format!("--comment {MARK} -j ACCEPT"));
+    listed.lines().filter(|rule| rule.ends_with(&ending)).map(|rule| rule.replacen("-A", "-D", 1)).collect()
+}
+
+fn iptables(arguments: &str) -> Result<(), Error> {
+    let arguments: Vec<_> = std::iter::once("-w").chain(arguments.split(' ')).collect();
+    command::succeed("iptables", &arguments, SHORT).map(drop)
+}

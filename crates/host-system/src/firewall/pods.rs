@@ -1,0 +1,98 @@
+//! The packets that represent pod traffic in the evaluation of firewall rules.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use ipnet::IpNet;
+use wire::{Opening, Traffic};
+
+use super::rules::{Answer, Packet, TCP, UDP};
+
+/// Name prefixes of the interfaces behind which network plugins attach pods.
+const POD_INTERFACES: [&str; 7] = [wire::kubernetes::BRIDGE, "cni", "cali", "cilium", "lxc", "kube-", "veth"];
+/// The same for the bridges of other container and VM managers, which carry no pod traffic.
+const FOREIGN_BRIDGES: [&str; 3] = ["docker", "podman", "virbr"];
+/// Pods use arbitrary ports, so a port that no rule is likely to name represents them.
+const ANY_PORT: u16 = 9;
+
+#[derive(Clone, Copy, Debug)]
+pub struct PodPacket {
+    network: IpNet,
+    path: Path,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Path {
+    /// From another node to a local pod.
+    Inbound,
+    /// From a local pod to a pod on another node.
+    Outbound,
+    /// From a local pod to the host.
+    ToHost,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Side {
+    In,
+    Out,
+}
+
+/// The first packets of the connections that an opening for pods allows; `None` for other openings.
+pub fn packets(opening: &Opening, own: &BTreeSet<IpAddr>) -> Option<Vec<Packet>> {
+    let (Traffic::Pods(network) | Traffic::PodsToHost(network)) = &opening.what else { return None };
+    let network = network.parse().ok()?;
+    let packet = |path, source, (protocol, port)| Packet {
+        source,
+        local: false,
+        v6: false,
+        protocol,
+        port: Some(port),
+        pod: Some(PodPacket { network, path }),
+    };
+    let (tcp, dns) = ((TCP, ANY_PORT), (UDP, net::dns::PORT));
+    if matches!(opening.what, Traffic::PodsToHost(_)) {
+        return Some(vec![packet(Path::ToHost, None, tcp)]);
+    }
+    let of_pods =
+        [Path::Inbound, Path::Outbound].into_iter().flat_map(|path| [tcp, dns].map(|to| packet(path, None, to)));
+    // API servers call webhooks, and kube-proxy masquerades NodePort traffic, with a node's address.
+    let of_nodes = opening.from.difference(own).map(|node| packet(Path::Inbound, Some(*node), tcp));
+    Some(of_pods.chain(of_nodes).collect())
+}
+
+impl PodPacket {
+    pub fn is_forwarded(&self) -> bool {
+        self.path != Path::ToHost
+    }
+
+    /// Whether a pod's address is in one of these networks. That is unknown if they cover only some pods.
+    pub fn is_within(&self, networks: &[IpNet]) -> Answer {
+        if networks.iter().any(|network| network.contains(&self.network)) {
+            Answer::Yes
+        } else if networks.iter().any(|network| self.network.contains(network)) {
+            Answer::Unknown
+        } else {
+            Answer::No
+        }
+    }
+
+    /// Whether it passes one of these interfaces. Names can only rule that out, because the network plugin is not known.
+    pub fn uses_interface(&self, side: Side, names: &[String]) -> Answer {
+        let faces_pod = (side == Side::Out) == (self.path == Path::Inbound);
+        let possible = |name: &String| if faces_pod { may_face_pods(name) } else { !is_foreign(name) };
+        if names.iter().any(possible) { Answer::Unknown } else { Answer::No }
+    }
+}
+
+fn may_face_pods(name: &str) -> bool {
+    let wildcard = name.strip_suffix(['+', '*']);
+    POD_INTERFACES
+        .iter()
+        .any(|prefix| name.starts_with(prefix) || wildcard.is_some_and(|stem| prefix.starts_with(stem)))
+}
+
+fn is_foreign(name: &str) -> bool {
+    let is_docker_network =
+        name.strip_prefix("br-").is_some_and(|id| id.len() == 12 && id.bytes().all(|c| c.is_ascii_hexdigit()));
+    name == "lo" || is_docker_network || FOREIGN_BRIDGES.iter().any(|prefix| name.starts_with(prefix))
+}

@@ -1,0 +1,55 @@
+//! Runs a component's check of the traffic between its hosts, and looks for a firewall that explains a failure.
+
+use std::collections::BTreeMap;
+
+use components::component::{Survey, SurveyReports, SurveyResult};
+use components::inspection::Check;
+use model::{Host, HostName};
+use wire::{Note, query};
+
+use crate::call;
+use crate::checks::{ANSWER, TRIES};
+use crate::fleet::{Fleet, ask, successes};
+use crate::observe::FACTS_LIMIT;
+
+/// `None`: no host could tell, which their own probes show.
+pub(crate) async fn run(survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Option<Check> {
+    let (mut reports, mut result) = (SurveyReports::new(), SurveyResult::default());
+    for _ in 0..TRIES {
+        let probe = |name: &HostName| {
+            hosts.iter().any(|host| host.name == *name).then(|| call::probe(vec![survey.probe.clone()]))
+        };
+        let answers = successes(ask(&fleet.links, ANSWER, probe).await);
+        let answered = answers.len();
+        let conclusive = answers.into_iter().filter_map(|(host, mut all)| Some((host, all.pop().filter(|it| it.ok)?)));
+        reports = conclusive.collect();
+        result = (survey.evaluate)(&reports);
+        if reports.len() == answered && result.hosts.values().all(Option::is_none) {
+            break;
+        }
+    }
+    if reports.is_empty() {
+        return None;
+    }
+    let firewalled = firewalls(survey, &result, fleet).await;
+    // Without these hosts, only the faults that have another cause remain.
+    reports.retain(|host, _| !firewalled.contains_key(host));
+    let mut checked = (survey.evaluate)(&reports).hosts;
+    checked.extend(firewalled.into_iter().map(|(host, note)| (host, Some(note))));
+    let faults = checked.into_iter().map(|(host, fault)| Some((host, fault?)));
+    let unchecked = Check { check: survey.name, healthy: 0, total: 0, notes: vec![], outage: None };
+    Some(Check::of(survey.name, faults).unwrap_or(unchecked))
+}
+
+/// The suspects whose firewall refuses the surveyed traffic.
+async fn firewalls(survey: &Survey, result: &SurveyResult, fleet: &Fleet) -> BTreeMap<HostName, Note> {
+    let query = || query::firewall(survey.openings.clone());
+    let request = |host: &HostName| result.suspects.contains(host).then(|| call::facts(vec![query().into()]));
+    let answers = successes(ask(&fleet.links, FACTS_LIMIT, request).await);
+    let named = |(host, facts): (HostName, wire::Facts)| {
+        let refusal = facts.get(&query())?.as_ref()?;
+        let note = Note::new(survey.firewall_note).with("by", &refusal.by).with("what", refusal.what());
+        Some((host, note.with("lines", refusal.lines.join("\n"))))
+    };
+    answers.into_iter().filter_map(named).collect()
+}
