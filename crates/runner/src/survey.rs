@@ -12,7 +12,7 @@ use crate::checks::{ANSWER, TRIES};
 use crate::fleet::{Fleet, ask, successes};
 use crate::observe::FACTS_LIMIT;
 
-/// `None`: no host could tell, which their own probes show.
+/// `None`: no host could be checked.
 pub(crate) async fn run(survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Option<Check> {
     let (mut reports, mut result) = (SurveyReports::new(), SurveyResult::default());
     for _ in 0..TRIES {
@@ -28,17 +28,12 @@ pub(crate) async fn run(survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Opti
             break;
         }
     }
-    if reports.is_empty() {
-        return None;
-    }
     let firewalled = firewalls(survey, &result, fleet).await;
     // Without these hosts, only the faults that have another cause remain.
     reports.retain(|host, _| !firewalled.contains_key(host));
     let mut checked = (survey.evaluate)(&reports).hosts;
     checked.extend(firewalled.into_iter().map(|(host, note)| (host, Some(note))));
-    let faults = checked.into_iter().map(|(host, fault)| Some((host, fault?)));
-    let unchecked = Check { check: survey.name, healthy: 0, total: 0, notes: vec![], outage: None };
-    Some(Check::of(survey.name, faults).unwrap_or(unchecked))
+    Check::of(survey.name, checked.into_iter().map(|(host, fault)| Some((host, fault?))))
 }
 
 /// The suspects whose firewall refuses the surveyed traffic.

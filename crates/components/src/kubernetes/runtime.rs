@@ -176,7 +176,7 @@ impl Component for Runtime {
 
 impl Preflight for Runtime {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        [skew::containerds(), cgroups::queries(), vec![forwarding::sysctl_conf().into()]].concat()
+        [skew::containerds().to_vec(), cgroups::queries().to_vec(), vec![forwarding::sysctl_conf().into()]].concat()
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
