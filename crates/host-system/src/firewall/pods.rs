@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use ipnet::IpNet;
+use wire::kubernetes::BRIDGE;
 use wire::{Opening, Traffic};
 
 use super::rules::{Answer, Packet, TCP, UDP};
 
 /// Name prefixes of the interfaces behind which network plugins attach pods.
-const POD_INTERFACES: [&str; 7] = [wire::kubernetes::BRIDGE, "cni", "cali", "cilium", "lxc", "kube-", "veth"];
+const POD_INTERFACES: [&str; 7] = [BRIDGE, "cni", "cali", "cilium", "lxc", "kube-", "veth"];
 /// The same for the bridges of other container and VM managers, which carry no pod traffic.
 const FOREIGN_BRIDGES: [&str; 3] = ["docker", "podman", "virbr"];
 /// Pods use arbitrary ports, so a port that no rule is likely to name represents them.
@@ -79,7 +80,8 @@ impl PodPacket {
     /// Whether it passes one of these interfaces. Names can only rule that out, because the network plugin is not known.
     pub fn uses_interface(&self, side: Side, names: &[String]) -> Answer {
         let faces_pod = (side == Side::Out) == (self.path == Path::Inbound);
-        let possible = |name: &String| if faces_pod { may_face_pods(name) } else { !is_foreign(name) };
+        let possible =
+            |name: &String| if faces_pod { may_face_pods(name) } else { name != BRIDGE && !is_foreign(name) };
         if names.iter().any(possible) { Answer::Unknown } else { Answer::No }
     }
 }
