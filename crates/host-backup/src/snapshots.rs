@@ -8,6 +8,7 @@ use host_system::Error;
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupStatus, ListedSnapshot};
+use wire::encryption::KEYRING;
 use wire::etcd::snapshot::{Of, SnapshotReply};
 use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
 
@@ -76,11 +77,15 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     if host_etcd::snapshot::is_suspect(&client).map_err(|t| failed(&t))? {
         return Err(Error::Noted(Note::new(code).with_note("error", &host_etcd::snapshot::corrupt_alarm())));
     }
+    let has_pki =
+        has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_bootstrapped());
+    // Read first: a rotation may retire an encryption key while the snapshot is being uploaded.
+    let pki = has_pki.then(authorities);
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
     sealing::seal_into(context, &new.object(of), &mut stream)?;
-    if has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_bootstrapped()) {
-        sealing::seal_into(context, &new.authorities(), &mut authorities()?.expose().as_bytes())?;
+    if let Some(pki) = pki {
+        sealing::seal_into(context, &new.authorities(), &mut pki?.expose().as_bytes())?;
     }
     super::record(Note::new("history-snapshot").with("name", new.name()));
     for old in outdated(config.keep, &present, cluster, now_s) {
@@ -107,7 +112,8 @@ fn authorities() -> Result<Secret, Error> {
         let text = read_pki(name).map(|text| (name, text));
         text.ok_or_else(|| Error::Damaged(format!("{PKI}/{name} cannot be read")))
     };
-    let files = WITH_SNAPSHOTS.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
+    let mut files = WITH_SNAPSHOTS.into_iter().map(read).collect::<Result<BTreeMap<_, _>, _>>()?;
+    files.extend(read_pki(KEYRING).map(|text| (KEYRING, text)));
     Ok(Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default()))
 }
 

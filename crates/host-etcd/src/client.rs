@@ -79,6 +79,21 @@ impl Client {
         })
     }
 
+    /// Discards the history before a revision, and waits until the answering member has removed it from its database.
+    pub(super) fn compact(&self, revision: u64, deadline: Instant) -> Result<(), Trouble> {
+        let body = json!({ "revision": revision.to_string(), "physical": true });
+        match self.ask::<Value>("/v3/kv/compaction", &body, Again::Harmless, deadline) {
+            // The member also waits for the earlier compaction before it reports this.
+            Err(Trouble::Refused { words, .. }) if words.contains("has been compacted") => Ok(()),
+            other => other.map(drop),
+        }
+    }
+
+    /// Rewrites the answering member's database without its free pages.
+    pub(super) fn defragment(&self, deadline: Instant) -> Result<(), Trouble> {
+        self.ask::<Value>("/v3/maintenance/defragment", &json!({}), Again::Never, deadline).map(drop)
+    }
+
     /// The members.
     pub fn members(&self, deadline: Instant) -> Result<Vec<EtcdMember>, Trouble> {
         self.ask::<Members>("/v3/cluster/member/list", &json!({}), Again::Harmless, deadline).map(Into::into)

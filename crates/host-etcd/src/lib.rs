@@ -10,6 +10,7 @@ mod client;
 pub mod integrity;
 mod membership;
 mod probe;
+mod purge;
 pub mod snapshot;
 mod trouble;
 mod txn;
@@ -19,6 +20,7 @@ pub use client::{Answering, Client};
 pub use components::agent_config::Access;
 pub use membership::{change, change_of_kubernetes};
 pub use probe::{member, members};
+pub use purge::purge_history;
 pub use trouble::Trouble;
 pub use txn::{Change, Compare, Swap, Txn};
 

@@ -41,6 +41,10 @@ fn roles(node: &Value) -> Option<Roles> {
     (taints(node).any(|taint| taint["key"] == MASTER) != worker).then_some(Roles { master, worker })
 }
 
+pub(super) fn were_applied(api: &Api) -> Result<bool, Note> {
+    Ok(api.written(RECORD)?.is_some())
+}
+
 pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
     let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
     let (secret, told) = (etcd_secret::read(api)?, tokens::Told::read(api)?);
@@ -53,6 +57,7 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
         own_classes,
         volumes: volumes::by_mount(api)?,
         former_authorities: authorities::former_are_published(api)?,
+        encrypted_with: super::encryption::recorded_key(api)?,
         untold_pods: tokens::is_due(told.as_ref()),
         outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),
         ..ApiFacts::default()

@@ -38,6 +38,7 @@ pub fn facts() -> NodeFacts {
         switching: Pause::Upgrade.lasts(),
         enrolled: is_enrolled(),
         whole: written.as_ref().is_some_and(Written::is_whole),
+        encryption: written.as_ref().map(Written::encryption).unwrap_or_default(),
         authorities: authorities::stamp(),
         replaced: tokens::was_replaced(),
         cluster: written.as_ref().and_then(ask),

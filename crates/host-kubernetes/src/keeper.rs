@@ -109,6 +109,11 @@ fn certificates(node: &Node) -> Result<(), Error> {
     // A step may have been at it.
     let _alone = alone()?;
     let Some(written) = Written::load().filter(due) else { return Ok(()) };
+    // A run was interrupted after it had replaced the pods. They may be crashing, so this must not depend on the API.
+    if written.is_on_trial() {
+        tracing::info!("completing an interrupted change of the control plane");
+        return written.start();
+    }
     let others = || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND).ready());
     let turn = match others().and_then(|()| take_turn(node)) {
         Err(why) if left(&written) >= URGENT => return Err(Error::Noted(why)),

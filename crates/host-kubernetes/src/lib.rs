@@ -5,6 +5,7 @@ mod api;
 mod authorities;
 mod credentials;
 mod drain;
+mod encryption;
 mod etcd_secret;
 mod facts;
 mod host_network;
@@ -19,7 +20,9 @@ mod quota;
 mod release;
 mod reset;
 mod restart;
+mod rollout;
 mod stale;
+mod static_pod;
 mod tokens;
 mod turn;
 mod volumes;
@@ -35,6 +38,7 @@ use serde::Serialize;
 use wire::Note;
 use wire::kubernetes::{Node, SETTINGS, Work};
 
+pub use encryption::PurgeHistory;
 pub use facts::facts;
 pub use keeper::keep;
 pub use master::validate_configuration;
@@ -50,12 +54,13 @@ const PROTOCOL: &str = "113";
 const TABLE: &str = "quorate_pods";
 const PAUSE: Duration = Duration::from_millis(250);
 
-pub fn perform(work: &Work) -> Result<(), Error> {
+pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
     match work {
         Work::Fetch { release, from } => release::fetch(release, from),
         Work::Enrol { issued, .. } => node::enrol(issued.as_ref()),
         Work::Register { node, endpoint, roles } => node::register(node, endpoint, *roles),
-        Work::Master { master, .. } => master::bring_about(master),
+        Work::Master { master, write_key, .. } => master::bring_about(master, write_key),
+        Work::EncryptSecrets { key } => encryption::encrypt_secrets(key, purge_history),
         Work::Join { master } => master::join(master),
         Work::Joined => master::joined(),
         Work::Kubelet { version, drain } => node::switch(version, *drain),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
+use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -11,11 +12,16 @@ use host_system::{Error, command};
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
-use wire::kubernetes::{CURRENT, KUBELET, Master};
+use wire::encryption::{EncryptionFacts, WriteKey};
+use wire::kubernetes::{AUDIT_LOGS, CURRENT, KUBELET, Master};
 use wire::{Note, code};
 
 use super::api::{kubelet_version, node_path};
-use super::{MANIFESTS, api, authorities, credentials, directory, note_file, patiently, put, read, release, write};
+use super::static_pod::{self, REVISION};
+use super::{
+    MANIFESTS, api, authorities, credentials, directory, encryption, note_file, patiently, put, read, release, rollout,
+    write,
+};
 
 pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 /// Links that make kubectl work for root, where nothing else has these names.
@@ -23,8 +29,6 @@ pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
 pub(super) const ROOTS_CONFIG: &str = "/root/.kube/config";
 /// `apply` renews certificates with a third of their year left, as it does the cluster's own.
 const DUE: time::Duration = time::Duration::days(120);
-/// A pod with another value here is another pod: so it restarts for new certificates, and is told from the one before.
-const REVISION: &str = "quorate.dev/revision";
 /// kubeadm gives the pods those of them that it finds.
 const AUTHORITIES: [&str; 5] = [
     "/etc/pki",
@@ -51,6 +55,17 @@ pub(super) struct Written {
     /// [`authorities::stamp`] at the start.
     #[serde(default)]
     authorities: Option<String>,
+    /// The names of the encryption keys at the start, and of the one that encrypts.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    keys: BTreeSet<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    write_key: Option<String>,
+    /// Unlike `running`, this stays set during a restart.
+    #[serde(default)]
+    has_run: bool,
+    /// The working configuration that this one replaces. It is part of the record, so a rollback survives an interruption.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    fallback: Option<Box<Written>>,
 }
 
 fn record() -> PathBuf {
@@ -69,14 +84,6 @@ fn is_due(master: &Master, now: OffsetDateTime) -> bool {
     credentials::left(master, now) < DUE || !credentials::are_current(master)
 }
 
-fn has_sandbox(pod: &str, revision: &str) -> Result<(), Note> {
-    let filter = format!("labels.\"{REVISION}\"=={revision},labels.component=={pod}");
-    let listed =
-        command::run("ctr", &["--namespace", "k8s.io", "containers", "list", "--quiet", &filter], command::SHORT);
-    let has = listed.is_ok_and(|listed| !listed.stdout.trim().is_empty());
-    if has { Ok(()) } else { Err(Note::new("kubernetes-pod-awaited").with("pod", pod)) }
-}
-
 impl Written {
     pub fn load() -> Option<Self> {
         read(record())
@@ -84,6 +91,7 @@ impl Written {
 
     fn revision(&self) -> String {
         let all = self.manifests.values().chain(&self.roots).chain(&self.authorities);
+        let all = all.chain(self.master.files.values()).chain(&self.keys).chain(&self.write_key);
         let all = all.cloned().collect::<String>() + &credentials::stamp();
         format!("r{:.16}", net::hash::of(all.as_bytes()).hex())
     }
@@ -93,10 +101,12 @@ impl Written {
         self.running == Some(self.revision())
     }
 
-    /// Whether they know Kubernetes' authorities as they are now, and every one that a shared etcd may show.
+    /// Whether they know Kubernetes' authorities as they are now, and every one that a shared etcd may show, and the
+    /// encryption keys.
     pub fn knows_roots(&self) -> bool {
         self.authorities.as_ref().is_none_or(|stamp| *stamp == authorities::stamp())
             && credentials::roots(&self.master).is_subset(&self.roots)
+            && (!self.encrypts() || self.keys == encryption::keyring().names())
     }
 
     pub fn is_whole(&self) -> bool {
@@ -107,23 +117,55 @@ impl Written {
         self.runs()
             && self.knows_roots()
             && self.manifests.iter().all(there)
+            && self.master.files.iter().all(|(path, text)| fs::read_to_string(path).is_ok_and(|has| has == *text))
+            && (!self.encrypts() || encryption::is_configured(self.write_key.as_deref()))
             && !is_due(&self.master, OffsetDateTime::now_utc())
+    }
+
+    /// Manifests from before encryption was introduced ignore the keys.
+    fn encrypts(&self) -> bool {
+        self.master.kubeadm.contains(wire::encryption::FLAG)
+    }
+
+    pub fn encryption(&self) -> EncryptionFacts {
+        let reads = if self.running.is_some() { self.keys.clone() } else { BTreeSet::new() };
+        EncryptionFacts { current: encryption::current_key(), writes: self.write_key.clone(), reads }
+    }
+
+    /// Whether this configuration has replaced a working one, and has not been seen to run yet.
+    pub fn is_on_trial(&self) -> bool {
+        self.fallback.is_some()
+    }
+
+    /// The latest configuration that has worked on this node.
+    fn last_working(self) -> Option<Box<Self>> {
+        if self.has_run || self.running.is_some() { Some(Box::new(self)) } else { self.fallback }
     }
 
     /// Notes that they are to be started again.
     pub fn stopped(self) -> Result<(), Error> {
-        write(&record(), &Self { running: None, ..self })
+        write(&record(), &Self { has_run: self.has_run || self.running.is_some(), running: None, ..self })
     }
 
     /// Hands the pods to the kubelet; their revision.
     fn hand_over(&mut self) -> Result<String, Error> {
         self.roots = credentials::roots(&self.master);
         self.authorities = Some(authorities::stamp());
+        if self.encrypts() {
+            self.keys = encryption::configure(self.write_key.as_deref())?;
+        }
         let revision = self.revision();
-        self.running = None;
+        self.has_run |= self.running.take().is_some();
         write(&record(), &*self)?;
         if manifest(PODS[0]).exists() {
             std::thread::sleep(SETTLED.saturating_sub(host_system::systemd::starting_for(KUBELET)));
+        }
+        if self.master.kubeadm.contains(AUDIT_LOGS) {
+            let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(AUDIT_LOGS);
+            created.map_err(Error::file("cannot create", AUDIT_LOGS))?;
+        }
+        for (path, text) in &self.master.files {
+            put(Path::new(path), text.as_bytes(), 0o600)?;
         }
         for (pod, text) in &self.manifests {
             put(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
@@ -131,20 +173,34 @@ impl Written {
         Ok(revision)
     }
 
-    /// The same, and waits until they run.
+    /// The same, and waits until they run. A configuration on trial that fails is rolled back.
     pub fn start(mut self) -> Result<(), Error> {
-        let revision = self.hand_over()?;
-        // The kubelet makes a pod's sandbox when the one before it has ended. The API hears of it up to a minute later.
-        let mut awaited = PODS.to_vec();
-        patiently(START, || {
-            while let Some(pod) = awaited.last() {
-                has_sandbox(pod, &revision)?;
-                awaited.pop();
+        let started = self.hand_over().and_then(|revision| {
+            rollout::await_pods(&revision, self.master.address, self.is_on_trial()).map(|()| revision)
+        });
+        match (started, self.fallback.take()) {
+            (Ok(revision), replaced) => {
+                replaced.iter().for_each(|replaced| replaced.remove_files_unused_by(&self.master));
+                write(&record(), &Self { running: Some(revision), has_run: true, ..self })
             }
-            api::admin(self.master.address, Duration::from_secs(5))?.ready()
-        })?;
-        self.running = Some(revision);
-        write(&record(), &self)
+            (Err(why), None) => Err(why),
+            (Err(why), Some(fallback)) => Err(Error::Noted(self.roll_back(*fallback).with_note("why", &why.note()))),
+        }
+    }
+
+    fn roll_back(&self, fallback: Self) -> Note {
+        self.remove_files_unused_by(&fallback.master);
+        // The failed configuration may have changed the certificates' names.
+        match credentials::renew(&fallback.master, OffsetDateTime::now_utc()).and_then(|()| fallback.start()) {
+            Ok(()) => Note::new("rollback-control-plane"),
+            Err(error) => Note::new("rollback-control-plane-failed").with_note("error", &error.note()),
+        }
+    }
+
+    fn remove_files_unused_by(&self, other: &Master) {
+        for path in self.master.files.keys().filter(|path| !other.files.contains_key(*path)) {
+            let _ = fs::remove_file(path);
+        }
     }
 }
 
@@ -188,30 +244,47 @@ fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
 }
 
 /// All but the start.
-fn prepare(master: &Master) -> Result<Written, Error> {
+fn prepare(master: &Master, write_key: &WriteKey) -> Result<Written, Error> {
+    static_pod::check_mounts(&master.mounts).map_err(Error::Noted)?;
+    let (write_key, before) = (encryption::resolve(write_key)?, Written::load());
     let (manifests, now) = (manifests(master)?, OffsetDateTime::now_utc());
-    if Written::load().is_none_or(|before| before.master != *master) || is_due(master, now) {
+    if before.as_ref().is_none_or(|before| before.master != *master) || is_due(master, now) {
         credentials::renew(master, now)?;
     }
     for (path, to) in [(KUBECTL, release::place(CURRENT).join("kubectl")), (ROOTS_CONFIG, credentials::ADMIN.into())] {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(to, path);
     }
-    Ok(Written { master: master.clone(), manifests, running: None, roots: BTreeSet::new(), authorities: None })
+    let working = before.and_then(Written::last_working);
+    Ok(Written {
+        master: master.clone(),
+        manifests,
+        running: None,
+        roots: BTreeSet::new(),
+        authorities: None,
+        keys: BTreeSet::new(),
+        write_key,
+        has_run: working.as_ref().is_some_and(|working| working.master == *master),
+        fallback: working.filter(|working| working.master != *master),
+    })
 }
 
-pub(super) fn bring_about(master: &Master) -> Result<(), Error> {
+pub(super) fn bring_about(master: &Master, write_key: &WriteKey) -> Result<(), Error> {
     let _alone = alone()?;
-    let written = prepare(master)?;
+    let written = prepare(master, write_key)?;
     let bootstraps = Written::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+    let first_key = written.write_key.clone().filter(|_| *write_key == WriteKey::Current);
     written.start()?;
+    if let Some(key) = first_key {
+        encryption::record_new_cluster(master.address, &key);
+    }
     // A kubelet that has found no API server waits up to a minute before it asks again, and starts no other pod until then.
     if bootstraps { systemctl("restart", KUBELET) } else { Ok(()) }
 }
 
 pub(super) fn join(master: &Master) -> Result<(), Error> {
     let (_alone, name) = (alone()?, super::settings()?.name);
-    prepare(master)?.hand_over()?;
+    prepare(master, &WriteKey::Current)?.hand_over()?;
     patiently(START, || {
         let node = api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
         let awaited = || Note::new("kubernetes-unreported").with("node", &name);

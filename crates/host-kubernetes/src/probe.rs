@@ -67,7 +67,7 @@ fn writes(address: SocketAddr) -> Result<(), Note> {
     api.write(&format!("quorate-probe-{}", address.ip()), &host_system::clock::now_ms().to_string())
 }
 
-fn healthy(program: &str, port: u16) -> Result<(), Note> {
+pub(super) fn healthy(program: &str, port: u16) -> Result<(), Note> {
     let said = match web::page(&format!("https://127.0.0.1:{port}/healthz")) {
         Ok((200, _)) => return Ok(()),
         Ok((_, page)) => page,

@@ -7,7 +7,7 @@ use std::time::Duration;
 use host_system::resources::unit::systemctl;
 use host_system::{Error, command, mounts};
 use wire::Note;
-use wire::kubernetes::{BRIDGE, KEEPER, KUBELET, KUBELET_IDENTITY, RELEASES};
+use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
 
 use super::{NOTES, PROTOCOL, TABLE, credentials, master, patiently, release};
 
@@ -92,13 +92,17 @@ pub fn reset() -> Result<(), Error> {
             let _ = fs::remove_file(link);
         }
     }
+    super::encryption::keep_keys_with_data()?;
     for file in credentials::files().into_iter().chain(master::PODS.map(master::manifest)) {
         let _ = fs::remove_file(file);
     }
     let _ = fs::remove_dir(crate::MANIFESTS);
     let identity = Path::new(KUBELET_IDENTITY).parent();
-    for directory in
-        [NOTES, RELEASES, "/run/quorate-pods"].map(Path::new).into_iter().chain(identity).filter(|it| it.exists())
+    for directory in [NOTES, RELEASES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods"]
+        .map(Path::new)
+        .into_iter()
+        .chain(identity)
+        .filter(|it| it.exists())
     {
         fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
     }

@@ -311,7 +311,7 @@ fn act(resource: &Resource) -> Result<(), Error> {
         Resource::EtcdMember { member, through, change, .. } => {
             host_etcd::change_of_kubernetes(member, through, change)
         }
-        Resource::Kubernetes(work) => host_kubernetes::perform(work),
+        Resource::Kubernetes(work) => host_kubernetes::perform(work, host_etcd::purge_history),
         _ => Ok(()),
     }
 }

@@ -159,6 +159,7 @@ codes! {
     KUBERNETES_KEY = "kubernetes-key" ["key", "kind", "takes"];
     KUBERNETES_BENEATH = "kubernetes-beneath" ["kind"];
     KUBERNETES_VALUE = "kubernetes-value" ["key", "value"];
+    KUBERNETES_FLAG = "kubernetes-flag" ["key", "flag", "why"];
     SNAPSHOTS_HOST = "snapshots-host" ["name", "nearest", "expected"];
     SNAPSHOTS_TWICE = "snapshots-twice" [];
     KUBERNETES_LACKS = "kubernetes-lacks" ["why"];

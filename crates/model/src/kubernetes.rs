@@ -8,6 +8,7 @@ use ipnet::Ipv4Net;
 use serde::{Deserialize, Serialize};
 
 use crate::backup::Snapshots;
+use crate::control_plane::ControlPlane;
 use crate::platform::{Platform, PlatformKind};
 use crate::types::{Cluster, Host, Role};
 
@@ -34,6 +35,8 @@ pub struct Kubernetes {
     /// It keeps its data in the cluster's etcd, not in one of its own.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shares_etcd: bool,
+    #[serde(default, skip_serializing_if = "ControlPlane::is_default")]
+    pub control_plane: ControlPlane,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<Snapshots>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

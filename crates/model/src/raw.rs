@@ -8,6 +8,7 @@
 
 mod backup;
 mod console;
+mod control_plane;
 mod database;
 mod engines;
 mod forms;
@@ -23,6 +24,7 @@ use std::collections::BTreeMap;
 
 pub(crate) use backup::*;
 pub(crate) use console::Console;
+pub(crate) use control_plane::{Audit, KubeComponent, Oidc};
 pub(crate) use database::*;
 pub(crate) use engines::Engines;
 pub(crate) use forms::{Entries, FileEntry, FileValue, OrText, Words};

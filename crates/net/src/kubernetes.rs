@@ -104,10 +104,15 @@ impl Api {
 
     /// Page by page, with no more of each than `keep` leaves.
     pub fn list_as(&self, path: &str, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
+        self.list_in_pages(path, PAGE, keep)
+    }
+
+    /// Like [`Self::list_as`], with `size` objects per page.
+    pub fn list_in_pages(&self, path: &str, size: usize, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
         let (mut all, mut from) = (Vec::new(), String::new());
         loop {
             let sign = if path.contains('?') { '&' } else { '?' };
-            let Some(mut page) = self.get(&format!("{path}{sign}limit={PAGE}&continue={from}"))? else {
+            let Some(mut page) = self.get(&format!("{path}{sign}limit={size}&continue={from}"))? else {
                 return Ok(all);
             };
             if let Some(Value::Array(items)) = page.get_mut("items").map(Value::take) {

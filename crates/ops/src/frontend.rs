@@ -71,6 +71,7 @@ pub enum Phase {
     Reconfigure,
     RotatePasswords,
     RotateBackupKey,
+    RotateEncryptionKey,
     /// Cancellation takes effect before the next of its three runs.
     RotateCa,
     ListBackups,

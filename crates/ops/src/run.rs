@@ -13,6 +13,7 @@ use runner::renew::Renew;
 use runner::{ApplyOptions, Fleet, Report};
 use ssh::Limits;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+use wire::encryption::{KEYRING, Keyring};
 use wire::{Note, code};
 
 use crate::cluster_file::{ClusterFile, comma_separated};
@@ -104,6 +105,8 @@ pub(crate) struct Mode {
     pub renew: Renew,
     /// The CAs of a snapshot, which replace those of Kubernetes.
     pub authorities: Option<Authorities>,
+    /// The encryption keys of a snapshot, which are added to those of Kubernetes.
+    pub encryption_keys: Option<Keyring>,
     /// Kubernetes is deployed by a second run, so its absence is not reported.
     pub first_part: bool,
     /// The workflow pushes a bundle if this run completes.
@@ -310,6 +313,7 @@ pub(crate) fn inputs(
     }
     let mut cluster = file.cluster.clone();
     let engines = engines::source(session, options.engines.as_deref(), &file.path, &mut cluster)?;
+    let keys = mode.encryption_keys.as_ref().map(|keys| (wire::kubernetes::secret(KEYRING), keys.text()));
     Ok(ApplyOptions {
         cluster,
         text: file.text.clone(),
@@ -321,7 +325,7 @@ pub(crate) fn inputs(
         engines,
         upgrade: mode.upgrade,
         renew: mode.renew.clone(),
-        passwords: mode.authorities.iter().flat_map(Authorities::given).collect(),
+        passwords: mode.authorities.iter().flat_map(Authorities::given).chain(keys).collect(),
         holder: session.settings.lock_holder(),
         changes: session.changes.clone(),
         hold: options.hold.clone(),

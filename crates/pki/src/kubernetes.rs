@@ -1,9 +1,12 @@
 //! Kubernetes' own authorities, and what they issue. They stand apart from the cluster's: Kubernetes believes the name and the
 //! group in any certificate of its authority, and every host has one of the cluster's.
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use rcgen::{DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, KeyPair, KeyUsagePurpose};
 use secret::Secret;
 use time::OffsetDateTime;
+use wire::encryption::{Keyring, NAME_DIGITS, NAME_PREFIX};
 use wire::resource::Issued;
 
 use crate::authority::{Intermediate, Signer, authority};
@@ -51,6 +54,12 @@ pub fn new_signing_key() -> Result<(Secret, String), Error> {
 /// The same of one that was made before.
 pub fn public_half(key: &Secret) -> Option<String> {
     KeyPair::from_pem(key.expose()).ok().map(|key| key.public_key_pem())
+}
+
+/// A random 256-bit key for Secrets at rest.
+pub fn new_encryption_key() -> Keyring {
+    let name = format!("{NAME_PREFIX}{:0NAME_DIGITS$x}", rand::random::<u64>());
+    Keyring::single(name, Secret::new(STANDARD.encode(rand::random::<[u8; 32]>())))
 }
 
 /// Issues a leaf alone. With `key`, where that can be read, it is for the same key as before: then one file changes, and no

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use components::authorities;
 pub use components::authorities::Phase;
+use components::kubernetes::encryption;
 use model::{Cluster, DatabaseMode};
 use secret::Secret;
 use time::OffsetDateTime;
@@ -25,6 +26,10 @@ pub enum Renew {
     Passwords(Vec<String>),
     /// The key that backups are encrypted to.
     BackupKey,
+    /// The key that Kubernetes Secrets are encrypted with.
+    EncryptionKey,
+    /// Drops the other keys, after all Secrets have been rewritten with the one `in_use`.
+    RetireEncryptionKeys { in_use: String },
     /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too, and
     /// whether all those `of_engines` do, or only those that a former host knew.
     Authorities { outside: bool, of_engines: bool },
@@ -92,6 +97,11 @@ pub fn renew(
             backup.identity = Secret::new(keys);
             Ok(None)
         }
+        Renew::EncryptionKey => {
+            encryption::add_key(secrets);
+            Ok(None)
+        }
+        Renew::RetireEncryptionKeys { in_use } => Ok(encryption::retire_keys(secrets, in_use).map(|()| None)?),
         Renew::Authorities { outside, of_engines } => {
             let phase = Phase::of(secrets);
             if phase == Phase::Settled {

@@ -6,10 +6,12 @@ use std::collections::BTreeMap;
 use components::authorities::expose;
 use components::kubernetes::authorities::replace::under_way;
 use components::kubernetes::authorities::{Authorities, authority, complete, former_marks};
+use components::kubernetes::encryption::keyring;
 use pki::kubernetes::{Holder, issue, public_half, valid_until};
 use runner::renew::{Renew, renew};
 use secret::Secret;
 use time::OffsetDateTime;
+use wire::encryption::{KEYRING, Keyring};
 use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, ETCD_CA, SIGNING, WITH_SNAPSHOTS, secret};
 use wire::state::ClusterSecrets;
 
@@ -51,6 +53,25 @@ fn what_a_host_knew_is_refused_in_the_end_and_nobody_meanwhile() {
         assert_eq!(former_marks(&secrets), Vec::from_iter(former), "{host}");
         assert!(secrets.exposed.is_empty() && secrets.passwords.keys().eq(first.passwords.keys()));
     }
+}
+
+#[test]
+fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapshot() {
+    let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
+    let mut secrets = runner::secrets::generate(&cluster, now).unwrap().0;
+    complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
+    let first = keyring(&secrets);
+    renew(&cluster, &mut secrets, &Renew::EncryptionKey, |_| None, now).unwrap();
+    let both = keyring(&secrets);
+    assert!(both.names().len() == 2 && both.current() != first.current());
+    let mut retire = |keys: &Keyring| {
+        let in_use = keys.current().unwrap().to_owned();
+        renew(&cluster, &mut secrets, &Renew::RetireEncryptionKeys { in_use }, |_| None, now).is_ok()
+    };
+    assert!(!retire(&first) && retire(&both));
+    assert_eq!(keyring(&secrets).names(), &both.names() - &first.names());
+    complete(&cluster, &mut secrets, &[(secret(KEYRING), first.text())].into(), now).unwrap();
+    assert_eq!(keyring(&secrets), both);
 }
 
 #[test]

@@ -5,6 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use serde::{Deserialize, Serialize};
 
+use crate::encryption::{EncryptionFacts, WriteKey};
 use crate::resource::Issued;
 
 /// The programs of each release, under its version.
@@ -24,6 +25,11 @@ pub const PAUSE: &str = "pause:3.9";
 /// A [`Node`] as JSON.
 pub const SETTINGS: &str = "/etc/quorate/kubernetes/node.json";
 pub const PKI: &str = "/etc/kubernetes/pki";
+/// The API server's generated files, and the operator's `files` with one directory per component.
+pub const GENERATED_FILES: &str = "/etc/kubernetes/generated";
+pub const OPERATOR_FILES: &str = "/etc/kubernetes/files";
+pub const ENCRYPTION_CONFIG: &str = "/etc/kubernetes/generated/encryption.json";
+pub const AUDIT_LOGS: &str = "/var/log/kubernetes/audit";
 pub const KUBELET: &str = "kubelet.service";
 pub const KEEPER: &str = "quorate-kube-keeper.service";
 /// The kubeconfigs of a node's kubelet, and of root on a master; kubeadm has them there too.
@@ -185,6 +191,12 @@ pub struct Master {
     pub subjects: Vec<String>,
     /// The same of etcd's member, whose common name is the first. None where that is of the cluster's etcd.
     pub etcd_subjects: Vec<String>,
+    /// The files that flags refer to, by path. They are written and rolled back together with the manifests.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub files: BTreeMap<String, String>,
+    /// The operator's host paths that the pods mount.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mounts: Vec<String>,
 }
 
 impl Master {
@@ -225,7 +237,14 @@ pub enum Work {
     /// A new node makes itself known at the endpoint, `HOST:PORT`, before its kubelet starts.
     Register { node: String, endpoint: String, roles: Roles },
     /// The control plane comes to run so. `restarts`: one runs already.
-    Master { master: Master, restarts: bool },
+    Master {
+        master: Master,
+        restarts: bool,
+        #[serde(default)]
+        write_key: WriteKey,
+    },
+    /// Through a control plane node: rewrites all Secrets with this key, and purges their old versions from etcd.
+    EncryptSecrets { key: String },
     /// A further master of a new cluster gets its control plane, and becomes a node. Its API server is not waited for.
     Join { master: Master },
     /// That one comes to be ready.
@@ -264,6 +283,7 @@ impl Work {
             Self::Enrol { node, .. } => format!("kubeletCertificate:{node}"),
             Self::Register { node, .. } => format!("kubernetesNode:{node}"),
             Self::Master { master, .. } | Self::Join { master } => format!("controlPlane:{}", master.version),
+            Self::EncryptSecrets { key } => format!("kubernetesEncryption:{key}"),
             Self::Joined => "controlPlaneReady:own".to_owned(),
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
@@ -301,6 +321,8 @@ pub struct NodeFacts {
     pub master: Option<Master>,
     /// It was seen to run so, its manifests are unchanged and no certificate is due.
     pub whole: bool,
+    #[serde(default, skip_serializing_if = "EncryptionFacts::is_empty")]
+    pub encryption: EncryptionFacts,
     /// Equal on masters that have the same authorities.
     #[serde(default)]
     pub authorities: String,
@@ -335,6 +357,9 @@ pub struct ApiFacts {
     /// Servers in pods are still told to accept an authority that has gone.
     #[serde(default)]
     pub former_authorities: bool,
+    /// The key with which all Secrets were last rewritten.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub encrypted_with: Option<String>,
     /// [`Work::TellPods`] is due.
     #[serde(default)]
     pub untold_pods: bool,

@@ -9,6 +9,7 @@ pub mod balancer;
 pub mod code;
 pub mod database;
 pub mod disk;
+pub mod encryption;
 pub mod engines;
 pub mod etcd;
 pub mod facts;

@@ -47,7 +47,8 @@ impl Resource {
                 Work::Enrol { issued, node: _ } => issued.is_some(),
                 Work::Fetch { release: _, from: _ }
                 | Work::Register { node: _, endpoint: _, roles: _ }
-                | Work::Master { master: _, restarts: _ }
+                | Work::Master { master: _, restarts: _, write_key: _ }
+                | Work::EncryptSecrets { key: _ }
                 | Work::Join { master: _ }
                 | Work::Joined
                 | Work::Kubelet { version: _, drain: _ }

@@ -8,7 +8,7 @@ use wire::kubernetes::{self, Check, Work};
 use wire::{FactQuery, Opening, Probe, ProbeKind};
 
 use super::nodes::{act, delegated, roles, seen};
-use super::{configuration, joining, pod_network, volumes};
+use super::{configuration, encryption, joining, pod_network, volumes};
 use crate::component::*;
 use crate::platform::{installer, needs, registry};
 use crate::shared::ids::{self, KUBE_ADDONS as ID};
@@ -74,6 +74,7 @@ impl Membership for Addons {
             (!done || has.cluster.as_ref().is_some_and(|has| has.lacks_network_probe))
                 .then(|| pod_network::install_probe(wanted)),
             secret.then_some(Work::EtcdSecret),
+            encryption::rewrite(view),
             lags(|has| has.former_authorities).then_some(Work::ForgetAuthorities),
             tell.then_some(Work::TellPods),
             restart.then_some(Work::RestartPods),

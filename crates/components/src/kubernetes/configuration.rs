@@ -4,8 +4,9 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{CLIENT_CA, CLIENT_SIGNER, Master, PKI};
+use wire::kubernetes::Master;
 
+use super::control_plane::{self, Pod};
 use crate::component::At;
 use crate::etcd::instance::Etcd;
 use crate::shared::{credentials, render};
@@ -47,26 +48,24 @@ fn api(kubernetes: &Kubernetes) -> &'static str {
     }
 }
 
-type Flags = Vec<(&'static str, String)>;
-
 /// What the add-ons are made of: where it changes, they are applied again.
 pub(super) fn of_addons(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
-    of_cluster(cluster, kubernetes, vec![], vec![])
+    of_cluster(cluster, kubernetes, &[])
 }
 
-/// The part that is the same on all masters.
-fn of_masters(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
-    let accepted = ("client-ca-file", format!("{PKI}/{CLIENT_CA}.crt"));
-    let signs =
-        ["cluster-signing-cert-file", "cluster-signing-key-file"].map(|f| (f, format!("{PKI}/{CLIENT_SIGNER}")));
-    of_cluster(cluster, kubernetes, vec![accepted.clone()], [accepted].into_iter().chain(signs).collect())
+/// A YAML string that reaches the program unchanged. The kubelet expands `$(NAME)` in a command, and `$$` to `$`.
+fn quoted(value: &str) -> String {
+    serde_json::Value::from(value.replace('$', "$$")).to_string()
 }
 
-fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, mut of_server: Flags, of_controllers: Flags) -> String {
-    // It calls itself not ready for so long before it ends: the address and the balancers have left it by then.
-    of_server.push(("shutdown-delay-duration", "5s".to_owned()));
-    of_server.extend((kubernetes.minor >= 27).then(|| ("shutdown-watch-termination-grace-period", "2s".to_owned())));
-    let programs = [("apiServer", of_server), ("controllerManager", of_controllers)];
+/// The part that is the same on all control plane nodes.
+fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> String {
+    let program = |pod: &Pod| {
+        let flags: Vec<_> = pod.flags.iter().map(|(name, value)| (quoted(name), quoted(value))).collect();
+        let volumes: Vec<_> = pod.volumes.iter().map(|volume| serde_json::json!(volume).to_string()).collect();
+        (pod.key, flags, volumes)
+    };
+    let programs: Vec<_> = pods.iter().map(program).collect();
     let etcd = Etcd::under_kubernetes(cluster);
     render(
         include_str!("kubeadm.yaml.j2"),
@@ -96,13 +95,17 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes) -> Master {
     let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { credentials::subjects(at) };
     let common_name = format!("{}.{}", host.name, cluster.name);
     etcd_subjects.sort_by_key(|subject| *subject != common_name);
+    let (pods, settings) = (control_plane::pods(kubernetes), &kubernetes.control_plane);
+    let components = [&settings.api_server, &settings.controller_manager, &settings.scheduler];
     Master {
         cluster: cluster.name.clone(),
         version: kubernetes.version(),
-        kubeadm: of_masters(cluster, kubernetes) + &render(include_str!("kubeadm-master.yaml.j2"), values),
+        kubeadm: of_cluster(cluster, kubernetes, &pods) + &render(include_str!("kubeadm-master.yaml.j2"), values),
         address: server(cluster, host),
         endpoint: endpoint(cluster),
         subjects,
         etcd_subjects,
+        files: pods.into_iter().flat_map(|pod| pod.files).collect(),
+        mounts: components.into_iter().flat_map(|component| component.mounts.clone()).collect(),
     }
 }

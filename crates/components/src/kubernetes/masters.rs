@@ -3,6 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use model::{Cluster, EndpointKind, Host, HostName};
+use wire::encryption::KEYRING;
 use wire::kubernetes::{
     AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE, PKI,
     SIGNING, Work, minor, secret,
@@ -11,7 +12,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
 
 use super::authorities::{self, replace};
 use super::nodes::{act, among, pki_file, seen};
-use super::{configuration, joining, skew};
+use super::{configuration, encryption, joining, skew};
 use crate::backup::placement;
 use crate::component::authorities::OwnAuthorities;
 use crate::component::*;
@@ -22,7 +23,8 @@ use crate::shared::{directory, probe, running};
 pub struct Masters;
 declare_component!(Masters, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
-const HELPERS: [(&str, u16); 2] = [
+/// The components that run alongside the API server, with the loopback ports of their health endpoints.
+pub const HEALTH_PORTS: [(&str, u16); 2] = [
     ("kube-controller-manager", model::Kubernetes::CONTROLLERS_PORT),
     ("kube-scheduler", model::Kubernetes::SCHEDULER_PORT),
 ];
@@ -46,7 +48,7 @@ fn quota() -> Probe {
 }
 
 fn helpers() -> [Probe; 2] {
-    HELPERS
+    HEALTH_PORTS
         .map(|(name, port)| probe(ID, name, ProbeKind::Kubernetes(Check::Healthy { program: name.to_owned(), port })))
 }
 
@@ -87,13 +89,13 @@ impl Component for Masters {
         let keys = AUTHORITIES.map(|stem| format!("{stem}.key"));
         // Every node has the other two certificates.
         let certificates = [FRONT_PROXY_CA, ETCD_CA].map(|stem| format!("{stem}.crt"));
-        let of_pods = SIGNING.into_iter().chain([FORMER]).map(str::to_owned);
+        let of_pods = SIGNING.into_iter().chain([FORMER, KEYRING]).map(str::to_owned);
         let files = certificates.into_iter().chain(keys).chain(of_pods).map(|name| pki_file(&name));
         ["/etc/kubernetes", PKI].map(|path| directory(path, "root", "root", 0o755)).into_iter().chain(files).collect()
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        let own = HELPERS.map(|(_, port)| Port::Tcp(port, Caller::Host));
+        let own = HEALTH_PORTS.map(|(_, port)| Port::Tcp(port, Caller::Host));
         std::iter::once(Port::Tcp(configuration::port(cluster), Caller::Clients)).chain(own).collect()
     }
 }
@@ -133,19 +135,21 @@ impl Membership for Masters {
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
             let master = configuration::master(at, kubernetes);
-            if !has.whole || has.master.as_ref() != Some(&master) {
+            let (write_key, switches_key) = encryption::write_key(view, has);
+            if !has.whole || switches_key || has.master.as_ref() != Some(&master) {
                 // The kubelet runs the static pods, and is itself changed only after them.
                 let kubelet = joining::registration(view, host).into_iter().chain([running(KUBELET)]);
                 let work = if joining::follows_initial_member(view, host) {
                     act(Work::Join { master })
                 } else {
-                    act(Work::Master { master, restarts: has.master.is_some() })
+                    act(Work::Master { master, restarts: has.master.is_some(), write_key })
                 };
                 membership
                     .then
                     .insert(host.name.clone(), kubelet.filter(|_| !has.kubelet_runs).chain([work]).collect());
             }
         }
+        membership.remarks.extend(encryption::remarks(view));
         match (skew::upgrade(view, kubernetes), seen(view, cluster.masters()).next()) {
             (Err(note), Some((first, _))) => {
                 membership.starts.insert(first.name.clone(), Start::Refused(note));

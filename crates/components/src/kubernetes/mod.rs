@@ -7,6 +7,8 @@ pub(crate) mod addons;
 pub mod authorities;
 pub(crate) mod balancer;
 mod configuration;
+mod control_plane;
+pub mod encryption;
 pub(crate) mod grpc_proxy;
 mod host_network;
 mod image;
@@ -27,6 +29,7 @@ pub use balancer::BALANCER;
 pub use configuration::{endpoint, kubeconfig};
 pub use host_network::NETWORK_MANAGER_CONFIG;
 pub use kubelet::PORT as KUBELET_PORT;
+pub use masters::HEALTH_PORTS;
 
 /// All of its components.
 pub const COMPONENTS: [&str; 8] = [

@@ -33,6 +33,7 @@ console-phase-remove-hosts = Removing the old host
 console-phase-reconfigure = Reconfiguring the other hosts
 console-phase-rotate-passwords = Rotating passwords
 console-phase-rotate-backup-key = Rotating the backup key
+console-phase-rotate-encryption-key = Rotating the Kubernetes encryption key
 console-phase-rotate-ca = Rotating the CAs
 console-phase-list-backups = Listing backups
 console-phase-backup = Working on { $host }; this cannot be stopped

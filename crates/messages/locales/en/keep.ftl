@@ -25,6 +25,7 @@ note-restore-lead-stays = { $host } remains the primary for now. To switch back:
 note-secret-rotated = Rotated passwords: { $accounts }. New connections require the new password; print it with `quorate secret show ACCOUNT`.
 note-rotate-plan-passwords = These passwords will be rotated: { $accounts }
 note-rotate-plan-backup-key = The backup key will be rotated:
+note-rotate-plan-encryption-key = The Kubernetes encryption key will be rotated:
 note-rotate-plan-authorities = The CAs will be rotated in up to three rolling passes. This is the next one:
 note-rotate-needs-all = cannot rotate several kinds of secrets while a host is unreachable. Restore access, or rotate only the urgent password with --account
 note-secret-given = the password of { $name } comes from `passwordFrom` in the cluster file: change it there and run `quorate apply`

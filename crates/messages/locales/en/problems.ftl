@@ -581,9 +581,48 @@ problem-kubernetes-value = Invalid value `{ $value }` for `{ $key }`.
         [etcd] Use own for a dedicated Kubernetes etcd, or shared for the cluster's etcd.
         [registryMirrors] Check both the key and the value. Use the registry as it appears in image references, without https://; and its mirror with https:// or http://, in lower case and without a password: docker.io: https://mirror.example.com.
         [etcdProxy] Use true for a TCP proxy, grpc for the etcd grpc-proxy, or false.
+        [files] Use a file name without a directory, made of letters, digits, dots, hyphens and underscores, such as admission.yaml.
+        [mounts] Use an absolute path that neither contains nor is inside /etc/kubernetes, /etc/quorate or /var/log/kubernetes.
+        [policy] Write the policy itself, not a path, as a block of text (`policy: |`) with `kind: Policy` and at least one rule.
+        [issuer] Use a URL that starts with https:// and has no password, query or fragment.
+        [clientId] Use the client ID that is registered with the provider, without spaces.
+        [usernameClaim] Use the name of a claim, such as email.
+        [groupsClaim] Use the name of a claim, such as groups.
+        [usernamePrefix] Use a prefix without spaces that does not start with system:, such as "oidc:", or "" for none.
+        [groupsPrefix] Use a prefix without spaces that does not start with system:, such as "oidc:", or "" for none.
+        [ca] Write the CA certificate itself, not a path, as a block of PEM text (`ca: |`) without a private key.
         [storageClass] Use a name of lower-case letters, digits and hyphens, such as shared; for no class, omit the key.
         [podNetwork] Use an IPv4 network from /8 to /22 in CIDR notation, such as 10.244.0.0/16.
        *[serviceNetwork] Use an IPv4 network from /12 to /24 in CIDR notation, such as 10.96.0.0/16.
+    }
+
+problem-kubernetes-flag = Cannot set `{ $flag }` in `{ $key }.args`.
+    .reason = { $why ->
+        [name] Flag names consist of lower-case letters, digits and hyphens, without the leading dashes.
+        [line] The value contains a line break or another control character.
+        [address] The load balancers and health checks depend on this address and port.
+        [bind] The load balancers and health checks could not reach the component.
+        [anonymous] The load balancers and the kubelet check the API server's health without credentials.
+        [authorization] Kubelets need the Node authorizer, and all other components need RBAC.
+        [etcd] Each API server must use its local etcd member, which Quorate monitors and backs up.
+        [encryption] Quorate manages the encryption keys. Another configuration would make existing Secrets unreadable.
+        [network] The routes, certificates and kube-proxy depend on these networks.
+        [oidc] Newer releases reject the OIDC flags in combination with Quorate's authentication configuration.
+        [authentication] This file would replace the one that is generated from `oidc`.
+        [leader] Without leader election, the instances on several nodes would act at the same time.
+       *[certificates] Quorate issues, renews and rotates these credentials.
+    }
+    .hint = { $why ->
+        [name] Write it like max-requests-inflight: 800.
+        [line] Put the text in `files`, and set the flag to the file's path.
+        [address] Remove the flag. The API port is set by the `control` endpoint.
+        [bind] Use 0.0.0.0, or remove the flag.
+        [anonymous] Remove the flag. From Kubernetes 1.32, anonymous access is already limited to the health endpoints.
+        [authorization] List both, as in Node,RBAC,Webhook.
+        [network] Use `podNetwork` and `serviceNetwork` instead.
+        [oidc] Use the `oidc` key instead.
+        [authentication] Remove the flag, or remove `oidc` and configure the provider in your file.
+       *[other] Remove the flag.
     }
 
 problem-snapshots-host = `{ $name }` is not a control host.

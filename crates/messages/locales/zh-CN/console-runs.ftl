@@ -33,6 +33,7 @@ console-phase-remove-hosts = 移除旧主机
 console-phase-reconfigure = 重新配置其他主机
 console-phase-rotate-passwords = 轮换密码
 console-phase-rotate-backup-key = 轮换备份密钥
+console-phase-rotate-encryption-key = 轮换 Kubernetes 加密密钥
 console-phase-rotate-ca = 轮换 CA
 console-phase-list-backups = 列出备份
 console-phase-backup = 正在 { $host } 上执行，无法停止

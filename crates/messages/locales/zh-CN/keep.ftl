@@ -25,6 +25,7 @@ note-restore-lead-stays = { $host } 暂时继续担任主库。切换回去：qu
 note-secret-rotated = 已轮换密码：{ $accounts }。新连接须使用新密码；`quorate secret show 账号` 可显示。
 note-rotate-plan-passwords = 将轮换以下密码：{ $accounts }
 note-rotate-plan-backup-key = 将轮换备份密钥：
+note-rotate-plan-encryption-key = 将轮换 Kubernetes 加密密钥：
 note-rotate-plan-authorities = CA 将通过最多三轮滚动变更完成轮换。下一轮如下：
 note-rotate-needs-all = 有主机无法连接时不能同时轮换多种机密。请恢复访问，或用 --account 只轮换紧急的密码
 note-secret-given = { $name } 的密码来自集群文件中的 `passwordFrom`：请在那里修改，然后运行 `quorate apply`

@@ -581,9 +581,48 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [etcd] 请写 own（Kubernetes 独用一个 etcd）或 shared（使用集群的 etcd）。
         [registryMirrors] 请检查冒号两侧。镜像仓库按镜像名中的写法填写，不带 https://；镜像站地址要带 https:// 或 http://，使用小写且不含密码：docker.io: https://mirror.example.com。
         [etcdProxy] 请写 true（原样转发连接的代理）、grpc（etcd 的 grpc-proxy）或 false。
+        [files] 请写不含目录的文件名，由字母、数字、点、连字符和下划线组成，例如 admission.yaml。
+        [mounts] 请写绝对路径，且不能包含或位于 /etc/kubernetes、/etc/quorate 和 /var/log/kubernetes。
+        [policy] 请用文本块（`policy: |`）写出策略本身而不是路径，其中要有 `kind: Policy` 和至少一条规则。
+        [issuer] 请写以 https:// 开头的地址，不含密码、查询参数和片段。
+        [clientId] 请写在身份提供方注册的客户端 ID，不含空格。
+        [usernameClaim] 请写声明的名称，例如 email。
+        [groupsClaim] 请写声明的名称，例如 groups。
+        [usernamePrefix] 请写不含空格且不以 system: 开头的前缀，例如 "oidc:"；不需要前缀时写 ""。
+        [groupsPrefix] 请写不含空格且不以 system: 开头的前缀，例如 "oidc:"；不需要前缀时写 ""。
+        [ca] 请用 PEM 文本块（`ca: |`）写出 CA 证书本身而不是路径，且不能含私钥。
         [storageClass] 请写由小写字母、数字和连字符组成的名称，例如 shared；不需要存储类时请删去该键。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
        *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。
+    }
+
+problem-kubernetes-flag = 不能在 `{ $key }.args` 中设置 `{ $flag }`。
+    .reason = { $why ->
+        [name] 参数名由小写字母、数字和连字符组成，开头不带连字符。
+        [line] 该值含有换行符或其他控制字符。
+        [address] 负载均衡器和健康检查依赖此地址和端口。
+        [bind] 负载均衡器和健康检查将无法访问该组件。
+        [anonymous] 负载均衡器和 kubelet 检查 API 服务器的健康状态时不带凭据。
+        [authorization] kubelet 需要 Node 鉴权，其他组件需要 RBAC。
+        [etcd] 每个 API 服务器必须使用本机的 etcd 成员，它由 Quorate 监控和备份。
+        [encryption] 加密密钥由 Quorate 管理。改用其他配置会使现有的 Secret 无法读取。
+        [network] 路由、证书和 kube-proxy 依赖这些网段。
+        [oidc] 较新的版本不允许 OIDC 参数与 Quorate 的认证配置同时使用。
+        [authentication] 该文件会取代根据 `oidc` 生成的文件。
+        [leader] 没有领导者选举时，多个节点上的实例会同时工作。
+       *[certificates] 这些凭据由 Quorate 签发、续期和轮换。
+    }
+    .hint = { $why ->
+        [name] 请写成 max-requests-inflight: 800 的形式。
+        [line] 请把文本写在 `files` 中，并把该参数设为文件的路径。
+        [address] 请删除该参数。API 端口由 `control` 端点决定。
+        [bind] 请使用 0.0.0.0，或删除该参数。
+        [anonymous] 请删除该参数。从 Kubernetes 1.32 起，匿名访问已仅限于健康检查端点。
+        [authorization] 请同时列出两者，例如 Node,RBAC,Webhook。
+        [network] 请改用 `podNetwork` 和 `serviceNetwork`。
+        [oidc] 请改用 `oidc` 字段。
+        [authentication] 请删除该参数；或删除 `oidc`，在您的文件中配置身份提供方。
+       *[other] 请删除该参数。
     }
 
 problem-snapshots-host = `{ $name }` 不是具有 control 角色的主机。

@@ -57,6 +57,11 @@ pub(super) fn check(
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
         ("registryMirrors", raw.registry_mirrors.as_ref().map(|at| at.span)),
         ("backup", raw.backup.as_ref().map(|at| at.span)),
+        ("apiServer", raw.api_server.as_ref().map(|at| at.span)),
+        ("controllerManager", raw.controller_manager.as_ref().map(|at| at.span)),
+        ("scheduler", raw.scheduler.as_ref().map(|at| at.span)),
+        ("audit", raw.audit.as_ref().map(|at| at.span)),
+        ("oidc", raw.oidc.as_ref().map(|at| at.span)),
     ];
     let written: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
     let takes_one = platform.has_chart();
@@ -148,6 +153,7 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         no_proxy,
         mirrors,
         shares_etcd: etcd.as_deref() == Some("shared"),
+        control_plane: super::control_plane::check(raw, found),
         backup: None,
         storage_class,
         etcd_proxy: etcd_proxy.as_deref().is_some_and(|text| flag(text) != Some(false)),

@@ -9,6 +9,7 @@ mod backend_tls;
 mod backup;
 mod compose;
 mod console;
+mod control_plane;
 mod database;
 mod domains;
 mod endpoints;

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::backup::{BackupTo, Keep};
+use super::{Audit, KubeComponent, Oidc};
 use crate::platform::PlatformKind;
 use crate::yaml::At;
 
@@ -103,6 +104,29 @@ pub(crate) struct Platform {
     /// Example: `shared`
     /// See: docs/kubernetes.md#choose-a-dedicated-or-shared-etcd
     pub etcd: Option<At<String>>,
+    /// For `kubernetes`: flags and files of kube-apiserver.
+    ///
+    /// Default: none
+    /// See: docs/kubernetes-security.md#set-control-plane-flags
+    pub api_server: Option<At<KubeComponent>>,
+    /// For `kubernetes`: flags and files of kube-controller-manager.
+    ///
+    /// Default: none
+    pub controller_manager: Option<At<KubeComponent>>,
+    /// For `kubernetes`: flags and files of kube-scheduler.
+    ///
+    /// Default: none
+    pub scheduler: Option<At<KubeComponent>>,
+    /// For `kubernetes`: the audit log.
+    ///
+    /// Default: enabled
+    /// See: docs/kubernetes-security.md#read-and-configure-the-audit-log
+    pub audit: Option<At<Audit>>,
+    /// For `kubernetes`: authentication with OpenID Connect (OIDC).
+    ///
+    /// Default: none
+    /// See: docs/kubernetes-security.md#authenticate-users-with-oidc
+    pub oidc: Option<At<Oidc>>,
     /// For `kubernetes` without `database.backup`: destination of snapshots. Takes `to` and `keep` as in
     /// `database.backup`. A directory's `host` must be a control plane node.
     ///

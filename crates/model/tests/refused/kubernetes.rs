@@ -41,6 +41,43 @@ fn its_keys_are_checked() {
 }
 
 #[test]
+fn control_plane_settings_are_checked() {
+    let valid = "apiServer: { args: { v: 2, profiling: true, authorization-mode: 'Node,RBAC,Webhook' }, mounts: [/etc/a] }, \
+                 scheduler: { args: { bind-address: 0.0.0.0 }, files: { a.yaml: b } }, audit: { enabled: false }, \
+                 oidc: { issuer: 'https://id.example.com/a', clientId: k, groupsPrefix: '' }";
+    assert_eq!(found(EXAMPLE, valid), "");
+    for (flag, value, why) in [
+        ("--v", "2", "name"),
+        ("etcd_servers", "a", "name"),
+        ("v", "a\\nb", "line"),
+        ("etcd-servers-overrides", "a", "etcd"),
+        ("encryption-provider-config", "/a", "encryption"),
+        ("anonymous-auth", "false", "anonymous"),
+        ("authorization-mode", "RBAC", "authorization"),
+        ("bind-address", "127.0.0.1", "bind"),
+        ("oidc-issuer-url", "a", "oidc"),
+        ("tls-cert-file", "/a", "certificates"),
+    ] {
+        let found = found(EXAMPLE, &format!("apiServer: {{ args: {{ '{flag}': \"{value}\" }} }}"));
+        assert_eq!(found, format!("kubernetes-flag key=apiServer flag={flag} why={why}"));
+    }
+    let oidc = |keys: &str| format!("oidc: {{ issuer: 'https://id.example.com', clientId: k, {keys} }}");
+    for (keys, key) in [
+        ("scheduler: { files: { ../a: b } }".to_owned(), "files"),
+        ("scheduler: { mounts: [/etc] }".to_owned(), "mounts"),
+        ("scheduler: { mounts: [/srv/../etc/kubernetes] }".to_owned(), "mounts"),
+        ("audit: { policy: /etc/policy.yaml }".to_owned(), "policy"),
+        ("oidc: { issuer: 'http://id.example.com', clientId: k }".to_owned(), "issuer"),
+        (oidc("groupsPrefix: 'system:'"), "groupsPrefix"),
+        (oidc("ca: hunter2"), "ca"),
+    ] {
+        assert!(found(EXAMPLE, &keys).starts_with(&format!("kubernetes-value key={key} ")), "{keys}");
+    }
+    let both = oidc("groupsClaim: g") + ", apiServer: { args: { authentication-config: /a } }";
+    assert!(found(EXAMPLE, &both).ends_with("why=authentication"));
+}
+
+#[test]
 fn rainbond_alone_takes_one_and_its_gateways_and_builders_are_workers() {
     let text = include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml");
     let more = "    - { name: in, address: 10.88.0.14, roles: [gateway] }\n    - { name: ci, address: 10.88.0.15, roles: [build] }\n";

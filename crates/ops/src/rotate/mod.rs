@@ -1,6 +1,7 @@
-//! Rotates generated passwords, the backup key and the CAs.
+//! Rotates generated passwords, the backup key, the Kubernetes encryption key and the CAs.
 
 mod ca;
+mod encryption_key;
 
 use std::collections::BTreeMap;
 
@@ -20,10 +21,12 @@ use crate::session::Session;
 
 #[derive(Clone, Debug, Default)]
 pub struct RotateOptions {
-    /// Every generated password, the backup key if there is one, and all CAs.
+    /// Every generated password, the backup key and the encryption key if they exist, and all CAs.
     pub all: bool,
     pub accounts: Vec<String>,
     pub backup_key: bool,
+    /// The key of Kubernetes Secrets.
+    pub encryption_key: bool,
     pub authorities: bool,
     /// Keep the root CA that external clients trust.
     pub keep_outside: bool,
@@ -36,6 +39,8 @@ pub struct RotateOptions {
 pub struct Rotated {
     pub accounts: Vec<String>,
     pub backup_key: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub encryption_key: bool,
     pub authorities: bool,
 }
 
@@ -48,8 +53,12 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     let scope = Rotated {
         accounts: if all { runner::renew::generated(&file.cluster, &supplied) } else { options.accounts.clone() },
         backup_key: options.backup_key || (all && file.cluster.backups_to().is_some()),
+        encryption_key: options.encryption_key || (all && file.cluster.kubernetes.is_some()),
         authorities: all || options.authorities,
     };
+    if scope.encryption_key {
+        encryption_key::check(session, file).await?;
+    }
     let mut rotation = None;
     if scope.authorities {
         let cause = Cause::Request { keep_outside: options.keep_outside && !all };
@@ -70,6 +79,10 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     if let Some(rotation) = rotation {
         session.phase(Phase::RotateCa, rotation.run(options.unattended)).await?;
     }
+    // Last, so that a former node's certificates no longer open etcd when the Secrets are rewritten.
+    if scope.encryption_key {
+        session.phase(Phase::RotateEncryptionKey, encryption_key::rotate(session, file)).await?;
+    }
     Ok(scope)
 }
 
@@ -87,6 +100,7 @@ async fn confirm(
     }
     runs.extend(scope.backup_key.then(|| (Note::new("rotate-plan-backup-key"), Renew::BackupKey)));
     runs.extend(rotation.map(|rotation| (Note::new("rotate-plan-authorities"), rotation.first_run())));
+    runs.extend(scope.encryption_key.then(|| (Note::new("rotate-plan-encryption-key"), Renew::EncryptionKey)));
     let (mut preview, mut has_steps, several) = (Preview::default(), false, runs.len() > 1);
     for (title, renew) in runs {
         let (inputs, mut fleet) = run::connect(session, file, &RunOptions::default(), &Mode::confirmed(renew)).await?;
@@ -101,6 +115,7 @@ async fn confirm(
         preview.sections.push(Section::Separator);
     }
     rotation.iter().for_each(|rotation| rotation.describe(&mut preview));
+    preview.add_cautions(scope.encryption_key.then(|| Note::new("kubernetes-key-rotation")));
     if has_steps || rotation.is_some() {
         return session.confirm_workflow(&preview).await;
     }

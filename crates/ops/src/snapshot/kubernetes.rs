@@ -10,12 +10,13 @@ use components::kubernetes::authorities::{Authorities, former_marks};
 use runner::Fleet;
 use secret::Secret;
 use wire::Note;
+use wire::encryption::Keyring;
 
 use super::checksum::unwritable;
 use crate::failure::Failure;
 
 /// Whether so many bytes in a row are anywhere in a file what is sought.
-fn any_window(path: &Path, length: usize, mut sought: impl FnMut(&[u8]) -> bool) -> io::Result<bool> {
+pub(super) fn any_window(path: &Path, length: usize, mut sought: impl FnMut(&[u8]) -> bool) -> io::Result<bool> {
     let (mut file, mut piece) = (File::open(path)?, Vec::new());
     while (&mut file).take(1 << 20).read_to_end(&mut piece)? > 0 {
         if piece.windows(length.max(1)).any(&mut sought) {
@@ -55,10 +56,11 @@ pub(super) fn beside(snapshot: &Path) -> PathBuf {
     path.into()
 }
 
-/// With the marks of those that it has had before.
-pub(super) async fn present(fleet: &mut Fleet) -> Result<(Authorities, Vec<String>), runner::Error> {
+/// The cluster's CAs with the marks of its former ones, and its encryption keys.
+pub(super) async fn present(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
     let secrets = runner::status::kept_secrets(fleet).await?;
-    Ok((Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?, former_marks(&secrets)))
+    let authorities = Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
+    Ok(((authorities, former_marks(&secrets)), components::kubernetes::encryption::keyring(&secrets)))
 }
 
 pub(super) fn keep(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {

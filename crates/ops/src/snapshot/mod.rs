@@ -1,6 +1,7 @@
 //! Saves and restores etcd snapshots. With `kubernetes`, each function works on the etcd of Kubernetes.
 
 mod checksum;
+mod encryption;
 mod etcd;
 mod kubernetes;
 mod restore;

@@ -10,7 +10,7 @@ use wire::etcd::snapshot::Of;
 
 use super::checksum::is_whole;
 use super::etcd::Etcd;
-use super::kubernetes;
+use super::{encryption, kubernetes};
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::failure::Failure;
 use crate::frontend::Phase;
@@ -37,9 +37,12 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     if members.facts.values().all(|facts| facts.state.is_none()) {
         return Err(Failure::input(Note::new("snapshot-nothing-there")));
     }
-    let (authorities, ca_warning) = match etcd.has_kubernetes {
-        true => kubernetes::to_take(from, &kubernetes::present(&mut fleet).await?)?,
-        false => (None, None),
+    let ((authorities, ca_warning), encryption_keys) = match etcd.has_kubernetes {
+        true => {
+            let (authorities, keys) = kubernetes::present(&mut fleet).await?;
+            (kubernetes::to_take(from, &authorities)?, encryption::keys_to_import(from, &keys)?)
+        }
+        false => ((None, None), None),
     };
     let with_data = comma_separated(members.with_data.iter().chain(&members.absent));
     if !with_data.is_empty() && !options.replace {
@@ -47,7 +50,9 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
         return Err(Failure::input(fleet.explain(note.with("hosts", with_data))));
     }
     let replaces_cas = authorities.is_some();
-    let mode = Mode { approval: Approval::ShowOnly, authorities, ..Mode::default() };
+    // A plain `apply` cannot continue until the `.pki` file has been imported.
+    let needs_pki = replaces_cas || encryption_keys.is_some();
+    let mode = Mode { approval: Approval::ShowOnly, authorities, encryption_keys, ..Mode::default() };
     check_rejoin(session, file, &mode).await?;
     session.confirm_workflow(&preview(file, options, etcd, &members, ca_warning)).await?;
 
@@ -57,7 +62,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     drop(fleet);
     let flag = recover_with.as_ref().map(|host| format!(" --recover-with {host}")).unwrap_or_default();
     let apply = Note::new("snapshot-then-apply").with("word", flag);
-    let cancelled = Failure::cancelled(if replaces_cas { Note::new("kubernetes-restore-again") } else { apply });
+    let cancelled = Failure::cancelled(if needs_pki { Note::new("kubernetes-restore-again") } else { apply });
     if session.is_cancelled() {
         return Err(cancelled);
     }

@@ -16,7 +16,7 @@ use wire::etcd::snapshot::{Of, SnapshotRequest};
 
 use super::checksum::{is_whole, unwritable};
 use super::etcd::Etcd;
-use super::kubernetes;
+use super::{encryption, kubernetes};
 use crate::backup::Client;
 use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
@@ -53,7 +53,8 @@ pub async fn save(session: &Session, file: &ClusterFile, kubernetes: bool, to: &
     let etcd = Etcd::select(&file.cluster, kubernetes)?;
     let partial = PartialFile::create(to, etcd)?;
     let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
-    let authorities = if etcd.has_kubernetes { Some(kubernetes::present(&mut fleet).await?.0.text()) } else { None };
+    let present = if etcd.has_kubernetes { Some(kubernetes::present(&mut fleet).await?) } else { None };
+    let authorities = present.map(|((authorities, _), keys)| encryption::with_keys(&authorities.text(), &keys));
     let link = snapshot::member(etcd.component(), &applied.cluster, &fleet)?;
     partial.download(&link, SnapshotRequest::Take(etcd.of), authorities).await
 }

@@ -295,6 +295,9 @@ pub struct RotateArgs {
     /// Rotate the backup encryption key; the old key is kept for existing backups
     #[arg(long)]
     pub backup_key: bool,
+    /// Rotate the key that encrypts Kubernetes Secrets. Restarts the control plane three times, one node at a time
+    #[arg(long)]
+    pub encryption_key: bool,
     /// Rotate the certificate authorities (CAs), invalidating all old certificates. Restarts etcd and Galera members
     /// one at a time
     #[arg(long)]
@@ -303,8 +306,8 @@ pub struct RotateArgs {
     /// affected
     #[arg(long, requires = "authorities")]
     pub keep_outside: bool,
-    /// Rotate all generated passwords, the backup key and the CAs
-    #[arg(long, conflicts_with_all = ["account", "backup_key", "authorities", "keep_outside"])]
+    /// Rotate all generated passwords, the backup key, the Kubernetes encryption key and the CAs
+    #[arg(long, conflicts_with_all = ["account", "backup_key", "encryption_key", "authorities", "keep_outside"])]
     pub all: bool,
 }
 

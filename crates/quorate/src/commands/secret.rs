@@ -22,13 +22,20 @@ pub async fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             println!("{}", password.expose());
         }
         SecretAction::Rotate {
-            what: RotateArgs { account, backup_key, authorities, keep_outside, all },
+            what: RotateArgs { account, backup_key, encryption_key, authorities, keep_outside, all },
             yes,
             file,
         } => {
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;
-            let options =
-                RotateOptions { all, accounts: account, backup_key, authorities, keep_outside, unattended: yes };
+            let options = RotateOptions {
+                all,
+                accounts: account,
+                backup_key,
+                encryption_key,
+                authorities,
+                keep_outside,
+                unattended: yes,
+            };
             ops::rotate::rotate(&session, &file, &options).await?;
         }
     }

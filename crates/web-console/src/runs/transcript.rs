@@ -306,6 +306,7 @@ fn named(phase: &Phase, texts: &Texts) -> Named {
         Phase::Reconfigure => ("reconfigure", None),
         Phase::RotatePasswords => ("rotate-passwords", None),
         Phase::RotateBackupKey => ("rotate-backup-key", None),
+        Phase::RotateEncryptionKey => ("rotate-encryption-key", None),
         Phase::RotateCa => ("rotate-ca", None),
         Phase::ListBackups => ("list-backups", None),
         Phase::Backup { host } => ("backup", Some(host)),

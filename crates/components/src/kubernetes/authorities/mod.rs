@@ -80,6 +80,9 @@ pub fn complete(
     now: OffsetDateTime,
 ) -> Result<(), Error> {
     make(cluster, secrets, now)?;
+    if cluster.kubernetes.is_some() {
+        super::encryption::complete(secrets, given);
+    }
     let given = WITH_SNAPSHOTS.iter().filter_map(|name| given.get_key_value(&secret(name)));
     secrets.passwords.extend(given.map(|(name, text)| (name.clone(), text.clone())));
     Ok(())

@@ -32,7 +32,22 @@ note-plan-kubernetes-version = Kubernetes changes from { $from } to { $to }: con
        *[no] Pods keep running
     }
 note-kubernetes-swap = swap is enabled on this host. The kubelet will run, but pods may be swapped out, which weakens memory limits. Run `swapoff -a` and remove swap from /etc/fstab
-note-kubernetes-secret-stays = { $name } is part of the Kubernetes PKI and cannot be rotated separately. Rotate all CAs with `quorate secret rotate --authorities`
+note-kubernetes-secret-stays = { $name } is part of the Kubernetes PKI and cannot be rotated separately. Rotate all CAs with `quorate secret rotate --authorities`, or the encryption key with `--encryption-key`
+note-kubernetes-pod-crashed = { $pod } exits at startup: { $said }
+note-kubernetes-mount-missing = { $path } is listed in `mounts`, but does not exist on this node. Create it on every control plane node, then run `quorate apply` again
+note-rollback-control-plane = { $why }. Restored the previous control plane configuration, and this node is ready again. Correct the cluster file, then run `quorate apply` again
+note-rollback-control-plane-failed = { $why }. Restored the previous control plane configuration, but this node did not recover: { $error }. Check `journalctl -u kubelet` and /var/log/pods, then run `quorate apply` again
+note-plan-kubernetes-secure-defaults = Kubernetes gets secure defaults: Secrets are encrypted at rest, profiling is disabled, an audit log is written unless you disable it, and from 1.32 anonymous clients can reach only the health endpoints. The control plane restarts twice, one node at a time. All Secrets are then rewritten and etcd is defragmented. Existing snapshots still contain plaintext Secrets. See docs/kubernetes-security.md
+note-plan-kubernetes-encryption = Not all Kubernetes Secrets are encrypted with the current key yet. This run restarts the control plane where necessary, one node at a time, rewrites all Secrets and defragments etcd
+note-plan-kubernetes-encryption-waits = Kubernetes Secrets cannot be encrypted with the current key while { $hosts } is unreachable. Bring it online or replace it, then run `quorate apply` again
+note-kubernetes-key-missing = an encryption key is missing from { $path }. Run `quorate apply` without selecting hosts or components
+note-kubernetes-secret-not-rewritten = cannot rewrite a Secret with the current key: { $why }. All Secrets remain readable. If an admission webhook rejects the update, fix or bypass that webhook, then run `quorate apply` again
+note-kubernetes-purge-failed = cannot compact and defragment the etcd member { $member } ({ $error }), so it still contains old versions of Secrets. Check with `quorate status` that all members are running, then run `quorate apply` again
+note-kubernetes-key-rotation = The control plane restarts three times, one node at a time. All Secrets are rewritten, and each etcd member pauses while it is defragmented. Afterwards, an earlier snapshot can only be restored with its `.pki` file.
+note-kubernetes-key-needs-all = cannot rotate the encryption key while hosts are unreachable. Bring them online or replace them, then retry
+note-kubernetes-key-rotation-unfinished = the rotation of the encryption key is incomplete. The old key was kept, and all Secrets remain readable. Run `quorate secret rotate --encryption-key` again
+note-kubernetes-key-rotated = The Kubernetes encryption key was rotated. Take a new snapshot, and keep the `.pki` files of earlier ones.
+note-kubernetes-snapshot-keys-missing = cannot restore this snapshot: its Secrets are encrypted with keys that neither the cluster nor { $path } has ({ $keys }). Put the `.pki` file that was saved with the snapshot at that path
 note-kubernetes-waited = timed out after { $seconds } s: { $why }
 note-kubernetes-certificate = cannot use this host's Kubernetes certificate ({ $error }). Run `quorate apply` to issue a new one
 note-kubernetes-silent = the API server at { $address } is not responding ({ $error }). On a control plane node, check `journalctl -u kubelet` and /var/log/pods/kube-system_kube-apiserver-*, then run `quorate apply`
@@ -67,15 +82,15 @@ note-kubernetes-snapshot-failed = the Kubernetes etcd snapshot failed: { $error 
 note-kubernetes-snapshots-late = the latest Kubernetes etcd snapshot is { $hours } h old ({ $at }): later changes cannot be recovered if all control plane nodes are lost. Last error: { $error }. Check `journalctl -u quorate-snapshots -u quorate-binlogs` on a node that takes snapshots
 note-preflight-kubernetes-unsaved = { $why ->
         [none] Kubernetes snapshots are not configured: losing all control plane nodes would lose all Kubernetes state. Add `backup` under `platform`
-        [shared] The Kubernetes CAs are not backed up, because no backup host is a control plane node. Run backups on a control host, or keep the `.pki` file from `quorate snapshot save`
+        [shared] The Kubernetes CAs and encryption keys are not backed up, because no backup host is a control plane node. Run backups on a control host, or keep the `.pki` file from `quorate snapshot save`
        *[apart] The Kubernetes etcd is not backed up, because no control plane node has the backup directory. Run backups on a control host, or use an object store
     }
 note-kubernetes-pods-stay = some pods are still running after being killed; they may be blocked on a volume. List them with `ctr --namespace k8s.io tasks list`. Reboot the host, then retry
-snapshot-authorities-saved = Saved the Kubernetes CAs to { $path }. Keep this file with the snapshot, and protect it: it grants full access to Kubernetes.
+snapshot-authorities-saved = Saved the Kubernetes CAs and encryption keys to { $path }. Keep this file with the snapshot, and protect it: it grants full access to Kubernetes.
 note-kubernetes-authorities-return = The CAs in { $path } will replace the current Kubernetes CAs. The former cluster's tokens, kubeconfigs and host keys become valid again, and newer kubeconfigs stop working. If the former hosts may be compromised, run `quorate secret rotate --authorities` afterwards
 note-kubernetes-authorities-missing = The snapshot is from a Kubernetes cluster with different CAs, and { $path } does not exist. Reboot all nodes one minute after the restore: services do not work until then, and `status` may not detect this. Then recreate kubeconfigs and service account token Secrets
 note-kubernetes-authorities-unfit = { $path } is corrupt, or its CAs do not match the snapshot. Use the file saved with the snapshot, or move this one away to restore without CAs
-note-kubernetes-restore-again = interrupted before the snapshot's CAs were installed: Kubernetes is down. Rerun this command
+note-kubernetes-restore-again = interrupted before the snapshot's CAs and encryption keys were installed: Kubernetes is down. Rerun this command
 note-kubernetes-renamed = this host is registered as Kubernetes node { $was }, and nodes cannot be renamed. Restore that name in the cluster file. To change it, run `quorate node remove { $was }` and add the host again
 component-kube-snapshots = Kubernetes snapshots
 check-pod = pod scheduling
@@ -86,7 +101,7 @@ note-kubernetes-kubelet-silent = the kubelet is unhealthy ({ $said }): existing 
 note-kubernetes-unscheduled = a test pod was not scheduled ({ $said }), so terminated pods are not being replaced. This is normal for up to 30 s after a control plane node fails; otherwise check `kubectl get nodes` and the scheduler logs under /var/log/pods
 note-kubernetes-no-pod = the API is ready, but pods cannot be created: { $why }. Check the admission webhooks (`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`) and the resource quotas in kube-system
 note-kubernetes-snapshots-down = all hosts with access to the snapshots are unreachable: { $hosts } ({ $error }). To take a snapshot now, run `quorate snapshot save --kubernetes FILE`. If the host of the backup directory is permanently lost, mount the directory on another control plane node, set `backup.to.directory.host` to that node, and run `quorate apply`
-note-snapshot-without-authorities = This snapshot does not include the Kubernetes CAs, because it was not taken on a control plane node. It can be restored into this cluster; take another one for disaster recovery.
+note-snapshot-without-authorities = This snapshot does not include the Kubernetes CAs and encryption keys, because it was not taken on a control plane node. It can be restored into this cluster until the encryption key is rotated; take another one for disaster recovery.
 note-kubernetes-authorities-go = The Kubernetes client CA will be rotated: all certificate-based kubeconfigs stop working, and `quorate kubeconfig` creates new ones. Each of the three steps restarts the control plane, one node at a time, and the kubelets.
 note-kubernetes-tokens-go = The API server CA and the token signing key will be rotated: copies of tokens and of that CA outside the cluster stop working. Each step evicts the pods whose service account has a role, one per controller at a time and within their disruption budgets; they lose their `emptyDir` data. Other pods keep running.
 note-kubernetes-authorities-replaced = The snapshot predates a Kubernetes CA rotation. The current CAs are kept: tokens will be signed again, and pods whose service account has a role will restart

@@ -32,7 +32,22 @@ note-plan-kubernetes-version = Kubernetes 将从 { $from } 变更到 { $to }：�
    *[no] Pod 不受影响
 }
 note-kubernetes-swap = 此主机启用了交换空间。kubelet 仍会运行，但 Pod 可能被换出，导致内存限制不可靠：请执行 `swapoff -a`，并从 /etc/fstab 中删除
-note-kubernetes-secret-stays = { $name } 属于 Kubernetes PKI，无法单独轮换。请用 `quorate secret rotate --authorities` 轮换所有 CA
+note-kubernetes-secret-stays = { $name } 属于 Kubernetes PKI，无法单独轮换。请用 `quorate secret rotate --authorities` 轮换所有 CA，或用 `--encryption-key` 轮换加密密钥
+note-kubernetes-pod-crashed = { $pod } 启动时退出：{ $said }
+note-kubernetes-mount-missing = `mounts` 中的 { $path } 在此节点上不存在。请在每台控制平面节点上创建它，然后再次运行 `quorate apply`
+note-rollback-control-plane = { $why }。已恢复之前的控制平面配置，此节点已重新就绪。请修正集群文件，然后再次运行 `quorate apply`
+note-rollback-control-plane-failed = { $why }。已恢复之前的控制平面配置，但此节点仍未就绪：{ $error }。请查看 `journalctl -u kubelet` 和 /var/log/pods，然后再次运行 `quorate apply`
+note-plan-kubernetes-secure-defaults = Kubernetes 将启用安全默认设置：静态加密 Secret，关闭性能分析，写入审计日志（除非已禁用）；从 1.32 起，匿名客户端只能访问健康检查端点。控制平面滚动重启两次，之后重写所有 Secret 并整理 etcd 碎片。已有快照中的 Secret 仍是明文。参见 docs/zh-CN/kubernetes-security.md
+note-plan-kubernetes-encryption = 部分 Kubernetes Secret 尚未使用当前密钥加密。本次运行会按需滚动重启控制平面，重写所有 Secret 并整理 etcd 碎片
+note-plan-kubernetes-encryption-waits = { $hosts } 不可达，暂时无法使用当前密钥加密 Kubernetes Secret。请恢复或替换该主机，然后再次运行 `quorate apply`
+note-kubernetes-key-missing = { $path } 中缺少加密密钥。请运行 `quorate apply`，不要指定主机或组件
+note-kubernetes-secret-not-rewritten = 无法使用当前密钥重写某个 Secret：{ $why }。所有 Secret 仍可读取。如果是准入 Webhook 拒绝了更新，请修复或绕过该 Webhook，然后再次运行 `quorate apply`
+note-kubernetes-purge-failed = 无法对 etcd 成员 { $member } 执行压缩和碎片整理（{ $error }），其中仍有 Secret 的旧版本。请用 `quorate status` 确认所有成员都在运行，然后再次运行 `quorate apply`
+note-kubernetes-key-rotation = 控制平面将滚动重启三次。所有 Secret 都会被重写，每个 etcd 成员在碎片整理期间会暂停。此后，恢复之前的快照必须使用它的 `.pki` 文件。
+note-kubernetes-key-needs-all = 有主机不可达，无法轮换加密密钥。请恢复或替换这些主机后重试
+note-kubernetes-key-rotation-unfinished = 加密密钥的轮换尚未完成。旧密钥已保留，所有 Secret 仍可读取。请再次运行 `quorate secret rotate --encryption-key`
+note-kubernetes-key-rotated = Kubernetes 加密密钥已轮换。请创建新的快照，并保留之前快照的 `.pki` 文件。
+note-kubernetes-snapshot-keys-missing = 无法恢复此快照：集群和 { $path } 中都没有加密其 Secret 的密钥（{ $keys }）。请把与快照一起保存的 `.pki` 文件放到该路径
 note-kubernetes-waited = 在 { $seconds } 秒内未完成：{ $why }
 note-kubernetes-certificate = 此主机访问 Kubernetes 的证书无法使用（{ $error }）：请运行 `quorate apply` 重新生成
 note-kubernetes-silent = { $address } 上没有 API 服务器响应（{ $error }）；请在控制平面节点上查看 `journalctl -u kubelet` 和 /var/log/pods/kube-system_kube-apiserver-*，并运行 `quorate apply`
@@ -67,15 +82,15 @@ note-kubernetes-snapshot-failed = 未能取得 Kubernetes etcd 快照：{ $error
 note-kubernetes-snapshots-late = Kubernetes 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有控制平面节点丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请在创建快照的控制平面节点上查看 `journalctl -u quorate-snapshots -u quorate-binlogs`
 note-preflight-kubernetes-unsaved = { $why ->
     [none] 没有为 Kubernetes 创建快照：所有控制平面节点丢失时，它的全部内容也会丢失。请在 `platform` 下设置 `backup`
-    [shared] Kubernetes 的 CA 不在备份中，因为执行备份的主机都不是控制平面节点。请改由 control 主机执行备份，或保存一次 `quorate snapshot save` 生成的 `.pki` 文件
+    [shared] Kubernetes 的 CA 和加密密钥不在备份中，因为执行备份的主机都不是控制平面节点。请改由 control 主机执行备份，或保存一次 `quorate snapshot save` 生成的 `.pki` 文件
    *[apart] Kubernetes etcd 不在备份中，因为备份目录不在任何控制平面节点上。请改由 control 主机执行备份，或把备份发往对象存储
 }
 note-kubernetes-pods-stay = 有些 Pod 被强制终止后仍未结束，它们可能在等待某个卷。`ctr --namespace k8s.io tasks list` 会列出它们。请重启该主机，然后重新执行该命令
-snapshot-authorities-saved = Kubernetes CA 已保存到 { $path }。请与快照一起妥善保管：该文件可用于获取 Kubernetes 的全部权限。
+snapshot-authorities-saved = Kubernetes CA 和加密密钥已保存到 { $path }。请与快照一起妥善保管：该文件可用于获取 Kubernetes 的全部权限。
 note-kubernetes-authorities-return = { $path } 中的 CA 将替换当前的 Kubernetes CA。原集群的令牌和 kubeconfig 重新生效，其主机上的私钥也是如此；此后生成的 kubeconfig 则失效。如果那些主机可能已被入侵，请随后运行 `quorate secret rotate --authorities`
 note-kubernetes-authorities-missing = 该快照来自 CA 不同的 Kubernetes，而 { $path } 不存在。恢复一分钟后请重启所有节点：在此之前 Service 无法工作，而 `status` 可能无法发现此问题。请重新生成 kubeconfig 和保存服务账号令牌的 Secret
 note-kubernetes-authorities-unfit = { $path } 已损坏，或其中的 CA 不属于该快照的 Kubernetes。请使用与快照一同保存的文件，或移走此文件后再恢复
-note-kubernetes-restore-again = 在启用快照的 CA 之前已停止，Kubernetes 目前不可用。请重新运行此命令
+note-kubernetes-restore-again = 在启用快照的 CA 和加密密钥之前已停止，Kubernetes 目前不可用。请重新运行此命令
 note-kubernetes-renamed = 此主机在 Kubernetes 中是节点 { $was }，而节点不能改名。请在文件中改回该名称；如需其他名称，请运行 `quorate node remove { $was }`，然后重新添加这台主机
 component-kube-snapshots = Kubernetes 快照
 check-pod = Pod 调度
@@ -86,7 +101,7 @@ note-kubernetes-kubelet-silent = kubelet 不健康（{ $said }）：此节点不
 note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），因此结束的 Pod 不会被替换。丢失一台控制平面节点后，这种情况会在半分钟内消失；否则请查看 `kubectl get nodes` 以及 /var/log/pods 下调度器的日志
 note-kubernetes-no-pod = API 已就绪，但无法创建 Pod：请检查准入 Webhook（`kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`）和 kube-system 的配额。原因：{ $why }
 note-kubernetes-snapshots-down = 无法连接 { $hosts }（{ $error }），而其他主机都无法访问快照的存放位置。`quorate snapshot save --kubernetes FILE` 可以立即创建一份。若目录所在的主机永久丢失，请把目录挂载到另一台控制平面节点，将 `backup.to.directory.host` 设为该主机，然后运行 `quorate apply`
-note-snapshot-without-authorities = 此快照不含 CA，因为它不是由控制平面节点创建的。它可以恢复到本集群；如用于灾难恢复，请另行创建快照。
+note-snapshot-without-authorities = 此快照不含 CA 和加密密钥，因为它不是由控制平面节点创建的。在轮换加密密钥之前，它可以恢复到本集群；如用于灾难恢复，请另行创建快照。
 note-kubernetes-authorities-go = 将轮换 Kubernetes 客户端 CA：所有带证书的 kubeconfig 都会失效，可用 `quorate kubeconfig` 重新生成。三步中的每一步都会逐节点重启控制平面组件；kubelet 也会重启。
 note-kubernetes-tokens-go = 将轮换 API 服务器 CA 和令牌签名密钥：集群之外的令牌和该 CA 的副本都会失效。每一步都会驱逐服务账号绑定了角色的 Pod：每个控制器一次一个，并遵守其干扰预算；其 `emptyDir` 中的内容会丢失。其他 Pod 照常运行。
 note-kubernetes-authorities-replaced = 该快照是在此 Kubernetes 轮换 CA 之前生成的。新的 CA 保持不变：快照中的令牌会重新签发，服务账号绑定了角色的 Pod 会重启

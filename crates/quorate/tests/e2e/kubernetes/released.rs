@@ -7,6 +7,7 @@ use lab::{Options, Release};
 use super::NODES;
 use super::life::without;
 use super::site::LIMIT;
+use crate::messages::{Says, msg};
 use crate::released::released;
 use crate::support::{Demo, eventually, untouched};
 
@@ -29,6 +30,11 @@ fn download_snapshot(demo: &Demo, name: &str, file: &str) -> [Vec<u8>; 2] {
     ["", ".pki"].map(|suffix| fs::read(format!("{path}{suffix}")).unwrap())
 }
 
+fn assert_encrypted(demo: &Demo, secret: &str, snapshot: &str) {
+    assert_eq!(demo.secret_value("node1", "migrated"), secret);
+    assert!(!demo.etcd_database_contains("node1", secret) && !demo.save_snapshot(snapshot).1.contains(secret));
+}
+
 #[test]
 fn kubernetes_of_dba2f92f_is_taken_over() {
     let file = without(&NODES[1..]).replace("1.29.4", WITH_SNAPSHOTS);
@@ -42,18 +48,22 @@ fn kubernetes_of_dba2f92f_is_taken_over() {
         demo.try_sh("node1", "ls /mnt/backup/demo/kubernetes/*.pki").0 == 0
     });
     demo.start_pods();
+    let secret = demo.create_secret("migrated");
     demo.run(&["snapshot", "take"]).expect(0);
     let snapshots = demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json();
     let name = snapshots.as_array().unwrap().iter().map(|entry| entry["name"].as_str().unwrap()).max().unwrap();
     let snapshot = download_snapshot(&demo, name, "before");
     assert!(String::from_utf8_lossy(&snapshot[0]).contains("/registry/deployments/default/web"));
+    assert!(String::from_utf8_lossy(&snapshot[0]).contains(&secret));
     let (before, write) = (identities(&demo), demo.api_write());
     assert!(before.iter().all(|ids| !ids.trim().is_empty()), "{before:?}");
 
     demo.use_program(current);
     let bundle = demo.directory().join("site.tar");
-    demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]);
+    let applied = demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]).stdout;
+    assert!(applied.says(msg!("note-plan-kubernetes-secure-defaults")), "{applied}");
     demo.nothing_to_do();
+    assert_encrypted(&demo, &secret, "migrated");
     demo.pods_answer("node1", &["node1"]);
     assert_eq!(identities(&demo), before);
     eventually("the old kubeconfig still works", LIMIT, write);
@@ -64,4 +74,10 @@ fn kubernetes_of_dba2f92f_is_taken_over() {
     let identical = download_snapshot(&demo, name, "after") == snapshot;
     assert!(identical, "the two versions decrypt {name} differently");
     demo.run(&["snapshot", "take"]).expect(0);
+
+    // This snapshot has a plaintext Secret, and its `.pki` file has no encryption key.
+    demo.kubectl("node1", "delete secret migrated");
+    let plaintext = demo.directory().join("before").display().to_string();
+    demo.settles(&["snapshot", "restore", "--kubernetes", "--replace", "--yes", &plaintext]);
+    assert_encrypted(&demo, &secret, "restored");
 }

@@ -324,6 +324,9 @@ fn comes_back_under_other_authorities(demo: &mut Demo) {
     let [snapshot, bundle] = ["kubernetes", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
     let authority = || demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
     let former = authority();
+    // Without its `.pki` file, a snapshot is only accepted if it has no Secrets. The rotation purges deleted ones.
+    eventually("no Secret is left", LIMIT, || demo.kubectl("node1", "get secrets -A -o name").is_empty());
+    demo.settles(&["secret", "rotate", "--encryption-key", "--yes"]);
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
     std::fs::remove_file(format!("{snapshot}.pki")).unwrap();
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
@@ -353,6 +356,7 @@ fn after_a_total_loss_the_backups_bring_pods_and_authorities_back() {
         Release::Bookworm,
     );
     demo.start_pods();
+    let secret = demo.create_secret("survivor");
     let [snapshot, other, bundle] =
         ["saved", "other", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
     demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-binlogs");
@@ -382,5 +386,6 @@ fn after_a_total_loss_the_backups_bring_pods_and_authorities_back() {
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     demo.pods_answer("node2", &MASTERS);
     assert!(former() && !since());
+    assert_eq!(demo.secret_value("node2", "survivor"), secret);
     demo.nothing_to_do();
 }

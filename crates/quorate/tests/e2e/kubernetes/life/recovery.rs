@@ -26,6 +26,7 @@ fn it_goes_on_from_one_master_and_from_a_store() {
     demo.pods_answer("node1", &MASTERS);
     demo.nothing_to_do();
 
+    let secret = demo.create_secret("survivor");
     let store = Store::start(demo.lab.operator());
     send_snapshots_to(&demo, &store);
     let listed = || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json();
@@ -36,7 +37,13 @@ fn it_goes_on_from_one_master_and_from_a_store() {
     demo.settles(&["apply", "--yes", "--from", &bundle]);
     assert!(!former());
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", name.as_str().unwrap(), &snapshot]).expect(0);
-    demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    let restore = ["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot];
+    let [pki, moved] = [".pki", ".moved"].map(|suffix| format!("{snapshot}{suffix}"));
+    fs::rename(&pki, &moved).unwrap();
+    refused(&demo, &restore, msg!("note-kubernetes-snapshot-keys-missing"));
+    fs::rename(&moved, &pki).unwrap();
+    demo.settles(&restore);
+    assert_eq!(demo.secret_value("node2", "survivor"), secret);
     demo.pods_answer("node2", &MASTERS);
     assert!(former());
     demo.nothing_to_do();

@@ -14,7 +14,11 @@ type Stage = (&'static str, fn(&mut Demo));
 
 const STAGES: &[Stage] = &[
     // Control plane
-
+    ("encryption", controlplane::secrets_are_encrypted),
+    ("audit", controlplane::requests_are_audited_and_debug_endpoints_are_closed),
+    ("wrong flag", controlplane::a_wrong_flag_is_rolled_back),
+    ("flags and OIDC", controlplane::flags_files_and_oidc_take_effect),
+    ("key rotation", controlplane::a_snapshot_from_before_a_key_rotation_is_restored),
     // Nodes
 
     // Runtime

@@ -1,0 +1,112 @@
+//! Encryption of Secrets at rest.
+//!
+//! The keyring is a cluster secret, and every API server loads all of its keys. A key becomes the write key only when
+//! every API server has loaded it. Existing Secrets are rewritten only when every API server writes with it. Each phase
+//! is derived from the nodes' facts, so any run continues an interrupted migration or rotation.
+
+use model::Host;
+use wire::Note;
+use wire::encryption::{FLAG, KEYRING, Keyring, WriteKey};
+use wire::kubernetes::{NodeFacts, Work, secret};
+use wire::state::ClusterSecrets;
+
+use super::nodes::seen;
+use crate::component::ClusterFacts;
+use crate::component::authorities::Given;
+
+pub fn keyring(secrets: &ClusterSecrets) -> Keyring {
+    secrets.passwords.get(&secret(KEYRING)).map(|text| Keyring::parse(text.expose())).unwrap_or_default()
+}
+
+fn store(secrets: &mut ClusterSecrets, keyring: &Keyring) {
+    secrets.passwords.insert(secret(KEYRING), keyring.text());
+}
+
+/// Generates the first key, and adds those that a restored snapshot needs.
+pub(super) fn complete(secrets: &mut ClusterSecrets, given: &Given) {
+    if keyring(secrets).current().is_none() {
+        add_key(secrets);
+    }
+    if let Some(restored) = given.get(&secret(KEYRING)) {
+        store(secrets, &keyring(secrets).merge(Keyring::parse(restored.expose())));
+    }
+}
+
+/// Starts a rotation.
+pub fn add_key(secrets: &mut ClusterSecrets) {
+    store(secrets, &pki::kubernetes::new_encryption_key().merge(keyring(secrets)));
+}
+
+/// Ends a rotation. `in_use` is the result of [`settled_key`], which proves that no Secret needs another key.
+pub fn retire_keys(secrets: &mut ClusterSecrets, in_use: &str) -> Result<(), Note> {
+    let keys = keyring(secrets);
+    if keys.current() != Some(in_use) {
+        return Err(Note::new("kubernetes-key-rotation-unfinished"));
+    }
+    store(secrets, &keys.filter(|name| name == in_use));
+    Ok(())
+}
+
+/// The reachable nodes that have a control plane.
+fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = &NodeFacts> {
+    seen(view, view.cluster.masters()).map(|(_, has)| has).filter(|has| has.master.is_some())
+}
+
+/// The current key, if every API server can decrypt with it. An unreachable node may return with an older configuration.
+fn readable_key(view: ClusterFacts<'_>) -> Option<&str> {
+    let key = deployed(view).next()?.encryption.current.as_deref()?;
+    let has_loaded =
+        |has: &NodeFacts| has.encryption.current.as_deref() == Some(key) && has.encryption.reads.contains(key);
+    (view.absent(&view.cluster.masters()).is_empty() && deployed(view).all(has_loaded)).then_some(key)
+}
+
+/// The current key, if every API server also encrypts with it.
+fn written_key(view: ClusterFacts<'_>) -> Option<&str> {
+    readable_key(view).filter(|key| deployed(view).all(|has| has.encryption.writes.as_deref() == Some(*key)))
+}
+
+/// The current key, if all Secrets have been rewritten with it.
+pub fn settled_key(view: ClusterFacts<'_>) -> Option<&str> {
+    let api = deployed(view).find_map(|has| has.cluster.as_ref())?;
+    written_key(view).filter(|key| api.encrypted_with.as_deref() == Some(*key))
+}
+
+/// The write key for a node in this pass, and whether the node has another one now.
+pub(super) fn write_key(view: ClusterFacts<'_>, node: &NodeFacts) -> (WriteKey, bool) {
+    // A key that one API server already writes with is known to all. A joining node adopts it.
+    let Some(model) = deployed(view).next().map(|other| if node.master.is_some() { node } else { other }) else {
+        return (WriteKey::Current, true);
+    };
+    let key = readable_key(view).or(model.encryption.writes.as_deref());
+    (key.map_or(WriteKey::Plaintext, |key| WriteKey::Named(key.to_owned())), key != node.encryption.writes.as_deref())
+}
+
+/// The unreachable hosts that hold up the next phase. Every etcd member must be defragmented.
+fn unreachable(view: ClusterFacts<'_>) -> Vec<&Host> {
+    let cluster = view.cluster;
+    view.absent(&if cluster.shares_etcd() { cluster.etcd_members() } else { cluster.masters() })
+}
+
+pub(super) fn rewrite(view: ClusterFacts<'_>) -> Option<Work> {
+    let api = deployed(view).find_map(|has| has.cluster.as_ref()).filter(|_| unreachable(view).is_empty())?;
+    let key = written_key(view).filter(|key| api.encrypted_with.as_deref() != Some(*key))?;
+    Some(Work::EncryptSecrets { key: key.to_owned() })
+}
+
+/// Announces the passes that follow the plan's own steps.
+pub(super) fn remarks(view: ClusterFacts<'_>) -> Vec<Note> {
+    let migrates = deployed(view).filter_map(|has| has.master.as_ref()).any(|master| !master.kubeadm.contains(FLAG));
+    let is_pending = |has: &NodeFacts| {
+        let current = &has.encryption.current;
+        has.encryption.writes != *current || has.cluster.as_ref().is_some_and(|api| api.encrypted_with != *current)
+    };
+    let pending = deployed(view).any(is_pending);
+    let absent: Vec<_> = unreachable(view).iter().map(|host| host.name.as_str()).collect();
+    let remarks = [
+        migrates.then(|| Note::new("plan-kubernetes-secure-defaults")),
+        (!migrates && pending && absent.is_empty()).then(|| Note::new("plan-kubernetes-encryption")),
+        ((migrates || pending) && !absent.is_empty())
+            .then(|| Note::new("plan-kubernetes-encryption-waits").with("hosts", absent.join(", "))),
+    ];
+    remarks.into_iter().flatten().collect()
+}

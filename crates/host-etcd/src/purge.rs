@@ -1,0 +1,50 @@
+//! Removes overwritten and deleted values from the database files of the etcd that stores the Kubernetes data.
+
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use host_system::Error;
+use wire::Note;
+
+use super::{Access, Client, Trouble};
+
+const QUERY: Duration = Duration::from_secs(10);
+const MAINTENANCE: Duration = Duration::from_secs(300);
+/// A leader renews no leases while it defragments. From this size on, that can take longer than a leadership transfer.
+const LARGE_BYTES: u64 = 32 << 20;
+
+/// Compacts the history, then defragments one member at a time. Compaction alone leaves the values in free pages.
+pub fn purge_history(shared: bool) -> Result<(), Error> {
+    let access = if shared { super::own() } else { super::of_kubernetes() };
+    let failed = |member: &str, trouble: Trouble| {
+        Error::Noted(Note::new("kubernetes-purge-failed").with("member", member).with("error", trouble))
+    };
+    let survey = || {
+        let local = Client::new(&access)?;
+        Ok((local.members(Instant::now() + QUERY)?, local.range("quorate-revision", Instant::now() + QUERY)?.revision))
+    };
+    let (members, revision) = survey().map_err(|trouble| failed("127.0.0.1", trouble))?;
+    let mut clients = Vec::new();
+    // A member stops serving while it defragments, so all others must be up.
+    for member in &members {
+        let parse = |url: &String| url.strip_prefix("https://")?.parse::<SocketAddr>().ok();
+        let endpoints = member.client_urls.iter().filter_map(parse).take(1).collect();
+        let client = Client::new(&Access { endpoints, ..access.clone() })
+            .and_then(|client| client.status(Instant::now() + QUERY).map(|_| client));
+        clients.push(client.map_err(|trouble| failed(&member.name, trouble))?);
+    }
+    for (member, client) in members.iter().zip(&clients) {
+        let successor = members.iter().find(|other| other.id != member.id && !other.learner);
+        purge(client, revision, successor.map(|it| it.id.as_str())).map_err(|trouble| failed(&member.name, trouble))?;
+    }
+    Ok(())
+}
+
+fn purge(client: &Client, revision: u64, successor: Option<&str>) -> Result<(), Trouble> {
+    client.compact(revision, Instant::now() + MAINTENANCE)?;
+    let status = client.status(Instant::now() + QUERY)?;
+    if let Some(to) = successor.filter(|_| status.leader == status.member() && status.db_size_in_use >= LARGE_BYTES) {
+        client.hand_on(to, Instant::now() + QUERY)?;
+    }
+    client.defragment(Instant::now() + MAINTENANCE)
+}

@@ -1,0 +1,41 @@
+//! Waits for the control plane pods of a new revision, and detects those that crash.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use components::kubernetes::HEALTH_PORTS;
+use host_system::Error;
+use wire::Note;
+
+use super::master::PODS;
+use super::static_pod::StaticPod;
+use super::{api, patiently, probe};
+
+const START: Duration = Duration::from_secs(300);
+/// The kubelet restarts a container at once, and then after 10 s, so the third exit comes after about 15 s.
+const TRIAL_RESTARTS: u32 = 2;
+/// Without a configuration to return to, waiting longer costs nothing, and etcd may still be starting.
+const OTHER_RESTARTS: u32 = 4;
+
+/// `trial`: the configuration is new and can be rolled back, so all three components must prove that they accept it.
+pub(super) fn await_pods(revision: &str, address: SocketAddr, trial: bool) -> Result<(), Error> {
+    let mut found: Vec<(StaticPod, u32)> = Vec::new();
+    let crash = patiently(START, || {
+        let sandboxes = PODS.into_iter().skip(found.len()).try_for_each(|name| {
+            let pod = StaticPod::find(name, revision)?;
+            let limit = if trial { TRIAL_RESTARTS } else { pod.restarts().unwrap_or(0) + OTHER_RESTARTS };
+            found.push((pod, limit));
+            Ok(())
+        });
+        match sandboxes.and_then(|()| check_health(address, trial)) {
+            Ok(()) => Ok(None),
+            Err(why) => found.iter().find_map(|(pod, limit)| pod.crash(*limit)).map(Some).ok_or(why),
+        }
+    })?;
+    crash.map_or(Ok(()), |note| Err(Error::Noted(note)))
+}
+
+fn check_health(address: SocketAddr, all_components: bool) -> Result<(), Note> {
+    api::admin(address, Duration::from_secs(5))?.ready()?;
+    HEALTH_PORTS.iter().filter(|_| all_components).try_for_each(|(program, port)| probe::healthy(program, *port))
+}

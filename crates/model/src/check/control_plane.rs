@@ -1,0 +1,178 @@
+//! Checks the flags, files, audit policy and OIDC settings of the Kubernetes control plane.
+//!
+//! Which flags and values exist depends on the release, so the components themselves judge that during the rollout.
+
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+use super::Findings;
+use super::kubernetes::without_password;
+use crate::control_plane::{Audit, ComponentSettings, ControlPlane, Oidc};
+use crate::yaml::{self, At};
+use crate::{codes, raw};
+
+const API_SERVER: &str = "apiServer";
+const DEFAULT_PREFIX: &str = "oidc:";
+/// Mounts in or above these paths would hide files that the pods need.
+const MANAGED_PATHS: [&str; 3] = ["/etc/kubernetes", "/etc/quorate", "/var/log/kubernetes"];
+
+/// The flags that Quorate owns, by reason. A trailing `*` matches any suffix.
+const RESERVED: [(&str, &[&str]); 7] = [
+    ("address", &["advertise-address", "secure-port"]),
+    ("etcd", &["etcd-servers*", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-prefix", "storage-backend"]),
+    ("encryption", &["encryption-provider-config*"]),
+    ("network", &["service-cluster-ip-range", "cluster-cidr", "allocate-node-cidrs"]),
+    ("oidc", &["oidc-*"]),
+    ("leader", &["leader-elect"]),
+    (
+        "certificates",
+        &[
+            "client-ca-file",
+            "root-ca-file",
+            "requestheader-client-ca-file",
+            "proxy-client-*",
+            "kubelet-client-*",
+            "kubelet-certificate-authority",
+            "service-account-key-file",
+            "service-account-signing-key-file",
+            "service-account-private-key-file",
+            "cluster-signing-cert-file",
+            "cluster-signing-key-file",
+            "cluster-signing-kube*",
+            "kubeconfig",
+            "authentication-kubeconfig",
+            "authorization-kubeconfig",
+            "master",
+        ],
+    ),
+];
+
+pub(super) fn check(raw: &raw::Platform, found: &mut Findings) -> ControlPlane {
+    let mut component = |key: &str, raw: Option<&At<raw::KubeComponent>>| {
+        raw.map(|at| settings(key, &at.value, found)).unwrap_or_default()
+    };
+    let api_server = component(API_SERVER, raw.api_server.as_ref());
+    let controller_manager = component("controllerManager", raw.controller_manager.as_ref());
+    let scheduler = component("scheduler", raw.scheduler.as_ref());
+    let own_authentication = raw.api_server.as_ref().and_then(|at| at.value.args.get("authentication-config"));
+    if let Some(at) = own_authentication.filter(|_| raw.oidc.is_some()) {
+        let finding = codes::KUBERNETES_FLAG.at(at.span).arg("key", API_SERVER).arg("flag", "authentication-config");
+        found.add(finding.arg("why", "authentication"));
+    }
+    ControlPlane {
+        api_server,
+        controller_manager,
+        scheduler,
+        audit: raw.audit.as_ref().map(|at| audit(&at.value, found)).unwrap_or_default(),
+        oidc: raw.oidc.as_ref().map(|at| oidc(&at.value, found)),
+    }
+}
+
+/// Why a flag cannot have this value.
+fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
+    let is_name = flag.starts_with(|c: char| c.is_ascii_lowercase())
+        && flag.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
+    let has_mode = |mode: &&str| value.split(',').any(|listed| listed == *mode);
+    let matches = |pattern: &&str| pattern.strip_suffix('*').map_or(*pattern == flag, |start| flag.starts_with(start));
+    match flag {
+        _ if !is_name => Some("name"),
+        _ if value.contains(char::is_control) => Some("line"),
+        "anonymous-auth" if value != "true" => Some("anonymous"),
+        "authorization-mode" if !["Node", "RBAC"].iter().all(has_mode) => Some("authorization"),
+        // Prometheus can only scrape the other two components on an address other than loopback.
+        "bind-address" if !["0.0.0.0", "::"].contains(&value) && (key == API_SERVER || value != "127.0.0.1") => {
+            Some("bind")
+        }
+        "tls-cert-file" | "tls-private-key-file" if key == API_SERVER => Some("certificates"),
+        _ => RESERVED.iter().find(|(_, patterns)| patterns.iter().any(matches)).map(|(why, _)| *why),
+    }
+}
+
+fn is_file_name(name: &str) -> bool {
+    name.starts_with(|c: char| c.is_ascii_alphanumeric())
+        && name.len() <= 100
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
+}
+
+fn is_mountable(path: &str) -> bool {
+    let is_normal = |rest: &str| rest.split('/').all(|part| !["", ".", ".."].contains(&part));
+    let contains = |outer: &str, inner: &str| std::path::Path::new(inner).starts_with(outer);
+    path.strip_prefix('/').is_some_and(is_normal)
+        && !path.contains(|c: char| c.is_control() || c == ':')
+        && !MANAGED_PATHS.iter().any(|managed| contains(managed, path) || contains(path, managed))
+}
+
+fn invalid(key: &str, at: &At<String>, shown: &str, found: &mut Findings) {
+    found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", shown));
+}
+
+fn settings(key: &str, raw: &raw::KubeComponent, found: &mut Findings) -> ComponentSettings {
+    let mut settings = ComponentSettings::default();
+    for (flag, at) in &raw.args {
+        if let Some(why) = refusal(key, flag, &at.value) {
+            found.add(codes::KUBERNETES_FLAG.at(at.span).arg("key", key).arg("flag", flag).arg("why", why));
+        }
+        settings.args.insert(flag.clone(), at.value.clone());
+    }
+    for (name, at) in &raw.files {
+        if !is_file_name(name) {
+            invalid("files", at, name, found);
+        }
+        settings.files.insert(name.clone(), at.value.clone());
+    }
+    for at in &raw.mounts {
+        let path = at.value.trim_end_matches('/').to_owned();
+        if !is_mountable(&path) {
+            invalid("mounts", at, &at.value, found);
+        } else if !settings.mounts.contains(&path) {
+            settings.mounts.push(path);
+        }
+    }
+    settings
+}
+
+fn audit(raw: &raw::Audit, found: &mut Findings) -> Audit {
+    #[derive(Deserialize)]
+    struct Policy {
+        kind: String,
+        rules: Vec<IgnoredAny>,
+    }
+    let is_policy = |text: &str| yaml::read::<Policy>(text).is_ok_and(|it| it.kind == "Policy" && !it.rules.is_empty());
+    if let Some(at) = raw.policy.as_ref().filter(|at| !is_policy(&at.value)) {
+        invalid("policy", at, at.value.lines().next().unwrap_or_default(), found);
+    }
+    match &raw.policy {
+        _ if raw.enabled.as_ref().is_some_and(|at| !at.value) => Audit::Disabled,
+        Some(at) => Audit::Policy(at.value.clone()),
+        None => Audit::DefaultPolicy,
+    }
+}
+
+fn oidc(raw: &raw::Oidc, found: &mut Findings) -> Oidc {
+    let is_word = |text: &str| !text.is_empty() && !text.contains(|c: char| c.is_whitespace() || c.is_control());
+    let is_issuer = |text: &str| text.strip_prefix("https://").is_some_and(is_word) && !text.contains(['@', '?', '#']);
+    // Older releases read `-` as "no prefix".
+    let is_prefix = |text: &str| text.is_empty() || (is_word(text) && text != "-" && !text.starts_with("system:"));
+    let mut read = |key: &str, at: Option<&At<String>>, default: &str, fits: &dyn Fn(&str) -> bool| {
+        let Some(at) = at else { return default.to_owned() };
+        if !fits(&at.value) {
+            invalid(key, at, &without_password(&at.value), found);
+        }
+        at.value.clone()
+    };
+    let oidc = Oidc {
+        issuer: read("issuer", Some(&raw.issuer), "", &is_issuer),
+        client_id: read("clientId", Some(&raw.client_id), "", &is_word),
+        username_claim: read("usernameClaim", raw.username_claim.as_ref(), "sub", &is_word),
+        username_prefix: read("usernamePrefix", raw.username_prefix.as_ref(), DEFAULT_PREFIX, &is_prefix),
+        groups_claim: read("groupsClaim", raw.groups_claim.as_ref(), "groups", &is_word),
+        groups_prefix: read("groupsPrefix", raw.groups_prefix.as_ref(), DEFAULT_PREFIX, &is_prefix),
+        ca: raw.ca.as_ref().map(|at| at.value.clone()),
+    };
+    let is_ca = |text: &str| text.contains("-----BEGIN CERTIFICATE-----\n") && !text.contains("PRIVATE KEY");
+    if let Some(at) = raw.ca.as_ref().filter(|at| !is_ca(&at.value)) {
+        // The value may be a private key.
+        invalid("ca", at, "…", found);
+    }
+    oidc
+}
