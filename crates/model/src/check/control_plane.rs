@@ -39,6 +39,7 @@ const RESERVED: [(&str, &[&str]); 7] = [
             "cluster-signing-cert-file",
             "cluster-signing-key-file",
             "cluster-signing-kube*",
+            "cluster-signing-legacy-*",
             "kubeconfig",
             "authentication-kubeconfig",
             "authorization-kubeconfig",

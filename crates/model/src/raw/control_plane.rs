@@ -46,7 +46,7 @@ pub(crate) struct Audit {
     /// The text of a Kubernetes audit policy, which replaces the default policy.
     ///
     /// Default: metadata of changes and of access to Secrets and pods
-    /// Example: `"{ apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{ level: Metadata }] }"`
+    /// Example: `"apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata }]"`
     pub policy: Option<At<String>>,
 }
 

@@ -84,7 +84,7 @@ fn be_patient(begun: Instant, refused: &Ended) {
 }
 
 /// SIGKILL to the helper on a host, from outside of it.
-fn kill_helper(demo: &Demo, host: &str) {
+pub fn kill_helper(demo: &Demo, host: &str) {
     let killed = demo.sh(
         host,
         "for p in $(pgrep -f '^/var/lib/quorate/bin/quorate-[0-9a-f]* helper'); do kill -9 $p; echo $p; done",

@@ -123,7 +123,7 @@ pub(super) fn flags_files_and_oidc_take_effect(demo: &mut Demo) {
     let [ca, token] = ["ca", "token"].map(|name| demo.sh("node4", &format!("cat /root/{name}")));
     let oidc = json!({ "issuer": format!("https://{address}:8444"), "clientId": "kubernetes", "ca": ca });
     demo.set_platform("oidc", &oidc.to_string());
-    let plugins = "{ apiVersion: apiserver.config.k8s.io/v1, kind: AdmissionConfiguration, plugins: [] }";
+    let plugins = "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins: []\n";
     let admission = "/etc/kubernetes/files/kube-apiserver/admission.yaml";
     let args = json!({ "admission-control-config-file": admission, "service-node-port-range": "29000-32767" });
     demo.set_platform("apiServer", &json!({ "args": args, "files": { "admission.yaml": plugins } }).to_string());
@@ -158,7 +158,7 @@ pub(super) fn a_wrong_flag_is_rolled_back(demo: &mut Demo) {
     // Without the CLI and its helper, the node daemon completes the rollback.
     let run = demo.spawn(&["apply", "--yes"]);
     eventually("the first node has the flag", LIMIT, has_wrong_flag);
-    demo.sh("node1", "pkill -KILL -f 'quorate.* [h]elper'");
+    crate::kill_walk::kill_helper(demo, "node1");
     demo.kill_run(run);
     eventually("it is rolled back", LIMIT, || !has_wrong_flag());
     demo.unset_platform("scheduler");
