@@ -64,7 +64,7 @@ INIT = f"""
 cp -r /etc/quorate/kube-etcd /root/etcd
 # The only form of such a key that older releases hand on to further masters.
 openssl ec -in /etc/quorate/kube-etcd/member.key -out /root/etcd/member.key
-cat - {BIN}/kubelet.yaml <<END | sed 's|^resolvConf: .*|resolvConf: /srv/resolv.conf|; s|client-ca|ca|' > /root/kubeadm.yaml
+cat - {BIN}/kubelet.yaml <<END | sed 's|^resolvConf: .*|resolvConf: /srv/resolv.conf|; s|client-ca|ca|; /^serverTLSBootstrap:/d' > /root/kubeadm.yaml
 apiVersion: kubeadm.k8s.io/{API}
 kind: InitConfiguration
 bootstrapTokens: [{{ token: {TOKEN} }}]

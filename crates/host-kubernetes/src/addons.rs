@@ -54,6 +54,7 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
         etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
         lacks_network_probe: !super::probe_pods::is_installed(api)?,
         storage_classes,
+        manifests: super::manifests::applied(api)?,
         own_classes,
         volumes: volumes::by_mount(api)?,
         former_authorities: authorities::former_are_published(api)?,
@@ -65,6 +66,7 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
     for node in api.list("/api/v1/nodes")? {
         let name = node["metadata"]["name"].as_str().unwrap_or_default().to_owned();
         facts.roles.extend(roles(&node).map(|roles| (name.clone(), roles)));
+        facts.labels.insert(name.clone(), super::labels::observe(&node));
         if let Some(version) = kubelet_version(&node) {
             facts.kubelets.entry(version.to_owned()).or_default().insert(name);
         }

@@ -12,7 +12,9 @@ use pki::kubernetes::{Holder, issue, issue_member, valid_until};
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::Note;
-use wire::kubernetes::{CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, Master, PKI};
+use wire::kubernetes::{
+    CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, Master, PKI, SERVER_SIGNER,
+};
 
 use super::authorities::{accepted, current, issuer};
 use super::put;
@@ -44,8 +46,9 @@ fn member(kind: &str) -> PathBuf {
     format!("{ETCD_CERTIFICATES}/member.{kind}").into()
 }
 
-fn signer() -> PathBuf {
-    Path::new(PKI).join(CLIENT_SIGNER)
+/// The files with which the controller manager signs requests, each with its CA.
+fn signers() -> [(PathBuf, &'static str); 2] {
+    [(CLIENT_SIGNER, CLIENT_CA), (SERVER_SIGNER, CA)].map(|(file, stem)| (Path::new(PKI).join(file), stem))
 }
 
 /// The certificate and the key in a kubeconfig, as PEM.
@@ -62,7 +65,7 @@ pub(super) fn admin() -> Secret {
 /// All files that are made here.
 pub(super) fn files() -> Vec<PathBuf> {
     let pairs = PAIRS.iter().flat_map(|(stem, ..)| ["crt", "key"].map(|kind| file(stem, kind)));
-    pairs.chain(CONFIGS.map(|(path, ..)| path.into())).chain([signer()]).collect()
+    pairs.chain(CONFIGS.map(|(path, ..)| path.into())).chain(signers().map(|(path, _)| path)).collect()
 }
 
 /// Changes with any of them.
@@ -96,7 +99,7 @@ pub(super) fn left(master: &Master, now: OffsetDateTime) -> Duration {
 /// Whether none is of an authority that is about to go, and the kubeconfigs know API servers by all that count now.
 pub(super) fn are_current(master: &Master) -> bool {
     let servers = format!(" {}\n", STANDARD.encode(accepted(CA)));
-    signer().exists()
+    signers().iter().all(|(path, _)| path.exists())
         && CONFIGS.iter().all(|(path, ..)| text(path).contains(&servers))
         && leaves(master).iter().all(|(leaf, stem)| current(leaf, stem).is_some())
 }
@@ -137,7 +140,9 @@ pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
         put(&file(stem, "crt"), issued.chain.as_bytes(), 0o644)?;
     }
     let (ca, clients) = (accepted(CA), issuer(CLIENT_CA));
-    put(&signer(), format!("{}{}", clients.certificate, clients.key.expose()).as_bytes(), 0o600)?;
+    for (path, by) in signers().map(|(path, stem)| (path, issuer(stem))) {
+        put(&path, format!("{}{}", by.certificate, by.key.expose()).as_bytes(), 0o600)?;
+    }
     for (path, user, group) in CONFIGS {
         let issued = issue(&clients, Holder::client(user, group), None, now).map_err(unissued)?;
         // Controllers must not be newer than the API server that they speak to, so they know their own alone.

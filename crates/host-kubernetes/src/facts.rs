@@ -37,6 +37,7 @@ pub fn facts() -> NodeFacts {
         kubelet_runs: host_system::systemd::unit(KUBELET).active == "active",
         switching: Pause::Upgrade.lasts(),
         enrolled: is_enrolled(),
+        self_signed: super::serving::is_self_signed(),
         whole: written.as_ref().is_some_and(Written::is_whole),
         encryption: written.as_ref().map(Written::encryption).unwrap_or_default(),
         authorities: authorities::stamp(),

@@ -36,6 +36,8 @@ pub fn keep(run_delegated_probes: fn()) {
     thread::spawn(move || repeat(|node| volumes::serve(node, &mut served), || true));
     thread::spawn(move || repeat(|_| stale::restart_containers(&mut mounted), || true));
     thread::spawn(run_delegated_probes);
+    thread::spawn(|| repeat(|node| super::serving::approve_requests(node).map_err(Error::Noted), || true));
+    thread::spawn(|| repeat(|_| super::kubeconfigs::enforce_revocations(), || true));
     let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
     repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
 }
@@ -143,6 +145,7 @@ mod tests {
             pods: None,
             routes,
             other_masters: vec![],
+            kubelets: Default::default(),
             proxy: None,
             storage: None,
         };

@@ -10,6 +10,9 @@ mod etcd_secret;
 mod facts;
 mod host_network;
 mod keeper;
+mod kubeconfigs;
+mod labels;
+mod manifests;
 mod master;
 mod node;
 mod pod;
@@ -21,6 +24,7 @@ mod release;
 mod reset;
 mod restart;
 mod rollout;
+mod serving;
 mod stale;
 mod static_pod;
 mod tokens;
@@ -41,6 +45,7 @@ use wire::kubernetes::{Node, SETTINGS, Work};
 pub use encryption::PurgeHistory;
 pub use facts::facts;
 pub use keeper::keep;
+pub use kubeconfigs::answer as answer_kubeconfig;
 pub use master::validate_configuration;
 pub use node::{drain_for_maintenance, end_maintenance};
 pub use probe::probe;
@@ -57,8 +62,10 @@ const PAUSE: Duration = Duration::from_millis(250);
 pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
     match work {
         Work::Fetch { release, from } => release::fetch(release, from),
-        Work::Enrol { issued, .. } => node::enrol(issued.as_ref()),
-        Work::Register { node, endpoint, roles } => node::register(node, endpoint, *roles),
+        Work::Enrol { issued, serving, rolling, .. } => node::enrol(issued.as_ref().zip(serving.as_ref()), *rolling),
+        Work::Register { node, endpoint, roles, taints } => node::register(node, endpoint, *roles, taints),
+        Work::Labels { node, wanted } => labels::apply(node, wanted),
+        Work::Manifests { forget, update, .. } => manifests::apply(update.as_ref(), forget),
         Work::Master { master, write_key, .. } => master::bring_about(master, write_key),
         Work::EncryptSecrets { key } => encryption::encrypt_secrets(key, purge_history),
         Work::Join { master } => master::join(master),

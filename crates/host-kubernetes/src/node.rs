@@ -1,5 +1,6 @@
 //! This node's kubelet: its first certificate, its registration, another version, and the time for which the node takes no pods.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -12,13 +13,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node, Roles};
+use wire::kubernetes::{CA, CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node, Roles, Taint};
 use wire::resource::Issued;
 
 use super::api::{is_ready, kubelet_version, node_path};
 use super::drain::{ANSWER, cordon, evict};
 use super::master::{self, Written};
-use super::{addons, api, authorities, link, note_file, patiently, put, read, release, reset, settings, write};
+use super::{
+    addons, api, authorities, link, note_file, patiently, put, read, release, reset, serving, settings, write,
+};
 
 /// The kubelet renews its certificate long before; one that has not was off, or could not.
 const DUE: time::Duration = time::Duration::days(14);
@@ -90,17 +93,25 @@ impl Pause {
 }
 
 pub(super) fn is_enrolled() -> bool {
-    let until = authorities::current(&fs::read_to_string(KUBELET_IDENTITY).unwrap_or_default(), CLIENT_CA);
-    until.is_some_and(|until| until - OffsetDateTime::now_utc() >= DUE)
+    [(KUBELET_IDENTITY, CLIENT_CA), (serving::CURRENT, CA)].into_iter().all(|(file, stem)| {
+        let until = authorities::current(&fs::read_to_string(file).unwrap_or_default(), stem);
+        until.is_some_and(|until| until - OffsetDateTime::now_utc() >= DUE)
+    })
 }
 
-pub(super) fn enrol(issued: Option<&Issued>) -> Result<(), Error> {
-    let issued = issued.ok_or_else(|| Error::Damaged("the step is missing the certificate to install".to_owned()))?;
+/// `issued`: the client certificate and the serving certificate.
+pub(super) fn enrol(issued: Option<(&Issued, &Issued)>, rolling: bool) -> Result<(), Error> {
+    let (issued, server) =
+        issued.ok_or_else(|| Error::Damaged("the step is missing the certificate to install".to_owned()))?;
     // The kubelet insists on a link, which it points to each certificate that it gets.
     let file = Path::new(KUBELET_IDENTITY).with_file_name("kubelet-client-first.pem");
     put(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
     link(Path::new(KUBELET_IDENTITY), &file)?;
-    if host_system::systemd::unit(KUBELET).active == "active" { systemctl("restart", KUBELET) } else { Ok(()) }
+    serving::install(server)?;
+    if host_system::systemd::unit(KUBELET).active == "active" {
+        systemctl("restart", KUBELET)?;
+    }
+    if rolling { patiently(START, || super::probe::kubelet(components::kubernetes::KUBELET_HEALTH)) } else { Ok(()) }
 }
 
 pub(super) fn unenrol() -> Result<(), Error> {
@@ -114,17 +125,18 @@ pub(super) fn unenrol() -> Result<(), Error> {
 
 /// A kubelet that finds its node adds its labels to it, but no taint. Until it has reported, it admits pods by the room that
 /// stands there, and a static pod that it has refused is never tried again.
-fn object(name: &str, roles: Roles) -> Value {
+fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
+    let taints: Vec<_> = addons::taint(roles).into_iter().chain(taints.iter().map(|taint| json!(taint))).collect();
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
     let room = json!({ "cpu": processors.to_string(), "memory": format!("{}Mi", host_system::kernel::memory_mib()), "pods": PODS });
     json!({
         "apiVersion": "v1", "kind": "Node", "metadata": { "name": name },
-        "spec": { "taints": Vec::from_iter(addons::taint(roles)) }, "status": { "capacity": room, "allocatable": room },
+        "spec": { "taints": taints }, "status": { "capacity": room, "allocatable": room },
     })
 }
 
-pub(super) fn register(name: &str, endpoint: &str, roles: Roles) -> Result<(), Error> {
-    let node = object(name, roles);
+pub(super) fn register(name: &str, endpoint: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Result<(), Error> {
+    let node = object(name, roles, taints);
     let api = api::node_at(endpoint).map_err(Error::Noted)?;
     let registered = patiently(REGISTER, || api.ask("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
     let note = |why: Error| Note::new("kubernetes-not-joined").with("endpoint", endpoint).with_note("why", &why.note());
@@ -205,12 +217,16 @@ mod tests {
 
     #[test]
     fn a_new_master_has_room_for_its_control_plane_and_keeps_other_pods_off() {
-        let node = object("node2", Roles { master: true, worker: false });
+        let node = object("node2", Roles { master: true, worker: false }, &BTreeSet::new());
         let room = |of: &str| {
             node["status"]["allocatable"][of].as_str().unwrap().trim_end_matches("Mi").parse::<u64>().unwrap()
         };
         assert!(room("cpu") >= 1 && room("memory") > 0 && room("pods") > 3);
         assert_eq!(node["spec"]["taints"][0]["effect"], "NoSchedule");
-        assert_eq!(object("node4", Roles { master: false, worker: true })["spec"]["taints"], json!([]));
+        let of_worker =
+            |taints| object("node4", Roles { master: false, worker: true }, &taints)["spec"]["taints"].take();
+        assert_eq!(of_worker(BTreeSet::new()), json!([]));
+        let taints = json!([{ "key": "a", "value": "b", "effect": "NoExecute" }]);
+        assert_eq!(of_worker(serde_json::from_value(taints.clone()).unwrap()), taints);
     }
 }

@@ -1,6 +1,7 @@
 //! How one sees that Kubernetes works here.
 
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -8,7 +9,7 @@ use net::kubernetes::Api;
 use net::probes::{LIMIT, ProbeResult, http};
 use net::{tame, web};
 use wire::Note;
-use wire::kubernetes::{Check, KUBELET_VERSION};
+use wire::kubernetes::{Check, KUBELET, KUBELET_VERSION};
 
 use super::api::{is_ready, kubelet_version, node_path};
 use super::node::{Pause, maintenance_is_over};
@@ -27,6 +28,7 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::Writes { address } => writes(*address),
         Check::Healthy { program, port } => healthy(program, *port),
         Check::Kubelet { address } => kubelet(*address),
+        Check::KubeletStable { address } => kubelet_stable(*address),
         Check::Quota { address } => return super::quota::probe(*address),
         Check::Schedules { image } => return super::pod::probe(image),
         Check::Resolves => return super::addons::probe(),
@@ -76,13 +78,25 @@ pub(super) fn healthy(program: &str, port: u16) -> Result<(), Note> {
     Err(Note::new("kubernetes-unhealthy").with("program", program).with("said", said))
 }
 
-fn kubelet(address: SocketAddr) -> Result<(), Note> {
+pub(super) fn kubelet(address: SocketAddr) -> Result<(), Note> {
     let said = match http::get(&format!("http://{address}/healthz")) {
         Ok((200, _)) => return Ok(()),
         Ok((_, page)) => tame(&page),
         Err(error) => error.to_string(),
     };
     Err(Note::new("kubernetes-kubelet-silent").with("said", said))
+}
+
+fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {
+    const STABLE: Duration = Duration::from_secs(5);
+    /// An invocation of the unit, and when it was first seen healthy.
+    static HEALTHY: Mutex<Option<(Option<PathBuf>, Instant)>> = Mutex::new(None);
+    kubelet(address)?;
+    let (invocation, mut healthy) =
+        (host_system::systemd::invocation(KUBELET), HEALTHY.lock().unwrap_or_else(PoisonError::into_inner));
+    healthy.take_if(|(seen, _)| *seen != invocation);
+    let (_, since) = healthy.get_or_insert_with(|| (invocation, Instant::now()));
+    if since.elapsed() >= STABLE { Ok(()) } else { Err(Note::new("kubelet-starting")) }
 }
 
 fn ready() -> Result<ProbeResult, Note> {

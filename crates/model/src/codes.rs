@@ -160,6 +160,13 @@ codes! {
     KUBERNETES_BENEATH = "kubernetes-beneath" ["kind"];
     KUBERNETES_VALUE = "kubernetes-value" ["key", "value"];
     KUBERNETES_FLAG = "kubernetes-flag" ["key", "flag", "why"];
+    KUBELET_UNKNOWN = "kubelet-unknown" ["name", "nearest"];
+    KUBELET_RESERVED = "kubelet-reserved" ["name"];
+    KUBELET_TOO_NEW = "kubelet-too-new" ["name", "since"];
+    NODE_LABEL = "node-label" ["label"];
+    NODE_TAINT = "node-taint" ["taint"];
+    NODE_KEY_RESERVED = "node-key-reserved" ["key"];
+    NOT_A_NODE = "not-a-node" ["host"];
     SNAPSHOTS_HOST = "snapshots-host" ["name", "nearest", "expected"];
     SNAPSHOTS_TWICE = "snapshots-twice" [];
     KUBERNETES_LACKS = "kubernetes-lacks" ["why"];

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::backup::Snapshots;
 use crate::control_plane::ControlPlane;
+use crate::manifest::Manifest;
 use crate::platform::{Platform, PlatformKind};
 use crate::types::{Cluster, Host, Role};
 
@@ -41,6 +42,11 @@ pub struct Kubernetes {
     pub backup: Option<Snapshots>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage_class: Option<String>,
+    /// Fields of the KubeletConfiguration that replace Quorate's defaults.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub kubelet: BTreeMap<String, serde_json::Value>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub manifests: Vec<Manifest>,
     /// Workers have its etcd on their loopback.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub etcd_proxy: bool,
@@ -57,6 +63,20 @@ pub enum NetworkPlugin {
     Manifest(String),
     /// The operator installs one.
     None,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Taint {
+    pub key: String,
+    pub value: String,
+    pub effect: String,
+}
+
+/// Whether Kubernetes accepts this text as the value of a label or taint.
+pub fn is_label_value(text: &str) -> bool {
+    const SEPARATORS: [char; 3] = ['-', '_', '.'];
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || SEPARATORS.contains(&c);
+    text.len() <= 63 && text.chars().all(is_allowed) && text.trim_matches(SEPARATORS) == text
 }
 
 impl Kubernetes {

@@ -292,6 +292,20 @@ pub(crate) struct Host {
     /// Example: `{ rack: a }`
     #[serde(default)]
     pub failure_domain: BTreeMap<String, At<String>>,
+    /// Labels of the host's Kubernetes node.
+    ///
+    /// Default: none
+    /// Example: `{ disk: ssd }`
+    /// See: docs/kubernetes-configuration.md#label-and-taint-nodes
+    #[serde(default)]
+    pub labels: BTreeMap<String, At<String>>,
+    /// Taints of the host's Kubernetes node, each as `KEY=VALUE:EFFECT` or `KEY:EFFECT`.
+    ///
+    /// Default: none
+    /// Example: `['dedicated=build:NoSchedule']`
+    /// See: docs/kubernetes-configuration.md#label-and-taint-nodes
+    #[serde(default)]
+    pub taints: Vec<At<String>>,
     /// Overrides of `spec.ssh`.
     ///
     /// Example: `{ port: 2222 }`

@@ -225,6 +225,12 @@ pub struct Host {
     pub roles: BTreeSet<Role>,
     /// Kind of domain → name, such as rack → a. Hosts that share one may fail together.
     pub failure_domain: BTreeMap<String, String>,
+    /// Labels of its Kubernetes node.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, String>,
+    /// Taints of its Kubernetes node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub taints: Vec<crate::Taint>,
     /// The cluster's settings with the host's own laid over them.
     pub ssh: Ssh,
     /// How often this very host fails, where the file says so.

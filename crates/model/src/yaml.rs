@@ -91,6 +91,17 @@ pub(crate) fn read<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, Proble
     serde_saphyr::from_str_with_options(text, options()).map_err(|e| problem(&e, text))
 }
 
+/// Reads a document of another tool, which may be deeply nested and repeat keys. The error is the line of the problem.
+pub(crate) fn read_foreign<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, usize> {
+    let options = serde_saphyr::options! {
+        budget: serde_saphyr::budget! { max_depth: 128, max_events: 4_000_000, max_nodes: 2_000_000 },
+        duplicate_keys: serde_saphyr::options::DuplicateKeyPolicy::FirstWins,
+        non_finite_float_policy: serde_saphyr::options::NonFiniteFloatPolicy::AsString,
+        with_snippet: false,
+    };
+    serde_saphyr::from_str_with_options(text, options).map_err(|e| problem(&e, text).span.line as usize)
+}
+
 /// Goes through one document with a visitor of the caller's own.
 pub(crate) fn read_with<'de, S: DeserializeSeed<'de>>(text: &'de str, seed: S) -> Result<S::Value, Problem> {
     serde_saphyr::with_deserializer_from_str_with_options(text, options(), |deserializer| {

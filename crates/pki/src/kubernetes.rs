@@ -73,6 +73,26 @@ pub fn issue(
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<Issued, Error> {
+    let mut usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
+    usages.extend((!holder.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
+    issue_with_usages(by, holder, usages, key, now)
+}
+
+/// Issues a certificate that cannot authenticate a client.
+///
+/// # Errors
+/// As of [`issue`].
+pub fn issue_serving(by: &Intermediate, holder: Holder<'_>, now: OffsetDateTime) -> Result<Issued, Error> {
+    issue_with_usages(by, holder, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
+}
+
+fn issue_with_usages(
+    by: &Intermediate,
+    holder: Holder<'_>,
+    usages: Vec<ExtendedKeyUsagePurpose>,
+    key: Option<&Secret>,
+    now: OffsetDateTime,
+) -> Result<Issued, Error> {
     let signer = Signer::load("Kubernetes", &by.certificate, &by.key, now)?;
     let mut params = template::params(holder.user, now, holder.days, Some(signer.until))?;
     // Each organisation in it is a group with rights.
@@ -83,8 +103,7 @@ pub fn issue(
     params.distinguished_name.push(DnType::CommonName, holder.user);
     params.subject_alt_names =
         holder.subjects.iter().map(|subject| name::subject(subject)).collect::<Result<_, _>>()?;
-    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-    params.extended_key_usages.extend((!holder.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
+    params.extended_key_usages = usages;
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     let key = key.and_then(|key| KeyPair::from_pem(key.expose()).ok()).map_or_else(template::key, Ok)?;

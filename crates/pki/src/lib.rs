@@ -11,6 +11,7 @@ mod authority;
 mod chain;
 mod error;
 mod given;
+pub mod kubelet_request;
 pub mod kubernetes;
 mod leaf;
 mod name;

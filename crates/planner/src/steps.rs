@@ -107,7 +107,9 @@ fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
 /// Whether a change is made together with the restart that it needs, on one host after another.
 fn rolls(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resource: &Resource) -> bool {
     let of = |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
-    if !(part.component.descriptor().rolls_back || matches!(resource, Resource::ServerSettings { .. })) {
+    let descriptor = part.component.descriptor();
+    let is_listed = matches!(resource, Resource::File { path, .. } if descriptor.rolling_files.iter().any(|it| path.as_os_str() == *it));
+    if !(descriptor.rolls_back || is_listed || matches!(resource, Resource::ServerSettings { .. })) {
         return of(resource).is_some_and(|difference| resource.rolls(difference));
     }
     let touches = resource.touches();

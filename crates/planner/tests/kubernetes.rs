@@ -210,6 +210,56 @@ fn the_grpc_proxy_follows_the_balancer_and_a_worker_with_its_key_costs_all_autho
 }
 
 #[test]
+fn kubelets_get_serving_certificates_one_at_a_time_before_api_servers_verify_them() {
+    const VERIFY: &str = "kubelet-certificate-authority";
+    let cluster = cluster("1.29.4");
+    let mut hosts = running("1.29.4");
+    assert!(has(&mut hosts, "node1").master.as_ref().unwrap().kubeadm.contains(VERIFY));
+    for host in &cluster.hosts {
+        let has = has(&mut hosts, host.name.as_str());
+        (has.enrolled, has.self_signed) = (false, true);
+        has.master.iter_mut().for_each(|master| master.kubeadm = master.kubeadm.replace(VERIFY, "earlier"));
+    }
+    let verifies = |plan: &Plan| format!("{:?}", plan.step("kubernetes/node1/run").unwrap().resources).contains(VERIFY);
+    let announces = |plan: &Plan, code: &str| plan.remarks.iter().any(|note| note.code == code);
+    let migration = plan(&cluster, &hosts, &Difference::None);
+    assert!(verifies(&migration) && announces(&migration, "plan-kubelet-certificates"));
+    assert!(waits_for(&migration, "containerd/node5/run", "containerd/node4/run"));
+    assert!(waits_for(&migration, "kubernetes/node1/run", "containerd/node5/run"));
+
+    hosts.remove(&"node5".into());
+    let postponed = plan(&cluster, &hosts, &Difference::None);
+    assert!(!verifies(&postponed) && announces(&postponed, "plan-kubelet-verification-postponed"));
+
+    // Once it is on, an unreachable node does not turn it off.
+    let mut hosts = running("1.29.4");
+    hosts.remove(&"node5".into());
+    assert_eq!(plan(&cluster, &hosts, &Difference::None).steps, []);
+}
+
+#[test]
+fn a_running_kubelet_gets_new_settings_only_with_its_own_restart() {
+    const KEY: &str = "file:/etc/quorate/kubernetes/kubelet.yaml";
+    let (cluster, facts) = (cluster("1.29.4, kubelet: { maxPods: 200 }"), running("1.29.4"));
+    let compare = |resource: &Resource| {
+        let difference = if resource.key() == KEY { Difference::Differs(vec![]) } else { Difference::None };
+        Comparison { key: resource.key(), difference, drift: false }
+    };
+    let wanted = per_host(&parts(&cluster, &facts, None, Supply::Packages));
+    let observed = wanted.into_iter().map(|(host, all)| (host, all.iter().map(compare).collect())).collect();
+    let (absent, supply) = (&BTreeMap::new(), Supply::Packages);
+    let plan = planner::steps::plan(
+        &cluster,
+        Comparisons { facts: &facts, observed: &observed, absent, recover_with: None, supply },
+    );
+    assert_eq!(plan.steps.len(), 5);
+    for step in &plan.steps {
+        assert_eq!(step.resources.iter().map(Resource::key).collect::<Vec<_>>(), [KEY, "unit:kubelet.service"]);
+    }
+    assert!(plan.steps.windows(2).all(|pair| waits_for(&plan, &pair[1].id, &pair[0].id)));
+}
+
+#[test]
 fn containerd_is_told_of_mirrors() {
     let mirrors = "{ docker.io: 'https://hub.example.com/', Quay.io: 'http://10.88.0.9:5000/v2/quay' }";
     let cluster = cluster(&format!("1.29.4, registryMirrors: {mirrors}"));

@@ -81,6 +81,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Service(commands::service::Action::Restart(_))
         | Command::Storage(commands::storage::Work::Restore(_)) => true,
         Command::Handover(args) => args.update_region,
+        Command::Kubeconfig(args) => args.changes_cluster(),
         Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Work::Keep),
         _ => false,
     }

@@ -10,6 +10,7 @@ use secret::Secret;
 use wire::database::external::{Rows, Statement};
 use wire::database::replication::{self, Status, Verification};
 use wire::history::{Event, HistoryReply, HistoryRequest, Index};
+use wire::kubernetes::{Grant, KubeconfigRequest};
 use wire::logs::{LogPage, LogRequest};
 use wire::maintenance::Maintenance;
 use wire::registry::{Ask, Catalogue, Digest, Generation, Told, Uploads};
@@ -93,6 +94,7 @@ calls! {
 
     pub maintenance(me: String, list: Maintenance): Maintenance { me, list } => Noted;
     pub drain(): Drain => Noted;
+    pub kubeconfig(request: KubeconfigRequest): Kubeconfig[request] => Kubeconfigs(grants) -> Vec<Grant> = grants;
     pub reboot(): Reboot => Noted;
 
     pub inject(injection: Injection): Inject[injection] => Injected;

@@ -305,8 +305,9 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
         return StepOutcome::Failed(Note::new("host-absent").with("host", &step.host));
     };
     let now = OffsetDateTime::now_utc();
+    let fill = |resource| secrets::fill_and_issue(resource, &run.secrets, identities, now);
     let filled: Result<Vec<_>, _> =
-        step.resources.iter().map(|r| secrets::fill_and_issue(r, &run.secrets, identities, now)).collect();
+        step.resources.iter().map(|r| fill(r).map(|r| components::attach_manifests(r, &run.cluster))).collect();
     let resources = match filled {
         Ok(resources) => resources,
         Err(note) => return StepOutcome::Failed(note),

@@ -3,9 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 
+use secret::Secret;
 use serde::{Deserialize, Serialize};
 
 use crate::encryption::{EncryptionFacts, WriteKey};
+pub use crate::kubernetes_nodes::{
+    Grant, KubeconfigRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint,
+};
 use crate::resource::Issued;
 
 /// The programs of each release, under its version.
@@ -74,6 +78,8 @@ pub const WITH_SNAPSHOTS: [&str; 8] = [
 ];
 /// In [`PKI`]: what signs the kubelets' requests, with its key. The controller manager takes no file with two authorities.
 pub const CLIENT_SIGNER: &str = "client-signer.pem";
+/// In [`PKI`]: the same for the kubelets' serving certificates, which come from [`CA`].
+pub const SERVER_SIGNER: &str = "server-signer.pem";
 /// Namespace and name of the Secret with which Rainbond reaches Kubernetes' etcd (R517-10).
 pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
 /// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
@@ -143,6 +149,9 @@ pub struct Node {
     pub routes: BTreeMap<String, IpAddr>,
     /// On a master: the API servers of the others.
     pub other_masters: Vec<SocketAddr>,
+    /// On a control plane node: the address of each node, for which its kubelet may request a serving certificate.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub kubelets: BTreeMap<String, IpAddr>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<Proxy>,
     /// With a storage class: where the shared storage is mounted.
@@ -227,15 +236,40 @@ pub struct Roles {
 pub enum Work {
     /// Programs and images come; nothing that runs takes them up.
     Fetch { release: Release, from: String },
-    /// The kubelet gets a certificate of its own.
+    /// The kubelet gets a client certificate and a serving certificate.
     Enrol {
         node: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        address: Option<IpAddr>,
+        /// Nodes restart their kubelets one at a time.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        rolling: bool,
+        /// Filled in like `issued`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        serving: Option<Issued>,
         /// Filled in on the way to a host; never part of a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         issued: Option<Issued>,
     },
     /// A new node makes itself known at the endpoint, `HOST:PORT`, before its kubelet starts.
-    Register { node: String, endpoint: String, roles: Roles },
+    Register {
+        node: String,
+        endpoint: String,
+        roles: Roles,
+        #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+        taints: BTreeSet<Taint>,
+    },
+    /// Through a control plane node: a node gets these labels and taints instead of those that were last applied.
+    Labels { node: String, wanted: NodeLabels },
+    /// Through a control plane node: applies manifests, by their paths in the cluster file.
+    Manifests {
+        apply: Vec<String>,
+        /// No longer in the cluster file. Their objects stay.
+        forget: Vec<String>,
+        /// A [`ManifestUpdate`] as JSON. Filled in on the way to a host; never part of a plan.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        update: Option<Secret>,
+    },
     /// The control plane comes to run so. `restarts`: one runs already.
     Master {
         master: Master,
@@ -282,6 +316,10 @@ impl Work {
             Self::Fetch { release, .. } => format!("kubernetesRelease:{}", release.version),
             Self::Enrol { node, .. } => format!("kubeletCertificate:{node}"),
             Self::Register { node, .. } => format!("kubernetesNode:{node}"),
+            Self::Labels { node, .. } => format!("kubernetesLabelsAndTaints:{node}"),
+            Self::Manifests { apply, forget, .. } => {
+                format!("kubernetesManifests:{}", [&apply[..], forget].concat().join(","))
+            }
             Self::Master { master, .. } | Self::Join { master } => format!("controlPlane:{}", master.version),
             Self::EncryptSecrets { key } => format!("kubernetesEncryption:{key}"),
             Self::Joined => "controlPlaneReady:own".to_owned(),
@@ -315,8 +353,11 @@ pub struct NodeFacts {
     pub kubelet_runs: bool,
     /// A change of that version was begun and not ended.
     pub switching: bool,
-    /// The kubelet's certificate is good for a while.
+    /// The kubelet's certificates are good for a while.
     pub enrolled: bool,
+    /// The kubelet was set up by an earlier release, and serves a certificate that cannot be verified.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub self_signed: bool,
     /// What the control plane was last written as.
     pub master: Option<Master>,
     /// It was seen to run so, its manifests are unchanged and no certificate is due.
@@ -339,6 +380,12 @@ pub struct NodeFacts {
 pub struct ApiFacts {
     pub addons: Option<Addons>,
     pub roles: BTreeMap<String, Roles>,
+    /// By node, for all registered nodes.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, ObservedLabels>,
+    /// The digests of the applied manifests, by their paths in the cluster file.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub manifests: BTreeMap<String, String>,
     /// [`ETCD_SECRET`] is good, or the operator's own.
     #[serde(default)]
     pub etcd_secret: bool,
@@ -382,6 +429,8 @@ pub enum Check {
     Healthy { program: String, port: u16 },
     /// The kubelet does.
     Kubelet { address: SocketAddr },
+    /// The kubelet has been healthy for some seconds without a restart.
+    KubeletStable { address: SocketAddr },
     /// How much of its quota etcd has used, by its metrics at this address. Never a failure.
     Quota { address: SocketAddr },
     /// A pod with this image is given a node. It is deleted at once.

@@ -150,6 +150,8 @@ pub enum Request {
     Reboot,
     /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
     Drain,
+    /// On a control plane node: list, grant or revoke the permissions of user kubeconfigs.
+    Kubeconfig(crate::kubernetes::KubeconfigRequest),
     /// Read the history that this host stores, or add to it.
     History(HistoryRequest),
     /// The Prometheus metrics of this host's agent, whose port the operator's machine may not reach.
@@ -234,6 +236,8 @@ pub enum Reply {
     Upload(crate::upload::Told),
     /// `None`: there is no such table.
     Rows(Option<crate::database::external::Rows>),
+    /// The valid kubeconfigs; empty unless they were asked for.
+    Kubeconfigs(Vec<crate::kubernetes::Grant>),
     History(HistoryReply),
     /// `None` if the agent did not answer.
     AgentMetrics(Option<String>),

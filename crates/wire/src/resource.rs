@@ -549,7 +549,12 @@ impl Resource {
 
     /// Whether an act takes away for a while what serves.
     pub fn disturbs(&self) -> bool {
-        matches!(self, Self::Kubernetes(Work::Master { restarts: true, .. } | Work::Kubelet { .. }))
+        matches!(
+            self,
+            Self::Kubernetes(
+                Work::Master { restarts: true, .. } | Work::Kubelet { .. } | Work::Enrol { rolling: true, .. }
+            )
+        )
     }
 
     /// Whether a step with this act ends when the act does: what its component awaits comes with other steps.

@@ -44,9 +44,13 @@ impl Resource {
                 authority: _,
             }) => issued.is_some(),
             Self::Kubernetes(work) => match work {
-                Work::Enrol { issued, node: _ } => issued.is_some(),
+                Work::Enrol { issued, serving, node: _, address: _, rolling: _ } => {
+                    issued.is_some() || serving.is_some()
+                }
+                Work::Manifests { update, apply: _, forget: _ } => update.is_some(),
                 Work::Fetch { release: _, from: _ }
-                | Work::Register { node: _, endpoint: _, roles: _ }
+                | Work::Register { node: _, endpoint: _, roles: _, taints: _ }
+                | Work::Labels { node: _, wanted: _ }
                 | Work::Master { master: _, restarts: _, write_key: _ }
                 | Work::EncryptSecrets { key: _ }
                 | Work::Join { master: _ }

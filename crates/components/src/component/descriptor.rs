@@ -21,6 +21,8 @@ pub struct Descriptor {
     pub rollout: Rollout,
     /// Its files are installed together with the restart, and reverted if the restart fails.
     pub rolls_back: bool,
+    /// Files that a running member gets only together with its restart, so that a wrong one never reaches a second host.
+    pub rolling_files: &'static [&'static str],
     /// Clients connect through it, and lose their connections soon after it loads a new configuration.
     pub drops_connections: bool,
     /// The unit that serves data on its host. It is never cleaned up: a cluster file that removes it from a host where it
@@ -55,6 +57,7 @@ impl Descriptor {
             order: Order::ANY,
             rollout,
             rolls_back: false,
+            rolling_files: &[],
             drops_connections: false,
             data_unit: None,
             data_directories: &[],

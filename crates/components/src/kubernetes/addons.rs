@@ -8,7 +8,7 @@ use wire::kubernetes::{self, Check, Work};
 use wire::{FactQuery, Opening, Probe, ProbeKind};
 
 use super::nodes::{act, delegated, roles, seen};
-use super::{configuration, encryption, joining, pod_network, volumes};
+use super::{configuration, encryption, joining, labels, manifests, pod_network, volumes};
 use crate::component::*;
 use crate::platform::{installer, needs, registry};
 use crate::shared::ids::{self, KUBE_ADDONS as ID};
@@ -69,6 +69,9 @@ impl Membership for Addons {
             vec![]
         });
         membership.remarks.extend(classes.iter().filter_map(volumes::remark));
+        let (labels, evictions) = labels::plan(view, has.cluster.as_ref());
+        let (manifests, kept) = manifests::plan(wanted, has.cluster.as_ref());
+        membership.remarks.extend(evictions.into_iter().chain(kept));
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
             (!done || has.cluster.as_ref().is_some_and(|has| has.lacks_network_probe))
@@ -79,7 +82,9 @@ impl Membership for Addons {
             tell.then_some(Work::TellPods),
             restart.then_some(Work::RestartPods),
         ];
-        membership.then.insert(through.name.clone(), work.into_iter().flatten().chain(classes).map(act).collect());
+        // Labels and taints precede the first pod, and manifests may depend on everything else.
+        let work = labels.into_iter().chain(work.into_iter().flatten()).chain(classes).chain(manifests);
+        membership.then.insert(through.name.clone(), work.map(act).collect());
         let further = cluster.masters().into_iter().filter(|host| joining::follows_initial_member(view, host));
         membership.then.extend(further.map(|host| (host.name.clone(), vec![act(Work::Joined)])));
         membership

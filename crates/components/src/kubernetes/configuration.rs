@@ -79,7 +79,7 @@ fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> Strin
     )
 }
 
-pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes) -> Master {
+pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: bool) -> Master {
     let At { cluster, host, .. } = at;
     let values = context! {
         api => api(kubernetes), name => host.name.as_str(), address => host.address.to_string(), port => port(cluster),
@@ -95,7 +95,7 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes) -> Master {
     let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { credentials::subjects(at) };
     let common_name = format!("{}.{}", host.name, cluster.name);
     etcd_subjects.sort_by_key(|subject| *subject != common_name);
-    let (pods, settings) = (control_plane::pods(kubernetes), &kubernetes.control_plane);
+    let (pods, settings) = (control_plane::pods(kubernetes, verifies_kubelets), &kubernetes.control_plane);
     let components = [&settings.api_server, &settings.controller_manager, &settings.scheduler];
     Master {
         cluster: cluster.name.clone(),

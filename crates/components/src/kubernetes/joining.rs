@@ -4,8 +4,8 @@ use model::{EndpointKind, Host};
 use wire::Resource;
 use wire::kubernetes::Work;
 
-use super::configuration;
 use super::nodes::{act, roles, seen};
+use super::{configuration, labels};
 use crate::component::ClusterFacts;
 
 /// In a new cluster, the master that bootstraps it.
@@ -43,6 +43,6 @@ pub(super) fn registration(view: ClusterFacts<'_>, host: &Host) -> Option<Resour
         None => initial_member(view).is_some_and(|initial_member| initial_member.name != host.name),
     };
     let (node, endpoint) = (host.name.to_string(), configuration::endpoint(view.cluster));
-    let roles = roles(view.cluster, host);
-    (new && (!roles.master || endpoint_serves(view))).then(|| act(Work::Register { node, endpoint, roles }))
+    let (roles, taints) = (roles(view.cluster, host), labels::of(view.cluster, host).taints);
+    (new && (!roles.master || endpoint_serves(view))).then(|| act(Work::Register { node, endpoint, roles, taints }))
 }

@@ -1,7 +1,7 @@
 //! The kubelet of every node. It follows the masters, for it must never be newer than an API server that it reaches.
 
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use minijinja::context;
 use model::{Cluster, Host, HostName};
@@ -14,19 +14,23 @@ use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, query
 
 use super::balancer::{self, BALANCER};
 use super::nodes::{act, among, pki_file_in, roles, seen};
-use super::{image, joining, runtime};
+use super::{image, joining, kubelet_certificates, kubelet_settings, labels, runtime};
 use crate::component::*;
 use crate::shared::ids::{self, KUBELET as ID};
-use crate::shared::{directory, images, plain_file, probe, render, running, touch};
+use crate::shared::{directory, images, probe, render, running, touch};
 
 pub struct Kubelet;
 declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
 const HEALTH: u16 = model::places::KUBELET_HEALTH_PORT;
+pub const HEALTH_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), HEALTH);
 const RESOLVER: &str = "/etc/resolv.conf";
 const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";
 const OWN_RESOLVER: &str = "/etc/quorate/kubernetes/resolv.conf";
+const SETTINGS: &str = "/etc/quorate/kubernetes/kubelet.yaml";
+/// This flag matters only when the node registers, so a change of it restarts nothing.
+const TAINTS_LINE: &str = "  --register-with-taints=";
 
 fn text<'a>(at: At<'a>, path: &str) -> &'a str {
     at.fact(&query::file(path)).and_then(Option::as_deref).unwrap_or_default()
@@ -42,7 +46,7 @@ fn resolver(at: At<'_>) -> &'static str {
 }
 
 fn healthy() -> Probe {
-    probe(ID, "healthy", ProbeKind::Kubernetes(Check::Kubelet { address: (Ipv4Addr::LOCALHOST, HEALTH).into() }))
+    probe(ID, "healthy", ProbeKind::Kubernetes(Check::Kubelet { address: HEALTH_ADDRESS }))
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -53,6 +57,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         ..Order::ANY
     },
     processes: &["kubelet"],
+    rolling_files: &[SETTINGS],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -71,21 +76,31 @@ impl Component for Kubelet {
             name => at.host.name.as_str(), address => at.host.address.to_string(), pki => PKI, health => HEALTH,
             release => format!("{RELEASES}/{CURRENT}"), balancer => BALANCER.to_string(), identity => KUBELET_IDENTITY,
             dns => kubernetes.service(10).to_string(), resolver => resolver(at), minor => kubernetes.minor,
-            worker => roles(at.cluster, at.host).worker,
+            taints => labels::registration_taints(at.cluster, at.host),
+            ciphers => super::control_plane::CIPHER_SUITES.join(", "),
         };
-        let file = |path: &str, template| {
-            plain_file(path, render(template, values.clone()), touch(KUBELET, UnitEffect::Restart))
+        let text = |template| render(template, values.clone());
+        let file = |path: &str, content, mode| Resource::File {
+            path: path.into(),
+            content,
+            owner: "root".to_owned(),
+            group: "root".to_owned(),
+            mode,
+            touches: touch(KUBELET, UnitEffect::Restart),
+            later: Vec::from_iter(path.ends_with(KUBELET).then(|| TAINTS_LINE.to_owned())),
         };
         let mut resources = ["/etc/kubernetes", PKI, "/etc/quorate/kubernetes"]
             .map(|path| directory(path, "root", "root", 0o755))
             .to_vec();
-        resources.extend((resolver(at) == OWN_RESOLVER).then(|| file(OWN_RESOLVER, include_str!("resolv.conf.j2"))));
+        resources.extend(
+            (resolver(at) == OWN_RESOLVER).then(|| file(OWN_RESOLVER, text(include_str!("resolv.conf.j2")), 0o644)),
+        );
         resources.extend([
             // Some releases take a minute to read it again.
             pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), touch(KUBELET, UnitEffect::Restart)),
-            file("/etc/quorate/kubernetes/kubelet.yaml", include_str!("kubelet.yaml.j2")),
-            file(KUBELET_CONFIG, include_str!("kubelet.conf.j2")),
-            file(&format!("/etc/systemd/system/{KUBELET}"), include_str!("kubelet.service.j2")),
+            file(SETTINGS, kubelet_settings::merge(&text(include_str!("kubelet.yaml.j2")), &kubernetes.kubelet), 0o600),
+            file(KUBELET_CONFIG, text(include_str!("kubelet.conf.j2")), 0o600),
+            file(&format!("/etc/systemd/system/{KUBELET}"), text(include_str!("kubelet.service.j2")), 0o600),
             running(KUBELET),
         ]);
         resources
@@ -114,6 +129,10 @@ impl Preflight for Kubelet {
         let finding = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-swap"), of_cluster: false };
         swaps.then(finding).into_iter().collect()
     }
+
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        kubelet_settings::change_refusal(before, after)
+    }
 }
 
 impl Membership for Kubelet {
@@ -121,6 +140,7 @@ impl Membership for Kubelet {
         let mut membership = MembershipPlan::default();
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
         let workers = view.cluster.workers();
+        membership.remarks.extend(kubelet_certificates::remarks(view));
         for (host, has) in seen(view, view.cluster.nodes()) {
             // A master's kubelet is started with its control plane.
             if !has.kubelet_runs
@@ -170,7 +190,12 @@ impl Monitoring for Kubelet {
         vec![healthy(), probe(ID, "ready", ProbeKind::Kubernetes(Check::Ready))]
     }
 
-    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+    fn readiness_probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        // The kubelet rejects some settings, such as excessive reservations, only after it has reported itself healthy.
+        if cluster.kubernetes.as_ref().is_some_and(|kubernetes| !kubernetes.kubelet.is_empty()) {
+            let stable = Check::KubeletStable { address: HEALTH_ADDRESS };
+            return vec![probe(ID, "healthy", ProbeKind::Kubernetes(stable))];
+        }
         // A node is ready only with its network plugin, which may come with the add-ons.
         vec![healthy()]
     }

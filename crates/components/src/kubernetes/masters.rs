@@ -12,7 +12,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
 
 use super::authorities::{self, replace};
 use super::nodes::{act, among, pki_file, seen};
-use super::{configuration, encryption, joining, skew};
+use super::{configuration, encryption, joining, kubelet_certificates, skew};
 use crate::backup::placement;
 use crate::component::authorities::OwnAuthorities;
 use crate::component::*;
@@ -134,7 +134,7 @@ impl Membership for Masters {
             if let Some(note) = skew::etcd(at) {
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
-            let master = configuration::master(at, kubernetes);
+            let master = configuration::master(at, kubernetes, kubelet_certificates::are_verified(view));
             let (write_key, switches_key) = encryption::write_key(view, has);
             if !has.whole || switches_key || has.master.as_ref() != Some(&master) {
                 // The kubelet runs the static pods, and is itself changed only after them.

@@ -14,6 +14,10 @@ mod host_network;
 mod image;
 mod joining;
 pub(crate) mod kubelet;
+mod kubelet_certificates;
+mod kubelet_settings;
+mod labels;
+pub(crate) mod manifests;
 pub(crate) mod masters;
 mod mirrors;
 mod nodes;
@@ -28,7 +32,7 @@ pub use crate::shared::ids::{KUBE_ETCD as ETCD, KUBERNETES as ID};
 pub use balancer::BALANCER;
 pub use configuration::{endpoint, kubeconfig};
 pub use host_network::NETWORK_MANAGER_CONFIG;
-pub use kubelet::PORT as KUBELET_PORT;
+pub use kubelet::{HEALTH_ADDRESS as KUBELET_HEALTH, PORT as KUBELET_PORT};
 pub use masters::HEALTH_PORTS;
 
 /// All of its components.

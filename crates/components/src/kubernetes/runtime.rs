@@ -9,7 +9,7 @@ use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::nodes::{self, act, pki_file, roles, seen};
-use super::{configuration, host_network, image, mirrors, skew, volumes};
+use super::{configuration, host_network, image, kubelet_certificates, mirrors, skew, volumes};
 use crate::component::*;
 use crate::registry::{containerd, pair};
 use crate::shared::ids::{self, CONTAINERD as ID};
@@ -36,12 +36,14 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     let masters = cluster.masters().into_iter().filter(|_| roles(cluster, host).master).filter(other);
     let mut other_masters: Vec<_> = masters.map(|master| configuration::server(cluster, master)).collect();
     other_masters.sort();
+    let kubelets = cluster.nodes().into_iter().filter(|_| roles(cluster, host).master);
     Node {
         name: host.name.to_string(),
         drain_s: kubernetes.drain_s,
         pods: bridge.then(|| kubernetes.pods.to_string()),
         routes: cluster.nodes().into_iter().filter(other).filter_map(route).collect(),
         other_masters,
+        kubelets: kubelets.map(|node| (node.name.to_string(), node.address)).collect(),
         proxy: proxy(cluster, kubernetes),
         storage: volumes::mount(cluster).map(str::to_owned),
     }
@@ -249,7 +251,7 @@ impl Membership for Runtime {
             let release = Release { version, repository, master: roles(view.cluster, host).master };
             let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
             let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
-            let enrol = (!facts.enrolled).then(|| Work::Enrol { node: host.name.to_string(), issued: None });
+            let enrol = kubelet_certificates::enrolment(host, facts);
             membership.then.insert(host.name.clone(), fetch.into_iter().chain(enrol).map(act).collect());
         }
         membership

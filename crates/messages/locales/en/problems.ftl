@@ -591,6 +591,7 @@ problem-kubernetes-value = Invalid value `{ $value }` for `{ $key }`.
         [usernamePrefix] Use a prefix without spaces that does not start with system:, such as "oidc:", or "" for none.
         [groupsPrefix] Use a prefix without spaces that does not start with system:, such as "oidc:", or "" for none.
         [ca] Write the CA certificate itself, not a path, as a block of PEM text (`ca: |`) without a private key.
+        [manifests] Use the path of a file or directory, relative to the cluster file.
         [storageClass] Use a name of lower-case letters, digits and hyphens, such as shared; for no class, omit the key.
         [podNetwork] Use an IPv4 network from /8 to /22 in CIDR notation, such as 10.244.0.0/16.
        *[serviceNetwork] Use an IPv4 network from /12 to /24 in CIDR notation, such as 10.96.0.0/16.
@@ -625,6 +626,30 @@ problem-kubernetes-flag = Cannot set `{ $flag }` in `{ $key }.args`.
        *[other] Remove the flag.
     }
 
+problem-kubelet-unknown = Unknown kubelet setting `{ $name }`.
+    .reason = The kubelet would ignore it, or fail to start.
+    .hint = { $nearest ->
+        [none] Use a field of KubeletConfiguration (kubelet.config.k8s.io/v1beta1).
+       *[other] Did you mean `{ $nearest }`?
+    }
+problem-kubelet-reserved = The kubelet setting `{ $name }` is managed by Quorate.
+    .reason = The security, health checks or registration of the nodes depend on it.
+    .hint = Remove it. To taint a node, set `taints` on its host.
+problem-kubelet-too-new = The kubelet setting `{ $name }` requires Kubernetes { $since } or later.
+    .reason = Older kubelets ignore it.
+    .hint = Remove it, or upgrade Kubernetes first.
+problem-node-label = Invalid node label `{ $label }`.
+    .reason = Kubernetes would reject it.
+    .hint = Names and values have up to 63 letters, digits, `-`, `_` and `.`, and begin and end with a letter or digit. A name may have a prefix such as `example.com/`.
+problem-node-taint = Invalid node taint `{ $taint }`.
+    .reason = Kubernetes would reject it.
+    .hint = Write KEY=VALUE:EFFECT or KEY:EFFECT, with a key and value as in a label. The effect is NoSchedule, PreferNoSchedule or NoExecute.
+problem-node-key-reserved = The label or taint `{ $key }` cannot be set in the cluster file.
+    .reason = Kubernetes manages it, or it follows from the host's roles.
+    .hint = Use another key, or change `roles`.
+problem-not-a-node = Host { $host } has labels or taints, but is not a node of a Kubernetes cluster that Quorate deploys.
+    .reason = They would have no effect.
+    .hint = Remove `labels` and `taints`, or configure Kubernetes under `platform` and give the host the control or compute role.
 problem-snapshots-host = `{ $name }` is not a control host.
     .reason = Backups run on the host that has the directory, and only control hosts have the key and access to the Kubernetes etcd.
     .hint = { $nearest ->

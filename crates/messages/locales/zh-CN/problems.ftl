@@ -591,6 +591,7 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [usernamePrefix] 请写不含空格且不以 system: 开头的前缀，例如 "oidc:"；不需要前缀时写 ""。
         [groupsPrefix] 请写不含空格且不以 system: 开头的前缀，例如 "oidc:"；不需要前缀时写 ""。
         [ca] 请用 PEM 文本块（`ca: |`）写出 CA 证书本身而不是路径，且不能含私钥。
+        [manifests] 请写文件或目录的路径，相对路径基于集群文件所在目录。
         [storageClass] 请写由小写字母、数字和连字符组成的名称，例如 shared；不需要存储类时请删去该键。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
        *[serviceNetwork] 请用首地址写一个 /12 到 /24 的 IPv4 网段，例如 10.96.0.0/16。
@@ -625,6 +626,30 @@ problem-kubernetes-flag = 不能在 `{ $key }.args` 中设置 `{ $flag }`。
        *[other] 请删除该参数。
     }
 
+problem-kubelet-unknown = 未知的 kubelet 设置 `{ $name }`。
+    .reason = kubelet 会忽略它，或者无法启动。
+    .hint = { $nearest ->
+        [none] 请使用 KubeletConfiguration（kubelet.config.k8s.io/v1beta1）中的字段。
+       *[other] 是否想写 `{ $nearest }`？
+    }
+problem-kubelet-reserved = kubelet 设置 `{ $name }` 由 Quorate 管理。
+    .reason = 节点的安全、健康检查或注册依赖于它。
+    .hint = 请删除该设置。如需为节点添加污点，请在主机上设置 `taints`。
+problem-kubelet-too-new = kubelet 设置 `{ $name }` 需要 Kubernetes { $since } 或更高版本。
+    .reason = 更早的 kubelet 会忽略它。
+    .hint = 请删除该设置，或先升级 Kubernetes。
+problem-node-label = 节点标签 `{ $label }` 无效。
+    .reason = Kubernetes 会拒绝它。
+    .hint = 名称和值最多 63 个字符，可含字母、数字、`-`、`_` 和 `.`，且须以字母或数字开头和结尾。名称可带 `example.com/` 这样的前缀。
+problem-node-taint = 节点污点 `{ $taint }` 无效。
+    .reason = Kubernetes 会拒绝它。
+    .hint = 请写成 KEY=VALUE:EFFECT 或 KEY:EFFECT，键和值的规则与标签相同。EFFECT 为 NoSchedule、PreferNoSchedule 或 NoExecute。
+problem-node-key-reserved = 不能在集群文件中设置标签或污点 `{ $key }`。
+    .reason = 它由 Kubernetes 管理，或由主机的角色决定。
+    .hint = 请改用其他键，或修改 `roles`。
+problem-not-a-node = 主机 { $host } 设置了标签或污点，但它不是 Quorate 所部署的 Kubernetes 集群的节点。
+    .reason = 这些设置不会生效。
+    .hint = 请删除 `labels` 和 `taints`，或在 `platform` 下配置 Kubernetes，并为该主机添加 control 或 compute 角色。
 problem-snapshots-host = `{ $name }` 不是具有 control 角色的主机。
     .reason = 拥有该目录的主机负责执行备份，而只有控制主机持有密钥并能访问 Kubernetes etcd。
     .hint = { $nearest ->

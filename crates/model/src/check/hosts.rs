@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use super::networks::{self, Checked as Network};
-use super::{Findings, availability, domains, names, ssh};
+use super::{Findings, availability, domains, names, node_labels, ssh};
 use crate::availability::Availability;
 use crate::types::{Host, HostName, Respelled, Role, Ssh};
 use crate::yaml::At;
@@ -18,6 +18,8 @@ pub(super) struct Checked<'a> {
     pub roles: BTreeSet<Role>,
     /// Whether a role could not be read, so that counting roles means nothing.
     pub roles_unclear: bool,
+    labels: BTreeMap<String, String>,
+    taints: Vec<crate::Taint>,
     ssh: Ssh,
     availability: Option<Availability>,
 }
@@ -51,6 +53,8 @@ impl Checked<'_> {
             external_address: self.external,
             roles: self.roles,
             failure_domain: domains,
+            labels: self.labels,
+            taints: self.taints,
             ssh: self.ssh,
             availability: self.availability,
             replaces,
@@ -120,6 +124,8 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
         external: raw.external_address.as_ref().and_then(|a| self::address(a, found)),
         roles,
         roles_unclear,
+        labels: node_labels::labels(raw, found),
+        taints: node_labels::taints(raw, found),
         ssh: own.over(common).finish(),
         availability: raw.availability.as_ref().and_then(|a| availability::check(a, found)),
     }

@@ -8,8 +8,9 @@ use ipnet::{IpNet, Ipv4Net};
 
 use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
-use super::{Findings, backup, names};
+use super::{Findings, backup, kubelet, names, paths};
 use crate::kubernetes::{Kubernetes, NetworkPlugin};
+use crate::manifest::Manifest;
 use crate::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBELET_HEALTH_PORT};
 use crate::platform::{Platform, PlatformKind};
 use crate::storage::Storage;
@@ -54,6 +55,8 @@ pub(super) fn check(
     let texts = texts.into_iter().filter_map(|(key, at)| Some((key, at.as_ref()?.span)));
     let others = [
         ("drainSeconds", raw.drain_seconds.as_ref().map(|at| at.span)),
+        ("kubelet", raw.kubelet.as_ref().map(|at| at.span)),
+        ("manifests", raw.manifests.as_ref().map(|at| at.span)),
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
         ("registryMirrors", raw.registry_mirrors.as_ref().map(|at| at.span)),
         ("backup", raw.backup.as_ref().map(|at| at.span)),
@@ -156,6 +159,8 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         control_plane: super::control_plane::check(raw, found),
         backup: None,
         storage_class,
+        kubelet: raw.kubelet.as_ref().map(|at| kubelet::check(&at.value, minor, found)).unwrap_or_default(),
+        manifests: raw.manifests.iter().flat_map(|at| &at.value).map(|at| manifest(at, found)).collect(),
         etcd_proxy: etcd_proxy.as_deref().is_some_and(|text| flag(text) != Some(false)),
         grpc_proxy: etcd_proxy.as_deref() == Some("grpc"),
         programs,
@@ -169,6 +174,13 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         services: services.as_deref().unwrap_or(SERVICES).parse().ok()?,
         drain_s: drain_s.unwrap_or(DRAIN_S),
     })
+}
+
+fn manifest(at: &At<String>, found: &mut Findings) -> Manifest {
+    if at.value.trim().is_empty() {
+        found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", "manifests").arg("value", ""));
+    }
+    Manifest { path: paths::here(at, found), contents: None }
 }
 
 fn is_usable(net: Ipv4Net) -> bool {

@@ -19,10 +19,12 @@ mod files_backup;
 mod front;
 mod hosts;
 mod http_proxy;
+mod kubelet;
 mod kubernetes;
 mod misread;
 mod names;
 mod networks;
+mod node_labels;
 mod notify;
 mod owners;
 mod paths;
@@ -173,6 +175,9 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
         storage: storage.as_ref(),
     };
     let asked = spec.platform.as_ref().zip(platform).and_then(|(at, it)| kubernetes::check(at, it, around, &mut found));
+    if found.problems.is_empty() {
+        node_labels::require_nodes(&hosts, platform.filter(|_| asked.is_some()), &mut found);
+    }
     let (kubernetes, kubernetes_lacks) =
         asked.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));
     if let Some((pair, kubernetes)) = bootstrap.as_mut().zip(kubernetes.as_ref()) {

@@ -75,6 +75,18 @@ pub(crate) struct Platform {
     /// Example: `shared`
     /// See: docs/kubernetes.md#provision-persistent-volumes
     pub storage_class: Option<At<String>>,
+    /// For `kubernetes`: fields of the KubeletConfiguration, for all nodes.
+    ///
+    /// Default: none
+    /// Example: `{ maxPods: 200 }`
+    /// See: docs/kubernetes-configuration.md#configure-the-kubelets
+    pub kubelet: Option<At<BTreeMap<String, At<serde_json::Value>>>>,
+    /// For `kubernetes`: manifest files or directories that `apply` installs, relative to the cluster file.
+    ///
+    /// Default: none
+    /// Example: `[manifests]`
+    /// See: docs/kubernetes-configuration.md#apply-manifests-with-the-cluster
+    pub manifests: Option<At<Vec<At<String>>>>,
     /// For `rainbond` 5.17 with `kubernetes`: exposes the Kubernetes etcd at 127.0.0.1:2379 on workers. The value `grpc`
     /// uses etcd's grpc-proxy.
     ///

@@ -78,6 +78,38 @@ fn control_plane_settings_are_checked() {
 }
 
 #[test]
+fn kubelet_settings_are_checked_by_name_version_and_type() {
+    for (settings, expected) in [
+        ("maxPods: 200, evictionHard: { memory.available: 5% }, featureGates: { Any: true }", ""),
+        ("maxPod: 200", "kubelet-unknown name=maxPod nearest=maxPods"),
+        ("systemReserved: { memroy: 1Gi }", "kubelet-unknown name=systemReserved.memroy nearest=memory"),
+        ("serverTLSBootstrap: false", "kubelet-reserved name=serverTLSBootstrap"),
+        ("singleProcessOOMKill: true", "kubelet-too-new name=singleProcessOOMKill since=1.32"),
+        ("maxPods: many", "wrong-type expected=number meant=none"),
+    ] {
+        assert_eq!(found(EXAMPLE, &format!("kubelet: {{ {settings} }}")), expected);
+    }
+    let text = EXAMPLE.replace("platform: { ", "platform: { kubelet: { kubeReserved: { cpu: 1 } }, ");
+    assert_eq!(model::parse(&text).unwrap().kubernetes.unwrap().kubelet["kubeReserved"]["cpu"], "1");
+}
+
+#[test]
+fn node_labels_and_taints_are_checked() {
+    for (keys, expected) in [
+        ("[compute], labels: { example.com/disk: ssd, empty: '' }, taints: ['a=b:NoSchedule', 'a:NoExecute']", ""),
+        ("[compute], labels: { disk: 'a b' }", "node-label label=disk=a b"),
+        ("[compute], labels: { a/b/c: d }", "node-label label=a/b/c=d"),
+        ("[compute], labels: { kubernetes.io/hostname: a }", "node-key-reserved key=kubernetes.io/hostname"),
+        ("[compute], taints: ['a=b']", "node-taint taint=a=b"),
+        ("[compute], taints: ['a=b:NoSchedule', 'a=c:NoSchedule']", "duplicate-key key=a"),
+        ("[compute], taints: ['node.kubernetes.io/a:NoExecute']", "node-key-reserved key=node.kubernetes.io/a"),
+        ("[build], labels: { disk: ssd }", "not-a-node host=node4"),
+    ] {
+        assert_eq!(found(&EXAMPLE.replacen("[compute]", keys, 1), "drainSeconds: 9"), expected);
+    }
+}
+
+#[test]
 fn rainbond_alone_takes_one_and_its_gateways_and_builders_are_workers() {
     let text = include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml");
     let more = "    - { name: in, address: 10.88.0.14, roles: [gateway] }\n    - { name: ci, address: 10.88.0.15, roles: [build] }\n";

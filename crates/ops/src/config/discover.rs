@@ -83,6 +83,8 @@ async fn target(session: &Session, login: &Login) -> Result<Target, Failure> {
         external_address: None,
         roles: BTreeSet::new(),
         failure_domain: BTreeMap::new(),
+        labels: BTreeMap::new(),
+        taints: vec![],
         ssh: login.ssh.clone(),
         availability: None,
         replaces: None,

@@ -1,6 +1,7 @@
-//! Reads the local files and directories under the services' `files`. As with secrets, a source that is missing on this
-//! machine keeps its deployed version, so that a cluster can be recovered with only its file and an SSH key.
+//! Reads the local files and directories under the services' `files`, and Kubernetes manifests. As with secrets, a source that
+//! is missing on this machine keeps its deployed version, so that a cluster can be recovered with only its file and an SSH key.
 
+mod manifests;
 mod scan;
 
 use std::path::{Path, PathBuf};
@@ -40,6 +41,7 @@ impl Missing {
 /// The result of reading every source on this machine.
 pub struct LocalSources {
     missing: Vec<Missing>,
+    missing_manifests: Vec<manifests::Missing>,
 }
 
 impl LocalSources {
@@ -69,17 +71,19 @@ impl LocalSources {
                 source.contents = SourceContents::Local { listing: tree.listing().map_err(refused)?, root };
             }
         }
-        Ok(Self { missing })
+        Ok(Self { missing, missing_manifests: manifests::read(directory, &session.settings.home, cluster)? })
     }
 
     /// A note on each missing source, for a check without the hosts.
     pub fn missing(&self) -> impl Iterator<Item = Note> {
-        self.missing.iter().map(|missing| missing.note(Note::new("source-missing-here")))
+        let note = || Note::new("source-missing-here");
+        let manifests = self.missing_manifests.iter().map(move |missing| missing.note(note()));
+        self.missing.iter().map(move |missing| missing.note(note())).chain(manifests)
     }
 
     /// Replaces the missing sources with their deployed versions, and refuses changes that could not be rolled back.
     pub async fn complete(self, session: &Session, cluster: &mut Cluster, fleet: &mut Fleet) -> Result<(), Failure> {
-        if cluster.file_sources().next().is_none() {
+        if cluster.file_sources().next().is_none() && self.missing_manifests.is_empty() {
             return Ok(());
         }
         let indexes = |host: &HostName| {
@@ -91,11 +95,17 @@ impl LocalSources {
         let facts = answers.into_iter().filter_map(|(host, facts)| Some((host, facts.ok()?))).collect();
         let state = runner::state::newest(&facts).filter(|state| state.cluster == cluster.name);
         // Only a majority of the control hosts can show that a source was never deployed.
-        if !self.missing.is_empty() && state.is_none() && runner::lock::obtainable(cluster, fleet).is_err() {
+        if self.missing().next().is_some() && state.is_none() && runner::lock::obtainable(cluster, fleet).is_err() {
             return Err(fleet.no_state().into());
         }
         let applied = state.and_then(|state| model::parse(&state.file).ok());
         self.require_deployed(cluster, applied.as_ref())?;
+        for missing in &self.missing_manifests {
+            if !applied.as_ref().is_some_and(|applied| missing.is_listed_in(applied)) {
+                return Err(Failure::input(missing.note(Note::new("source-missing"))));
+            }
+            session.warn_once(missing.note(Note::new("source-kept")));
+        }
         for service in &mut cluster.services {
             if let Some(path) = facts.values().find_map(|facts| uploads::changed_kind(facts, service)) {
                 let note = Note::new("source-changes-kind").with("service", &service.name);

@@ -99,7 +99,7 @@ pub enum Command {
     Secret(SecretArgs),
     /// Print Prometheus alerting rules for a cluster file
     Alerts(AlertsArgs),
-    /// Print an administrator kubeconfig
+    /// Create, list or revoke kubeconfigs
     Kubeconfig(crate::commands::kubeconfig::KubeconfigArgs),
     /// Keep this node's routes and certificates: what its unit runs
     #[command(hide = true)]

@@ -1,41 +1,87 @@
-//! `quorate kubeconfig`: a way into Kubernetes for one person, issued on this machine.
+//! `quorate kubeconfig`: creates, lists and revokes kubeconfigs.
 
 use std::process::ExitCode;
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use clap::Args;
 use messages::Texts;
 use ops::Failure;
-use pki::kubernetes::{DAYS, Holder};
-use time::OffsetDateTime;
+use ops::kubeconfig::{self, Access};
+use pki::kubernetes::DAYS;
 use wire::Note;
-use wire::kubernetes::ADMINS;
+use wire::kubernetes::Grant;
+use wire::text::printable;
 
 use crate::args::FileArgs;
+use crate::render;
 use crate::terminal::{self, View};
 
 #[derive(Debug, Args)]
 pub struct KubeconfigArgs {
     #[command(flatten)]
     file: FileArgs,
-    /// Validity in days; an individual kubeconfig cannot be revoked
+    /// Validity in days
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(i64).range(1..=DAYS))]
     days: i64,
+    /// Create a revocable kubeconfig for this user, instead of an administrator kubeconfig
+    #[arg(long, value_name = "NAME", requires = "role")]
+    user: Option<String>,
+    /// The user's ClusterRole, such as view, edit, admin or cluster-admin
+    #[arg(long, requires = "user")]
+    role: Option<String>,
+    /// Grant the role only in this namespace
+    #[arg(long, requires = "user")]
+    namespace: Option<String>,
+    /// List the valid user kubeconfigs
+    #[arg(long, conflicts_with_all = ["days", "user", "role", "namespace", "revoke"])]
+    list: bool,
+    /// Revoke the user kubeconfig with this ID
+    #[arg(long, value_name = "ID", conflicts_with_all = ["days", "user", "role", "namespace"])]
+    revoke: Option<String>,
+    /// Print the list as JSON
+    #[arg(long, requires = "list", conflicts_with_all = ["days", "user", "revoke"])]
+    json: bool,
+}
+
+impl KubeconfigArgs {
+    pub fn changes_cluster(&self) -> bool {
+        self.user.is_some() || self.revoke.is_some()
+    }
+}
+
+fn show(grants: Vec<Grant>, texts: &Texts) {
+    let header = [
+        "kubeconfig-column-id",
+        "kubeconfig-column-user",
+        "kubeconfig-column-role",
+        "kubeconfig-column-namespace",
+        "kubeconfig-column-expires",
+    ];
+    let row = |Grant { id, user, role, namespace, expires_ms }| {
+        let cells = [id, user, role, namespace.unwrap_or_else(|| "*".to_owned()), messages::clock(expires_ms)];
+        cells.map(|cell| printable(&cell).into_owned()).to_vec()
+    };
+    let rows: Vec<_> =
+        std::iter::once(header.map(|id| texts.plain(id)).to_vec()).chain(grants.into_iter().map(row)).collect();
+    render::table(&rows).iter().for_each(|line| println!("{line}"));
 }
 
 pub async fn run(args: &KubeconfigArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (session, file) = terminal::open(&args.file, View::default(), texts)?;
-    if file.cluster.kubernetes.is_none() {
-        return Err(Failure::input(Note::new("kubernetes-none")));
+    let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
+    let describe =
+        |note: Note, grant: &Grant| texts.note(&note.with("id", &grant.id).with("user", printable(&grant.user)));
+    if args.list {
+        let grants = kubeconfig::list(&session, &file).await?;
+        if args.json { render::json(&grants) } else { show(grants, texts) }
+    } else if let Some(id) = &args.revoke {
+        let grant = kubeconfig::revoke(&session, &file, id).await?;
+        println!("{}", describe(Note::new("kubeconfig-revoked"), &grant));
+    } else if let Some((user, role)) = args.user.clone().zip(args.role.clone()) {
+        let access = Access { user, role, namespace: args.namespace.clone() };
+        let (grant, text) = kubeconfig::create(&session, &file, access, args.days).await?;
+        print!("{}", text.expose());
+        eprintln!("{}", describe(Note::new("kubeconfig-issued"), &grant));
+    } else {
+        print!("{}", kubeconfig::admin(&session, &file, args.days).await?.expose());
     }
-    let secrets = runner::status::kept_secrets(&mut session.connect(&file).await?).await?;
-    let (cluster, user) = (&file.cluster, format!("quorate:{}", session.settings.operator));
-    let holder = Holder { days: args.days, ..Holder::client(&user, Some(ADMINS)) };
-    let issued = components::kubernetes::authorities::client(&secrets, holder, OffsetDateTime::now_utc());
-    let (issued, ca) = issued.map_err(Failure::failed)?;
-    let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem| STANDARD.encode(pem));
-    let server = components::kubernetes::endpoint(cluster);
-    print!("{}", components::kubernetes::kubeconfig(&cluster.name, &server, &format!("{user}@{}", cluster.name), data));
     Ok(ExitCode::SUCCESS)
 }

@@ -5,7 +5,9 @@ pub mod replace;
 use std::collections::BTreeMap;
 
 use model::Cluster;
-use pki::kubernetes::{Holder, issue, issue_member, new_authority, new_signing_key, public_half, with_key};
+use pki::kubernetes::{
+    Holder, issue, issue_member, issue_serving, new_authority, new_signing_key, public_half, with_key,
+};
 use pki::{Error, Intermediate};
 use secret::Secret;
 use time::OffsetDateTime;
@@ -143,12 +145,16 @@ fn not_issued(error: Error) -> Note {
     Note::new("certificate-not-issued").with("error", error)
 }
 
-/// A kubelet's first certificate, and those of its etcd's members.
+/// A kubelet's first certificates, and those of its etcd's members.
 pub(super) fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<(), Note> {
     match resource {
-        Resource::Kubernetes(Work::Enrol { node, issued }) => {
+        Resource::Kubernetes(Work::Enrol { node, address, issued, serving, .. }) => {
             let user = format!("system:node:{node}");
-            *issued = Some(client(secrets, Holder::client(&user, Some("system:nodes")), now)?.0);
+            let holder = Holder::client(&user, Some("system:nodes"));
+            *issued = Some(client(secrets, holder, now)?.0);
+            let ca = authority(secrets, CA).ok_or_else(|| Note::new("kubernetes-none"))?;
+            let subjects: Vec<_> = address.iter().map(ToString::to_string).chain([node.clone()]).collect();
+            *serving = Some(issue_serving(&ca, Holder { subjects: &subjects, ..holder }, now).map_err(not_issued)?);
         }
         Resource::Certificate(Certificate { authority: Some(stem), common_name, subjects, issued, .. })
             if AUTHORITIES.contains(&stem.as_str()) =>

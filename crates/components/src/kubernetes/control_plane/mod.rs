@@ -8,10 +8,14 @@ use std::collections::BTreeMap;
 use model::{ComponentSettings, Kubernetes};
 use serde::Serialize;
 use wire::encryption;
-use wire::kubernetes::{CLIENT_CA, CLIENT_SIGNER, ENCRYPTION_CONFIG, GENERATED_FILES, OPERATOR_FILES, PKI};
+use wire::kubernetes::{
+    CA, CLIENT_CA, CLIENT_SIGNER, ENCRYPTION_CONFIG, GENERATED_FILES, OPERATOR_FILES, PKI, SERVER_SIGNER,
+};
+
+use super::kubelet_certificates::VERIFY_FLAG;
 
 /// The TLS 1.2 suites with forward secrecy and authenticated encryption, by the names that every release accepts.
-const CIPHER_SUITES: [&str; 6] = [
+pub(super) const CIPHER_SUITES: [&str; 6] = [
     "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
     "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
     "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305",
@@ -77,9 +81,9 @@ impl Pod {
     }
 }
 
-pub(super) fn pods(kubernetes: &Kubernetes) -> [Pod; 3] {
+pub(super) fn pods(kubernetes: &Kubernetes, verifies_kubelets: bool) -> [Pod; 3] {
     let settings = &kubernetes.control_plane;
-    let mut server = api_server(kubernetes).customize("kube-apiserver", &settings.api_server);
+    let mut server = api_server(kubernetes, verifies_kubelets).customize("kube-apiserver", &settings.api_server);
     // The flag would otherwise replace kubeadm's default, which confines each kubelet to its own node and pods.
     let lists = |flag: &str| server.flags.get(flag).map(|list| list.split(',').any(|it| it == "NodeRestriction"));
     if lists("enable-admission-plugins") == Some(false) && lists("disable-admission-plugins") != Some(true) {
@@ -94,9 +98,12 @@ pub(super) fn pods(kubernetes: &Kubernetes) -> [Pod; 3] {
     ]
 }
 
-fn api_server(kubernetes: &Kubernetes) -> Pod {
+fn api_server(kubernetes: &Kubernetes, verifies_kubelets: bool) -> Pod {
     let mut pod = Pod::new("apiServer");
     pod.flag("client-ca-file", format!("{PKI}/{CLIENT_CA}.crt"));
+    if verifies_kubelets {
+        pod.flag(VERIFY_FLAG, format!("{PKI}/{CA}.crt"));
+    }
     // It reports not ready for this long before it exits, so that the virtual IP and the balancers leave it first.
     pod.flag("shutdown-delay-duration", "5s");
     if kubernetes.minor >= 27 {
@@ -112,8 +119,13 @@ fn api_server(kubernetes: &Kubernetes) -> Pod {
 fn controller_manager() -> Pod {
     let mut pod = Pod::new("controllerManager");
     pod.flag("client-ca-file", format!("{PKI}/{CLIENT_CA}.crt"));
-    for flag in ["cluster-signing-cert-file", "cluster-signing-key-file"] {
-        pod.flag(flag, format!("{PKI}/{CLIENT_SIGNER}"));
+    for suffix in ["cert-file", "key-file"] {
+        // Flags for individual signers are accepted only if kubeadm's flags for all signers are empty.
+        pod.flag(&format!("cluster-signing-{suffix}"), "");
+        pod.flag(&format!("cluster-signing-kubelet-serving-{suffix}"), format!("{PKI}/{SERVER_SIGNER}"));
+        for signer in ["kubelet-client", "kube-apiserver-client", "legacy-unknown"] {
+            pod.flag(&format!("cluster-signing-{signer}-{suffix}"), format!("{PKI}/{CLIENT_SIGNER}"));
+        }
     }
     pod.flag("terminated-pod-gc-threshold", 1000);
     pod

@@ -59,6 +59,33 @@ note-kubernetes-unreported = the kubelet on { $node } has not reported its statu
 note-kubernetes-master-missing = the control plane is not deployed on this node yet. Run `quorate apply` without selecting hosts or components
 note-kubernetes-not-ready = node { $node } is not ready ({ $said }), so no pods are scheduled on it. Check `journalctl -u kubelet` and the network plugin on that node
 note-kubernetes-kubelets = kubelet { $version } runs on { $hosts }
+note-kubelet-settings-with-version = cannot change `kubelet` and the Kubernetes version in one run: a wrong setting could not be rolled back. Apply one change, then the other
+note-kubelet-starting = the kubelet has just started, and must stay healthy for a few seconds. If this persists, check `journalctl -u kubelet`
+note-plan-kubelet-certificates = The kubelets on { $hosts } get serving certificates from the Kubernetes CA. Each restarts twice, one node at a time, and its pods keep running. API servers verify the certificates once all nodes have one
+note-plan-kubelet-verification-postponed = API servers do not verify kubelet certificates yet, because these nodes are unreachable and may still have a self-signed one: { $hosts }. Run `quorate apply` again when they are back or removed
+note-plan-kubernetes-taint-evicts = { $host } gets the taint { $taint }. Its pods that do not tolerate it are deleted immediately, regardless of disruption budgets. To move them safely, run `quorate node drain { $host }` first
+note-plan-kubernetes-manifests-stay = These manifests are no longer in the cluster file: { $paths }. Their objects are not deleted; use `kubectl delete -f` if you no longer need them
+note-kubernetes-manifest-invalid = { $path }, line { $line }: not valid YAML, or not a Kubernetes object with `apiVersion` and `kind`. Correct the file
+note-kubernetes-manifests-empty = { $path } contains no Kubernetes objects. Add a .yaml, .yml or .json manifest, or remove the path from `manifests`
+note-kubernetes-manifests-large = the manifests exceed { $mib } MiB at { $path }. Apply large sets of objects with kubectl or Helm
+note-kubernetes-manifest-rejected = Kubernetes rejected an object in { $source }: { $said }. Correct the manifest, then run `quorate apply` again
+note-kubernetes-secret-rejected = Kubernetes rejected the Secret at { $source }. The reason is not shown, because it may quote the Secret's values. To see it, run `kubectl apply --server-side --dry-run=server -f` on that file. Correct the manifest, then run `quorate apply` again
+note-kubeconfig-name = invalid { $what ->
+        [user] user name `{ $name }`. Use up to 56 letters, digits and the characters . _ @ -
+        [role] role name `{ $name }`. List the roles with `kubectl get clusterroles`
+       *[namespace] namespace `{ $name }`. List the namespaces with `kubectl get namespaces`
+    }
+note-kubeconfig-no-role = the ClusterRole { $role } does not exist. Use view, edit, admin, cluster-admin, or another role from `kubectl get clusterroles`
+note-kubeconfig-no-namespace = the namespace { $namespace } does not exist. Create it with `kubectl create namespace { $namespace }`
+note-kubeconfig-unknown = no valid kubeconfig has the ID { $id }. List them with `quorate kubeconfig --list`
+note-kubeconfig-no-control-plane = no control plane node is reachable. Check `quorate status`
+note-kubeconfig-issued = Created kubeconfig { $id } for { $user }. To revoke it, run `quorate kubeconfig --revoke { $id }`
+note-kubeconfig-revoked = Revoked kubeconfig { $id } of { $user }.
+kubeconfig-column-id = ID
+kubeconfig-column-user = USER
+kubeconfig-column-role = ROLE
+kubeconfig-column-namespace = NAMESPACE
+kubeconfig-column-expires = EXPIRES
 note-kubernetes-still-drained = the node has left maintenance but is still cordoned. If this persists, check `journalctl -u quorate-kube-keeper`
 note-kubernetes-no-service = the Kubernetes API service at { $address } is not responding, so pods on this node may be unable to reach any service. Check its kube-proxy with `kubectl -n kube-system get pods -o wide`
 note-kubernetes-pod-awaited = the new { $pod } is not running. The other control plane nodes are unchanged. Check `journalctl -u kubelet` and the pod's log under /var/log/pods, then run `quorate apply` again, with the previous version if necessary

@@ -59,6 +59,33 @@ note-kubernetes-unreported = { $node } 的 kubelet 尚未向 Kubernetes 上报�
 note-kubernetes-master-missing = 此节点尚未部署控制平面：请不带选择条件运行 `quorate apply`
 note-kubernetes-not-ready = 节点 { $node } 未就绪，不会分配到 Pod（{ $said }）；请在该主机上查看 `journalctl -u kubelet`，并确认网络插件在运行
 note-kubernetes-kubelets = { $hosts } 上运行 kubelet { $version }
+note-kubelet-settings-with-version = 不能在一次运行中同时修改 `kubelet` 和 Kubernetes 版本：错误的设置将无法回滚。请先应用其中一项变更，再应用另一项
+note-kubelet-starting = kubelet 刚刚启动，需要保持健康数秒。如果一直如此，请检查 `journalctl -u kubelet`
+note-plan-kubelet-certificates = { $hosts } 上的 kubelet 将获得由 Kubernetes CA 签发的服务端证书。各 kubelet 逐台重启两次，Pod 照常运行。所有节点都获得证书后，API server 开始验证这些证书
+note-plan-kubelet-verification-postponed = API server 暂不验证 kubelet 证书，因为以下节点不可达，可能仍在使用自签名证书：{ $hosts }。请在这些节点恢复或移除后再次运行 `quorate apply`
+note-plan-kubernetes-taint-evicts = { $host } 将添加污点 { $taint }。该节点上不容忍此污点的 Pod 会被立即删除，不受中断预算限制。如需安全迁移，请先运行 `quorate node drain { $host }`
+note-plan-kubernetes-manifests-stay = 以下清单已不在集群文件中：{ $paths }。其中的对象不会被删除；如不再需要，请使用 `kubectl delete -f`
+note-kubernetes-manifest-invalid = { $path } 第 { $line } 行：不是有效的 YAML，或不是含有 `apiVersion` 和 `kind` 的 Kubernetes 对象。请更正该文件
+note-kubernetes-manifests-empty = { $path } 中没有 Kubernetes 对象。请添加 .yaml、.yml 或 .json 清单，或从 `manifests` 中删除该路径
+note-kubernetes-manifests-large = 读取到 { $path } 时，清单总大小超过了 { $mib } MiB。请使用 kubectl 或 Helm 应用大量对象
+note-kubernetes-manifest-rejected = Kubernetes 拒绝了 { $source } 中的对象：{ $said }。请更正清单，然后再次运行 `quorate apply`
+note-kubernetes-secret-rejected = Kubernetes 拒绝了位于 { $source } 的 Secret。原因中可能含有 Secret 的值，因此不予显示；可对该文件运行 `kubectl apply --server-side --dry-run=server -f` 查看。请更正清单，然后再次运行 `quorate apply`
+note-kubeconfig-name = { $what ->
+        [user] 用户名 `{ $name }` 无效。最多 56 个字符，可含字母、数字以及 . _ @ -
+        [role] 角色名 `{ $name }` 无效。可用 `kubectl get clusterroles` 列出角色
+       *[namespace] 命名空间 `{ $name }` 无效。可用 `kubectl get namespaces` 列出命名空间
+    }
+note-kubeconfig-no-role = ClusterRole { $role } 不存在。请使用 view、edit、admin、cluster-admin，或 `kubectl get clusterroles` 列出的其他角色
+note-kubeconfig-no-namespace = 命名空间 { $namespace } 不存在。请用 `kubectl create namespace { $namespace }` 创建
+note-kubeconfig-unknown = 没有 ID 为 { $id } 的有效 kubeconfig。可用 `quorate kubeconfig --list` 查看
+note-kubeconfig-no-control-plane = 所有控制平面节点都不可达。请检查 `quorate status`
+note-kubeconfig-issued = 已为 { $user } 创建 kubeconfig { $id }。如需吊销，请运行 `quorate kubeconfig --revoke { $id }`
+note-kubeconfig-revoked = 已吊销 { $user } 的 kubeconfig { $id }。
+kubeconfig-column-id = ID
+kubeconfig-column-user = 用户
+kubeconfig-column-role = 角色
+kubeconfig-column-namespace = 命名空间
+kubeconfig-column-expires = 到期时间
 note-kubernetes-still-drained = 维护已结束，但该节点仍处于禁止调度（cordon）状态；若持续如此，请查看 `journalctl -u quorate-kube-keeper`
 note-kubernetes-no-service = API 的服务地址 { $address } 无响应，此节点上的 Pod 可能无法访问任何服务；请用 `kubectl -n kube-system get pods -o wide` 查看它的 kube-proxy
 note-kubernetes-pod-awaited = 新的 { $pod } 没有运行；请查看 `journalctl -u kubelet` 及 /var/log/pods 下的日志。其他控制平面节点保持原样：请再次运行 `quorate apply`，或改回原版本后运行

@@ -13,13 +13,12 @@ use crate::support::{Demo, eventually, untouched};
 
 const WITH_SNAPSHOTS: &str = "1.29.4, backup: { to: { directory: { path: /mnt/backup } } }";
 
-/// Identifiers that change if an object is recreated, or if a workload container or a node daemon restarts.
-fn identities(demo: &Demo) -> [String; 4] {
+/// Identifiers that change if an object is recreated, or if a workload container or containerd restarts.
+fn identities(demo: &Demo) -> [String; 3] {
     [
         demo.kubectl("node1", "get nodes,deployments,services,pods -o 'jsonpath={.items[*].metadata.uid}'"),
         demo.kubectl("node1", "get pods -o 'jsonpath={.items[*].status.containerStatuses[*].containerID}'"),
         demo.invocation("node1", "containerd"),
-        demo.invocation("node1", "kubelet"),
     ]
 }
 
@@ -66,6 +65,7 @@ fn kubernetes_of_dba2f92f_is_taken_over() {
     assert_encrypted(&demo, &secret, "migrated");
     demo.pods_answer("node1", &["node1"]);
     assert_eq!(identities(&demo), before);
+    super::production::nodes::serves_a_verified_certificate(&demo, "node1");
     eventually("the old kubeconfig still works", LIMIT, write);
     // etcd may restart while the host still has the old binary, which has no monitor.
     eventually("the etcd integrity monitor runs", LIMIT, || {

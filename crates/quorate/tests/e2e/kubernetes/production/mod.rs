@@ -3,7 +3,7 @@
 mod controlplane;
 mod failover;
 mod network;
-mod nodes;
+pub(super) mod nodes;
 mod placement;
 mod runtime;
 
@@ -20,7 +20,10 @@ const STAGES: &[Stage] = &[
     ("flags and OIDC", controlplane::flags_files_and_oidc_take_effect),
     ("key rotation", controlplane::a_snapshot_from_before_a_key_rotation_is_restored),
     // Nodes
-
+    ("kubelet certificates are verified", nodes::kubelet_certificates_are_verified),
+    ("node settings and manifests follow the file", nodes::settings_and_manifests_follow_the_file),
+    ("a wrong kubelet setting is rolled back", nodes::a_wrong_kubelet_setting_is_rolled_back),
+    ("kubeconfigs are revoked one by one", nodes::kubeconfigs_are_revoked_one_by_one),
     // Runtime
 
     // Network

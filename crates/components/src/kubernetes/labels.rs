@@ -1,0 +1,97 @@
+//! The labels and taints that the cluster file gives to nodes.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, Host, PlatformKind, Role, is_label_value};
+use wire::Note;
+use wire::kubernetes::{ApiFacts, NodeLabels, ObservedLabels, Taint, Work};
+
+use super::nodes::roles;
+use crate::component::ClusterFacts;
+
+/// Rainbond's operator finds candidates for its gateways and builders by these labels, with an empty value (R517-5).
+const RAINBOND: [(Role, &str); 2] = [(Role::Gateway, "rainbond.io/gateway"), (Role::Build, "rainbond.io/chaos")];
+
+pub(super) fn of(cluster: &Cluster, host: &Host) -> NodeLabels {
+    let mut labels = BTreeMap::new();
+    for kind in ["region", "zone"] {
+        let name = host.failure_domain.get(kind).filter(|name| is_label_value(name));
+        labels.extend(name.map(|name| (format!("topology.kubernetes.io/{kind}"), name.clone())));
+    }
+    if cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond) {
+        let own = RAINBOND.into_iter().filter(|(role, _)| host.roles.contains(role));
+        labels.extend(own.map(|(_, label)| (label.to_owned(), String::new())));
+    }
+    labels.extend(host.labels.clone());
+    let taint = |model::Taint { key, value, effect }| Taint { key, value, effect };
+    NodeLabels { labels, taints: host.taints.iter().cloned().map(taint).collect() }
+}
+
+/// The value of the kubelet's `--register-with-taints`.
+pub(super) fn registration_taints(cluster: &Cluster, host: &Host) -> String {
+    let of_role = (!roles(cluster, host).worker).then(|| "node-role.kubernetes.io/control-plane:NoSchedule".to_owned());
+    of_role.into_iter().chain(of(cluster, host).taints.iter().map(Taint::to_string)).collect::<Vec<_>>().join(",")
+}
+
+/// The work for nodes that differ from the cluster file, and a warning for each taint that evicts pods. `api` is `None` if no
+/// API server answered.
+pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<Work>, Vec<Note>) {
+    let (mut work, mut remarks, unlabelled) = (Vec::new(), Vec::new(), ObservedLabels::default());
+    for host in view.cluster.nodes() {
+        let (node, wanted) = (host.name.to_string(), of(view.cluster, host));
+        let registered = api.and_then(|api| api.labels.get(&node));
+        let facts = view.fact(&host.name, &wire::query::kubernetes());
+        let has = registered.unwrap_or(&unlabelled);
+        if (registered.is_none() && facts.is_none()) || (has.recorded == wanted && has.present == wanted) {
+            continue;
+        }
+        if registered.is_some() || facts.is_some_and(|facts| facts.kubelet_runs) {
+            let evicting = wanted.taints.difference(&has.present.taints).filter(|taint| taint.effect == "NoExecute");
+            let remark = |taint| Note::new("plan-kubernetes-taint-evicts").with("host", &node).with("taint", taint);
+            remarks.extend(evicting.map(remark));
+        }
+        work.push(Work::Labels { node, wanted });
+    }
+    (work, remarks)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const EXAMPLE: &str = include_str!("../../../../examples/kubernetes.yaml");
+
+    fn cluster(keys: &str) -> Cluster {
+        model::parse(&EXAMPLE.replacen("[compute]", &format!("[compute], {keys}"), 1)).unwrap()
+    }
+
+    #[test]
+    fn zones_and_rainbond_roles_become_labels() {
+        let labels = |cluster: &Cluster, host: usize| of(cluster, &cluster.hosts[host]).labels;
+        assert_eq!(labels(&cluster("failureDomain: { zone: a }"), 3)["topology.kubernetes.io/zone"], "a");
+        let explicit = cluster("failureDomain: { zone: a }, labels: { topology.kubernetes.io/zone: b }");
+        assert_eq!(labels(&explicit, 3)["topology.kubernetes.io/zone"], "b");
+        assert!(labels(&cluster("failureDomain: { zone: 'a b', rack: c }"), 3).is_empty());
+        let rainbond = model::parse(include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml")).unwrap();
+        assert!(RAINBOND.iter().all(|(_, label)| labels(&rainbond, 0).get(*label).is_some_and(String::is_empty)));
+    }
+
+    #[test]
+    fn changes_and_drift_are_planned_and_evictions_announced() {
+        let (tainted, plain) = (cluster("taints: ['a=b:NoExecute']"), cluster("taints: []"));
+        let (applied, none) = (of(&tainted, &tainted.hosts[3]), NodeLabels::default());
+        for (cluster, recorded, present, expected) in [
+            (&tainted, &none, &none, (1, 1)),
+            (&tainted, &applied, &applied, (0, 0)),
+            (&tainted, &applied, &none, (1, 1)),
+            (&plain, &applied, &applied, (1, 0)),
+            (&plain, &none, &none, (0, 0)),
+        ] {
+            let observed = ObservedLabels { recorded: recorded.clone(), present: present.clone() };
+            let api = ApiFacts { labels: [("node4".to_owned(), observed)].into(), ..ApiFacts::default() };
+            let (work, remarks) =
+                plan(ClusterFacts { cluster, facts: &BTreeMap::new(), recover_with: None }, Some(&api));
+            assert_eq!((work.len(), remarks.len()), expected, "{recorded:?} {present:?}");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! The role bindings of user kubeconfigs.
+//!
+//! Kubernetes cannot revoke a certificate, so revocation deletes the binding. Restoring a snapshot could bring that back, so
+//! each control plane node also records the revocation on its disk, and its daemon deletes the binding again.
+
+use std::fs;
+use std::time::{Duration, SystemTime};
+
+use host_system::Error;
+use net::kubernetes::Api;
+use pki::kubernetes::{DAYS, valid_until};
+use serde_json::{Value, json};
+use time::OffsetDateTime;
+use wire::Note;
+use wire::kubernetes::{CLIENT_CA, Grant, KubeconfigRequest};
+
+use super::api::name;
+use super::{api, authorities, note_file, put};
+
+const RBAC: &str = "rbac.authorization.k8s.io";
+/// The label with the ID, and the annotation with the [`Grant`].
+const KEY: &str = "quorate.dev/kubeconfig";
+const CERTIFICATE: &str = "quorate.dev/certificate";
+/// A directory with an empty file for each revoked ID.
+const REVOKED: &str = "revoked-kubeconfigs";
+/// No certificate is valid for longer.
+const RETENTION: Duration = Duration::from_secs((DAYS.unsigned_abs() + 1) * 86_400);
+
+fn collection(namespace: Option<&str>) -> String {
+    match namespace {
+        Some(namespace) => format!("/apis/{RBAC}/v1/namespaces/{namespace}/rolebindings"),
+        None => format!("/apis/{RBAC}/v1/clusterrolebindings"),
+    }
+}
+
+fn bindings(api: &Api) -> Result<Vec<Value>, Note> {
+    let list = |kind: &str| api.list(&format!("/apis/{RBAC}/v1/{kind}?labelSelector={KEY}"));
+    Ok([list("clusterrolebindings")?, list("rolebindings")?].concat())
+}
+
+fn id(binding: &Value) -> &str {
+    binding["metadata"]["labels"][KEY].as_str().unwrap_or_default()
+}
+
+fn delete(api: &Api, binding: &Value) -> Result<(), Note> {
+    let path = format!("{}/{}", collection(binding["metadata"]["namespace"].as_str()), name(binding)[1]);
+    api.ask("DELETE", &path, None, &[404]).map(drop)
+}
+
+fn grant_of(binding: &Value) -> Option<Grant> {
+    serde_json::from_str(binding["metadata"]["annotations"][KEY].as_str()?).ok()
+}
+
+/// Whether its certificate has not expired, and is from a CA that the API servers accept.
+fn is_valid(binding: &Value) -> bool {
+    let certificate = binding["metadata"]["annotations"][CERTIFICATE].as_str().unwrap_or_default();
+    let until = pki::each(&authorities::accepted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
+    until.is_some_and(|until| until > OffsetDateTime::now_utc())
+}
+
+fn create(api: &Api, grant: &Grant, certificate: &str) -> Result<(), Note> {
+    if api.get(&format!("/apis/{RBAC}/v1/clusterroles/{}", grant.role))?.is_none() {
+        return Err(Note::new("kubeconfig-no-role").with("role", &grant.role));
+    }
+    if let Some(namespace) = &grant.namespace
+        && api.get(&format!("/api/v1/namespaces/{namespace}"))?.is_none()
+    {
+        return Err(Note::new("kubeconfig-no-namespace").with("namespace", namespace));
+    }
+    let now_ms = host_system::clock::now_ms();
+    let has_expired = |binding: &&Value| grant_of(binding).is_some_and(|it| it.expires_ms < now_ms);
+    bindings(api)?.iter().filter(has_expired).try_for_each(|binding| delete(api, binding))?;
+    let annotations = json!({ KEY: json!(grant).to_string(), CERTIFICATE: certificate });
+    let binding = json!({
+        "metadata": { "name": grant.group(), "labels": { KEY: grant.id }, "annotations": annotations },
+        "roleRef": { "apiGroup": RBAC, "kind": "ClusterRole", "name": grant.role },
+        "subjects": [{ "apiGroup": RBAC, "kind": "Group", "name": grant.group() }],
+    });
+    // The binding exists already if another node created it and its answer was lost.
+    api.ask("POST", &collection(grant.namespace.as_deref()), Some(("json", &binding)), &[409]).map(drop)
+}
+
+fn delete_revoked(api: &Api, ids: &[String]) -> Result<(), Note> {
+    let is_revoked = |binding: &&Value| ids.iter().any(|revoked| revoked == id(binding));
+    bindings(api)?.iter().filter(is_revoked).try_for_each(|binding| delete(api, binding))
+}
+
+pub fn answer(request: &KubeconfigRequest) -> Result<Vec<Grant>, Error> {
+    let api = api::any_master().map_err(Error::Noted)?;
+    let answer = match request {
+        KubeconfigRequest::List => {
+            bindings(&api).map(|all| all.iter().filter(|it| is_valid(it)).filter_map(grant_of).collect())
+        }
+        KubeconfigRequest::Grant { grant, certificate } => create(&api, grant, certificate).map(|()| vec![]),
+        // The ID becomes a file name.
+        KubeconfigRequest::Revoke { id } if id.is_empty() || !id.bytes().all(|b| b.is_ascii_hexdigit()) => {
+            Err(Note::new("kubeconfig-unknown").with("id", id))
+        }
+        KubeconfigRequest::Revoke { id } => {
+            put(&note_file(REVOKED).join(id), b"", 0o600)?;
+            delete_revoked(&api, std::slice::from_ref(id)).map(|()| vec![])
+        }
+    };
+    answer.map_err(Error::Noted)
+}
+
+/// Run periodically by the node daemon.
+pub(super) fn enforce_revocations() -> Result<(), Error> {
+    let is_recent = |file: &fs::DirEntry| {
+        let revoked = file.metadata().and_then(|metadata| metadata.modified());
+        revoked.ok().is_none_or(|at| at + RETENTION > SystemTime::now())
+    };
+    let files = fs::read_dir(note_file(REVOKED)).into_iter().flatten().flatten().filter(is_recent);
+    let ids: Vec<_> = files.filter_map(|file| file.file_name().into_string().ok()).collect();
+    if ids.is_empty() {
+        Ok(())
+    } else {
+        api::any_master().and_then(|api| delete_revoked(&api, &ids)).map_err(Error::Noted)
+    }
+}

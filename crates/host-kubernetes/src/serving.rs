@@ -1,0 +1,67 @@
+//! Kubelet serving certificates: installs a node's first one, and approves the requests for later ones.
+
+use std::path::Path;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use host_system::Error;
+use serde_json::{Value, json};
+use wire::Note;
+use wire::kubernetes::{KUBELET_IDENTITY, Node};
+use wire::resource::Issued;
+
+use super::api::{items, name};
+use super::master::Written;
+use super::{api, link, put};
+
+/// The kubelet points this link to each certificate that it receives.
+pub(super) const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-server-current.pem";
+const REQUESTS: &str = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
+const SIGNER: &str = "kubernetes.io/kubelet-serving";
+
+pub(super) fn is_self_signed() -> bool {
+    Path::new(KUBELET_IDENTITY).exists() && !Path::new(CURRENT).exists()
+}
+
+pub(super) fn install(issued: &Issued) -> Result<(), Error> {
+    let current = Path::new(CURRENT);
+    let file = current.with_file_name("kubelet-server-first.pem");
+    put(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
+    link(current, &file)?;
+    // A kubelet with an earlier release's settings reads these files. It must present the new certificate before the API
+    // servers verify it, but gets its new settings only after them.
+    let self_signed = ["kubelet.crt", "kubelet.key"].map(|name| current.with_file_name(name));
+    self_signed.iter().filter(|path| path.exists()).try_for_each(|path| link(path, current))
+}
+
+/// Whether a node of the cluster file made this request for itself. The API server sets `username`.
+fn is_legitimate(request: &Value, node: &Node) -> bool {
+    let spec = &request["spec"];
+    let requester =
+        spec["username"].as_str().and_then(|user| node.kubelets.get_key_value(user.strip_prefix("system:node:")?));
+    let pem = STANDARD.decode(spec["request"].as_str().unwrap_or_default()).unwrap_or_default();
+    spec["signerName"] == SIGNER
+        && items(&spec["groups"]).any(|group| group == "system:nodes")
+        && requester.is_some_and(|(name, address)| pki::kubelet_request::names_only(&pem, name, *address))
+}
+
+/// Other requests stay pending, for an administrator or another approver.
+pub(super) fn approve_requests(node: &Node) -> Result<(), Note> {
+    if node.kubelets.is_empty() || Written::load().is_none() {
+        return Ok(());
+    }
+    let api = api::any_master()?;
+    for mut request in api.list(&format!("{REQUESTS}?fieldSelector=spec.signerName%3D{SIGNER}"))? {
+        if items(&request["status"]["conditions"]).next().is_some() || !is_legitimate(&request, node) {
+            continue;
+        }
+        let path = format!("{REQUESTS}/{}/approval", name(&request)[1]);
+        let message = "The names and addresses match the cluster file.";
+        request["status"] = json!({ "conditions": [{ "type": "Approved", "status": "True", "reason": "QuorateApprove", "message": message }] });
+        // A conflict means that another control plane node was faster.
+        if api.ask("PUT", &path, Some(("json", &request)), &[404, 409])?.is_some() {
+            tracing::info!("approved a serving certificate for {}", request["spec"]["username"]);
+        }
+    }
+    Ok(())
+}

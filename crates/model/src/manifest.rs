@@ -1,0 +1,97 @@
+//! Kubernetes manifests on the operator's machine. The cluster file has only their paths; `ops` reads them before a run.
+
+use std::fmt;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+/// An entry of `platform.manifests`: a file or a directory.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Manifest {
+    /// As written: relative to the cluster file, absolute, or under `~/`.
+    pub path: PathBuf,
+    /// `None` if it was not read on this machine.
+    #[serde(skip)]
+    pub contents: Option<ManifestContents>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ManifestContents {
+    pub digest: String,
+    pub objects: Vec<ManifestObject>,
+}
+
+/// One YAML document.
+#[derive(Clone, PartialEq, Eq)]
+pub struct ManifestObject {
+    pub file: String,
+    pub line: usize,
+    pub kind: String,
+    /// Unchanged, because Kubernetes reads YAML 1.1, in which `0644` is an octal number.
+    pub text: String,
+}
+
+/// Omits the text, which may be a Secret.
+impl fmt::Debug for ManifestObject {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} at {}:{}", self.kind, self.file, self.line)
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Header {
+    api_version: String,
+    kind: String,
+}
+
+fn is_separator(line: &str) -> bool {
+    line.strip_prefix("---").map(str::trim).is_some_and(|rest| rest.is_empty() || rest.starts_with('#'))
+}
+
+impl ManifestObject {
+    /// Splits a file into documents as kubectl does. The error is the line of invalid YAML or of a document that is not a
+    /// Kubernetes object.
+    pub fn split(file: &str, text: &str) -> Result<Vec<Self>, usize> {
+        let lines: Vec<_> = text.split_inclusive('\n').collect();
+        let (mut objects, mut line) = (Vec::new(), 1);
+        for document in lines.split(|line| is_separator(line)) {
+            let text = document.concat();
+            if !crate::yaml::says_nothing(&text) {
+                let header: Header = crate::yaml::read_foreign(&text).map_err(|inside| line + inside - 1)?;
+                if header.api_version.is_empty() || header.kind.is_empty() {
+                    return Err(line);
+                }
+                objects.push(Self { file: file.to_owned(), line, kind: header.kind, text });
+            }
+            line += document.len() + 1;
+        }
+        Ok(objects)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn documents_keep_their_text_and_position() {
+        let secret = "apiVersion: v1\nkind: Secret\nstringData:\n  key: |\n    ---\n    hunter2\nmode: 0644\n";
+        let text =
+            format!("# only a comment\n---\n{secret}--- # next\n{{\"apiVersion\": \"v1\", \"kind\": \"Namespace\"}}");
+        let objects = ManifestObject::split("a.yaml", &text).unwrap();
+        assert_eq!(format!("{objects:?}"), "[Secret at a.yaml:3, Namespace at a.yaml:11]");
+        assert_eq!(objects[0].text, secret);
+    }
+
+    #[test]
+    fn a_document_that_is_not_an_object_is_located() {
+        for wrong in ["replicas: 2\n", "- a\n", "{ apiVersion: v1, kind: '' }\n"] {
+            assert_eq!(
+                ManifestObject::split("a.yaml", &format!("apiVersion: v1\nkind: A\n---\n{wrong}")),
+                Err(4),
+                "{wrong}"
+            );
+        }
+    }
+}
