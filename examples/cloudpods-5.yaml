@@ -36,5 +36,6 @@ spec:
   platform: { kind: cloudpods, version: 3.11.9 }   # installed by ocboot: `quorate handover` generates its configuration
 
   services:
-    # MinIO stores the images and is rescheduled if its host fails.
-    - { name: minio, hosts: [node1, node2, node3], capability: artifacts }
+    # MinIO stores the images in four members on local disks, so one of the three hosts has two. Reads survive the loss
+    # of any one host, but uploads stop without that one. `quorate status` names it once Cloudpods is installed.
+    - { name: minio, hosts: [node1, node2, node3], needs: 2, capability: artifacts }

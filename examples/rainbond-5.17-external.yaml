@@ -1,5 +1,6 @@
 # Rainbond 5.17 on Kubernetes as its guide recommends: the built-in services of rainbond-5.17.yaml replaced by external
-# ones, etcd shared with Kubernetes, and the console moved into the cluster. Any one host may be lost.
+# ones, etcd shared with Kubernetes, and the console moved into the cluster. Any one host may be lost, but Rainbond's
+# single-replica pods on it are interrupted; `quorate status` lists them.
 # `quorate survive` shows which capabilities depend on the external services.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster

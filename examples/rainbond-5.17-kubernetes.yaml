@@ -1,5 +1,6 @@
 # Rainbond 5.17 with all its dependencies in one file: Kubernetes, its etcd, the database and shared files.
-# After `quorate apply`, `quorate handover` prints the remaining Helm commands. Any one host may be lost.
+# After `quorate apply`, `quorate handover` prints the remaining Helm commands. These dependencies survive any one host.
+# Rainbond runs some of its own pods only once, so a host failure interrupts them; `quorate status` lists them.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -127,7 +127,7 @@ fn cloudpods_on_three_hosts() {
     claim("CP-2", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-2", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
     settled("CP-2", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
-    claim("CP-1", &plan, Artifacts, "2: node1+node2+node3");
+    claim("CP-1", &plan, Artifacts, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-2", &plan, Workloads, "2: node1+node2+node3");
     assert_eq!(plan.later(), "", "CP-2 can be deployed today");
 }
@@ -200,7 +200,7 @@ fn cloudpods_on_four_hosts() {
     claim("CP-4", &plan, Ingress, "2: node1+node2+node3");
     claim("CP-4", &plan, Coordination, "1: node1+node2 node1+node3 node2+node3");
     settled("CP-4", &plan, Control, "0: node4");
-    claim("CP-1", &plan, Artifacts, "2: node1+node2+node3");
+    claim("CP-1", &plan, Artifacts, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-4", &plan, Workloads, "2: node1+node2+node3");
     assert_eq!(plan.later(), "", "CP-4 can be deployed today");
 }
@@ -221,7 +221,7 @@ fn cloudpods_on_five_hosts() {
     settled("CP-5", &plan, Control, "1: node1+node2 node1+node3 node2+node3 db1+db2");
     claim("CP-5", &plan, Database, "1: node1+node2 node1+node3 node2+node3 db1+db2");
     claim("CP-5", &plan, Ingress, "2: node1+node2+node3");
-    claim("CP-1", &plan, Artifacts, "2: node1+node2+node3");
+    claim("CP-1", &plan, Artifacts, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-5", &plan, Workloads, "2: node1+node2+node3");
     assert_eq!(plan.later(), "", "CP-5 can be deployed today");
 }
