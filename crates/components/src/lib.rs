@@ -89,7 +89,7 @@ pub use platform::handover::queries as handover_queries;
 pub use platform::installer::wants_etcd_secret;
 pub use platform::listeners::listener;
 pub use platform::site::{Handover, Site};
-pub use platform::{inspection, installers_login};
+pub use platform::{inspection, installers_login, placement};
 pub use reach::export::Balancer;
 pub use reach::{Published, gateways_of};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};

@@ -15,6 +15,7 @@ mod labels;
 mod manifests;
 mod master;
 mod node;
+mod placement;
 mod pod;
 mod pod_network;
 mod probe;
@@ -48,6 +49,7 @@ pub use keeper::keep;
 pub use kubeconfigs::answer as answer_kubeconfig;
 pub use master::validate_configuration;
 pub use node::{drain_for_maintenance, end_maintenance};
+pub use placement::read as read_placement;
 pub use probe::probe;
 pub use reset::reset;
 

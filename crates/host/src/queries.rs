@@ -35,6 +35,7 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::TimeZone => Fact::TimeZone(mariadb::time_zone::facts()),
         FactQuery::Reboot => Fact::Printed(Ok(reboot::wanted())),
         FactQuery::Kubernetes => Fact::Kubernetes(Box::new(host_kubernetes::facts())),
+        FactQuery::Placement(source) => Fact::Placement(host_kubernetes::read_placement(source)),
         FactQuery::Galera => Fact::Galera(galera::facts()),
         FactQuery::Replication => Fact::Replication(Box::new(replication::facts())),
         FactQuery::EtcdMembers { address, ca, certificate, key } => Fact::EtcdMembers(if Path::new(key).exists() {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use components::placement::Impact;
 use model::{BackupTo, Cluster, HostName, Service};
 use planner::outage::{Cause, Outage, Refusal, describe};
 use runner::{Fleet, maintenance};
@@ -36,6 +37,7 @@ pub async fn enter(session: &Session, file: &ClusterFile, hosts: &[HostName], pu
     match purpose {
         Purpose::Stop => {
             maintenance::check_stop(cluster, hosts, &mut fleet).await.map_err(|refusal| explain(*refusal, hosts))?;
+            warn_of_pods(session, cluster, hosts, &mut fleet).await;
         }
         Purpose::Drain => runner::remove::drainable(cluster, hosts, &mut fleet).await?,
     }
@@ -60,6 +62,7 @@ pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostNam
     require_any_host(&fleet)?;
     let cluster = &applied.cluster;
     let mut outage = acceptable_outage(cluster, hosts, &mut fleet).await?;
+    warn_of_pods(session, cluster, hosts, &mut fleet).await;
     if outage.subjects.is_empty() {
         warn_of_backups(session, cluster, hosts);
     } else {
@@ -190,16 +193,31 @@ pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> 
     Ok(Exited { previous, unreachable: hosts.iter().filter(|host| fleet.absent.contains_key(host)).cloned().collect() })
 }
 
-/// Fails if stopping these hosts now would cause an outage. Changes nothing.
-pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<(), Failure> {
+/// Fails if stopping these hosts now would cause an outage, or cost a protected quorum set of pods its quorum. Reports
+/// and returns the impact on other pods. Changes nothing.
+pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Impact, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     applied.require_hosts(hosts)?;
     if let Some(off) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
         return Err(Failure::failed(Note::new("stop-is-off").with("host", off)));
     }
     maintenance::spare(&applied.cluster, hosts, &mut fleet).await?;
+    let impact = warn_of_pods(session, &applied.cluster, hosts, &mut fleet).await;
+    if let Some(refusal) = impact.refusal {
+        return Err(Failure::failed(refusal));
+    }
     warn_of_backups(session, &applied.cluster, hosts);
-    Ok(())
+    Ok(impact)
+}
+
+/// Maintenance only warns of a quorum loss: a set with two members on one host would otherwise block that host's reboots
+/// permanently.
+async fn warn_of_pods(session: &Session, cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Impact {
+    let impact = runner::placement::impact(cluster, hosts, fleet).await;
+    for note in &impact.notes {
+        session.report(Level::Notice, note.clone());
+    }
+    impact
 }
 
 pub(crate) async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {

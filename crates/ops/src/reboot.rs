@@ -53,6 +53,10 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
     let ending = listed.iter().filter(|entry| hosts.iter().any(|host| host.0 == entry.host));
     let mut preview = Preview::default();
     preview.add_cautions(ending.map(|entry| Note::new("reboot-ends-maintenance").with("host", &entry.host)));
+    if let Some(placement) = runner::placement::read(&applied.cluster, &fleet).await {
+        let refusals = hosts.iter().filter_map(|host| placement.impact(std::slice::from_ref(host), &stoppable).refusal);
+        preview.add_cautions(refusals);
+    }
     Ok(preview)
 }
 

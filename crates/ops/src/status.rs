@@ -44,5 +44,6 @@ pub async fn health(session: &Session, file: &ClusterFile) -> Result<Health, Fai
 pub async fn health_with_platform(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     let health = runner::status::status(&applied.cluster, &mut fleet, PROBES).await;
-    Ok(health.with_platform(runner::platform::checks(&applied.cluster, &mut fleet).await))
+    let health = health.with_platform(runner::platform::checks(&applied.cluster, &mut fleet).await);
+    Ok(health.with_placement(runner::placement::read(&applied.cluster, &fleet).await))
 }

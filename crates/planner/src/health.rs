@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use components::inspection::Check;
+use components::placement::Placement;
 use components::{Capability, Component, Losses, REDUCED_GROUP, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
@@ -136,6 +137,9 @@ pub struct Health {
     /// What an installed platform says of itself, and what of it hangs on one host; for `status` alone.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub platform: Vec<Check>,
+    /// The failure tolerance of the pods on Kubernetes; for `status` alone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub placement: Option<Placement>,
     /// What is worth a word and no fault of the cluster's.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Note>,
@@ -318,6 +322,7 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
         components,
         hosts,
         platform: vec![],
+        placement: None,
         remarks,
         owed: vec![],
     }

@@ -11,6 +11,7 @@ pub mod drill;
 mod line;
 pub mod monitoring;
 pub mod numbers;
+pub mod placement;
 pub mod plan;
 pub mod run;
 pub mod runbook;

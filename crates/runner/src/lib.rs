@@ -33,6 +33,7 @@ pub mod observe;
 mod options;
 pub mod outside;
 mod passes;
+pub mod placement;
 pub mod platform;
 mod progress;
 pub mod redact;

@@ -77,7 +77,7 @@ pub(crate) fn allows(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostName, 
 }
 
 /// The hosts in maintenance, without those that are merely drained.
-fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
+pub(crate) fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
     listed.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
 }
 

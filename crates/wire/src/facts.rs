@@ -118,6 +118,8 @@ pub enum FactQuery {
     /// Where a member of a replicated database stands, by its files and by its agent.
     Replication,
     Kubernetes,
+    /// Where the pods of Kubernetes run.
+    Placement(crate::placement::Source),
     /// The members that the local etcd knows, read over its client port.
     EtcdMembers {
         address: std::net::SocketAddr,
@@ -196,6 +198,7 @@ impl FactQuery {
             Self::Reboot => "reboot".to_owned(),
             Self::Galera => "galera".to_owned(),
             Self::Kubernetes => "kubernetes".to_owned(),
+            Self::Placement(_) => "placement".to_owned(),
             Self::Replication => "replication".to_owned(),
             Self::EtcdMembers { address, .. } => format!("etcdMembers:{address}"),
             Self::Answers(address) => format!("answers:{address}"),
@@ -233,6 +236,7 @@ pub enum Fact {
     Export(Option<crate::storage::nfs::Examined>),
     Galera(GaleraPosition),
     Kubernetes(Box<crate::kubernetes::NodeFacts>),
+    Placement(crate::placement::Reading),
     Replication(Box<ReplicaFacts>),
     /// Name → client URLs, empty for a member that never started. `Err` text when nobody answered.
     EtcdMembers(Result<Vec<EtcdMember>, String>),

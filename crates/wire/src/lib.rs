@@ -24,6 +24,7 @@ pub mod logs;
 pub mod maintenance;
 pub mod message;
 pub mod note;
+pub mod placement;
 pub mod probe;
 pub mod query;
 pub mod reach;

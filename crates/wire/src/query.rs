@@ -89,6 +89,7 @@ queries! {
     etcd_members(address: SocketAddr, ca: PathBuf, certificate: PathBuf, key: PathBuf):
         EtcdMembers { address, ca, certificate, key } => EtcdMembers(Result<Vec<EtcdMember>, String>);
     kubernetes(): Kubernetes => Kubernetes(Box<kubernetes::NodeFacts>);
+    placement(source: crate::placement::Source): Placement[source] => Placement(crate::placement::Reading);
 
     galera(): Galera => Galera(GaleraPosition);
     replication(): Replication => Replication(Box<ReplicaFacts>);

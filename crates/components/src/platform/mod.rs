@@ -8,7 +8,8 @@
 //! 1. Add a variant to [`PlatformKind`] and to its `ALL`.
 //! 2. Add a module and a template for the installer's configuration here, and call it from `handover.rs`.
 //! 3. Extend `installer.rs` (installer host and nodes), `ports.rs` (ports), `demands.rs` (other prerequisites), `ranges.rs`
-//!    (default networks), `inspection/pages.rs` (health checks) and `database/external/version.rs` (accepted databases).
+//!    (default networks), `inspection/pages.rs` (health checks), `placement/scope.rs` (namespaces) and
+//!    `database/external/version.rs` (accepted databases).
 //! 4. Add cases to `tests/handover.rs`.
 
 mod cloudpods;
@@ -20,6 +21,7 @@ pub mod inspection;
 pub(crate) mod installer;
 pub(crate) mod listeners;
 pub(crate) mod needs;
+pub mod placement;
 mod ports;
 mod rainbond;
 mod rainbond6;

@@ -98,6 +98,7 @@ note-node-removed = The hosts were removed. Reconfiguring the remaining hosts.
 note-node-keys-kept = CA rotation was skipped as requested, so the certificates of { $hosts } remain valid. If its disks could be exposed, invalidate them with `quorate secret rotate --authorities`.
 note-node-keys-deleted = The private keys on { $hosts } were deleted. If copies of its disks exist, such as VM snapshots, invalidate the keys with `quorate secret rotate --authorities`.
 node-ok-to-stop = { $hosts } can be stopped now without causing an outage.
+node-ok-to-stop-with-impact = { $hosts } can be stopped now without an outage of the infrastructure. Review the warnings about pods above.
 note-remove-begins = removing { $host }
 note-remove-host-silent = { $host } is unreachable. Power it on so that it can be removed gracefully. If it is permanently lost, add `--lost` to `node remove` or `node replace`
 note-remove-host-serves = { $host } is not lost: { $witness } can still reach its { $component }, which could accept writes that the replacement would never receive. Power off { $host } and retry, or fix its SSH access and omit `--lost`

@@ -95,6 +95,7 @@ note-node-removed = 主机已移除，正在更新其余主机的配置。
 note-node-keys-kept = 按您的要求，{ $hosts } 的证书仍然有效。如果它的磁盘存在泄露风险，`quorate secret rotate --authorities` 可以让这些证书失效。
 note-node-keys-deleted = { $hosts } 上的密钥已删除。如果它的磁盘还有副本（例如虚拟机快照），`quorate secret rotate --authorities` 可以让这些副本失效。
 node-ok-to-stop = 现在可以停止 { $hosts }，不会造成服务中断。
+node-ok-to-stop-with-impact = 现在可以停止 { $hosts }，基础设施不会中断。请查看上面有关 Pod 的警告。
 note-remove-begins = 正在移除 { $host }
 note-remove-host-silent = 无法连接 { $host }。请开机，以便平滑移除；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
 note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，该组件可能继续接受写入，而新主机无法获得这些数据。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`

@@ -106,6 +106,7 @@ help-status-after =
       # 持续观察故障切换
       quorate status --watch
 help-status--watch = 每两秒刷新一次
+help-status--workloads = 列出 Kubernetes 上每个工作负载的可容忍故障数
 help-history = 显示运维操作和集群事件的历史，以及实测可用性
 help-history-after =
     示例：

@@ -84,7 +84,8 @@ pub async fn create(
     configuration::add(&mut archive, file, revisions);
     hosts::add_facts(&mut archive, cluster, &fleet, &states, &inspections);
     let health = runner::status::status(cluster, &mut fleet, PROBES).await;
-    archive.add_json("status.json", &health.with_platform(runner::platform::checks(cluster, &mut fleet).await));
+    let health = health.with_platform(runner::platform::checks(cluster, &mut fleet).await);
+    archive.add_json("status.json", &health.with_placement(runner::placement::read(cluster, &fleet).await));
     // Regardless of the start of the period: the cause of a failure is often older than its logs.
     let filter = history::Filter { until_ms: options.until_ms, limit: Some(HISTORY_EVENTS), ..Default::default() };
     let events = history::read(session, file, &filter).await.map(|report| report.content.events);

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use components::inspection::Check;
+use components::placement::Placement;
 use model::HostName;
 use planner::health::{Health, State};
 use runner::call;
@@ -77,7 +78,8 @@ struct Platform {
     /// `None` until the first checks have finished.
     latest: Option<Vec<Check>>,
     started: Option<Instant>,
-    running: JoinSet<Vec<Check>>,
+    placement: Option<Placement>,
+    running: JoinSet<(Vec<Check>, Option<Placement>)>,
 }
 
 impl Watcher {
@@ -123,6 +125,7 @@ impl Watcher {
         health.remarks.extend(self.applied.as_ref().and_then(|applied| applied.difference.clone()));
         let hosts = self.current_hosts();
         let health = with_checks(health, self.platform.checks(&hosts).await);
+        let health = health.with_placement(self.platform.placement.clone());
         Ok(Status { hosts, health, reports, at_ms: now_ms().saturating_add(self.clock_offset_ms) })
     }
 
@@ -185,14 +188,17 @@ impl Platform {
         if self.running.is_empty() && self.started.is_none_or(|started| started.elapsed() >= interval) {
             self.started = Some(Instant::now());
             let Hosts { applied, mut fleet, .. } = hosts.clone();
-            self.running.spawn(async move { runner::platform::checks(&applied.cluster, &mut fleet).await });
+            self.running.spawn(async move {
+                let checks = runner::platform::checks(&applied.cluster, &mut fleet).await;
+                (checks, runner::placement::read(&applied.cluster, &fleet).await)
+            });
         }
         let finished = match is_first {
             true => tokio::time::timeout(FIRST_PLATFORM_WAIT, self.running.join_next()).await.ok().flatten(),
             false => self.running.try_join_next(),
         };
-        if let Some(Ok(checks)) = finished {
-            self.latest = Some(checks);
+        if let Some(Ok((checks, placement))) = finished {
+            (self.latest, self.placement) = (Some(checks), placement);
         }
         self.latest.clone()
     }
@@ -231,6 +237,7 @@ mod tests {
             components: vec![],
             hosts: vec![],
             platform: vec![],
+            placement: None,
             remarks: vec![],
             owed: vec![],
         };

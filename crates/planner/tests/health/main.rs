@@ -10,6 +10,7 @@ mod endpoints;
 mod instances;
 mod outages;
 mod parts;
+mod placement;
 mod reboots;
 mod restarts;
 mod storage;

@@ -17,6 +17,9 @@ pub struct StatusArgs {
     /// Refresh every two seconds
     #[arg(long, short)]
     pub watch: bool,
+    /// List the failure tolerance of every workload on Kubernetes
+    #[arg(long)]
+    pub workloads: bool,
     /// Print JSON
     #[arg(long)]
     pub json: bool,

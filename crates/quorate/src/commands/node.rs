@@ -51,8 +51,9 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         NodeAction::OkToStop { hosts, file } => {
             let hosts = hosts::names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::default(), texts)?;
-            ops::maintenance::ok_to_stop(&session, &file, &hosts).await?;
-            println!("{}", texts.get("node-ok-to-stop", &[("hosts", comma_separated(&hosts))]));
+            let impact = ops::maintenance::ok_to_stop(&session, &file, &hosts).await?;
+            let verdict = if impact.notes.is_empty() { "node-ok-to-stop" } else { "node-ok-to-stop-with-impact" };
+            println!("{}", texts.get(verdict, &[("hosts", comma_separated(&hosts))]));
         }
     }
     Ok(ExitCode::SUCCESS)

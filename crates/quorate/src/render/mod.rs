@@ -10,6 +10,7 @@ pub mod history;
 pub mod instances;
 pub mod next;
 pub mod pager;
+pub mod placement;
 pub mod plan;
 pub mod preview;
 pub mod progress;

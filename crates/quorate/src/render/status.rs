@@ -153,6 +153,11 @@ fn remarks(health: &Health, texts: &Texts) {
 }
 
 pub fn show(health: &Health, texts: &Texts) {
+    show_with(health, false, texts);
+}
+
+/// Like [`show`], optionally with every workload on Kubernetes.
+pub fn show_with(health: &Health, all_workloads: bool, texts: &Texts) {
     let s = style(health.state);
     println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, known(health.state, health, texts));
     for note in &health.owed {
@@ -174,6 +179,9 @@ pub fn show(health: &Health, texts: &Texts) {
     println!();
     if !health.platform.is_empty() {
         platform(health, texts);
+    }
+    if let Some(placement) = &health.placement {
+        super::placement::show(placement, all_workloads, texts);
     }
 
     let mut rows = vec![(
@@ -259,6 +267,7 @@ mod tests {
                 components: vec![],
                 hosts: vec![host.clone()],
                 platform: vec![],
+                placement: None,
                 remarks: vec![],
                 owed: vec![Note::new(owed).with("hosts", "node3")],
             };

@@ -40,7 +40,8 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
     let components: Vec<_> = health.components.iter().map(|component| mapping.component(component)).collect();
     let message =
         |Advice { host, note, text }| Message { host: host.map(|host| host.0), text, ..Message::of(&note, texts) };
-    let remarks: Vec<_> = health.remarks.iter().filter(|note| !is_caveat(note)).map(|it| remark(it, texts)).collect();
+    let remarks = health.remarks.iter().filter(|note| !is_caveat(note)).map(|it| remark(it, texts));
+    let remarks: Vec<_> = remarks.chain(health.placement.iter().flat_map(report::placement::summary)).collect();
     ClusterStatus {
         name: health.cluster.clone(),
         state: condition(health.state),

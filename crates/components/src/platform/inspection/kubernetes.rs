@@ -12,13 +12,13 @@ use crate::platform::installer::{CONSOLE, is_node, on_our_kubernetes, platform};
 use crate::platform::rancher2;
 
 /// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
-const ACCESS: [&str; 4] = [
+pub(crate) const ACCESS: [&str; 4] = [
     wire::kubernetes::ADMIN_CONFIG,
     "/etc/rancher/k3s/k3s.yaml",
     "/opt/rainbond/etc/kubernetes/kubecfg/admin.kubeconfig",
     "/etc/kubernetes/ssl/kubecfg-kube-node.yaml",
 ];
-const KUBECTL: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
+pub(crate) const KUBECTL: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
 /// Asked for by its path, kubectl writes no cache on the host.
 const NODES: &str = "/api/v1/nodes?limit=500";
 const SILENT: &str = "platform-api-silent";

@@ -19,6 +19,7 @@ use crate::component::ClusterFacts;
 
 pub use super::installer::platform;
 pub use check::Check;
+pub(super) use kubernetes::{ACCESS, KUBECTL};
 
 /// Whether there may be anything to look at.
 pub fn is_wanted(cluster: &Cluster) -> bool {

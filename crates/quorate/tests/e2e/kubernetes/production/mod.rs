@@ -30,6 +30,7 @@ const STAGES: &[Stage] = &[
     ("pod network", network::a_firewall_between_pods_is_named_and_opened),
     ("forwarding", network::forwarding_survives_sysctl_conf),
     // Placement
+    ("pod placement", placement::status_and_ok_to_stop_report_pods),
 
     // Failover
 ];

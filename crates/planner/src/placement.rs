@@ -1,0 +1,31 @@
+//! Corrects the health, which the cluster file implies, by the placement of the platform's pods.
+
+use components::Capability;
+use components::placement::Placement;
+
+use crate::health::{CapabilityHealth, Health, State};
+
+impl Health {
+    /// Lowers the margins that the pods do not have. Only a lost quorum changes the state: a single replica is a
+    /// property of the installation, and would degrade the cluster permanently.
+    #[must_use]
+    pub fn with_placement(mut self, placement: Option<Placement>) -> Self {
+        if let Some(placement) = &placement {
+            self.capabilities.iter_mut().for_each(|capability| limit(capability, placement));
+            if let Some(lost) = placement.lost_quorums() {
+                self.state = self.state.max(State::Degraded);
+                self.remarks.insert(0, lost);
+            }
+        }
+        Self { placement, ..self }
+    }
+}
+
+fn limit(health: &mut CapabilityHealth, placement: &Placement) {
+    if let (Some(margin), Some(full_margin)) = (&mut health.margin, &mut health.full_margin) {
+        health.notes.extend(placement.limit(health.capability, margin, full_margin));
+    }
+    // Services default to `control`, so those parts of it are not the platform's.
+    let is_platforms = |part: &&mut CapabilityHealth| part.service.is_none() || part.capability != Capability::Control;
+    health.parts.iter_mut().filter(is_platforms).for_each(|part| limit(part, placement));
+}

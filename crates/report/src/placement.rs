@@ -1,0 +1,44 @@
+//! The placement of pods in words, for the terminal and the web console.
+
+use components::placement::{Effect, Placement, Workload};
+use messages::Texts;
+use wire::Note;
+
+use crate::words;
+
+const MAX_HOSTS: usize = 3;
+
+/// What the loss of hosts does to a workload.
+pub fn consequence(workload: &Workload, texts: &Texts) -> String {
+    let effect = texts.plain(match workload.effect {
+        None => return texts.plain("placement-effect-unavailable"),
+        Some(Effect::Interrupted) => "placement-effect-interrupted",
+        Some(Effect::Down) => "placement-effect-down",
+        Some(Effect::QuorumLost) => "placement-effect-quorum-lost",
+    });
+    match workload.critical_hosts.as_slice() {
+        [] => effect,
+        hosts => format!("{}: {effect}", words::list(texts, hosts, MAX_HOSTS)),
+    }
+}
+
+pub fn reasons(workload: &Workload, texts: &Texts) -> String {
+    workload.reasons().iter().map(|note| texts.note(note)).collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
+}
+
+/// The totals, and what could not be read.
+pub fn summary(placement: &Placement) -> Vec<Note> {
+    let all = &placement.workloads;
+    let count = |effect| all.iter().filter(|it| it.is_exposed() && it.effect == effect).count();
+    let totals = if all.iter().any(Workload::is_exposed) {
+        Note::new("placement-summary")
+            .with("quorum", count(Some(Effect::QuorumLost)))
+            .with("down", count(Some(Effect::Down)))
+            .with("interrupted", count(Some(Effect::Interrupted)))
+            .with("unavailable", count(None))
+    } else {
+        Note::new("placement-tolerant")
+    };
+    let totals = (!all.is_empty()).then(|| totals.with("total", all.len()));
+    totals.into_iter().chain(placement.notes.iter().cloned()).collect()
+}
