@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""From hosts that have programs and images at hand to three ready masters and two workers, beside kubeadm's init and join."""
+"""Deployment of three control plane nodes and two workers, API failover and pod failover, compared with kubeadm."""
 
 import argparse
 import json
@@ -19,16 +19,24 @@ from measure.ceilings import Ceilings
 from measure.api import Writer
 from measure.cluster import PLATFORM_VIP, cluster_file
 from measure.lab import Lab
+from measure.pods import pod_failover
 from measure.process import Failed, environment, measured
 from measure.report import keep
 
 ROOT = Path(__file__).resolve().parent.parent
 PROGRAM = ROOT / "target/x86_64-unknown-linux-gnu/release/quorate"
-VERSION = os.environ.get("KUBERNETES", "1.29.4")
+VERSION = os.environ.get("KUBERNETES", "1.34.3")
 MINOR = int(VERSION.split(".")[1])
-API = "v1beta2" if MINOR < 22 else "v1beta3"
+API = "v1beta2" if MINOR < 22 else "v1beta3" if MINOR < 31 else "v1beta4"
+# Debian 12's etcd is too old from 1.31 on.
+RELEASE = "bookworm" if MINOR < 31 else "trixie"
 MASTERS, WORKERS = ["node1", "node2", "node3"], ["node4", "node5"]
-AIM, AIM_OF_LOSS = 1.15, 4
+AIM, AIM_OF_LOSS, AIM_OF_PODS, POD_CEILING = 1.15, 2, 0.15, 60
+# Seconds of writes after each loss.
+OBSERVED = 8
+MEASUREMENTS = DEPLOYMENT, API_FAILOVER, POD_FAILOVER, KUBEADM_POD_FAILOVER = [
+    "deployment", "api-failover", "pod-failover", "kubeadm-pod-failover",
+]
 # What kubeadm finds there: etcd, containerd, the programs, and the rest of the foundation.
 BEFORE = "foundation"
 # Exit codes. On two cores the last look of a run may find a master slow.
@@ -38,6 +46,7 @@ BIN = f"/srv/kubernetes/v{VERSION}/bin/linux/amd64"
 # `destroy` leaves packages and images; the programs and the kubelet's settings for a lab host are kept by this.
 KEEP = f"""
 mkdir -p {BIN}; cd {BIN}; cp /usr/local/lib/quorate-kubernetes/current/kube* /etc/quorate/kubernetes/kubelet.yaml .
+sed -i '/^nodeLeaseDurationSeconds:/d; /^serverTLSBootstrap:/d' kubelet.yaml
 for name in kubeadm kubelet kubectl; do sha256sum $name > $name.sha256; done
 echo 'nameserver 192.0.2.1' > /srv/resolv.conf
 """
@@ -152,7 +161,7 @@ def holder_is_lost(lab: Lab, folder: Path, times: int) -> list[float]:
     client, gaps = Writer((folder / "last.log").read_text(), address, folder), []
     for fault, undo in islice(cycle([(lab.kill, lab.start), (lab.cut, lab.heal), (lab.pause, lab.resume)]), times):
         holder = next(host for host in MASTERS if f" {address}/" in lab.run(host, "ip", "-4", "-o", "address").stdout)
-        gaps.append(client.longest_gap(partial(fault, holder), 2 * AIM_OF_LOSS))
+        gaps.append(client.longest_gap(partial(fault, holder), OBSERVED))
         undo(holder)
         until_healthy(lab, folder)
     return gaps
@@ -179,58 +188,95 @@ def with_kubeadm(lab: Lab) -> dict[str, float]:
     return took | {"until ready": sh(lab, MASTERS[0], READY, *(lab.hosts[host] for host in MASTERS))}
 
 
-def one_round(program: Path, folder: Path, signer: str, losses: int, ceilings: Ceilings) -> dict[str, float]:
-    with Lab(program, "bench-kubernetes", len(MASTERS + WORKERS), "--nested") as lab:
+def failovers(lab: Lab, folder: Path, selected: set[str], losses: int, ceilings: Ceilings) -> dict[str, float]:
+    if API_FAILOVER in selected and losses:
+        until_healthy(lab, folder)
+        gaps = holder_is_lost(lab, folder, losses)
+        print(f"no write for {' '.join(f'{gap:.1f}' for gap in gaps)} s; at worst {max(gaps):.1f} s (aim {AIM_OF_LOSS})", flush=True)
+        ceilings.check("API failover", max(gaps), AIM_OF_LOSS, "s")
+        keep(f"kubernetes-{VERSION}-failover", gaps)
+    if POD_FAILOVER not in selected:
+        return {}
+    until_healthy(lab, folder)
+    took = pod_failover(lab, MASTERS[0], WORKERS[0])
+    print(f"{POD_FAILOVER} {took:.1f} s", flush=True)
+    until_healthy(lab, folder)
+    return {POD_FAILOVER: took}
+
+
+def one_round(program: Path, folder: Path, signer: str, selected: set[str], losses: int, ceilings: Ceilings) -> dict[str, float]:
+    with Lab(program, "bench-kubernetes", len(MASTERS + WORKERS), "--nested", "--release", RELEASE) as lab:
         shutil.rmtree(Path(environment(folder)["XDG_STATE_HOME"]) / "quorate/bench", ignore_errors=True)
         write_file(lab, folder, signer)
         allow_newer_coredns(lab)
         took = {"from a bundle": quorate(lab, folder, *APPLY, "--from", "bundle.tar")}
         for host in lab.hosts:
             sh(lab, host, KEEP)
-        quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
-        write_file(lab, folder, None)
-        allow_newer_coredns(lab)
-        took["quorate"] = quorate(lab, folder, *APPLY)
-        print(*(line for line in (folder / "last.log").read_text().splitlines() if "/run " in line and " ms" in line), sep="\n")
-        if losses:
-            until_healthy(lab, folder)
-            gaps = holder_is_lost(lab, folder, losses)
-            print(f"no write for {' '.join(f'{gap:.1f}' for gap in gaps)} s; at worst {max(gaps):.1f} s (aim {AIM_OF_LOSS})", flush=True)
-            ceilings.check("API failover", max(gaps), AIM_OF_LOSS, "s")
-            keep(f"kubernetes-{VERSION}-failover", gaps)
-        quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
-        left_out = [word for it in ("kubernetes", "kubelet", "kube-addons") for word in ("--except", it)]
-        took[BEFORE] = quorate(lab, folder, *APPLY, *left_out, ends=(0, DEGRADED, DOWN))
-        steps = with_kubeadm(lab)
-        took |= steps | {"kubeadm": sum(steps.values())}
+        if DEPLOYMENT in selected:
+            quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
+            write_file(lab, folder, None)
+            allow_newer_coredns(lab)
+            took["quorate"] = quorate(lab, folder, *APPLY)
+            print(*(line for line in (folder / "last.log").read_text().splitlines() if "/run " in line and " ms" in line), sep="\n")
+        took |= failovers(lab, folder, selected, losses, ceilings)
+        if selected & {DEPLOYMENT, KUBEADM_POD_FAILOVER}:
+            quorate(lab, folder, "destroy", "--delete-data", "--yes", "bench")
+            write_file(lab, folder, None)
+            left_out = [word for it in ("kubernetes", "kubelet", "kube-addons") for word in ("--except", it)]
+            took[BEFORE] = quorate(lab, folder, *APPLY, *left_out, ends=(0, DEGRADED, DOWN))
+            steps = with_kubeadm(lab)
+            took |= steps | {"kubeadm": sum(steps.values())}
         print(", ".join(f"{what} {seconds:.1f} s" for what, seconds in took.items()), flush=True)
+        if KUBEADM_POD_FAILOVER in selected:
+            took[KUBEADM_POD_FAILOVER] = pod_failover(lab, MASTERS[0], WORKERS[0])
         return took
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--losses", type=int, default=10, help="of the virtual IP's holder, in the last round")
-    parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
-    chosen = parser.parse_args()
-    ceilings = Ceilings()
-    program = chosen.quorate.absolute()
-    cache = subprocess.run([ROOT / "scripts/kubernetes", VERSION], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-    recipe = json.loads(Path(cache, f"recipe-{VERSION}.json").read_text()) | {"name": "bench", "packages": {"release": "bookworm"}}
-    with tempfile.TemporaryDirectory() as made:
-        folder = Path(made)
-        (folder / "bundle.yaml").write_text(json.dumps(recipe))
-        create = [str(program), "bundle", "create"]
-        measured(create, env=environment(folder), cwd=folder, log=folder / "last.log", limit=900).expect_success()
-        signer = (folder / "last.log").read_text().split()[-1]
-        rounds = [one_round(program, folder, signer, 0 if left else chosen.losses, ceilings) for left in reversed(range(chosen.rounds))]
-    medians = {what: median(one[what] for one in rounds) for what in rounds[0]}
+def report_deployment(rounds: list[dict[str, float]], ceilings: Ceilings) -> None:
+    medians = {what: median(one[what] for one in rounds) for what in rounds[0] if what not in MEASUREMENTS}
     for what, seconds in medians.items():
         print(f"{what:<14}{seconds:6.1f} s")
     commands = median(one["kubeadm"] - one["until ready"] for one in rounds)
     print(f"{medians['quorate'] / medians['kubeadm']:.2f} x (aim {AIM}); {medians['quorate'] / commands:.2f} x its commands alone")
     ceilings.check("deployment relative to kubeadm", medians["quorate"] / medians["kubeadm"], AIM, "x")
     keep(f"kubernetes-{VERSION}", rounds)
+
+
+def report_pods(took: dict[str, float], ceilings: Ceilings) -> None:
+    for what in (POD_FAILOVER, KUBEADM_POD_FAILOVER):
+        if what in took:
+            print(f"{what:<22}{took[what]:6.1f} s")
+            keep(f"kubernetes-{VERSION}-{what}", took[what])
+    if POD_FAILOVER in took:
+        ceilings.check("pod failover", took[POD_FAILOVER], POD_CEILING, "s")
+        if KUBEADM_POD_FAILOVER in took:
+            ratio = took[POD_FAILOVER] / took[KUBEADM_POD_FAILOVER]
+            print(f"{ratio:.2f} x (aim {AIM_OF_PODS})")
+            ceilings.check("pod failover relative to kubeadm", ratio, AIM_OF_PODS, "x")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--only", nargs="+", choices=MEASUREMENTS, default=MEASUREMENTS, help="the measurements to run")
+    parser.add_argument("--rounds", type=int, default=3, help="of the deployment; failovers are measured in the last one")
+    parser.add_argument("--losses", type=int, default=10, help="of the virtual IP's holder")
+    parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH")
+    chosen = parser.parse_args()
+    ceilings, selected = Ceilings(), set(chosen.only)
+    program = chosen.quorate.absolute()
+    cache = subprocess.run([ROOT / "scripts/kubernetes", VERSION], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    recipe = json.loads(Path(cache, f"recipe-{VERSION}.json").read_text()) | {"name": "bench", "packages": {"release": RELEASE}}
+    with tempfile.TemporaryDirectory() as made:
+        folder = Path(made)
+        (folder / "bundle.yaml").write_text(json.dumps(recipe))
+        create = [str(program), "bundle", "create"]
+        measured(create, env=environment(folder), cwd=folder, log=folder / "last.log", limit=900).expect_success()
+        signer = (folder / "last.log").read_text().split()[-1]
+        earlier = [{DEPLOYMENT}] * (chosen.rounds - 1) if DEPLOYMENT in selected else []
+        rounds = [one_round(program, folder, signer, these, chosen.losses, ceilings) for these in [*earlier, selected]]
+    if DEPLOYMENT in selected:
+        report_deployment(rounds, ceilings)
+    report_pods(rounds[-1], ceilings)
     return ceilings.report()
 
 

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use components::{Capability, Held, Losses, Rule};
 use model::{Cluster, Host, HostName, Service};
 use serde::{Deserialize, Serialize};
-use survival::Lost;
+use survival::{Loss, Lost};
 
 use crate::trial::{EXERCISED, Trial};
 
@@ -89,12 +89,15 @@ impl Prediction {
         let mounted = crate::workload::storage(cluster);
         let written = |c: &Capability| *c == Capability::Storage && !mounted.is_empty();
         let fetched = |c: &Capability| *c == Capability::Artifacts && crate::workload::bootstrap(cluster).is_some();
+        let workers = crate::workload::workers(cluster);
+        let in_pods = |c: &Capability| *c == Capability::Workloads && !workers.is_empty();
         let capabilities = rules
             .iter()
             .filter(|(c, _)| {
                 EXERCISED.contains(c)
                     || written(c)
                     || fetched(c)
+                    || in_pods(c)
                     || (*c == Capability::Control && crate::workload::api(cluster).is_some())
                     || used.is_some_and(|service| service.capability == *c)
             })
@@ -107,6 +110,7 @@ impl Prediction {
                     &trial,
                     match expected(cluster, *capability, rule, &trial) {
                         by_rules if written(capability) => as_told_by(cluster, &mounted, &trial, by_rules),
+                        by_rules if in_pods(capability) => as_served_by_pods(cluster, &workers, rule, &trial, by_rules),
                         by_rules => by_rules,
                     },
                 ),
@@ -165,6 +169,19 @@ fn as_told_by(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by_rules: Exp
     match by_rules {
         Expected::Lost if trial.partition.is_some() => Expected::Open,
         Expected::Serves if !mounted.iter().any(tells) => Expected::Open,
+        by_rules => by_rules,
+    }
+}
+
+/// The rule requires a kubelet, but running pods outlive theirs until Kubernetes notices. Only the loss of hosts stops them
+/// for certain. In a large cluster, only some workers have a pod.
+fn as_served_by_pods(cluster: &Cluster, workers: &[&Host], rule: &Rule, trial: &Trial, by_rules: Expected) -> Expected {
+    let hosts: Vec<_> = trial.losses.iter().filter(|loss| !matches!(loss, Loss::Component { .. })).cloned().collect();
+    let (lost, lost_hosts) = (Lost::new(cluster, &trial.losses), Lost::new(cluster, &hosts));
+    let has_pod = |host: &HostName| workers.iter().any(|worker| worker.name == *host);
+    match by_rules {
+        Expected::Lost if rule.holds(Losses::AtOnce, &|c, h| lost_hosts.leaves(c, h)) => Expected::Open,
+        Expected::Serves if !rule.holds(Losses::AtOnce, &|c, h| has_pod(h) && lost.leaves(c, h)) => Expected::Open,
         by_rules => by_rules,
     }
 }

@@ -166,6 +166,21 @@ fn only_what_the_clients_can_ask_is_promised() {
 }
 
 #[test]
+fn pods_serve_while_a_worker_is_up_and_need_no_control_plane() {
+    let cluster = example("kubernetes");
+    for (fault, expected) in [
+        ("kill host node5", Expected::Serves),
+        ("kill host node1 + kill host node2 + kill host node3", Expected::Serves),
+        ("kill host node4 + cut host node5", Expected::Lost),
+        ("kill host node4 + stop kubelet node5", Expected::Open),
+    ] {
+        let promise =
+            predicted(&cluster, fault).capabilities.into_iter().find(|p| p.capability == Capability::Workloads);
+        assert_eq!(promise.unwrap().expected, expected, "{fault}");
+    }
+}
+
+#[test]
 fn shared_files_are_written_while_two_of_three_bricks_are_there() {
     let cluster = example("rainbond-5.1-split");
     for (fault, expected) in [

@@ -23,7 +23,7 @@ pub(super) fn has_ended(pod: &Value) -> bool {
 }
 
 /// Whether a pod would come back elsewhere. One without a controller would be gone for good, so it stays.
-fn moves(pod: &Value) -> bool {
+pub(super) fn moves(pod: &Value) -> bool {
     let kind = controller(pod).and_then(|owner| owner["kind"].as_str());
     !has_ended(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
 }

@@ -12,6 +12,8 @@ use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::Node;
 
+use super::fencing::attach::Attacher;
+use super::fencing::node::readmit_returned;
 use super::master::{Written, alone};
 use super::node::back_in_use;
 use super::turn::Turn;
@@ -35,6 +37,10 @@ pub fn keep(run_delegated_probes: fn()) {
     let (mut served, mut mounted) = (None, None);
     thread::spawn(move || repeat(|node| volumes::serve(node, &mut served), || true));
     thread::spawn(move || repeat(|_| stale::restart_containers(&mut mounted), || true));
+    let mut attacher = Attacher::default();
+    thread::spawn(move || repeat(|node| attacher.reconcile(node), || true));
+    thread::spawn(|| repeat(|_| readmit_returned().map_err(Error::Noted), || true));
+    thread::spawn(|| repeat(super::heartbeat::renew, || true));
     thread::spawn(run_delegated_probes);
     thread::spawn(|| repeat(|node| super::serving::approve_requests(node).map_err(Error::Noted), || true));
     thread::spawn(|| repeat(|_| super::kubeconfigs::enforce_revocations(), || true));

@@ -8,6 +8,8 @@ mod drain;
 mod encryption;
 mod etcd_secret;
 mod facts;
+mod fencing;
+mod heartbeat;
 mod host_network;
 mod keeper;
 mod kubeconfigs;
@@ -45,6 +47,7 @@ use wire::kubernetes::{Node, SETTINGS, Work};
 
 pub use encryption::PurgeHistory;
 pub use facts::facts;
+pub use fencing::node::fence;
 pub use keeper::keep;
 pub use kubeconfigs::answer as answer_kubeconfig;
 pub use master::validate_configuration;

@@ -177,7 +177,7 @@ fn restart_on_master(node: &Node, written: &Written) -> Result<(), Error> {
     let _alone = master::alone()?;
     let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).ready();
     patiently(START, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
-    systemctl("stop", KUBELET)?;
+    crate::heartbeat::stop_kubelet()?;
     let ended = reset::end_api_server();
     systemctl("start", KUBELET).and(ended)?;
     patiently(START, || ready(&written.master.address))

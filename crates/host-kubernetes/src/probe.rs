@@ -36,6 +36,7 @@ pub fn probe(check: &Check) -> ProbeResult {
             return super::pod_network::probe(*dns, *api).unwrap_or_else(ProbeResult::bad);
         }
         Check::Binds { class } => return super::volumes::probe(class),
+        Check::NoBlockedPods => return super::fencing::waiting::probe(),
         Check::Ready => return ready().unwrap_or_else(ProbeResult::bad),
         Check::Service { address } => service(*address),
     };

@@ -7,7 +7,7 @@ use std::time::Duration;
 use host_system::resources::unit::systemctl;
 use host_system::{Error, command, mounts};
 use wire::Note;
-use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
+use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
 
 use super::{NOTES, PROTOCOL, TABLE, credentials, master, patiently, release};
 
@@ -47,7 +47,7 @@ pub(super) fn halt() -> Result<(), Error> {
     }
     let _alone = master::alone()?;
     master::Written::load().map(master::Written::stopped).transpose()?;
-    systemctl("stop", KUBELET)?;
+    crate::heartbeat::stop_kubelet()?;
     let own = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;
     for id in ctr(&["containers", "list", "--quiet", own]).split_whitespace() {
         ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
@@ -98,11 +98,12 @@ pub fn reset() -> Result<(), Error> {
     }
     let _ = fs::remove_dir(crate::MANIFESTS);
     let identity = Path::new(KUBELET_IDENTITY).parent();
-    for directory in [NOTES, RELEASES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods"]
-        .map(Path::new)
-        .into_iter()
-        .chain(identity)
-        .filter(|it| it.exists())
+    for directory in
+        [NOTES, RELEASES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
+            .map(Path::new)
+            .into_iter()
+            .chain(identity)
+            .filter(|it| it.exists())
     {
         fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
     }

@@ -15,18 +15,24 @@ pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error>
     let Some(present) = present.filter(|_| host_system::shared_mount::probe().ok) else { return Ok(()) };
     let volumes = Path::new("/").join(VOLUMES);
     let stale = |mount: &Mount| is_shared(mount) && mount.device != present && mount.root.starts_with(&volumes);
+    // They can save nothing any more.
+    kill_containers("the shared storage was remounted", stale)?;
+    *done = Some(present);
+    Ok(())
+}
+
+/// Kills the containers that have a matching mount.
+pub(super) fn kill_containers(reason: &str, matches: impl Fn(&Mount) -> bool) -> Result<(), Error> {
     let tasks = |words: &[&str]| {
         command::succeed("ctr", &[&["--namespace", "k8s.io", "tasks"], words].concat(), command::SHORT)
     };
     for line in tasks(&["list"])?.stdout.lines() {
         let mut words = line.split_whitespace();
         let Some((id, process)) = words.next().zip(words.next()) else { continue };
-        if mounts::of(process).iter().any(stale) {
-            tracing::info!("the shared storage was remounted; restarting container {id}");
-            // It can save nothing any more.
+        if mounts::of(process).iter().any(&matches) {
+            tracing::info!("killing container {id}: {reason}");
             tasks(&["kill", "--signal", "SIGKILL", id])?;
         }
     }
-    *done = Some(present);
     Ok(())
 }

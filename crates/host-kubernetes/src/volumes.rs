@@ -20,6 +20,7 @@ use wire::kubernetes::{Node, PROVISIONER, VOLUMES};
 use wire::registry::some_of;
 
 use super::api::name;
+use super::fencing::{gate, lock};
 use super::master::Written;
 use super::turn::Turn;
 use super::{api, patiently};
@@ -50,6 +51,9 @@ pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<S
 
 /// Where a volume that was made here expects the shared storage.
 fn mount_of(volume: &Value) -> Option<&str> {
+    if let Some((_, storage)) = gate::of_volume(volume) {
+        return Some(storage);
+    }
     let path = volume["spec"]["hostPath"]["path"]
         .as_str()
         .filter(|_| volume["metadata"]["annotations"][MADE_BY] == PROVISIONER)?;
@@ -115,7 +119,14 @@ fn reference(claim: &Value) -> Value {
     json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "namespace": space, "name": name, "uid": uid(claim) })
 }
 
-fn volume(claim: &Value, path: &Path) -> Value {
+fn volume(claim: &Value, storage: &Path) -> Value {
+    let mut annotations = json!({ MADE_BY: PROVISIONER });
+    let path = if gate::is_exclusive(claim) {
+        annotations[gate::STORAGE] = json!(storage);
+        gate::volume_path(uid(claim), &directory(claim))
+    } else {
+        storage.join(VOLUMES).join(directory(claim))
+    };
     let older = claim["metadata"]["annotations"].get("volume.beta.kubernetes.io/storage-class");
     let spec = json!({
         "claimRef": reference(claim), "storageClassName": older.unwrap_or(&claim["spec"]["storageClassName"]),
@@ -123,7 +134,6 @@ fn volume(claim: &Value, path: &Path) -> Value {
         // With this type no pod starts where the storage is not mounted.
         "hostPath": { "path": path, "type": "Directory" }, "persistentVolumeReclaimPolicy": "Retain",
     });
-    let annotations = json!({ MADE_BY: PROVISIONER });
     json!({ "metadata": { "name": format!("pvc-{}", uid(claim)), "annotations": annotations }, "spec": spec })
 }
 
@@ -159,7 +169,7 @@ fn provide(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
     let path = all.join(directory(claim));
     // Any account of a pod may write, and none of a host gets there.
     make_directory(&all, 0o700).and_then(|()| make_directory(&path, 0o777))?;
-    let volume = volume(claim, &path);
+    let volume = volume(claim, storage);
     api.ask("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
 }
 
@@ -181,6 +191,7 @@ pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
     if served.is_some() {
         return Ok(());
     }
+    lock::prepare(&api).map_err(Error::Noted)?;
     let list = api.get(&format!("{CLAIMS}?limit=1")).map_err(Error::Noted)?.unwrap_or_default();
     let now = list["metadata"]["resourceVersion"].as_str().map(|version| (version.to_owned(), Instant::now()));
     let (mut outcome, mut idle) = (Ok(()), true);
@@ -230,7 +241,7 @@ mod tests {
     use super::*;
 
     fn claim(spec: &Value) -> Value {
-        let (space, name, uid) = ("s".repeat(63), "n".repeat(253), "u".repeat(36));
+        let (space, name, uid) = ("s".repeat(63), "n".repeat(253), "a".repeat(36));
         json!({ "metadata": { "namespace": space, "name": name, "uid": uid, "annotations": { ASKED[1]: PROVISIONER } }, "spec": spec })
     }
 
@@ -244,10 +255,12 @@ mod tests {
 
     #[test]
     fn a_volume_tells_its_mount_unless_it_is_somebody_elses() {
-        let mut volume = volume(&claim(&json!({})), Path::new("/srv/shared/kube-volumes/a"));
-        assert_eq!(mount_of(&volume), Some("/srv/shared"));
-        volume["metadata"]["annotations"] = json!({});
-        assert_eq!(mount_of(&volume), None);
+        for (mode, gated) in [("ReadWriteOnce", true), ("ReadWriteOncePod", true), ("ReadWriteMany", false)] {
+            let mut volume = volume(&claim(&json!({ "accessModes": [mode] })), Path::new("/srv/shared"));
+            assert_eq!((mount_of(&volume), gate::of_volume(&volume).is_some()), (Some("/srv/shared"), gated));
+            volume["metadata"]["annotations"] = json!({});
+            assert_eq!(mount_of(&volume), None);
+        }
     }
 
     #[test]

@@ -192,6 +192,10 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             maintenance::note(store, &me, &list)?;
             Reply::Noted
         }
+        Request::FenceNode { node, removed } => {
+            host_kubernetes::fence(&node, removed)?;
+            Reply::Noted
+        }
         Request::Drain => {
             host_kubernetes::drain_for_maintenance()?;
             Reply::Noted

@@ -26,6 +26,9 @@ pub struct Kubernetes {
     pub services: Ipv4Net,
     /// How long a drain waits for disruption budgets and for pods to end.
     pub drain_s: u64,
+    /// The time within which the pods of a lost node are replaced, if the file sets it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover_s: Option<u64>,
     /// As `http://HOST:PORT`.
     pub proxy: Option<String>,
     /// Domains, addresses and networks that the file exempts from it.
@@ -86,6 +89,8 @@ impl Kubernetes {
     pub const KUBELET_PORT: u16 = 10250;
     pub const CONTROLLERS_PORT: u16 = 10257;
     pub const SCHEDULER_PORT: u16 = 10259;
+    /// The pod failover time of new clusters, which is also the shortest.
+    pub const FAILOVER_S: u64 = 60;
     /// Where Kubernetes publishes its programs, and its images.
     pub const PROGRAMS: &str = "https://dl.k8s.io/release";
     pub const IMAGES: &str = "registry.k8s.io";

@@ -95,6 +95,7 @@ calls! {
     pub maintenance(me: String, list: Maintenance): Maintenance { me, list } => Noted;
     pub drain(): Drain => Noted;
     pub kubeconfig(request: KubeconfigRequest): Kubeconfig[request] => Kubeconfigs(grants) -> Vec<Grant> = grants;
+    pub fence_node(node: String, removed: bool): FenceNode { node, removed } => Noted;
     pub reboot(): Reboot => Noted;
 
     pub inject(injection: Injection): Inject[injection] => Injected;

@@ -192,6 +192,8 @@ pub struct Master {
     pub version: String,
     /// kubeadm's configuration.
     pub kubeadm: String,
+    #[serde(default, skip_serializing_if = "FailoverTiming::is_default")]
+    pub failover: FailoverTiming,
     /// Its own API server.
     pub address: SocketAddr,
     /// Where clients come, as `HOST:PORT`.
@@ -211,6 +213,22 @@ pub struct Master {
 impl Master {
     pub fn shares_etcd(&self) -> bool {
         self.etcd_subjects.is_empty()
+    }
+}
+
+/// How soon the pods of a lost node are replaced. The default describes a cluster from an earlier release.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct FailoverTiming {
+    /// `None`: Kubernetes' defaults.
+    pub seconds: Option<u64>,
+    /// The cluster was created with fast failover, which then applies without a key in the cluster file.
+    pub fast_by_default: bool,
+}
+
+impl FailoverTiming {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
     }
 }
 
@@ -442,6 +460,8 @@ pub enum Check {
     PodNetwork { dns: SocketAddr, api: SocketAddr },
     /// This storage class is there, and no claim waits long for a volume.
     Binds { class: String },
+    /// No pod waits for a lost node to be fenced, or for a volume that another node holds.
+    NoBlockedPods,
     /// Kubernetes calls this node ready, as far as it can be asked.
     Ready,
     /// The API answers at the address of its service, so kube-proxy has done its work on this node.

@@ -152,6 +152,11 @@ pub enum Request {
     Drain,
     /// On a control plane node: list, grant or revoke the permissions of user kubeconfigs.
     Kubeconfig(crate::kubernetes::KubeconfigRequest),
+    /// On a control plane node: release the pods and volumes of a Kubernetes node that is powered off or was just removed.
+    FenceNode {
+        node: String,
+        removed: bool,
+    },
     /// Read the history that this host stores, or add to it.
     History(HistoryRequest),
     /// The Prometheus metrics of this host's agent, whose port the operator's machine may not reach.

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host, Kubernetes, NetworkPlugin};
-use wire::kubernetes::Master;
+use wire::kubernetes::{FailoverTiming, Master};
 
 use super::control_plane::{self, Pod};
 use crate::component::At;
@@ -79,7 +79,7 @@ fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> Strin
     )
 }
 
-pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: bool) -> Master {
+pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: bool, timing: FailoverTiming) -> Master {
     let At { cluster, host, .. } = at;
     let values = context! {
         api => api(kubernetes), name => host.name.as_str(), address => host.address.to_string(), port => port(cluster),
@@ -95,13 +95,14 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: boo
     let mut etcd_subjects = if kubernetes.shares_etcd { vec![] } else { credentials::subjects(at) };
     let common_name = format!("{}.{}", host.name, cluster.name);
     etcd_subjects.sort_by_key(|subject| *subject != common_name);
-    let (pods, settings) = (control_plane::pods(kubernetes, verifies_kubelets), &kubernetes.control_plane);
+    let (pods, settings) = (control_plane::pods(kubernetes, verifies_kubelets, timing), &kubernetes.control_plane);
     let components = [&settings.api_server, &settings.controller_manager, &settings.scheduler];
     Master {
         cluster: cluster.name.clone(),
         version: kubernetes.version(),
         kubeadm: of_cluster(cluster, kubernetes, &pods) + &render(include_str!("kubeadm-master.yaml.j2"), values),
         address: server(cluster, host),
+        failover: timing,
         endpoint: endpoint(cluster),
         subjects,
         etcd_subjects,

@@ -76,7 +76,7 @@ impl Component for Kubelet {
             name => at.host.name.as_str(), address => at.host.address.to_string(), pki => PKI, health => HEALTH,
             release => format!("{RELEASES}/{CURRENT}"), balancer => BALANCER.to_string(), identity => KUBELET_IDENTITY,
             dns => kubernetes.service(10).to_string(), resolver => resolver(at), minor => kubernetes.minor,
-            taints => labels::registration_taints(at.cluster, at.host),
+            taints => labels::registration_taints(at.cluster, at.host), lease_s => super::failover::NODE_LEASE_S,
             ciphers => super::control_plane::CIPHER_SUITES.join(", "),
         };
         let text = |template| render(template, values.clone());

@@ -12,7 +12,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
 
 use super::authorities::{self, replace};
 use super::nodes::{act, among, pki_file, seen};
-use super::{configuration, encryption, joining, kubelet_certificates, skew};
+use super::{configuration, encryption, failover, joining, kubelet_certificates, skew};
 use crate::backup::placement;
 use crate::component::authorities::OwnAuthorities;
 use crate::component::*;
@@ -122,6 +122,8 @@ impl Membership for Masters {
         let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(kubernetes) = &cluster.kubernetes else { return membership };
         let mut newest = None;
+        let timing = failover::timing(view, kubernetes);
+        membership.remarks.extend(failover::remark(view, timing));
         for (host, has) in seen(view, cluster.masters()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
             let at = At { cluster, host, facts };
@@ -134,7 +136,7 @@ impl Membership for Masters {
             if let Some(note) = skew::etcd(at) {
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
-            let master = configuration::master(at, kubernetes, kubelet_certificates::are_verified(view));
+            let master = configuration::master(at, kubernetes, kubelet_certificates::are_verified(view), timing);
             let (write_key, switches_key) = encryption::write_key(view, has);
             if !has.whole || switches_key || has.master.as_ref() != Some(&master) {
                 // The kubelet runs the static pods, and is itself changed only after them.
@@ -227,6 +229,7 @@ impl Monitoring for Masters {
         checks
             .into_iter()
             .chain(volumes)
+            .chain([("pod-failover", Check::NoBlockedPods)])
             .map(|(name, check)| (name, probe(ID, name, ProbeKind::Kubernetes(check))))
             .collect()
     }

@@ -9,6 +9,7 @@ pub(crate) mod balancer;
 mod configuration;
 mod control_plane;
 pub mod encryption;
+mod failover;
 pub(crate) mod grpc_proxy;
 mod host_network;
 mod image;

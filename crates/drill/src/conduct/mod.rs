@@ -423,6 +423,8 @@ fn asked(targets: &Targets) -> Vec<components::Capability> {
     let storage = (!targets.storage.is_empty()).then_some(Capability::Storage);
     let further = storage.into_iter().chain(targets.bootstrap.as_ref().map(|_| Capability::Artifacts));
     let further = further.chain(targets.kubernetes.as_ref().map(|_| Capability::Control));
+    let further =
+        further.chain(targets.kubernetes.iter().filter(|it| !it.workers.is_empty()).map(|_| Capability::Workloads));
     EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).chain(further).collect()
 }
 

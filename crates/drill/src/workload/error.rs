@@ -21,6 +21,13 @@ pub enum Error {
          check with `quorate status` that etcd works"
     )]
     Coordination { what: String, reason: String },
+    #[error("cannot {what} the drill's workload in Kubernetes: {reason}; check the cluster with `quorate status`")]
+    Pods { what: &'static str, reason: String },
+    #[error(
+        "the drill's pod on {host} does not respond at {address}; \
+         check that this machine can reach the workers' node ports, and see `kubectl -n kube-system get events`"
+    )]
+    NodePort { host: String, address: SocketAddr },
     #[error("the certificates for etcd cannot be used: {0}")]
     Certificate(String),
     #[error("the cluster has no password for the database account {0:?}: run `quorate apply` once, then try again")]

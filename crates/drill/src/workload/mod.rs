@@ -9,6 +9,7 @@ mod coordination;
 mod database;
 mod error;
 mod pace;
+mod pods;
 mod probes;
 mod recorder;
 mod targets;
@@ -23,7 +24,7 @@ pub use error::Error;
 pub use pace::Pace;
 use recorder::Recorder;
 pub use targets::{Bootstrap, Coordination, Database, Found, Ingress, Kubernetes, Targets};
-pub(crate) use targets::{api, bootstrap, service, storage};
+pub(crate) use targets::{api, bootstrap, service, storage, workers};
 pub use traces::Traces;
 
 use crate::history::History;
@@ -76,6 +77,9 @@ impl Workload {
         if let Some(target) = &targets.kubernetes {
             let pace = pace.for_costly_probe(10);
             work.push(probes::writes(&recorder, target, &pace)?);
+            if !target.workers.is_empty() {
+                work.push(probes::any(&recorder, ("pod-page", Capability::Workloads), &pods::deploy(target)?, &pace)?);
+            }
         }
         let mut workload = Self { recorder, threads: Vec::new() };
         for (number, work) in work.into_iter().enumerate() {

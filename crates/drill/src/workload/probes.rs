@@ -105,7 +105,8 @@ fn resolve(
 
 /// One client that writes to Kubernetes, over a new connection each time.
 pub(super) fn writes(recorder: &Arc<Recorder>, target: &Kubernetes, pace: &Pace) -> Result<Work, Error> {
-    let (Kubernetes { address, ca, identity }, patience, clock) = (target.clone(), pace.patience, Arc::clone(recorder));
+    let (Kubernetes { address, ca, identity, .. }, patience, clock) =
+        (target.clone(), pace.patience, Arc::clone(recorder));
     blocking(recorder, ("kubernetes-write", Capability::Control), pace, move || {
         let api = net::kubernetes::Api::new(address, ca.as_bytes(), identity.expose().as_bytes(), patience)?;
         api.write("quorate-drill", &clock.now().to_string()).map(|()| None)

@@ -21,6 +21,9 @@ const LONGEST_TTL_S: u32 = 10;
 /// So many hosts are asked of the shared storage.
 const MOUNTS: usize = 8;
 
+/// The largest number of workers that run the drill's pods.
+const WORKERS: usize = 8;
+
 /// What there is to be used; what is `None` is not.
 #[derive(Clone, Debug, Default)]
 pub struct Targets {
@@ -44,6 +47,8 @@ pub struct Kubernetes {
     pub ca: String,
     /// The certificate and its key, PEM.
     pub identity: Secret,
+    /// The nodes that run the drill's pods, by name.
+    pub workers: Vec<(String, IpAddr)>,
 }
 
 /// The bootstrap pair, over HTTPS.
@@ -123,7 +128,7 @@ impl Targets {
             ingress: ingress(cluster, address(model::PLATFORM))
                 .filter(|_| service.as_ref().is_none_or(|(of, _)| *of != Capability::Ingress)),
             service,
-            kubernetes: api(cluster).map(|address| kubernetes(address, secrets, now)).transpose()?.flatten(),
+            kubernetes: api(cluster).map(|address| kubernetes(cluster, address, secrets, now)).transpose()?.flatten(),
             storage: storage(cluster).into_iter().map(|host| verdict(host, components::STORAGE_VERDICT)).collect(),
             bootstrap: bootstrap(cluster).map(|(service, found)| Bootstrap {
                 service,
@@ -218,12 +223,29 @@ pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
     cluster.kubernetes.as_ref().filter(|_| !by_page).and(components::kubernetes::endpoint(cluster).parse().ok())
 }
 
-fn kubernetes(address: SocketAddr, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<Option<Kubernetes>, Error> {
+/// The nodes that run the drill's pods, unless a service's page already measures that capability.
+pub(crate) fn workers(cluster: &Cluster) -> Vec<&Host> {
+    let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Workloads);
+    cluster.workers().into_iter().filter(|_| !by_page && api(cluster).is_some()).take(WORKERS).collect()
+}
+
+fn kubernetes(
+    cluster: &Cluster,
+    address: SocketAddr,
+    secrets: &ClusterSecrets,
+    now: OffsetDateTime,
+) -> Result<Option<Kubernetes>, Error> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| components::kubernetes::authorities::authority(secrets, stem));
     let Some((ca, clients)) = ca.zip(clients) else { return Ok(None) };
     let holder = Holder { days: 1, ..Holder::client("quorate:drill", Some(ADMINS)) };
     let issued = pki::kubernetes::issue(&clients, holder, None, now)?;
-    Ok(Some(Kubernetes { address, ca: ca.certificate, identity: Secret::new(issued.chain + issued.key.expose()) }))
+    let workers = workers(cluster).into_iter().map(|host| (host.name.to_string(), host.address)).collect();
+    Ok(Some(Kubernetes {
+        address,
+        workers,
+        ca: ca.certificate,
+        identity: Secret::new(issued.chain + issued.key.expose()),
+    }))
 }
 
 fn verdict(host: &Host, name: &str) -> Ingress {

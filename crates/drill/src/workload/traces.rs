@@ -10,7 +10,7 @@ use mysql::prelude::Queryable;
 use mysql::{Conn, Error as Sql};
 
 use super::coordination::gateway::{Gateway, Trouble};
-use super::{Coordination, Database, Error, Targets, database};
+use super::{Coordination, Database, Error, Targets, database, pods};
 use crate::history::{Copy, Final, Value};
 
 /// For everything that is done while no fault is there. Dropping a table waits for a whole group.
@@ -132,7 +132,7 @@ impl Traces {
             // Those of earlier drills too (only one at a time holds the run lock): a write that was on its way to a host
             // that was cut off arrives when the host is back, perhaps after its drill has cleaned up.
             .map_or(Ok(()), |target| asked(target, "delete its keys", |g| g.delete(KEYS)));
-        rows.and(keys)
+        rows.and(keys).and(self.targets.kubernetes.as_ref().map_or(Ok(()), pods::remove))
     }
 
     /// What this drill, or any other one, left: tables and the first keys, by their names.
@@ -150,6 +150,9 @@ impl Traces {
         if let Some(target) = &self.targets.coordination {
             let keys = asked(target, "read keys", |g| g.some(KEYS, NAMED))?;
             left.extend(keys.into_iter().map(|k| format!("etcd key {k}")));
+        }
+        if let Some(target) = &self.targets.kubernetes {
+            left.extend(pods::residue(target)?);
         }
         Ok(left)
     }

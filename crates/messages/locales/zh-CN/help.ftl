@@ -309,6 +309,9 @@ help-node-drain = 迁出主机上的活动角色（虚拟 IP、主库、etcd lea
 help-node-drain--hosts = 主机名，例如 node4,node5
 help-node-undrain = 允许已排空的主机重新承担活动角色
 help-node-undrain--hosts = 主机名，例如 node4,node5
+help-node-fence = 确认 Kubernetes 节点已关机，使其 Pod 和卷迁移到其他节点
+help-node-fence--host = 已关机的节点
+help-node-fence--yes = 跳过确认提示
 help-upgrade = 滚动升级引擎，并可按需重启主机
 help-upgrade-after =
     示例：

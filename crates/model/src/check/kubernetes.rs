@@ -57,6 +57,7 @@ pub(super) fn check(
         ("drainSeconds", raw.drain_seconds.as_ref().map(|at| at.span)),
         ("kubelet", raw.kubelet.as_ref().map(|at| at.span)),
         ("manifests", raw.manifests.as_ref().map(|at| at.span)),
+        ("failoverSeconds", raw.failover_seconds.as_ref().map(|at| at.span)),
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
         ("registryMirrors", raw.registry_mirrors.as_ref().map(|at| at.span)),
         ("backup", raw.backup.as_ref().map(|at| at.span)),
@@ -112,6 +113,7 @@ fn release(version: &str) -> Option<(u32, u32)> {
 
 fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -> Option<Kubernetes> {
     let drain_s = raw.drain_seconds.as_ref().and_then(|at| found.number("drainSeconds", at, 1, 900));
+    let failover_s = raw.failover_seconds.as_ref().and_then(|at| found.number("failoverSeconds", at, 60, 900));
     let mut read = |key: &str, at: Option<&At<String>>, fits: &dyn Fn(&str) -> bool| {
         let at = at?;
         let value = at.value.trim().trim_end_matches('/');
@@ -173,6 +175,7 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         pods: pods.as_deref().unwrap_or(PODS).parse().ok()?,
         services: services.as_deref().unwrap_or(SERVICES).parse().ok()?,
         drain_s: drain_s.unwrap_or(DRAIN_S),
+        failover_s,
     })
 }
 

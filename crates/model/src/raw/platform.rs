@@ -68,6 +68,14 @@ pub(crate) struct Platform {
     /// See: docs/kubernetes.md#add-drain-or-remove-a-node
     #[schemars(range(min = 1, max = 900))]
     pub drain_seconds: Option<At<i64>>,
+    /// For `kubernetes`: time within which the pods of a lost node are replaced, 60 to 900. Without this key, clusters from
+    /// earlier releases keep about six minutes.
+    ///
+    /// Default: `60`
+    /// Example: `120`
+    /// See: docs/kubernetes.md#handle-a-node-failure
+    #[schemars(range(min = 60, max = 900))]
+    pub failover_seconds: Option<At<i64>>,
     /// For `kubernetes`: name of a StorageClass with volumes on the shared storage. Unless `storage.mounts` is set, all
     /// nodes mount the storage.
     ///

@@ -34,6 +34,8 @@ fn its_keys_are_checked() {
             "{value}"
         );
     }
+    assert_eq!(found(EXAMPLE, "failoverSeconds: 60"), "");
+    assert!(found(EXAMPLE, "failoverSeconds: 59").contains("key=failoverSeconds"));
     let other = EXAMPLE.replace("kubernetes, version: 1.29.4", "dce").replace("names:", "ports: [6443], names:");
     assert_eq!(found(&other, "drainSeconds: 9"), "kubernetes-key key=drainSeconds kind=dce takes=no");
     assert!(!found(EXAMPLE, "proxy: 'http://me:hush@a.example.com:3128'").contains("hush"));

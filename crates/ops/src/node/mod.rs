@@ -1,6 +1,7 @@
 //! Adds, removes and replaces hosts. These workflows edit the cluster file in place; applying a file that was edited by
 //! hand has the same effect.
 
+mod fence;
 mod forecast;
 mod preview;
 mod removal;
@@ -12,6 +13,7 @@ use model::{DatabaseMode, HostName, Role};
 use planner::leave::{NOT_ENDED, NOT_IN_FILE, added, dropped};
 use wire::Note;
 
+pub use self::fence::fence;
 pub use self::removal::Removed;
 pub use self::request::RemoveOptions;
 use self::request::{Removal, RemovalRequest};

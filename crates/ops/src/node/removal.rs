@@ -7,7 +7,7 @@ use serde::Serialize;
 use wire::{Note, code};
 
 use super::request::{Removal, RemovalRequest};
-use super::{forecast, preview};
+use super::{fence, forecast, preview};
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::failure::{Failure, Kind};
 use crate::frontend::{Event, Phase};
@@ -103,7 +103,9 @@ async fn remove_hosts(removal: &mut Removal<'_>) -> Result<(), Failure> {
     let session = request.session;
     let (holder, report) = (session.settings.lock_holder(), |note| session.report(Level::Info, note));
     let removal = request.for_runner(applied, hosts);
-    Ok(runner::remove::remove(&removal, fleet, facts, holder, &session.cancellation, report).await?)
+    runner::remove::remove(&removal, fleet, facts, holder, &session.cancellation, report).await?;
+    fence::release_removed(session, &applied.cluster, &request.next.cluster, fleet, hosts).await;
+    Ok(())
 }
 
 async fn reconfigure(request: &RemovalRequest<'_>, hosts: &[HostName], approval: Approval) -> Result<Report, Failure> {

@@ -88,6 +88,17 @@ pub enum NodeAction {
         #[command(flatten)]
         file: FileArgs,
     },
+    /// Confirm that a Kubernetes node is powered off, so that its pods and volumes move to other nodes
+    Fence {
+        /// The node that is powered off
+        #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
+        host: String,
+        /// Skip the confirmation prompt
+        #[arg(long, short)]
+        yes: bool,
+        #[command(flatten)]
+        file: FileArgs,
+    },
     /// Check whether hosts can be stopped without an outage: exit with 0 if so, otherwise with 1 and the impact
     OkToStop {
         /// Host names, such as node4,node5

@@ -43,6 +43,10 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         NodeAction::Drain { hosts, file } => maintenance::enter(&hosts.0, &file, Purpose::Drain, texts).await?,
         NodeAction::Undrain { hosts, file } => maintenance::exit(&hosts.0, &file, Purpose::Drain, texts).await?,
+        NodeAction::Fence { host, yes, file } => {
+            let (session, file) = terminal::open(&file, View::yes(yes), texts)?;
+            ops::node::fence(&session, &file, &model::HostName(host)).await?;
+        }
         NodeAction::Reboot { hosts, yes, file } => {
             let hosts = hosts::names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;

@@ -9,9 +9,11 @@ use model::{ComponentSettings, Kubernetes};
 use serde::Serialize;
 use wire::encryption;
 use wire::kubernetes::{
-    CA, CLIENT_CA, CLIENT_SIGNER, ENCRYPTION_CONFIG, GENERATED_FILES, OPERATOR_FILES, PKI, SERVER_SIGNER,
+    CA, CLIENT_CA, CLIENT_SIGNER, ENCRYPTION_CONFIG, FailoverTiming, GENERATED_FILES, OPERATOR_FILES, PKI,
+    SERVER_SIGNER,
 };
 
+use super::failover;
 use super::kubelet_certificates::VERIFY_FLAG;
 
 /// The TLS 1.2 suites with forward secrecy and authenticated encryption, by the names that every release accepts.
@@ -81,9 +83,10 @@ impl Pod {
     }
 }
 
-pub(super) fn pods(kubernetes: &Kubernetes, verifies_kubelets: bool) -> [Pod; 3] {
+pub(super) fn pods(kubernetes: &Kubernetes, verifies_kubelets: bool, timing: FailoverTiming) -> [Pod; 3] {
     let settings = &kubernetes.control_plane;
-    let mut server = api_server(kubernetes, verifies_kubelets).customize("kube-apiserver", &settings.api_server);
+    let mut server =
+        api_server(kubernetes, verifies_kubelets, timing).customize("kube-apiserver", &settings.api_server);
     // The flag would otherwise replace kubeadm's default, which confines each kubelet to its own node and pods.
     let lists = |flag: &str| server.flags.get(flag).map(|list| list.split(',').any(|it| it == "NodeRestriction"));
     if lists("enable-admission-plugins") == Some(false) && lists("disable-admission-plugins") != Some(true) {
@@ -93,12 +96,12 @@ pub(super) fn pods(kubernetes: &Kubernetes, verifies_kubelets: bool) -> [Pod; 3]
     }
     [
         server,
-        controller_manager().customize("kube-controller-manager", &settings.controller_manager),
+        controller_manager(timing).customize("kube-controller-manager", &settings.controller_manager),
         Pod::new("scheduler").customize("kube-scheduler", &settings.scheduler),
     ]
 }
 
-fn api_server(kubernetes: &Kubernetes, verifies_kubelets: bool) -> Pod {
+fn api_server(kubernetes: &Kubernetes, verifies_kubelets: bool, timing: FailoverTiming) -> Pod {
     let mut pod = Pod::new("apiServer");
     pod.flag("client-ca-file", format!("{PKI}/{CLIENT_CA}.crt"));
     if verifies_kubelets {
@@ -113,10 +116,11 @@ fn api_server(kubernetes: &Kubernetes, verifies_kubelets: bool) -> Pod {
     pod.mount(GENERATED_FILES, true);
     audit::configure(&mut pod, kubernetes);
     authentication::configure(&mut pod, kubernetes);
+    failover::api_server_flags(timing).into_iter().for_each(|(name, value)| pod.flag(name, value));
     pod
 }
 
-fn controller_manager() -> Pod {
+fn controller_manager(timing: FailoverTiming) -> Pod {
     let mut pod = Pod::new("controllerManager");
     pod.flag("client-ca-file", format!("{PKI}/{CLIENT_CA}.crt"));
     for suffix in ["cert-file", "key-file"] {
@@ -128,5 +132,6 @@ fn controller_manager() -> Pod {
         }
     }
     pod.flag("terminated-pod-gc-threshold", 1000);
+    failover::controller_manager_flags(timing).into_iter().for_each(|(name, value)| pod.flag(name, value));
     pod
 }

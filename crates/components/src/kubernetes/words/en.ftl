@@ -150,6 +150,21 @@ check-volumes = volume provisioning
 note-kubernetes-class-taken = storage class { $class } already exists with the provisioner { $provisioner }. Set `storageClass` to another name
 note-kubernetes-no-class = storage class { $class } is missing, so new claims get no volume. Run `quorate apply` to recreate it
 note-kubernetes-unbound = these volume claims have been pending for over a minute, so their pods cannot start: { $claims }. Check `kubectl describe pvc`, and `journalctl -u quorate-kube-keeper` on the control plane nodes
+check-pod-failover = pod failover
+note-kubernetes-unfenced = these pods cannot start until { $node } is fenced, because their old instances may still be running there: { $pods }. Bring { $node } back, or power it off and run `quorate node fence { $node }`
+note-kubernetes-volume-busy = these pods are waiting for a ReadWriteOnce volume that is in use on { $node }: { $pods }. Stop the pod that uses it there, for example with the Deployment strategy `Recreate`, or use a ReadWriteMany claim. If no pod uses it, check `journalctl -u quorate-kube-keeper` on { $node }
+note-kubernetes-fence-caution = Continue only if { $node } is powered off. Its pods will be deleted, and their volumes released to other nodes. If it is only disconnected or paused, two pods can write to the same volume and corrupt it.
+note-kubernetes-fence-declined = fencing was not confirmed. Use --yes in non-interactive sessions
+note-kubernetes-fence-reachable = cannot fence { $node }: it responds over SSH, so its pods may still be running. Power it off first, or move its pods with `quorate node drain { $node }`
+note-kubernetes-fence-ready = cannot fence { $node }: its kubelet is still reporting to Kubernetes. Power it off first
+note-kubernetes-fence-unknown = cannot fence { $node }: it is not a node of a Kubernetes cluster that Quorate has deployed, and it holds no volume. Check the name with `quorate node list`
+note-kubernetes-fence-no-control-plane = no control plane node is reachable. Restore the control plane, then run this command again
+note-kubernetes-fenced = Fenced { $node }: its pods can start on other nodes. It accepts pods again when it returns.
+note-kubernetes-volumes-held = cannot release the volumes of { $node } ({ $why }). If `quorate status` reports waiting pods, run `quorate node fence { $node }`
+note-plan-kubernetes-failover = { $seconds ->
+        [default] Pod failover returns to the Kubernetes default of about six minutes.
+       *[other] The pods of a lost node will be replaced within { $seconds } s.
+    } Existing pods keep their current tolerations until they are recreated, for example with `kubectl rollout restart`. ReadWriteOnce volumes from earlier releases are not fenced: see “Handle a node failure” in docs/kubernetes.md
 note-kubernetes-export-stays = cannot change the export: Kubernetes volumes are stored on { $was }, and running pods would keep writing there. First keep that export, remove `storageClass` and apply. Then stop those pods, copy the files, set the new export and restore `storageClass`
 note-kubernetes-volumes-stay = Kubernetes volumes are stored under { $was }, so all nodes must keep mounting the shared storage there. To move it, first keep `mounts` unchanged, remove `storageClass` and apply. Then delete the claims and PersistentVolumes (their directories are kept) and change the mounts
 note-kubernetes-volumes-there = the cluster file does not mount the shared storage at { $path } on all nodes, so pods would write these volumes to local disks: { $volumes }. Keep the mount, or first delete the claims and volumes (`kubectl delete pv`); their directories are kept

@@ -150,6 +150,21 @@ check-volumes = 存储卷制备
 note-kubernetes-class-taken = Kubernetes 中已有存储类 { $class }，其制备器是 { $provisioner }。请为 `storageClass` 另取名称
 note-kubernetes-no-class = 存储类 { $class } 已不存在，新的卷声明无法绑定存储卷；`quorate apply` 会重新创建它
 note-kubernetes-unbound = 以下卷声明处于 Pending 状态已超过一分钟，其 Pod 无法启动：{ $claims }。请查看 `kubectl describe pvc` 以及控制平面节点上的 `journalctl -u quorate-kube-keeper`
+check-pod-failover = Pod 故障切换
+note-kubernetes-unfenced = 以下 Pod 的旧实例可能仍在 { $node } 上运行，隔离该节点之前它们无法启动：{ $pods }。请恢复 { $node }，或将其关机后运行 `quorate node fence { $node }`
+note-kubernetes-volume-busy = 以下 Pod 正在等待 { $node } 上仍在使用的 ReadWriteOnce 卷：{ $pods }。请停止该节点上使用此卷的 Pod（例如使用 Deployment 的 `Recreate` 策略），或改用 ReadWriteMany 卷声明。如果没有 Pod 在使用，请查看 { $node } 上的 `journalctl -u quorate-kube-keeper`
+note-kubernetes-fence-caution = 请确认 { $node } 已关机后再继续。它的 Pod 将被删除，卷将释放给其他节点。如果它只是断网或暂停，两个 Pod 可能同时写入同一个卷并损坏数据。
+note-kubernetes-fence-declined = 隔离未获确认。非交互式会话中请使用 --yes
+note-kubernetes-fence-reachable = 无法隔离 { $node }：它仍响应 SSH，其 Pod 可能仍在运行。请先将其关机，或用 `quorate node drain { $node }` 迁走其 Pod
+note-kubernetes-fence-ready = 无法隔离 { $node }：它的 kubelet 仍在向 Kubernetes 上报状态。请先将其关机
+note-kubernetes-fence-unknown = 无法隔离 { $node }：它不是 Quorate 所部署的 Kubernetes 集群的节点，也未持有任何卷。请用 `quorate node list` 核对名称
+note-kubernetes-fence-no-control-plane = 所有控制平面节点均不可达。请恢复控制平面后重新运行此命令
+note-kubernetes-fenced = 已隔离 { $node }，其 Pod 可以在其他节点上启动。该节点恢复后会重新接受 Pod。
+note-kubernetes-volumes-held = 无法释放 { $node } 的卷（{ $why }）。如果 `quorate status` 报告有 Pod 在等待，请运行 `quorate node fence { $node }`
+note-plan-kubernetes-failover = { $seconds ->
+        [default] Pod 故障切换时间将恢复为 Kubernetes 的默认值，约六分钟。
+       *[other] 故障节点上的 Pod 将在 { $seconds } 秒内被替换。
+    }现有 Pod 在重建（例如 `kubectl rollout restart`）之前保留当前的容忍度。早期版本创建的 ReadWriteOnce 卷不受隔离保护：见 docs/zh-CN/kubernetes.md 的“处理节点故障”
 note-kubernetes-export-stays = Kubernetes 的卷位于 { $was }，正在运行的 Pod 会继续写入那里。请先保留该导出、删除 `storageClass` 并执行 apply；停止这些 Pod 并复制文件；然后添加新的导出，再写回 `storageClass`
 note-kubernetes-volumes-stay = Kubernetes 的卷位于 { $was } 之下，因此所有节点必须继续把共享存储挂载在那里。要移动它，请先照此保留 `mounts`、删除 `storageClass` 并执行 apply；再删除各卷的卷声明和 PersistentVolume（目录会保留）；然后修改挂载
 note-kubernetes-volumes-there = 以下卷位于 { $path } 之下，而文件没有让所有节点把共享存储挂载在那里，Pod 会因此写到各节点的本地磁盘上：{ $volumes }。请保留该挂载，或先删除它们的卷声明和这些卷（`kubectl delete pv`）；目录会保留

@@ -78,6 +78,7 @@ fn survives_its_masters(lab: &str, version: &str) {
         let fault = format!("{fault} {}", if at_holder { holder } else { another_than(holder) });
         let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &fault]), 1);
         assert_eq!(said(&report, &fault, "control"), (true, "served"));
+        assert_eq!(said(&report, &fault, "workloads"), (true, "served"));
     }
 
     demo.lab.kill_all(&NODES).unwrap();

@@ -1,4 +1,4 @@
-# A pod that is not root, and that is started elsewhere as soon as Kubernetes has given up on its node.
+# A pod that is not root.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: keeps }
@@ -9,7 +9,6 @@ spec:
     spec:
       terminationGracePeriodSeconds: 1
       securityContext: { runAsUser: 1234, runAsGroup: 1234 }
-      tolerations: [{ key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 1 }]
       volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
       containers:
         - name: keeps

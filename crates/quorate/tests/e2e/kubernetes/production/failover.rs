@@ -1,1 +1,208 @@
-//! Stages.
+//! Pods leave a lost node within a minute, and a `ReadWriteOnce` volume never has writers on two nodes.
+
+use std::time::{Duration, Instant};
+
+use lab::{Cut, Release};
+use serde_json::Value;
+
+use crate::drill::{assert_as_predicted, said};
+use crate::kubernetes::site::{EXAMPLE, LIMIT, MASTERS};
+use crate::messages::{Says, msg};
+use crate::support::{Demo, eventually};
+
+/// The default of `failoverSeconds`. The elapsed time is the only evidence that the timing flags take effect.
+const FAILOVER: Duration = Duration::from_secs(60);
+
+/// The nodes of the ready pods of an application that are not terminating. Empty while the API is unavailable.
+fn ready_on(demo: &Demo, master: &str, app: &str) -> Vec<String> {
+    std::thread::sleep(Duration::from_millis(500));
+    let listed = demo.try_sh(master, &format!("timeout 5 kubectl get pods -l app={app} -o json")).1;
+    let list: Value = serde_json::from_str(&listed).unwrap_or_default();
+    let is_ready = |pod: &&Value| {
+        let mut conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
+        pod["metadata"]["deletionTimestamp"].is_null()
+            && conditions.any(|it| it["type"] == "Ready" && it["status"] == "True")
+    };
+    let pods = list["items"].as_array().into_iter().flatten().filter(is_ready);
+    pods.map(|pod| pod["spec"]["nodeName"].as_str().unwrap().to_owned()).collect()
+}
+
+/// A node that has returned stays tainted for a moment after it is ready.
+fn await_schedulable(demo: &Demo, node: &str) {
+    eventually("the node accepts pods", LIMIT, || {
+        !demo.kubectl("node1", &format!("get node {node} -o jsonpath={{.spec.taints}}")).contains("node.kubernetes.io")
+    });
+}
+
+/// Starts a Deployment whose only pod prefers this node.
+fn start_on(demo: &Demo, node: &str) {
+    await_schedulable(demo, node);
+    let prefers = format!(
+        "{{ weight: 100, preference: {{ matchFields: [{{ key: metadata.name, operator: In, values: [{node}] }}] }} }}"
+    );
+    let pod = format!(
+        "{{ terminationGracePeriodSeconds: 1, tolerations: [{{ key: node-role.kubernetes.io/control-plane, operator: Exists }}], \
+         affinity: {{ nodeAffinity: {{ preferredDuringSchedulingIgnoredDuringExecution: [{prefers}] }} }}, \
+         containers: [{{ name: moves, image: 'registry.k8s.io/pause:3.9' }}] }}"
+    );
+    let spec = format!(
+        "{{ selector: {{ matchLabels: {{ app: moves }} }}, template: {{ metadata: {{ labels: {{ app: moves }} }}, spec: {pod} }} }}"
+    );
+    demo.create(
+        "node1",
+        &format!("apiVersion: apps/v1\nkind: Deployment\nmetadata: {{ name: moves }}\nspec: {spec}\n"),
+    );
+    eventually("the pod runs on the preferred node", LIMIT, || ready_on(demo, "node1", "moves") == [node]);
+}
+
+/// Powers off the node of the pod from [`start_on`], and waits for its replacement.
+fn assert_replaced_in_time(demo: &mut Demo, node: &str, master: &str) {
+    demo.lab.kill(node).unwrap();
+    let lost = Instant::now();
+    eventually("a replacement is ready", LIMIT, || ready_on(demo, master, "moves").iter().any(|other| other != node));
+    let took = lost.elapsed();
+    println!("pod failover after the loss of {node}: {took:.1?}");
+    assert!(took <= FAILOVER, "{took:?}\n{}", demo.kubectl(master, "get events --sort-by=.lastTimestamp"));
+}
+
+fn recover(demo: &mut Demo, node: &str, master: &str) {
+    demo.kubectl(master, "delete deployment moves");
+    demo.lab.start(node).unwrap();
+    demo.is_well();
+}
+
+pub(super) fn pods_leave_a_lost_worker(demo: &mut Demo) {
+    start_on(demo, "node5");
+    assert_replaced_in_time(demo, "node5", "node1");
+    recover(demo, "node5", "node1");
+    // Other stages expect a pod on each worker.
+    await_schedulable(demo, "node5");
+    demo.kubectl("node1", "delete deployment web --cascade=foreground");
+    demo.start_pods();
+}
+
+/// The slowest case: the new leader of the controller manager starts a new grace period.
+pub(super) fn losing_the_leader_evicts_only_its_own_pods(demo: &mut Demo) {
+    let holder =
+        demo.kubectl("node1", "-n kube-system get lease kube-controller-manager -o jsonpath={.spec.holderIdentity}");
+    // The identity starts with the host name.
+    let is_leader = |master: &&str| holder.starts_with(&format!("{}_", demo.sh(master, "uname -n").trim()));
+    let leader = MASTERS.into_iter().find(is_leader).unwrap_or_else(|| panic!("unknown leader {holder}"));
+    let other = MASTERS.into_iter().find(|master| *master != leader).unwrap();
+    start_on(demo, leader);
+    let web = |demo: &Demo| demo.kubectl(other, "get pods -l app=web -o name");
+    let before = web(demo);
+    demo.kubectl(other, "delete --raw /api/v1/namespaces/default/events");
+    assert_replaced_in_time(demo, leader, other);
+    let selector = "reason=NodeNotReady,involvedObject.kind=Node";
+    let not_ready = demo.kubectl(
+        other,
+        &format!("get events --field-selector {selector} -o 'jsonpath={{.items[*].involvedObject.name}}'"),
+    );
+    assert!(!not_ready.is_empty() && not_ready.split_whitespace().all(|node| node == leader), "{not_ready}");
+    assert_eq!(web(demo), before);
+    recover(demo, leader, other);
+}
+
+pub(super) fn a_drill_covers_workloads(demo: &mut Demo) {
+    let (one, both) = ("cut host node5", "cut host node4 + cut host node5");
+    let report = assert_as_predicted(&demo.drill(&["--fault", one, "--fault", both, "--expect-loss"]), 2);
+    assert_eq!([one, both].map(|trial| said(&report, trial, "workloads")), [(true, "served"), (false, "lost")]);
+    eventually("the drill's workload is gone", LIMIT, || {
+        !demo
+            .kubectl("node1", "-n kube-system get daemonsets,services,configmaps,pods -o name")
+            .contains("quorate-drill-workload")
+    });
+}
+
+/// The nodes in the volume's log, without immediate repetitions. Overlapping writers would alternate.
+fn writers(demo: &Demo, host: &str) -> Vec<String> {
+    let log = demo.try_sh(host, "timeout 20 uniq /shared/kube-volumes/default_data_*/log").1;
+    log.lines().map(str::to_owned).collect()
+}
+
+fn assert_still_writing(demo: &Demo, host: &str) {
+    let size = || demo.sh(host, "cat /shared/kube-volumes/default_data_*/log | wc -c");
+    let before = size();
+    eventually("the pod writes", LIMIT, || size() != before);
+}
+
+fn await_unfenced(demo: &Demo, node: &str) {
+    eventually("status names the waiting pods", LIMIT, || {
+        let status = demo.run(&["status", "--json"]).stdout;
+        ["kubernetes-unfenced", "(PVC default/data)", "default/stateful-0"].iter().all(|text| status.contains(text))
+    });
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-kubernetes-unfenced", node = node)));
+}
+
+#[test]
+fn a_volume_never_has_writers_on_two_nodes() {
+    let without_workers = EXAMPLE.split_inclusive('\n').filter(|line| !line.contains("roles: [compute]"));
+    let file = String::from_iter(without_workers)
+        .replace("[control]", "[control, storage]")
+        .replace("\n  platform: {", "\n  platform: { storageClass: shared,")
+        + "  storage: { glusterfs: { systemDisk: true } }\n";
+    let mut demo = Demo::with_kubernetes("e2e-kube-fencing", (&file, "node3"), 3, &["1.34.3"], Release::Bookworm);
+    demo.create("node1", include_str!("writer.yaml"));
+    let running = |demo: &Demo, master: &str, except: &str| {
+        eventually("both pods run", 2 * LIMIT, || {
+            ["writer", "stateful"].iter().all(|app| ready_on(demo, master, app).iter().any(|node| node != except))
+        });
+        ready_on(demo, master, "writer").remove(0)
+    };
+    let another_than = |node: &str| MASTERS.into_iter().find(|master| *master != node).unwrap();
+    let first = running(&demo, "node1", "");
+    let witness = another_than(&first);
+    assert!(
+        demo.run(&["node", "fence", &first, "--yes"]).expect(1).stderr.says(msg!("note-kubernetes-fence-reachable"))
+    );
+
+    // The worst partition: the node loses Kubernetes, but can still write to the storage.
+    let wall =
+        "table ip wall { chain out { type filter hook output priority 0; tcp dport 6443 reject with tcp reset; }; }";
+    demo.sh(&first, &format!("echo '{wall}' | nft -f -"));
+    await_unfenced(&demo, &first);
+    eventually("the replacement cannot mount the volume", LIMIT, || {
+        demo.kubectl(witness, "get events --field-selector reason=FailedMount")
+            .lines()
+            .filter(|line| line.contains("pod/writer-"))
+            .any(|line| {
+                let pod = line.split_whitespace().find(|word| word.starts_with("pod/")).unwrap();
+                demo.try_sh(witness, &format!("kubectl get {pod} -o jsonpath={{.status.phase}}")).1 == "Pending"
+            })
+    });
+    // Several rounds of the node daemon and retries of the kubelet must not start it.
+    std::thread::sleep(Duration::from_secs(15));
+    assert_still_writing(&demo, witness);
+    assert_eq!(writers(&demo, witness), [first.as_str()]);
+
+    // The node stops its pods when it returns, and releases the volumes itself.
+    demo.sh(&first, "nft delete table ip wall");
+    let second = running(&demo, witness, &first);
+    demo.is_well();
+    assert_still_writing(&demo, witness);
+    assert_eq!(writers(&demo, witness), [first.as_str(), &second]);
+
+    // The old writer may still have existed when the StatefulSet's pod was scheduled.
+    if ready_on(&demo, witness, "stateful") != [second.as_str()] {
+        demo.kubectl(witness, "delete pod stateful-0");
+        running(&demo, witness, &first);
+    }
+
+    // An unreachable node keeps its volumes until the operator confirms that it is off.
+    let witness = another_than(&second);
+    demo.lab.cut(Cut::Host(second.clone())).unwrap();
+    await_unfenced(&demo, &second);
+    demo.lab.kill(&second).and_then(|()| demo.lab.heal()).unwrap();
+    assert_eq!(writers(&demo, witness), [first.as_str(), &second]);
+    demo.run(&["node", "fence", &second, "--yes"]).expect(0);
+    let third = running(&demo, witness, &second);
+    let taints = |demo: &Demo| demo.kubectl(witness, &format!("get node {second} -o jsonpath={{.spec.taints}}"));
+    assert!(taints(&demo).contains("out-of-service"));
+
+    demo.lab.start(&second).unwrap();
+    demo.is_well();
+    eventually("the fence is lifted", LIMIT, || !taints(&demo).contains("out-of-service"));
+    assert_still_writing(&demo, witness);
+    assert_eq!(writers(&demo, witness), [first, second, third]);
+}

@@ -31,8 +31,10 @@ const STAGES: &[Stage] = &[
     ("forwarding", network::forwarding_survives_sysctl_conf),
     // Placement
     ("pod placement", placement::status_and_ok_to_stop_report_pods),
-
     // Failover
+    ("a drill covers workloads", failover::a_drill_covers_workloads),
+    ("pods leave a lost worker", failover::pods_leave_a_lost_worker),
+    ("losing the leader evicts only its own pods", failover::losing_the_leader_evicts_only_its_own_pods),
 ];
 
 impl Demo {

@@ -1,0 +1,132 @@
+//! How soon Kubernetes replaces the pods of a lost node. docs/design/kubernetes.md explains the time budget.
+
+use model::Kubernetes;
+use wire::Note;
+use wire::kubernetes::FailoverTiming;
+
+use super::nodes::seen;
+use crate::component::ClusterFacts;
+
+/// Kubelets renew their lease four times per duration. The controller manager ignores the duration itself, so this does not
+/// change the timing of clusters that keep Kubernetes' defaults.
+pub(super) const NODE_LEASE_S: u64 = 20;
+/// Exceeds the longest gap between heartbeats of a healthy node: one renewal interval, plus the 12.5 s in which its balancer
+/// detects a hung API server.
+const MIN_GRACE_S: u64 = 22;
+/// Kubernetes' default since 1.32.
+const MAX_GRACE_S: u64 = 50;
+/// For a leader election, the start of the controllers, two node checks, and the start of the replacement pod.
+const OVERHEAD_S: u64 = 33;
+
+/// The timing that the control plane must have. Each control plane node records whether the cluster was created with fast
+/// failover, so nodes that join later inherit it.
+pub(super) fn timing(view: ClusterFacts<'_>, kubernetes: &Kubernetes) -> FailoverTiming {
+    let fast_by_default = deployed(view).all(|timing| timing.fast_by_default);
+    let seconds = kubernetes.failover_s.or(fast_by_default.then_some(Kubernetes::FAILOVER_S));
+    FailoverTiming { seconds, fast_by_default }
+}
+
+fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = FailoverTiming> {
+    seen(view, view.cluster.masters()).filter_map(|(_, facts)| Some(facts.master.as_ref()?.failover))
+}
+
+/// Announces a change, which affects existing pods only in part.
+pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
+    let seconds = wanted.seconds.map_or_else(|| "default".to_owned(), |seconds| seconds.to_string());
+    let changes = deployed(view).any(|timing| timing.seconds != wanted.seconds);
+    changes.then(|| Note::new("plan-kubernetes-failover").with("seconds", seconds))
+}
+
+fn grace_s(seconds: u64) -> u64 {
+    (MIN_GRACE_S + seconds.saturating_sub(Kubernetes::FAILOVER_S) / 4).min(MAX_GRACE_S)
+}
+
+pub(super) fn api_server_flags(timing: FailoverTiming) -> Vec<(&'static str, String)> {
+    let Some(seconds) = timing.seconds else { return vec![] };
+    vec![
+        ("default-unreachable-toleration-seconds", seconds.saturating_sub(OVERHEAD_S + grace_s(seconds)).to_string()),
+        // Such a node is not lost. A restart of the kubelet or of containerd can report it for some seconds.
+        ("default-not-ready-toleration-seconds", seconds.to_string()),
+    ]
+}
+
+pub(super) fn controller_manager_flags(timing: FailoverTiming) -> Vec<(&'static str, String)> {
+    let Some(seconds) = timing.seconds else { return vec![] };
+    vec![
+        ("node-monitor-grace-period", format!("{}s", grace_s(seconds))),
+        ("node-monitor-period", "2s".to_owned()),
+        // By default, each additional node of a failed rack would wait another 10 s.
+        ("node-eviction-rate", "1".to_owned()),
+        // The renew deadline stays at 10 s, so a leader survives the same API outages as with the defaults.
+        ("leader-elect-lease-duration", "12s".to_owned()),
+        ("leader-elect-retry-period", "1s".to_owned()),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use wire::kubernetes::{NodeFacts, Work};
+    use wire::{Fact, FactQuery, Facts, Resource};
+
+    use super::*;
+
+    const LEGACY: FailoverTiming = FailoverTiming { seconds: None, fast_by_default: false };
+    const FAST: FailoverTiming = FailoverTiming { seconds: Some(60), fast_by_default: true };
+
+    /// The timing that is planned for the control plane nodes, and whether a change is announced.
+    fn planned(failover_s: Option<u64>, deployed: [Option<FailoverTiming>; 3]) -> (Vec<FailoverTiming>, bool) {
+        let mut cluster = model::parse(model::preset(model::Preset::Kubernetes)).unwrap();
+        cluster.kubernetes.as_mut().unwrap().failover_s = failover_s;
+        let plan = |nodes: [NodeFacts; 3]| {
+            let facts = nodes.map(|node| Facts {
+                answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::new(node)))].into(),
+                ..Facts::default()
+            });
+            let facts: BTreeMap<_, _> = cluster.hosts.iter().map(|host| host.name.clone()).zip(facts).collect();
+            let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None };
+            let plan = crate::by_id("kubernetes").unwrap().membership().plan(view);
+            let masters = plan.then.into_values().flatten().filter_map(|resource| match resource {
+                Resource::Kubernetes(Work::Master { master, .. } | Work::Join { master }) => Some(master),
+                _ => None,
+            });
+            (masters.collect::<Vec<_>>(), plan.remarks.iter().any(|note| note.code == "plan-kubernetes-failover"))
+        };
+        let template = plan(Default::default()).0.remove(0);
+        let (masters, announced) = plan(deployed.map(|timing| NodeFacts {
+            master: timing.map(|failover| wire::kubernetes::Master { failover, ..template.clone() }),
+            ..NodeFacts::default()
+        }));
+        for master in &masters {
+            assert_eq!(master.kubeadm.contains("node-monitor-grace-period"), master.failover.seconds.is_some());
+        }
+        (masters.iter().map(|master| master.failover).collect(), announced)
+    }
+
+    #[test]
+    fn only_new_clusters_and_the_key_change_the_timing() {
+        let tuned = FailoverTiming { seconds: Some(90), ..LEGACY };
+        for (case, key, deployed, expected, announced) in [
+            ("new", None, [None; 3], FAST, false),
+            ("interrupted", None, [Some(FAST), None, None], FAST, false),
+            ("existing", None, [Some(LEGACY); 3], LEGACY, false),
+            ("replaced node", None, [None, Some(LEGACY), Some(LEGACY)], LEGACY, false),
+            ("key set", Some(90), [Some(LEGACY); 3], tuned, true),
+            ("key removed", None, [Some(tuned); 3], LEGACY, true),
+            ("key removed, new cluster", None, [Some(FailoverTiming { seconds: Some(90), ..FAST }); 3], FAST, true),
+        ] {
+            assert_eq!(planned(key, deployed), (vec![expected; 3], announced), "{case}");
+        }
+    }
+
+    #[test]
+    fn every_allowed_value_leaves_time_for_heartbeats_and_eviction() {
+        for seconds in Kubernetes::FAILOVER_S..=900 {
+            let flags = api_server_flags(FailoverTiming { seconds: Some(seconds), ..FAST });
+            let toleration: u64 = flags[0].1.parse().unwrap();
+            assert_eq!(OVERHEAD_S + grace_s(seconds) + toleration, seconds);
+            assert!(toleration >= 5 && grace_s(seconds) > NODE_LEASE_S / 4 + 13, "{seconds}");
+        }
+    }
+}

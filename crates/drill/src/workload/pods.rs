@@ -1,0 +1,119 @@
+//! The drill's workload on Kubernetes: a pod on each worker, behind a NodePort Service.
+//!
+//! The pods serve CoreDNS's health page, because every node has that image and no other one contains a server.
+
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use net::kubernetes::Api;
+use serde_json::{Value, json};
+use wire::Note;
+
+use super::{Error, Ingress, Kubernetes};
+
+/// The same for all drills, so that each one removes the leftovers of an interrupted one.
+const NAME: &str = "quorate-drill-workload";
+const DAEMON_SETS: &str = "/apis/apps/v1/namespaces/kube-system/daemonsets";
+const SERVICES: &str = "/api/v1/namespaces/kube-system/services";
+const COLLECTIONS: [&str; 3] = [net::kubernetes::MAPS, SERVICES, DAEMON_SETS];
+const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
+const PORT: u16 = 8080;
+const PAGE: &str = "/health";
+const PATIENCE: Duration = Duration::from_secs(10);
+const START_LIMIT: Duration = Duration::from_secs(90);
+
+fn failed(what: &'static str) -> impl Fn(Note) -> Error {
+    move |reason| Error::Pods { what, reason: reason.to_string() }
+}
+
+fn connect(target: &Kubernetes) -> Result<Api, Note> {
+    Api::new(target.address, target.ca.as_bytes(), target.identity.expose().as_bytes(), PATIENCE)
+}
+
+/// In the order of [`COLLECTIONS`]. `coredns` is the container of the cluster's DNS.
+fn objects(coredns: &Value, workers: &[&str]) -> [Value; 3] {
+    let (metadata, labels) = (json!({ "name": NAME }), json!({ "app.kubernetes.io/name": NAME }));
+    let corefile = format!(".:5353 {{\n    health :{PORT}\n    whoami\n}}\n");
+    let container = json!({
+        "name": "server", "image": coredns["image"], "imagePullPolicy": "IfNotPresent",
+        "args": ["-conf", "/etc/coredns/Corefile"], "securityContext": coredns["securityContext"],
+        "volumeMounts": [{ "name": "config", "mountPath": "/etc/coredns", "readOnly": true }],
+        "readinessProbe": { "httpGet": { "path": PAGE, "port": PORT }, "periodSeconds": 1, "timeoutSeconds": 5 },
+    });
+    let on_workers =
+        json!({ "matchExpressions": [{ "key": "kubernetes.io/hostname", "operator": "In", "values": workers }] });
+    let pod = json!({
+        "containers": [container], "volumes": [{ "name": "config", "configMap": { "name": NAME } }],
+        "affinity": { "nodeAffinity": { "requiredDuringSchedulingIgnoredDuringExecution": { "nodeSelectorTerms": [on_workers] } } },
+        "tolerations": [{ "operator": "Exists" }], "automountServiceAccountToken": false, "terminationGracePeriodSeconds": 0,
+    });
+    // Each node forwards to its own pod only, as it does behind a load balancer with health checks.
+    let service = json!({
+        "type": "NodePort", "externalTrafficPolicy": "Local", "selector": labels, "ports": [{ "port": PORT, "protocol": "TCP" }],
+    });
+    let daemon_set =
+        json!({ "selector": { "matchLabels": labels }, "template": { "metadata": { "labels": labels }, "spec": pod } });
+    [
+        json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": { "Corefile": corefile } }),
+        json!({ "apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": service }),
+        json!({ "apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": metadata, "spec": daemon_set }),
+    ]
+}
+
+/// Creates the workload, and returns its page on each worker when all of them serve it.
+pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<Ingress>, Error> {
+    let create = || -> Result<Value, Note> {
+        let api = connect(target)?;
+        let coredns = api.ask("GET", COREDNS, None, &[])?.unwrap_or_default();
+        let workers: Vec<_> = target.workers.iter().map(|(name, _)| name.as_str()).collect();
+        let objects = objects(&coredns["spec"]["template"]["spec"]["containers"][0], &workers);
+        for (collection, object) in COLLECTIONS.iter().zip(&objects) {
+            api.apply(&format!("{collection}/{NAME}"), object)?;
+        }
+        Ok(api.ask("GET", &format!("{SERVICES}/{NAME}"), None, &[])?.unwrap_or_default())
+    };
+    let service = create().map_err(failed("create"))?;
+    let port = service["spec"]["ports"][0]["nodePort"].as_u64().and_then(|port| u16::try_from(port).ok());
+    let port = port.ok_or_else(|| Error::Pods { what: "create", reason: "the Service has no node port".to_owned() })?;
+    let pages: Vec<_> = (target.workers.iter())
+        .map(|(name, address)| Ingress {
+            address: SocketAddr::new(*address, port),
+            host: name.clone(),
+            path: PAGE.to_owned(),
+            expected: String::new(),
+        })
+        .collect();
+    // One page would satisfy the client, but the predictions assume a pod on every worker.
+    let deadline = Instant::now() + START_LIMIT;
+    for page in &pages {
+        while !is_served(page) {
+            if Instant::now() >= deadline {
+                return Err(Error::NodePort { host: page.host.clone(), address: page.address });
+            }
+            std::thread::sleep(Duration::from_millis(250));
+        }
+    }
+    Ok(pages)
+}
+
+fn is_served(Ingress { address, host, path, .. }: &Ingress) -> bool {
+    let request = net::http::Get { address: *address, host, path, timeout: Duration::from_secs(1), max_body: 1024 };
+    request.send().is_ok_and(|response| response.status == 200)
+}
+
+pub(super) fn remove(target: &Kubernetes) -> Result<(), Error> {
+    let api = connect(target).map_err(failed("delete"))?;
+    let delete = |collection: &&str| api.ask("DELETE", &format!("{collection}/{NAME}"), None, &[404]).map(drop);
+    COLLECTIONS.iter().rev().try_for_each(delete).map_err(failed("delete"))
+}
+
+/// The objects of the workload that still exist.
+pub(super) fn residue(target: &Kubernetes) -> Result<Vec<String>, Error> {
+    let api = connect(target).map_err(failed("list"))?;
+    let mut left = Vec::new();
+    for collection in COLLECTIONS {
+        let object = api.get(&format!("{collection}/{NAME}")).map_err(failed("list"))?;
+        left.extend(object.map(|object| format!("{} kube-system/{NAME}", object["kind"].as_str().unwrap_or_default())));
+    }
+    Ok(left)
+}

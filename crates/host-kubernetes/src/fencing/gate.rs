@@ -1,0 +1,105 @@
+//! A node's symlink from a volume's private path to the shared storage. While it is closed, no container can mount the volume.
+//!
+//! It is not the last component of the path, because containerd would resolve that one in advance. Gates are in `/run`, so a
+//! node boots with all of them closed.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use host_system::Error;
+use host_system::mounts::{self, Mount};
+use serde_json::Value;
+use wire::kubernetes::VOLUMES;
+
+use crate::api::items;
+
+pub(crate) const GATES: &str = "/run/quorate-volumes";
+/// The annotation of a gated volume that says where the nodes mount the shared storage.
+pub(crate) const STORAGE: &str = "quorate.dev/storage-mount";
+/// A closed gate stays in place. containerd would create a missing path, and the pod would write to memory.
+const CLOSED: &str = "/dev/null";
+
+/// The rule by which Kubernetes forbids attaching a volume to several nodes.
+pub(crate) fn is_exclusive(claim: &Value) -> bool {
+    !items(&claim["spec"]["accessModes"]).any(|mode| mode == "ReadWriteMany" || mode == "ReadOnlyMany")
+}
+
+/// `id` names the gate and the lock. It is the UID of the first claim, with which the directory's name ends.
+pub(crate) fn volume_path(id: &str, directory: &str) -> PathBuf {
+    [GATES, id, VOLUMES, directory].iter().collect()
+}
+
+/// The ID of a PersistentVolume's gate and its target, if it has one.
+pub(crate) fn of_volume(volume: &Value) -> Option<(&str, &str)> {
+    let path = volume["spec"]["hostPath"]["path"].as_str()?;
+    let (id, _) = path.strip_prefix(GATES)?.strip_prefix('/')?.split_once('/')?;
+    let is_uid = id.len() == 36 && id.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
+    Some((id, volume["metadata"]["annotations"][STORAGE].as_str()?)).filter(|_| is_uid)
+}
+
+pub(super) fn open(id: &str, storage: &str) -> Result<(), Error> {
+    crate::directory(Path::new(GATES))?;
+    crate::link(&Path::new(GATES).join(id), Path::new(storage))
+}
+
+pub(super) fn close(id: &str) -> Result<(), Error> {
+    open(id, CLOSED)
+}
+
+pub(super) fn list_open() -> Result<BTreeSet<String>, Error> {
+    crate::directory(Path::new(GATES))?;
+    let paths = fs::read_dir(GATES).map_err(Error::file("cannot read", GATES))?.flatten().map(|entry| entry.path());
+    // An extension marks a link that is being replaced.
+    let open =
+        paths.filter(|path| path.extension().is_none() && fs::read_link(path).is_ok_and(|to| to != Path::new(CLOSED)));
+    Ok(open.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
+}
+
+/// FUSE shows the mounted directory as the root, and NFS as part of the source.
+pub(super) fn is_mount_of(id: &str, mount: &Mount) -> bool {
+    let suffix = format!("_{id}");
+    mount.root.to_string_lossy().contains(&suffix) || mount.source.contains(&suffix)
+}
+
+/// The mounts of all processes. The kernel is asked, because a pod that was force-deleted can still be running.
+pub(super) fn all_mounts() -> Result<Vec<Mount>, Error> {
+    let names =
+        fs::read_dir("/proc").map_err(Error::file("cannot read", "/proc"))?.flatten().map(|entry| entry.file_name());
+    let processes = names.filter_map(|name| name.into_string().ok()).filter(|name| name.parse::<u32>().is_ok());
+    let of_volume = |mount: &Mount| mount.root.to_string_lossy().contains(VOLUMES) || mount.source.contains(VOLUMES);
+    Ok(processes.flat_map(|process| mounts::of(&process)).filter(of_volume).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    const ID: &str = "0b5f2c1e-7a44-4d0e-9c3a-5e6f7a8b9c0d";
+
+    #[test]
+    fn only_a_path_through_a_well_formed_gate_has_one() {
+        let volume = |path: PathBuf| json!({ "metadata": { "annotations": { STORAGE: "/shared" } }, "spec": { "hostPath": { "path": path } } });
+        assert_eq!(of_volume(&volume(volume_path(ID, "a"))), Some((ID, "/shared")));
+        assert_eq!(of_volume(&volume(volume_path("..", "a"))), None);
+        assert_eq!(of_volume(&volume("/shared/kube-volumes/a".into())), None);
+    }
+
+    #[test]
+    fn mounts_are_recognized_on_glusterfs_and_nfs() {
+        let directory = format!("/kube-volumes/default_data_{ID}");
+        for (root, source, expected) in [
+            (directory.clone(), "glusterfs:shared".to_owned(), true),
+            (format!("{directory}/subpath"), "glusterfs:shared".to_owned(), true),
+            ("/".to_owned(), format!("nas:/export{directory}"), true),
+            ("/".to_owned(), "nas:/export".to_owned(), false),
+            ("/kube-volumes/default_data_other".to_owned(), "glusterfs:shared".to_owned(), false),
+        ] {
+            let mount =
+                Mount { device: String::new(), root: root.into(), point: "/data".into(), kind: String::new(), source };
+            assert_eq!(is_mount_of(ID, &mount), expected, "{:?} {}", mount.root, mount.source);
+        }
+    }
+}

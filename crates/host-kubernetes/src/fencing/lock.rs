@@ -1,0 +1,81 @@
+//! The lock of a volume: a ConfigMap that names its holder. Kubelet credentials can write no other shared object.
+
+use net::kubernetes::Api;
+use serde_json::{Value, json};
+use wire::Note;
+
+use crate::api::{items, name};
+
+const NAMESPACE: &str = "quorate-volumes";
+const LOCKS: &str = "/api/v1/namespaces/quorate-volumes/configmaps";
+const HOLDER: &str = "quorate.dev/node";
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Lock {
+    pub id: String,
+    pub node: String,
+    /// As `NAMESPACE/NAME`.
+    pub claim: String,
+    version: String,
+}
+
+impl Lock {
+    pub fn parse(map: &Value) -> Option<Self> {
+        Some(Self {
+            id: name(map)[1].to_owned(),
+            node: map["metadata"]["labels"][HOLDER].as_str()?.to_owned(),
+            claim: map["data"]["claim"].as_str()?.to_owned(),
+            version: map["metadata"]["resourceVersion"].as_str()?.to_owned(),
+        })
+    }
+
+    /// Has no effect if the lock was written after it was read.
+    pub fn release(&self, api: &Api) -> Result<(), Note> {
+        let options = json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "resourceVersion": self.version } });
+        api.ask("DELETE", &format!("{LOCKS}/{}", self.id), Some(("json", &options)), &[404, 409]).map(drop)
+    }
+}
+
+/// Creates the namespace of the locks, and lets nodes use it. Root on a node can reach all volumes in any case.
+pub(crate) fn prepare(api: &Api) -> Result<(), Note> {
+    let (group, metadata) = ("rbac.authorization.k8s.io", json!({ "name": NAMESPACE }));
+    let version = format!("{group}/v1");
+    let rule = json!({ "apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "list", "create", "update", "delete"] });
+    let role = json!({ "apiVersion": version, "kind": "Role", "metadata": metadata, "rules": [rule] });
+    let binding = json!({
+        "apiVersion": version, "kind": "RoleBinding", "metadata": metadata,
+        "roleRef": { "apiGroup": group, "kind": "Role", "name": NAMESPACE },
+        "subjects": [{ "apiGroup": group, "kind": "Group", "name": "system:nodes" }],
+    });
+    let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": metadata });
+    api.apply(&format!("/api/v1/namespaces/{NAMESPACE}"), &namespace)?;
+    api.apply(&format!("/apis/{version}/namespaces/{NAMESPACE}/roles/{NAMESPACE}"), &role)?;
+    api.apply(&format!("/apis/{version}/namespaces/{NAMESPACE}/rolebindings/{NAMESPACE}"), &binding)
+}
+
+pub(super) fn all(api: &Api) -> Result<Vec<Lock>, Note> {
+    Ok(api.list(LOCKS)?.iter().filter_map(Lock::parse).collect())
+}
+
+pub(super) fn held_by(api: &Api, node: &str) -> Result<Vec<Lock>, Note> {
+    // Nodes have no access until the namespace exists.
+    let list = api.ask("GET", &format!("{LOCKS}?labelSelector={HOLDER}%3D{node}"), None, &[403])?.unwrap_or_default();
+    Ok(items(&list["items"]).filter_map(Lock::parse).collect())
+}
+
+/// Returns whether this node now holds the lock. `false` means that another node does.
+pub(super) fn acquire(api: &Api, id: &str, node: &str, claim: &str) -> Result<bool, Note> {
+    let path = format!("{LOCKS}/{id}");
+    let data = json!({ "claim": claim, "since": host_system::clock::now_ms().to_string() });
+    let mut map = json!({ "metadata": { "name": id, "labels": { HOLDER: node } }, "data": data });
+    match api.get(&path)? {
+        None => api.ask("POST", LOCKS, Some(("json", &map)), &[])?,
+        Some(present) if present["metadata"]["labels"][HOLDER] != node => return Ok(false),
+        // A new version defeats an earlier release that timed out and may still arrive.
+        Some(present) => {
+            map["metadata"]["resourceVersion"] = present["metadata"]["resourceVersion"].clone();
+            api.ask("PUT", &path, Some(("json", &map)), &[])?
+        }
+    };
+    Ok(true)
+}

@@ -1,0 +1,52 @@
+//! Keeps a `ReadWriteOnce` volume on one node at a time.
+//!
+//! The path of such a volume leads through a [`gate`], which a node opens only while it holds the volume's [`lock`]. Locks do
+//! not expire, because a node that is partitioned or paused cannot be relied on to stop in time. The holder releases its lock
+//! ([`attach`]), or the operator asserts that the holder is powered off ([`node`]).
+
+pub(crate) mod attach;
+pub(crate) mod gate;
+pub(crate) mod lock;
+pub(crate) mod node;
+pub(crate) mod waiting;
+
+use serde_json::Value;
+
+use crate::api::{items, name};
+
+/// The claims that a pod mounts, as `NAMESPACE/NAME`.
+fn claims(pod: &Value) -> Vec<String> {
+    let [namespace, pod_name] = name(pod);
+    let claim = |volume: &Value| match volume["persistentVolumeClaim"]["claimName"].as_str() {
+        Some(claim) => Some(format!("{namespace}/{claim}")),
+        None if volume["ephemeral"].is_object() => Some(format!("{namespace}/{pod_name}-{}", volume["name"].as_str()?)),
+        None => None,
+    };
+    items(&pod["spec"]["volumes"]).filter_map(claim).collect()
+}
+
+fn is_terminating(pod: &Value) -> bool {
+    !pod["metadata"]["deletionTimestamp"].is_null()
+}
+
+fn pods_on(node: &str) -> String {
+    format!("/api/v1/pods?fieldSelector=spec.nodeName%3D{node}")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn named_and_ephemeral_claims_are_found() {
+        let volumes = json!([
+            { "name": "a", "persistentVolumeClaim": { "claimName": "data" } },
+            { "name": "scratch", "ephemeral": {} },
+            { "name": "c", "emptyDir": {} },
+        ]);
+        let pod = json!({ "metadata": { "namespace": "shop", "name": "db" }, "spec": { "volumes": volumes } });
+        assert_eq!(claims(&pod), ["shop/data", "shop/db-scratch"]);
+    }
+}

@@ -1,0 +1,100 @@
+//! Releases the pods and volumes of a node that the operator has confirmed to be powered off, until it returns.
+
+use std::time::Duration;
+
+use host_system::Error;
+use net::kubernetes::Api;
+use serde_json::{Value, json};
+use wire::Note;
+
+use super::waiting::{blocking_lock, pending_pods};
+use super::{is_terminating, lock, pods_on};
+use crate::api::{self, is_ready, items, name, node_path};
+use crate::drain::{controller, moves};
+use crate::master::Written;
+use crate::patiently;
+
+/// From 1.26 on, it also makes Kubernetes detach the volumes of CSI drivers.
+const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
+/// Distinguishes our taint from one that an administrator has set.
+const FENCED: &str = "quorate.dev/fenced";
+/// Covers Kubernetes' default grace period, during which a lost node still counts as ready.
+const LIMIT: Duration = Duration::from_secs(90);
+
+/// Runs on a control plane node, and can be repeated. `removed`: the node has just left the cluster.
+pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
+    let api = api::any_master().map_err(Error::Noted)?;
+    let registered = patiently(LIMIT, || {
+        let Some(object) = api.get(&node_path(node))? else { return Ok(false) };
+        if is_ready(node, Some(&object)).is_ok() {
+            return Err(Note::new("kubernetes-fence-ready").with("node", node));
+        }
+        api.merge(&node_path(node), &patch(&object, true)).map(|()| true)
+    })?;
+    let locks = patiently(LIMIT, || lock::held_by(&api, node))?;
+    if !registered && !removed && locks.is_empty() {
+        return Err(Error::Noted(Note::new("kubernetes-fence-unknown").with("node", node)));
+    }
+    patiently(LIMIT, || {
+        // The kubelet retries a failed mount only every two minutes. A new pod starts at once.
+        let is_replaceable = |pod: &Value| controller(pod).is_some_and(|owner| owner["kind"] == "ReplicaSet");
+        let mut pods = pending_pods(&api)?;
+        pods.retain(|pod| is_replaceable(pod) && blocking_lock(pod, &locks).is_some());
+        pods.extend(api.list(&pods_on(node))?.into_iter().filter(|pod| moves(pod) || is_terminating(pod)));
+        pods.iter().try_for_each(|pod| force_delete(&api, pod))?;
+        locks.iter().try_for_each(|lock| lock.release(&api))
+    })
+}
+
+fn force_delete(api: &Api, pod: &Value) -> Result<(), Note> {
+    let [namespace, name] = name(pod);
+    let options = json!({
+        "apiVersion": "v1", "kind": "DeleteOptions", "gracePeriodSeconds": 0,
+        // A StatefulSet's next pod has the same name.
+        "preconditions": { "uid": pod["metadata"]["uid"] },
+    });
+    api.ask("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{name}"), Some(("json", &options)), &[404, 409])
+        .map(drop)
+}
+
+/// Applies only to the version that was read, whose readiness was checked.
+fn patch(node: &Value, fenced: bool) -> Value {
+    let others = items(&node["spec"]["taints"]).filter(|taint| taint["key"] != OUT_OF_SERVICE).cloned();
+    let taint = fenced.then(|| json!({ "key": OUT_OF_SERVICE, "value": "nodeshutdown", "effect": "NoExecute" }));
+    json!({
+        "metadata": { "labels": { FENCED: fenced.then_some("true") }, "resourceVersion": node["metadata"]["resourceVersion"] },
+        "spec": { "taints": others.chain(taint).collect::<Vec<_>>() },
+    })
+}
+
+/// One round of the node daemon: lifts the fence of nodes that are ready again. A kubelet may not change its own taints.
+pub(crate) fn readmit_returned() -> Result<(), Note> {
+    if Written::load().is_none() {
+        return Ok(());
+    }
+    let api = api::any_master()?;
+    for node in api.list(&format!("/api/v1/nodes?labelSelector={FENCED}&resourceVersion=0"))? {
+        let [_, name] = name(&node);
+        if is_ready(name, Some(&node)).is_ok() {
+            api.ask("PATCH", &node_path(name), Some(("merge-patch+json", &patch(&node, false))), &[404, 409])?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fencing_is_repeatable_and_keeps_other_taints() {
+        let node = json!({ "spec": { "taints": [{ "key": "gpu" }] } });
+        let fenced = patch(&patch(&node, true), true);
+        assert_eq!(
+            items(&fenced["spec"]["taints"]).map(|taint| &taint["key"]).collect::<Vec<_>>(),
+            ["gpu", OUT_OF_SERVICE]
+        );
+        let lifted = patch(&fenced, false);
+        assert_eq!((&lifted["spec"], &lifted["metadata"]["labels"]), (&node["spec"], &json!({ FENCED: null })));
+    }
+}

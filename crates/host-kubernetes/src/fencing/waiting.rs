@@ -1,0 +1,112 @@
+//! The `status` check for pods that cannot start until another node has stopped its instance.
+
+use std::collections::BTreeSet;
+
+use components::kubernetes::BALANCER;
+use net::kubernetes::Api;
+use net::probes::{LIMIT, ProbeResult};
+use serde_json::Value;
+use time::format_description::well_known::Rfc3339;
+use time::{Duration, OffsetDateTime};
+use wire::Note;
+use wire::registry::some_of;
+
+use super::lock::{self, Lock};
+use super::{claims, is_terminating, pods_on};
+use crate::api::{self, is_ready, name};
+use crate::drain::controller;
+
+/// Longer than a normal move of a volume between healthy nodes.
+const PATIENCE: Duration = Duration::seconds(60);
+
+/// Not ok if no API server responds. Has a note if pods are waiting.
+pub(crate) fn probe() -> ProbeResult {
+    let found = api::admin(BALANCER, LIMIT).and_then(|api| inspect(&api));
+    found.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
+}
+
+pub(super) fn pending_pods(api: &Api) -> Result<Vec<Value>, Note> {
+    api.list("/api/v1/pods?fieldSelector=status.phase%3DPending")
+}
+
+/// The lock of another node that a pending pod needs.
+pub(super) fn blocking_lock<'l>(pod: &Value, locks: &'l [Lock]) -> Option<&'l Lock> {
+    let (node, claims) = (pod["spec"]["nodeName"].as_str().filter(|_| !is_terminating(pod))?, claims(pod));
+    locks.iter().find(|lock| lock.node != node && claims.contains(&lock.claim))
+}
+
+fn inspect(api: &Api) -> Result<Option<Note>, Note> {
+    let (nodes, locks) = (api.list("/api/v1/nodes?resourceVersion=0")?, lock::all(api)?);
+    let (ready, lost): (Vec<_>, Vec<_>) = nodes.iter().partition(|node| is_ready("", Some(node)).is_ok());
+    let mut pods = if locks.is_empty() { vec![] } else { pending_pods(api)? };
+    for node in lost {
+        pods.extend(
+            api.list(&format!("{}&resourceVersion=0", pods_on(name(node)[1])))?.into_iter().filter(is_terminating),
+        );
+    }
+    Ok(explain(&pods, &locks, &ready.into_iter().map(|node| name(node)[1]).collect(), OffsetDateTime::now_utc()))
+}
+
+/// Reports the pods that wait for one node, and prefers a node that is not ready.
+fn explain(pods: &[Value], locks: &[Lock], ready: &BTreeSet<&str>, now: OffsetDateTime) -> Option<Note> {
+    let mut waiting = Vec::new();
+    for pod in pods {
+        let pod_name = name(pod).join("/");
+        let created =
+            pod["metadata"]["creationTimestamp"].as_str().and_then(|at| OffsetDateTime::parse(at, &Rfc3339).ok());
+        let is_stateful = controller(pod).is_some_and(|owner| owner["kind"] == "StatefulSet");
+        if let Some(lock) = blocking_lock(pod, locks) {
+            if !ready.contains(lock.node.as_str()) || created.is_some_and(|at| at + PATIENCE < now) {
+                waiting.push((lock.node.as_str(), format!("{pod_name} (PVC {})", lock.claim)));
+            }
+        } else if is_stateful && is_terminating(pod) {
+            let node = pod["spec"]["nodeName"].as_str().filter(|node| !ready.contains(node));
+            waiting.extend(node.map(|node| (node, format!("{pod_name} (StatefulSet)"))));
+        }
+    }
+    let node = waiting.iter().map(|(node, _)| *node).min_by_key(|node| ready.contains(node))?;
+    let pods: Vec<_> = waiting.into_iter().filter(|(other, _)| *other == node).map(|(_, pod)| pod).collect();
+    let note =
+        if ready.contains(node) { Note::new("kubernetes-volume-busy") } else { Note::new("kubernetes-unfenced") };
+    Some(note.with("node", node).with("pods", some_of(&pods)))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_waiting_pod_is_reported_with_its_cause() {
+        let metadata = json!({ "name": "id", "resourceVersion": "1", "labels": { "quorate.dev/node": "a" } });
+        let locks = [Lock::parse(&json!({ "metadata": metadata, "data": { "claim": "shop/data" } })).unwrap()];
+        let pod = |node: &str, kind: &str, deleted: Option<&str>| {
+            json!({
+                "metadata": {
+                    "namespace": "shop", "name": "db", "creationTimestamp": "1970-01-01T00:00:00Z",
+                    "deletionTimestamp": deleted, "ownerReferences": [{ "kind": kind, "controller": true }],
+                },
+                "spec": { "nodeName": node, "volumes": [{ "persistentVolumeClaim": { "claimName": "data" } }] },
+            })
+        };
+        for (pod, ready, age_s, expected) in [
+            (pod("b", "ReplicaSet", None), &["b"][..], 1, Some(("kubernetes-unfenced", "shop/db (PVC shop/data)"))),
+            (pod("b", "ReplicaSet", None), &["a", "b"], 1, None),
+            (
+                pod("b", "ReplicaSet", None),
+                &["a", "b"],
+                61,
+                Some(("kubernetes-volume-busy", "shop/db (PVC shop/data)")),
+            ),
+            (pod("a", "ReplicaSet", None), &["a", "b"], 61, None),
+            (pod("a", "StatefulSet", Some("now")), &["b"], 1, Some(("kubernetes-unfenced", "shop/db (StatefulSet)"))),
+            (pod("a", "StatefulSet", Some("now")), &["a", "b"], 61, None),
+            (pod("a", "ReplicaSet", Some("now")), &["b"], 61, None),
+        ] {
+            let now = OffsetDateTime::UNIX_EPOCH + Duration::seconds(age_s);
+            let note = explain(std::slice::from_ref(&pod), &locks, &ready.iter().copied().collect(), now);
+            assert_eq!(note.as_ref().map(|note| (note.code.as_str(), note.args["pods"].as_str())), expected, "{pod}");
+        }
+    }
+}
