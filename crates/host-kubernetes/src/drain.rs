@@ -66,7 +66,8 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
         } else {
             Err(Note::new("kubernetes-undrained").with("node", node).with("pods", some_of(&left)))
         }
-    })
+    })?;
+    crate::fencing::node::await_release(api, node)
 }
 
 /// On a master: drains a node that goes for good, and deletes it. The pods of one that is lost would never be seen to end.

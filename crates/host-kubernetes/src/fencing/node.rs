@@ -7,10 +7,11 @@ use net::kubernetes::Api;
 use serde_json::{Value, json};
 use wire::Note;
 
+use super::lock::{self, Lock};
 use super::waiting::{blocking_lock, pending_pods};
-use super::{is_terminating, lock, pods_on};
+use super::{claims, is_terminating, pods_on};
 use crate::api::{self, is_ready, items, name, node_path};
-use crate::drain::{controller, moves};
+use crate::drain::{controller, has_ended, moves};
 use crate::master::Written;
 use crate::patiently;
 
@@ -20,6 +21,8 @@ const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 const FENCED: &str = "quorate.dev/fenced";
 /// Covers Kubernetes' default grace period, during which a lost node still counts as ready.
 const LIMIT: Duration = Duration::from_secs(90);
+/// Several rounds of the node daemon.
+const RELEASE_LIMIT: Duration = Duration::from_secs(30);
 
 /// Runs on a control plane node, and can be repeated. `removed`: the node has just left the cluster.
 pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
@@ -43,6 +46,18 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
         pods.extend(api.list(&pods_on(node))?.into_iter().filter(|pod| moves(pod) || is_terminating(pod)));
         pods.iter().try_for_each(|pod| force_delete(&api, pod))?;
         locks.iter().try_for_each(|lock| lock.release(&api))
+    })
+}
+
+/// A drained node may be powered off at once, so its daemon must first release the volumes of the evicted pods.
+pub(crate) fn await_release(api: &Api, node: &str) -> Result<(), Error> {
+    patiently(RELEASE_LIMIT, || {
+        let locks = lock::held_by(api, node)?;
+        let pods = if locks.is_empty() { vec![] } else { api.list(&pods_on(node))? };
+        let needed: Vec<_> = pods.iter().filter(|pod| !has_ended(pod)).flat_map(claims).collect();
+        let held =
+            |lock: &Lock| Note::new("kubernetes-volume-unreleased").with("node", node).with("claim", &lock.claim);
+        locks.iter().find(|lock| !needed.contains(&lock.claim)).map(held).map_or(Ok(()), Err)
     })
 }
 

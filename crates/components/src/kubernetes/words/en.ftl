@@ -153,6 +153,7 @@ note-kubernetes-unbound = these volume claims have been pending for over a minut
 check-pod-failover = pod failover
 note-kubernetes-unfenced = these pods cannot start until { $node } is fenced, because their old instances may still be running there: { $pods }. Bring { $node } back, or power it off and run `quorate node fence { $node }`
 note-kubernetes-volume-busy = these pods are waiting for a ReadWriteOnce volume that is in use on { $node }: { $pods }. Stop the pod that uses it there, for example with the Deployment strategy `Recreate`, or use a ReadWriteMany claim. If no pod uses it, check `journalctl -u quorate-kube-keeper` on { $node }
+note-kubernetes-volume-unreleased = { $node } has not released the volume of { $claim }, so no other node can mount it. Check `journalctl -u quorate-kube-keeper` there, and whether a process still has the volume mounted, then retry
 note-kubernetes-fence-caution = Continue only if { $node } is powered off. Its pods will be deleted, and their volumes released to other nodes. If it is only disconnected or paused, two pods can write to the same volume and corrupt it.
 note-kubernetes-fence-declined = fencing was not confirmed. Use --yes in non-interactive sessions
 note-kubernetes-fence-reachable = cannot fence { $node }: it responds over SSH, so its pods may still be running. Power it off first, or move its pods with `quorate node drain { $node }`

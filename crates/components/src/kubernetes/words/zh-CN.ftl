@@ -153,6 +153,7 @@ note-kubernetes-unbound = 以下卷声明处于 Pending 状态已超过一分钟
 check-pod-failover = Pod 故障切换
 note-kubernetes-unfenced = 以下 Pod 的旧实例可能仍在 { $node } 上运行，隔离该节点之前它们无法启动：{ $pods }。请恢复 { $node }，或将其关机后运行 `quorate node fence { $node }`
 note-kubernetes-volume-busy = 以下 Pod 正在等待 { $node } 上仍在使用的 ReadWriteOnce 卷：{ $pods }。请停止该节点上使用此卷的 Pod（例如使用 Deployment 的 `Recreate` 策略），或改用 ReadWriteMany 卷声明。如果没有 Pod 在使用，请查看 { $node } 上的 `journalctl -u quorate-kube-keeper`
+note-kubernetes-volume-unreleased = { $node } 尚未释放 { $claim } 的卷，其他节点无法挂载它。请查看该节点上的 `journalctl -u quorate-kube-keeper`，并检查是否仍有进程挂载该卷，然后重试
 note-kubernetes-fence-caution = 请确认 { $node } 已关机后再继续。它的 Pod 将被删除，卷将释放给其他节点。如果它只是断网或暂停，两个 Pod 可能同时写入同一个卷并损坏数据。
 note-kubernetes-fence-declined = 隔离未获确认。非交互式会话中请使用 --yes
 note-kubernetes-fence-reachable = 无法隔离 { $node }：它仍响应 SSH，其 Pod 可能仍在运行。请先将其关机，或用 `quorate node drain { $node }` 迁走其 Pod
