@@ -8,9 +8,9 @@ use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use host_system::Error;
 use host_system::resources::{file, unit};
 use host_system::store::remove_if_present;
+use host_system::{Error, network};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
@@ -78,6 +78,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
         EtcdChange::Disarm => repeat(name, PATIENCE, || client.disarm_corrupt(soon())),
         EtcdChange::Open => Ok(()),
         EtcdChange::AcceptDamaged => remove_if_present(&data.join(components::ETCD_DAMAGE_MARKER)),
+        EtcdChange::Disconnect { address, peer_port } => network::close_connections_from(*address, *peer_port),
         EtcdChange::Leave { peer_url } => repeat(name, PATIENCE, || {
             let members = client.members(soon())?;
             let leaves = |m: &&EtcdMember| {

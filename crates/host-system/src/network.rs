@@ -82,6 +82,13 @@ pub fn hang_up(address: IpAddr) -> Result<(), Error> {
     Ok(())
 }
 
+/// Closes the connections from another host to a local port, unless the kernel lacks `CONFIG_INET_DIAG_DESTROY`.
+pub fn close_connections_from(peer: IpAddr, port: u16) -> Result<(), Error> {
+    let (peer, port) = (if peer.is_ipv6() { format!("[{peer}]") } else { peer.to_string() }, format!(":{port}"));
+    let arguments = ["--kill", "--tcp", "--numeric", "state", "connected", "dst", &peer, "sport", "=", &port];
+    command::succeed("ss", &arguments, command::SHORT).map(drop)
+}
+
 /// VRRP router identifiers heard, by multicast or addressed to this host.
 pub fn vrids() -> Option<Vec<u8>> {
     use rustix::net::{AddressFamily, Protocol, SocketType, ipproto, recv, socket, sockopt};

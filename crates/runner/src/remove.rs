@@ -250,6 +250,14 @@ async fn remove_member(
     let members = components::by_id(component).map(|c| c.hosts(removal.before)).unwrap_or_default();
     let others: Vec<_> = members.iter().map(|h| &h.name).filter(|name| !removal.hosts.contains(name)).collect();
     let names = || comma_separated(others.iter().copied());
+    if let Some(definition) = components::by_id(component).filter(|_| !fleet.links.contains_key(host)) {
+        let resources = definition.membership().disconnect_member(removal.before, host);
+        for link in others.iter().filter(|_| !resources.is_empty()).filter_map(|name| fleet.links.get(*name)) {
+            let step = format!("{component}/{host}/disconnect");
+            // This only avoids a pause, so a failure must not prevent the removal.
+            drop(link.act(removal.before, (token, run), step, resources.clone(), MEMBER_REMOVAL).await);
+        }
+    }
     let link = others.iter().find_map(|h| fleet.links.get(*h));
     let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
     let limit = if resources.iter().any(Resource::takes_long) { DRAIN } else { MEMBER_REMOVAL };

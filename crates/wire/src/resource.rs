@@ -336,6 +336,8 @@ pub enum EtcdChange {
     SetAside { restored: bool },
     /// It goes, by its name or, where it has never started and has none, by its address.
     Leave { peer_url: String },
+    /// This host closes the connections from a lost member's address to its own peer port.
+    Disconnect { address: std::net::IpAddr, peer_port: u16 },
 }
 
 /// A certificate on its way to a host.
@@ -439,6 +441,7 @@ impl Resource {
                 EtcdChange::Restore { .. } => format!("etcdRestore:{member}"),
                 EtcdChange::SetAside { .. } => format!("etcdSetAside:{member}"),
                 EtcdChange::Leave { .. } => format!("etcdLeave:{member}"),
+                EtcdChange::Disconnect { .. } => format!("etcdDisconnect:{member}"),
             },
             Self::Kubernetes(work) => work.key(),
             Self::SecretFile { path, .. } => format!("file:{}", path.display()),

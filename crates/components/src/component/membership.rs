@@ -24,6 +24,11 @@ pub trait Membership: markers::Membership {
         false
     }
 
+    /// The resources that every remaining member applies before an unreachable member is removed.
+    fn disconnect_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
+        vec![]
+    }
+
     /// The resources that a remaining member applies to remove another one, before that one stops.
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         vec![]

@@ -203,6 +203,16 @@ impl Membership for EtcdCluster {
         matches!(flag, Resource::Flag { content, .. } if content.starts_with(ETCD_ALONE))
     }
 
+    /// etcd's raft loop waits for its streams to a removed member to stop. A write to a lost host can block a stream
+    /// for five seconds, which stalls the cluster for longer than the database's lease.
+    fn disconnect_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
+        let members = self.etcd.members(cluster);
+        let (peer_port, through) = (self.etcd.listens(cluster)[1], vec![]);
+        let lost = members.iter().find(|host| host.name == *leaving);
+        let change = lost.map(|host| EtcdChange::Disconnect { address: host.address, peer_port });
+        change.map(|change| self.etcd.member(leaving.to_string(), through, change)).into_iter().collect()
+    }
+
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = self.etcd.members(cluster);
         let others = members.iter().filter(|h| h.name != *leaving).copied();

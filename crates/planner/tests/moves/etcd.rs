@@ -150,6 +150,7 @@ impl World {
             EtcdChange::Forget { .. }
             | EtcdChange::Open
             | EtcdChange::Disarm
+            | EtcdChange::Disconnect { .. }
             | EtcdChange::AcceptDamaged
             | EtcdChange::Restore { .. }
             | EtcdChange::SetAside { .. } => {}
