@@ -11,7 +11,7 @@ use crate::kubernetes::{self, addons, grpc_proxy, kubelet, masters, runtime};
 use crate::platform::{self, listeners};
 use crate::shared::Catalog;
 use crate::singleton::fence;
-use crate::storage::{self, bricks, mounts};
+use crate::storage::{bricks, mounts, nfs_server};
 use crate::{
     agent, console, firewall, gateway, identity, kernel, leftovers, lvs, names, notify, outside, registry, service,
     time, vip, watchdog,
@@ -37,7 +37,7 @@ const OWN: &[&dyn Component] = &[
     &maxscale::Maxscale,
     &lvs::Lvs(CATALOG),
     &bricks::Bricks,
-    &storage::Nfs,
+    &nfs_server::Nfs,
     &platform::Platform(CATALOG),
     &platform::Compute(CATALOG),
     &service::Services(CATALOG),

@@ -398,6 +398,16 @@ fn rainbond_is_given_the_export_that_was_checked() {
 }
 
 #[test]
+fn rainbond_is_given_the_single_nfs_server() {
+    let changes = [("external: { address: nas.example.com }", "nfs: {}"), ("13, roles: [", "13, roles: [storage, ")];
+    let said = commands(&prepared("rainbond-5.17-external", &changes).unwrap());
+    assert!(
+        said.contains("nfs.server=10.88.0.13 --set-literal nfs.path=/ --set 'nfs.mountOptions={vers=4.1,"),
+        "{said}"
+    );
+}
+
+#[test]
 fn rainbond_is_given_the_clusters_own_export() {
     let own = ("external: { address: nas.example.com }", "glusterfs: {}\n    export: { vip: 10.88.0.106 }");
     let said =

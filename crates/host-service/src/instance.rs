@@ -5,15 +5,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::net::{SocketAddr, TcpStream};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use host_system::command;
 use host_system::probes::unit;
-use net::probes::{LIMIT, ProbeResult, http, session};
-use net::rpc;
+use net::probes::{LIMIT, ProbeResult, http, nfs, session};
 use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, beside, of_unit, spec_file};
 use wire::{AWAITED, Note, SEEN_DIR};
 
@@ -23,8 +22,6 @@ const OVERLOOKED: Duration = Duration::from_secs(2);
 const HANGS: Duration = Duration::from_secs(30);
 /// A port of this host at which nobody listens says so sooner.
 const REFUSAL: Duration = Duration::from_millis(20);
-/// NFS, its version, and the call that does nothing.
-const NFS_NULL: [u32; 3] = [100_003, 4, 0];
 
 /// Since when each has been too slow.
 static SLOW_SINCE: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
@@ -50,7 +47,7 @@ pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
         // A whole connection would be a line in the server's log each time.
         Check::Tcp(address) if net::knock(&[*address].into(), LIMIT).into_values().any(|open| open) => return Ok(()),
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
-        Check::Nfs(address) => return nfs_answers(*address),
+        Check::Nfs(address) => return nfs::answers(*address),
         Check::Command(run) => {
             let said = match command::unprivileged(run, LIMIT) {
                 Ok(output) if output.success => return Ok(()),
@@ -64,16 +61,6 @@ pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
         Check::Runs => of.map(unit::active),
     };
     seen.and_then(|seen| seen.note).map_or(Ok(()), Err)
-}
-
-/// Why not, if it does not.
-fn nfs_answers(address: SocketAddr) -> Result<(), Note> {
-    let call = || {
-        let mut stream = TcpStream::connect_timeout(&address, LIMIT)?;
-        stream.set_read_timeout(Some(LIMIT))?;
-        rpc::call(&mut stream, NFS_NULL)
-    };
-    call().map_err(|error| Note::new("service-nfs-silent").with("address", address).with("error", error))
 }
 
 /// The same, and it listens where the gateways come.

@@ -27,7 +27,8 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     piloted::adopt_unnoted(store, cluster)?;
     let manifest = store.manifest()?.unwrap_or(manifest);
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
-    kept.extend(brick::data().map(|path| format!("data:{}", path.display())));
+    let shared_files = brick::data().into_iter().chain(host_storage::ganesha::server::data());
+    kept.extend(shared_files.map(|path| format!("data:{}", path.display())));
     kept.extend(host_registry::data().map(|path| format!("data:{path}")));
     if manifest.entries.iter().any(|entry| entry.key.strip_prefix("unit:") == Some(mariadb::UNIT)) {
         kept.push(format!("data:{}", mariadb::DATA));

@@ -146,6 +146,7 @@ codes! {
     MOUNT_NOWHERE = "mount-nowhere" [];
     MOUNT_TWICE = "mount-twice" ["host", "other"];
     MOUNT_IN_BRICK = "mount-in-brick" ["path", "directory"];
+    MOUNT_IN_SERVER = "mount-in-server" ["path", "directory"];
     FILES_BACKUP_PLACE = "files-backup-place" ["other"];
     BACKUP_UNMOUNTED = "backup-without-mount" ["hosts"];
     SERVICE_UNMOUNTED = "service-without-mount" ["service", "host"];

@@ -65,7 +65,7 @@ pub use service::{
     ACCOUNT_SECRET, BackendTls, BackendTrust, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount,
     ServicePlace,
 };
-pub use storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
+pub use storage::{Export, Glusterfs, Mount, NfsServer, NfsVersion, ReplicaSet, Storage};
 pub use template::{Part, Template, Variable};
 pub use time::Time;
 use typed::source::Source;

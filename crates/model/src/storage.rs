@@ -10,7 +10,7 @@ use crate::types::HostName;
 pub enum Storage {
     Glusterfs(Glusterfs),
     /// One NFS server, on the only host with the role `storage`.
-    Nfs,
+    Nfs(NfsServer),
     /// Storage that somebody else keeps.
     External {
         address: String,
@@ -18,6 +18,19 @@ pub enum Storage {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         export: Option<Export>,
     },
+}
+
+/// The cluster's own NFS server.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct NfsServer {
+    pub host: HostName,
+    /// Contains the exported files and the server's client records.
+    pub directory: String,
+    /// Whether the files may be on the system or database disk.
+    pub system_disk: bool,
+    /// No host is in two of them.
+    pub mounts: Vec<Mount>,
 }
 
 /// A directory of somebody else's NFS server, which the hosts mount.
@@ -66,10 +79,18 @@ impl Storage {
     /// Where hosts see the files.
     pub fn mounts(&self) -> &[Mount] {
         match self {
-            Self::Glusterfs(Glusterfs { mounts, .. }) | Self::External { export: Some(Export { mounts, .. }), .. } => {
-                mounts
-            }
-            Self::External { export: None, .. } | Self::Nfs => &[],
+            Self::Glusterfs(Glusterfs { mounts, .. })
+            | Self::Nfs(NfsServer { mounts, .. })
+            | Self::External { export: Some(Export { mounts, .. }), .. } => mounts,
+            Self::External { export: None, .. } => &[],
+        }
+    }
+
+    /// Where the storage hosts keep the files.
+    pub fn directory(&self) -> Option<&str> {
+        match self {
+            Self::Glusterfs(Glusterfs { directory, .. }) | Self::Nfs(NfsServer { directory, .. }) => Some(directory),
+            Self::External { .. } => None,
         }
     }
 

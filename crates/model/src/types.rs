@@ -587,6 +587,12 @@ impl Cluster {
         }
     }
 
+    /// The cluster's own NFS server.
+    pub fn nfs_server(&self) -> Option<&crate::NfsServer> {
+        let Some(Storage::Nfs(server)) = &self.storage else { return None };
+        Some(server)
+    }
+
     /// Somebody else's NFS server, with the directory of it that the hosts mount.
     pub fn export(&self) -> Option<(&str, &crate::Export)> {
         let Some(Storage::External { address, export }) = &self.storage else { return None };

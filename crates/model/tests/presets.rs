@@ -133,7 +133,8 @@ spec:
     let five = &c.endpoints[6];
     assert!(matches!(&five.kind, EndpointKind::Vip(v) if v.candidates == ["b".into()]), "the balancers direct");
     assert_eq!(five.through, Some(Through::Lvs));
-    assert_eq!((c.storage, c.platform.map(|p| p.kind)), (Some(Storage::Nfs), Some(PlatformKind::Rancher)));
+    assert!(matches!(&c.storage, Some(Storage::Nfs(server)) if server.host.as_str() == "c"));
+    assert_eq!(c.platform.map(|p| p.kind), Some(PlatformKind::Rancher));
     let place = ServicePlace::Hosts { hosts: vec!["a".into(), "c".into()], needs: 2 };
     assert_eq!((&c.services[0].place, c.services[0].capability), (&place, Capability::Artifacts));
     assert_eq!(c.services[1].place, ServicePlace::External { address: "mail.example.com".into() });

@@ -74,7 +74,9 @@ pub struct Drilled {
 
 pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions) -> Result<Drilled, Failure> {
     // Failovers must be over before the time that is judged.
-    let slow = file.cluster.glusterfs().is_some() || components::registry::name_servers(&file.cluster).is_some();
+    let slow = file.cluster.glusterfs().is_some()
+        || file.cluster.nfs_server().is_some()
+        || components::registry::name_servers(&file.cluster).is_some();
     let hold_s = options.hold_s.unwrap_or(if slow { 20 } else { 15 });
     let (predictions, not_tested) = predict(&file.cluster, &options, hold_s)?;
     let trials = Section::Trials { predictions: predictions.clone(), not_tested: not_tested.clone() };

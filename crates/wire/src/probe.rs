@@ -69,6 +69,10 @@ pub enum ProbeKind {
     Listens {
         address: SocketAddr,
     },
+    /// An NFS 4 server answers a NULL call.
+    Nfs {
+        address: SocketAddr,
+    },
     /// Somebody else's load balancer serves this port. `seldom`: a success stands for a while, for servers log each try.
     Balancer {
         address: crate::balancer::Address,

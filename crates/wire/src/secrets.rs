@@ -124,6 +124,7 @@ impl Probe {
             | ProbeKind::Http { address: _, path: _, contains: _ }
             | ProbeKind::Agent { address: _ }
             | ProbeKind::Listens { address: _ }
+            | ProbeKind::Nfs { address: _ }
             | ProbeKind::Noted { path: _ }
             | ProbeKind::Expected { address: _, seen: _, notes: _, ours: _ }
             | ProbeKind::Interface { address: _, named_in: _ }

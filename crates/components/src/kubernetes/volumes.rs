@@ -24,7 +24,8 @@ pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
     if !all_mount(after, was) {
         return Some(Note::new("kubernetes-volumes-stay").with("was", was));
     }
-    let export = |cluster| export::of(cluster).map(|export| export.source());
+    // The cluster's own server has its own rules for moving its files.
+    let export = |cluster| export::external(cluster).map(|export| export.source());
     let was = export(before).filter(|was| export(after).as_ref() != Some(was))?;
     Some(Note::new("kubernetes-export-stays").with("was", was))
 }

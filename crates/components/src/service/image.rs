@@ -2,17 +2,16 @@
 //! get only `/usr` from the image.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use model::{Cluster, Part, Program, Service};
-use wire::engines::{Image, OF_SERVICES, directory, library_path};
+use wire::engines::{Image, OF_SERVICES, directory};
 use wire::{Note, Resource};
 
 use super::server;
 use super::values::Values;
 use crate::component::{At, Package};
+use crate::shared::images;
 use crate::shared::services::checked;
-use crate::shared::{credentials, files, images};
 use crate::storage::ganesha;
 
 /// The packages of a service that an image can bring. A package's own unit needs the package's scripts.
@@ -29,7 +28,7 @@ pub fn own_packages(cluster: &Cluster) -> BTreeSet<String> {
 /// The root in this image that has all of a server's packages.
 fn root(at: At<'_>, service: &Service, image: &Image) -> Option<&'static str> {
     if service.is_export() {
-        return ganesha::package(at).filter(|_| image.has(ganesha::PACKAGE.name)).map(|_| "");
+        return ganesha::GLUSTER.is_from(at, image).then_some("");
     }
     let packages = of(service);
     (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(OF_SERVICES)
@@ -54,39 +53,18 @@ pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
 pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let resources = server::desired(at, of);
     let Some(root) = root(at, of.service, image) else { return resources };
-    let taken = |resource| match resource {
-        Resource::Package { name, .. } => images::take(&name, image, packages),
-        other => vec![other],
-    };
-    let mut resources: Vec<_> = resources.into_iter().flat_map(taken).collect();
+    let mut resources = images::take_all(resources, image, packages);
     let root = directory(&image.digest).join(root);
-    let usr = root.join("usr");
-    // Not every host has those at the top as links into `/usr`.
-    let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", usr.display());
-    let authorities = credentials::ca_bundle(at).display();
-    let settings =
-        format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
     for unit in std::iter::once(of).chain(of.beside()).filter_map(server::unit_of) {
-        images::add_settings(&mut resources, &unit, &settings);
-        resources.extend(host_files(at, of.service, &root, &unit));
+        images::bind_usr(&mut resources, at, &root, &unit, is_packaged(of.service));
     }
     resources
 }
 
-/// A drop-in that keeps links from `/etc` into the host's `/usr` working, and the host's libraries out. It takes effect at
-/// the next start.
-fn host_files(at: At<'_>, service: &Service, root: &Path, unit: &str) -> [Resource; 2] {
-    let mut lines = vec![images::WRITTEN.to_owned(), "[Service]".to_owned()];
-    let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
-    lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
-    // The operator's own program may depend on libraries that it bundles or finds in /usr/local.
+/// The operator's own program may depend on libraries that it bundles or finds in /usr/local.
+fn is_packaged(service: &Service) -> bool {
     let program = service.run.as_ref().and_then(|run| run.templates().next()?.0.first());
     let packaged =
         |path: &str| ["/usr/", "/bin/"].iter().any(|top| path.starts_with(top)) && !path.starts_with("/usr/local/");
-    if service.is_export() || matches!(program, Some(Part::Text(path)) if packaged(path)) {
-        lines.extend([library_path(), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
-    }
-    let directory = format!("/etc/systemd/system/{unit}.d");
-    let file = files::plain_file(&format!("{directory}/quorate-host-files.conf"), lines.join("\n") + "\n", vec![]);
-    [files::directory(&directory, "root", "root", 0o755), file]
+    service.is_export() || matches!(program, Some(Part::Text(path)) if packaged(path))
 }

@@ -92,7 +92,7 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
     }
     uploads::keep_moved(&mut resources);
     if checked(cluster, host).any(Service::is_export) {
-        resources.push(Resource::Unit { name: ganesha::UNIT.to_owned(), enabled: false, active: false });
+        resources.push(ganesha::packaged_unit_disabled());
     }
     let units = checked(cluster, host).filter_map(services::enabled);
     resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
@@ -108,7 +108,7 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
-    packages: &[ganesha::PACKAGE],
+    packages: &[ganesha::GLUSTER.package],
     order: Order {
         after: &[ids::NAMES, ids::AGENT, MOUNT],
         // What they connect to can be reached; a service that had the same port is gone.
@@ -144,7 +144,7 @@ impl Component for Services {
                     let own = std::iter::once(spec)
                         .chain(servers.map(|of| uploads::index_query(&of.name()).into()))
                         .chain(keeper::queries(service))
-                        .chain(service.is_export().then(|| ganesha::installed().into()));
+                        .chain(service.is_export().then(|| ganesha::GLUSTER.installed().into()));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
                 None => {

@@ -78,7 +78,7 @@ fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
         let docker = *runtime == Runtime::Docker;
         resources.push(Resource::ContainerImage { reference: reference.clone(), archive: archive.clone(), docker });
     }
-    resources.extend(service.is_export().then(|| ganesha::package(at)).flatten());
+    resources.extend(service.is_export().then(|| ganesha::GLUSTER.install(at)).flatten());
     resources.extend(account(service, run).map(|name| Resource::User { name }));
     resources
 }

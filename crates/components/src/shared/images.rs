@@ -1,12 +1,14 @@
 //! Converts resources for a host that gets its engines from an image. `packages` are those of all components.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
-use wire::engines::{DECLARED, ENGINES, HostLinks, Image, SETTINGS};
+use wire::engines::{DECLARED, ENGINES, HostLinks, Image, SETTINGS, library_path};
 use wire::{Resource, Touch, UnitEffect};
 
 use super::files::{self, deferred_file};
-use super::units;
+use super::{credentials, units};
+use crate::component::At;
 use crate::component::package::Package;
 
 pub(crate) const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
@@ -77,6 +79,37 @@ pub(crate) fn add_settings(resources: &mut [Resource], unit: &str, settings: &st
     if let Some(Resource::File { content, .. }) = resources.iter_mut().find(|resource| resource.key() == key) {
         *content += &format!("\n[Service]\n{settings}\n{}", after_its_disk());
     }
+}
+
+/// Replaces the packages among the resources with those of an image, without their units.
+pub(crate) fn take_all(resources: Vec<Resource>, image: &Image, packages: &[Package]) -> Vec<Resource> {
+    let taken = |resource| match resource {
+        Resource::Package { name, .. } => take(&name, image, packages),
+        other => vec![other],
+    };
+    resources.into_iter().flat_map(taken).collect()
+}
+
+/// Gives a unit the `/usr` of `root`, a directory of an image, and leaves it the rest of the host. `is_packaged`: its program
+/// comes from the image, and must not load the host's libraries.
+pub(crate) fn bind_usr(resources: &mut Vec<Resource>, at: At<'_>, root: &Path, unit: &str, is_packaged: bool) {
+    // Not every host has those at the top as links into `/usr`.
+    let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", root.join("usr").display());
+    let authorities = credentials::ca_bundle(at).display();
+    let settings =
+        format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
+    add_settings(resources, unit, &settings);
+
+    // This drop-in keeps links from `/etc` into the host's `/usr` working. It takes effect at the next start.
+    let mut lines = vec![WRITTEN.to_owned(), "[Service]".to_owned()];
+    let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
+    lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
+    if is_packaged {
+        lines.extend([library_path(), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
+    }
+    let directory = format!("/etc/systemd/system/{unit}.d");
+    let file = files::plain_file(&format!("{directory}/quorate-host-files.conf"), lines.join("\n") + "\n", vec![]);
+    resources.extend([files::directory(&directory, "root", "root", 0o755), file]);
 }
 
 /// Prefixes of the settings that take effect at a unit's next start. A unit that runs is not restarted for its view of the

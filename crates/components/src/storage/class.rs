@@ -5,16 +5,9 @@ use serde_json::json;
 use wire::Note;
 use wire::storage::nfs::Export;
 
-/// The first version whose clients say when they have taken their locks back, which ends the wait after a failover.
-const VERSION: &str = "4.1";
-
 pub(crate) fn for_containers(cluster: &Cluster) -> Option<Export> {
-    let own = cluster.service_vips().find(|(service, _)| service.is_export()).map(|(_, vip)| Export {
-        server: vip.to_string(),
-        path: "/".to_owned(),
-        version: VERSION.to_owned(),
-        options: vec![],
-    });
+    let own = cluster.service_vips().find(|(service, _)| service.is_export());
+    let own = own.map(|(_, vip)| super::export::of_ganesha(vip.to_string()));
     own.or_else(|| super::export::of(cluster))
 }
 

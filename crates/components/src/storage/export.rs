@@ -1,10 +1,10 @@
-//! Somebody else's NFS server under the mounts: what each host is told of it, and whether it will do (R517-7).
+//! NFS mounts: their configuration, and the check of an external server (R517-7).
 
 use minijinja::context;
-use model::{Cluster, Host, PlatformKind};
+use model::{Cluster, Host, NfsVersion, PlatformKind};
 use wire::query::{self, Query};
 use wire::storage::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
-use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT};
+use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, nfs_server};
 use wire::{FactQuery, Note, Resource, Touch, UnitEffect};
 
 use super::watcher;
@@ -16,7 +16,21 @@ const PACKAGE: &str = "nfs-common";
 /// Microseconds. To open, write and close one small file takes four round trips or more.
 const ROUND_TRIP_US: u64 = 5_000;
 
+/// The export that the hosts mount: of the cluster's own server, or an external one.
 pub(crate) fn of(cluster: &Cluster) -> Option<Export> {
+    match cluster.nfs_server() {
+        Some(server) => Some(of_ganesha(cluster.host(&server.host)?.address.to_string())),
+        None => external(cluster),
+    }
+}
+
+/// An export that Quorate serves. NFS 4.1 clients report when they have reclaimed their locks, which ends the grace period
+/// after a restart or failover.
+pub(super) fn of_ganesha(server: String) -> Export {
+    Export { server, path: "/".to_owned(), version: NfsVersion::V41.word().to_owned(), options: vec![] }
+}
+
+pub(crate) fn external(cluster: &Cluster) -> Option<Export> {
     let (server, model::Export { path, version, options, .. }) = cluster.export()?;
     Some(Export {
         server: server.to_owned(),
@@ -30,15 +44,23 @@ pub(crate) fn of(cluster: &Cluster) -> Option<Export> {
 fn examination(cluster: &Cluster, host: &Host) -> Option<Examination> {
     let pair: Vec<_> = cluster.storage.as_ref()?.mounts().iter().flat_map(|mount| &mount.hosts).take(2).collect();
     let partner = pair.iter().find(|other| ***other != host.name).filter(|_| pair.contains(&&host.name));
-    Some(Examination { export: of(cluster)?, host: host.name.to_string(), partner: partner.map(ToString::to_string) })
+    Some(Examination {
+        export: external(cluster)?,
+        host: host.name.to_string(),
+        partner: partner.map(ToString::to_string),
+    })
 }
 
 fn statd() -> Query<bool> {
     query::exists("/usr/sbin/rpc.statd")
 }
 
-pub(super) fn queries(cluster: &Cluster, host: &Host) -> Option<[FactQuery; 2]> {
-    Some([FactQuery::Export(examination(cluster, host)?), statd().into()])
+pub(super) fn queries(cluster: &Cluster, host: &Host) -> Option<Vec<FactQuery>> {
+    // The cluster's own server cannot be test-mounted before it is deployed.
+    if cluster.nfs_server().is_some() {
+        return Some(vec![query::kernel((0, 0), vec!["nfsv4".to_owned()]).into()]);
+    }
+    Some(vec![FactQuery::Export(examination(cluster, host)?), statd().into()])
 }
 
 pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
@@ -81,7 +103,10 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
 pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> {
     let restart = || vec![Touch { unit: MOUNT_UNIT.to_owned(), effect: UnitEffect::Restart }];
     let old = export.needs_statd();
-    let values = context! { program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => old.then_some(STATD) };
+    let local_server = at.cluster.nfs_server().filter(|server| server.host == at.host.name).map(|_| nfs_server::UNIT);
+    let values = context! {
+        program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => old.then_some(STATD), local_server,
+    };
     let unit = render(include_str!("export.service.j2"), values);
     let package = (old && at.fact(&statd()) != Some(&true)).then(|| Resource::package(PACKAGE));
     let own = [

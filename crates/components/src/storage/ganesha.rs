@@ -4,6 +4,7 @@
 use ipnet::IpNet;
 use minijinja::context;
 use model::{Cluster, Host, Service};
+use wire::engines::Image;
 use wire::query::{self, Query};
 use wire::service::DIRECTORY;
 use wire::singleton::export::{FILES, STATE};
@@ -12,23 +13,53 @@ use wire::{Resource, Touch, UnitEffect};
 use crate::component::{At, Package};
 use crate::shared::{plain_file, render};
 
-pub(crate) const PACKAGE: Package = Package {
-    directories: "d /var/lib/nfs/ganesha 0755 root root -\nd /var/log/ganesha 0755 root root -\n",
-    configuration: &["netconfig"],
-    only_for: Some(|cluster| cluster.services.iter().any(Service::is_export)),
-    ..Package::plain("nfs-ganesha-gluster")
-};
-/// The package's own, which would take the port at the next boot.
-pub(crate) const UNIT: &str = "nfs-ganesha.service";
-
-/// A host without a package source may have it all the same.
-pub(crate) fn installed() -> Query<bool> {
-    query::exists("/etc/ganesha/gluster.conf")
+/// One of nfs-ganesha's storage back ends.
+pub(crate) struct Backend {
+    pub package: Package,
+    /// A file that only this package installs.
+    marker: &'static str,
 }
 
-pub(crate) fn package(at: At<'_>) -> Option<Resource> {
-    let has_own = at.fact(&installed()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
-    (!has_own).then(|| Resource::package(PACKAGE.name))
+pub(crate) const GLUSTER: Backend = Backend {
+    package: package("nfs-ganesha-gluster", |cluster| cluster.services.iter().any(Service::is_export)),
+    marker: "/etc/ganesha/gluster.conf",
+};
+/// Exports a local directory, for the [single NFS server](super::nfs_server).
+pub(super) const VFS: Backend = Backend {
+    package: package("nfs-ganesha-vfs", |cluster| cluster.nfs_server().is_some()),
+    marker: "/etc/ganesha/vfs.conf",
+};
+
+const fn package(name: &'static str, only_for: fn(&Cluster) -> bool) -> Package {
+    Package {
+        directories: "d /var/lib/nfs/ganesha 0755 root root -\nd /var/log/ganesha 0755 root root -\n",
+        configuration: &["netconfig"],
+        only_for: Some(only_for),
+        ..Package::plain(name)
+    }
+}
+
+impl Backend {
+    /// A host without a package source may have it all the same.
+    pub fn installed(&self) -> Query<bool> {
+        query::exists(self.marker)
+    }
+
+    /// The package, unless the host has its own.
+    pub fn install(&self, at: At<'_>) -> Option<Resource> {
+        let has_own = at.fact(&self.installed()) == Some(&true) && !self.package.is_taken(&at.facts.owned);
+        (!has_own).then(|| Resource::package(self.package.name))
+    }
+
+    /// Whether the host runs it from this image.
+    pub fn is_from(&self, at: At<'_>, image: &Image) -> bool {
+        self.install(at).is_some() && image.has(self.package.name)
+    }
+}
+
+/// The package's own unit would take the port at the next boot.
+pub(crate) fn packaged_unit_disabled() -> Resource {
+    Resource::Unit { name: "nfs-ganesha.service".to_owned(), enabled: false, active: false }
 }
 
 fn path(service: &Service, name: &str) -> String {
@@ -57,7 +88,7 @@ pub(crate) fn files(
     let client =
         |net: &IpNet| if net.prefix_len() == net.max_prefix_len() { net.addr().to_string() } else { net.to_string() };
     let values = context! {
-        cluster => cluster.name.as_str(), state => format!("{}/{STATE}", mount(cluster, host)), files => FILES, bricks,
+        cluster => cluster.name.as_str(), state => format!("{}/{STATE}", mount(cluster, host)), path => format!("/{FILES}"), bricks,
         volume => wire::storage::VOLUME, export => path(service, "export.conf"),
         clients => clients.iter().map(client).collect::<Vec<_>>(),
     };

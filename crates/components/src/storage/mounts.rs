@@ -69,7 +69,7 @@ fn obstacle(at: At<'_>) -> Option<Note> {
 const DESCRIPTOR: Descriptor = Descriptor {
     order: Order {
         after: &[ids::IDENTITY, ids::AGENT],
-        after_everywhere: &[ids::GLUSTERFS],
+        after_everywhere: &[ids::GLUSTERFS, ids::NFS],
         needs_bundle: true,
         ..Order::ANY
     },
@@ -84,7 +84,7 @@ impl Component for Mounts {
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         let point = path(cluster, host).map(|path| FactQuery::MountPoint(path.into()));
-        let client = export::queries(cluster, host).unwrap_or_else(volume::queries);
+        let client = export::queries(cluster, host).unwrap_or_else(|| volume::queries().into());
         point
             .into_iter()
             .chain(client)
@@ -164,7 +164,7 @@ impl FailureModel for Mounts {
     fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         let mut failures = unit_failures(MOUNT_UNIT, None);
         // The client of NFS is the kernel, which goes on beside a process that is frozen.
-        failures.retain(|fault| cluster.export().is_none() || !matches!(fault, Fault::Freeze { .. }));
+        failures.retain(|fault| export::of(cluster).is_none() || !matches!(fault, Fault::Freeze { .. }));
         failures
     }
 }

@@ -1,5 +1,6 @@
 //! nfs-ganesha in front of the shared storage.
 
+pub mod server;
 mod volfile;
 
 use std::io::{BufRead, BufReader};
@@ -16,6 +17,7 @@ use wire::storage::{CLIENT, MOUNT_DIR};
 const PROGRAM: &str = "/usr/bin/ganesha.nfsd";
 /// It would go on after this, and show clients an empty directory.
 const NO_EXPORT: &str = "No export entries found";
+const READY: &str = "NFS SERVER INITIALIZED";
 
 /// Runs it, and gives it its volume file. Its unit ends it with this process.
 ///
@@ -32,8 +34,13 @@ pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
     let listener =
         listener.map_err(|error| Error::Damaged(format!("cannot listen at port {VOLFILE_PORT}: {error}")))?;
     thread::spawn(move || volfile::serve(&listener, text.as_bytes()));
+    supervise(configuration, PID, || {})
+}
+
+/// Runs nfs-ganesha until it exits or fails to export, and logs its output. Calls `ready` when it accepts clients.
+fn supervise(configuration: &Path, pid_file: &str, ready: fn()) -> Result<(), Error> {
     let mut command = command::engine(PROGRAM);
-    command.args(["-F", "-L", "STDERR", "-p", PID, "-f"]).arg(configuration).stderr(Stdio::piped());
+    command.args(["-F", "-L", "STDERR", "-p", pid_file, "-f"]).arg(configuration).stderr(Stdio::piped());
     let mut server = command.spawn().map_err(Error::file("cannot start", PROGRAM))?;
     let mut graph = false;
     for line in
@@ -49,6 +56,9 @@ pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
         }
         if line.contains(NO_EXPORT) {
             return Err(Error::Noted(Note::new("export-not-served")));
+        }
+        if line.contains(READY) {
+            ready();
         }
     }
     let ended = server.wait().map_err(Error::file("cannot wait for", PROGRAM))?;

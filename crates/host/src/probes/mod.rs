@@ -38,6 +38,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Mariadb => mariadb::writable(),
         ProbeKind::Http { .. }
         | ProbeKind::Listens { .. }
+        | ProbeKind::Nfs { .. }
         | ProbeKind::Balancer { .. }
         | ProbeKind::Doors { .. }
         | ProbeKind::Agent { .. }

@@ -521,6 +521,10 @@ problem-mount-twice = { $host } already mounts the shared storage at { $other }.
     .reason = All mounts show the same files, so only one is allowed per host.
     .hint = Use subdirectories of one mount, or choose roles that do not overlap on any host.
 
+problem-mount-in-server = The mount point { $path } overlaps the NFS server's directory { $directory }.
+    .reason = The server would export its own mount, or the mount would hide its files.
+    .hint = Choose separate paths, such as /shared and /srv/nfs.
+
 problem-mount-in-brick = The mount point { $path } overlaps the brick directory { $directory }.
     .reason = Bricks are internal to GlusterFS; applications must use the mount.
     .hint = Choose a separate path, such as /shared.

@@ -521,6 +521,10 @@ problem-mount-twice = { $host } 已在 { $other } 挂载共享存储。
     .reason = 每个挂载点显示的都是同一批文件，因此每台主机只有一个。
     .hint = 请使用同一挂载点下的不同目录，或为各挂载点指定不会同时出现在一台主机上的角色。
 
+problem-mount-in-server = 挂载点 { $path } 与 NFS 服务器的目录 { $directory } 互相包含。
+    .reason = 服务器会导出自己的挂载点，或者其文件会被挂载点遮住。
+    .hint = 请选择互不包含的路径，例如 /shared 和 /srv/nfs。
+
 problem-mount-in-brick = 挂载点 { $path } 与 brick 目录 { $directory } 互相包含。
     .reason = brick 仅供 GlusterFS 内部使用，应用必须通过挂载点访问文件。
     .hint = 请选择它之外的路径，例如 /shared。

@@ -44,9 +44,8 @@ pub(super) fn check(
         (raw::FilesBackup::Alone(raw), None, None) => backup::files(raw, hosts, found),
     }?;
     // Each backup would have all before it in it, or be lost with a copy of what it is of.
-    let bricks = if let Storage::Glusterfs(volume) = storage { Some(volume.directory.as_str()) } else { None };
     if let BackupTo::Directory { host, path } = &alone.to
-        && storage.mount_on(host).into_iter().chain(bricks).any(|files| path.starts_with(files))
+        && storage.mount_on(host).into_iter().chain(storage.directory()).any(|files| path.starts_with(files))
     {
         found.add(codes::BACKUP_PATH.at(Span { len: 0, ..at.span }).arg("path", path.display()));
     }

@@ -11,7 +11,7 @@ use crate::kubernetes::Kubernetes;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Problem;
 use crate::service::{Program, Service};
-use crate::storage::{Export, Glusterfs, Mount, NfsVersion, ReplicaSet, Storage};
+use crate::storage::{Export, Glusterfs, Mount, NfsServer, NfsVersion, ReplicaSet, Storage};
 use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, places, raw};
@@ -19,6 +19,7 @@ use crate::{codes, places, raw};
 /// More copies make every write slower and nothing safer.
 const MAX_REPLICAS: i64 = 9;
 const DIRECTORY: &str = "/srv/glusterfs";
+const NFS_DIRECTORY: &str = "/srv/nfs";
 /// What a host needs to start, and what Quorate needs to mount anything.
 const RESERVED: [&str; 14] = [
     "/bin",
@@ -55,16 +56,18 @@ pub(super) fn check(
         found.add(codes::STORAGE_KIND_SEVERAL.at(at.span).arg("kinds", given.join(", ")));
         return None;
     }
-    if raw.glusterfs.is_none() && raw.external.as_ref().is_none_or(|at| at.value.export.is_none()) {
+    if raw.glusterfs.is_none() && raw.nfs.is_none() && raw.external.as_ref().is_none_or(|at| at.value.export.is_none())
+    {
         let needed = if raw.external.is_some() { "export" } else { "glusterfs" };
         only_with(needed, [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
     }
+    let nfs_mounts = |found: &mut Findings| match &raw.mounts {
+        Some(at) => mounts(at, None, hosts, found),
+        None => vec![usual_mount(hosts, platform, for_pods, &Role::ALL)],
+    };
     if let Some(At { value: external, .. }) = &raw.external {
         names::server(&external.address, found);
-        let export = export(external, found).map(|export| {
-            let usual = || vec![usual_mount(hosts, platform, for_pods, &Role::ALL)];
-            Export { mounts: raw.mounts.as_ref().map_or_else(usual, |at| mounts(at, None, hosts, found)), ..export }
-        });
+        let export = export(external, found).map(|export| Export { mounts: nfs_mounts(found), ..export });
         return Some(Storage::External { address: external.address.value.clone(), export });
     }
     if let Some(glusterfs) = &raw.glusterfs {
@@ -84,7 +87,16 @@ pub(super) fn check(
     if members.len() != 1 {
         found.add(counted(codes::NFS_COUNT.at(nfs.span), &members));
     }
-    Some(Storage::Nfs)
+    let server = NfsServer {
+        host: members.first().map_or("", |host| host.name()).into(),
+        directory: nfs.value.directory.as_ref().map_or_else(|| NFS_DIRECTORY.to_owned(), |at| directory(at, found)),
+        system_disk: nfs.value.system_disk.as_ref().is_some_and(|at| at.value),
+        mounts: nfs_mounts(found),
+    };
+    if let Some(mount) = server.mounts.iter().find(|mount| nested(&mount.path, &server.directory)) {
+        found.add(codes::MOUNT_IN_SERVER.at(nfs.span).arg("path", &mount.path).arg("directory", &server.directory));
+    }
+    Some(Storage::Nfs(server))
 }
 
 /// One of an NFS mount that the kernel takes, and that costs no write and no lock.

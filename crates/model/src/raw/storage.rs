@@ -14,16 +14,17 @@ use crate::yaml::At;
 pub(crate) struct Storage {
     /// GlusterFS on all storage hosts; requires at least two.
     pub glusterfs: Option<At<Glusterfs>>,
-    /// One NFS server on the only storage host; tolerates no failure. Only for `survive`; `apply` rejects it.
+    /// One NFS server on the only storage host; tolerates no failure.
     ///
     /// Example: `{}`
+    /// See: docs/storage.md#deploy-a-single-nfs-server
     pub nfs: Option<At<Nfs>>,
     /// Externally managed NFS server or NAS.
     pub external: Option<At<ExternalStorage>>,
     /// Mount points of the shared storage.
     ///
     /// Default: Rainbond: `/grdata` on control and compute hosts. Otherwise `/shared` on the storage hosts, or on all
-    /// hosts for an external export
+    /// hosts with NFS
     pub mounts: Option<At<Vec<Mount>>>,
     /// `true` backs up the shared files to the destination of `database.backup` or `platform.backup`. If neither is
     /// set, specify `to`, `schedule` and `keep` as in `database.backup`. A directory's `host` must be a control host.
@@ -126,7 +127,7 @@ pub(crate) struct ExternalStorage {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Mount {
-    /// Mount point, with `glusterfs` or `external.export`; one per host. The directory must be empty or absent.
+    /// Mount point, with `glusterfs`, `nfs` or `external.export`; one per host. The directory must be empty or absent.
     ///
     /// Example: `/srv/files`
     pub path: At<String>,
@@ -141,4 +142,15 @@ pub(crate) struct Mount {
 /// One NFS server.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub(crate) struct Nfs {}
+pub(crate) struct Nfs {
+    /// Data directory on the storage host. Its subdirectory `files` is exported.
+    ///
+    /// Default: `/srv/nfs`
+    /// Example: `/data/nfs`
+    pub directory: Option<At<String>>,
+    /// Allows the files on the system or database disk.
+    ///
+    /// Default: `false`
+    /// Example: `true`
+    pub system_disk: Option<At<bool>>,
+}

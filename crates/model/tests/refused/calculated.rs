@@ -125,6 +125,25 @@ fn what_runs_once_needs_a_storage_that_can_fence_and_an_address_of_its_own() {
 }
 
 #[test]
+fn nfs_server_paths() {
+    let host = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n  endpoints:";
+    for (storage, expected) in [
+        ("{ nfs: { directory: /data/, systemDisk: true }, mounts: [{ path: /mnt/files, roles: [control] }] }", ""),
+        ("{ nfs: { directory: /var } }", "bad-value value=/var what=directory"),
+        ("{ nfs: {}, mounts: [{ path: /srv }] }", "mount-in-server directory=/srv/nfs path=/srv"),
+        ("{ nfs: { directory: /shared/data } }", "mount-in-server directory=/shared/data path=/shared"),
+        (
+            "{ nfs: {}, backup: { to: { directory: { host: node1, path: /srv/nfs/backup } } } }",
+            "backup-path path=/srv/nfs/backup",
+        ),
+    ] {
+        let found = findings(&(BASE.replace("  endpoints:", host) + &format!("  storage: {storage}\n")));
+        let found: Vec<_> = found.iter().map(|finding| finding.split_once(' ').unwrap().1).collect();
+        assert_eq!(found.join("; "), expected, "{storage}");
+    }
+}
+
+#[test]
 fn arbiters_bricks_and_mounts() {
     let two = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n    - { name: s2, address: 10.88.0.22, roles: [storage] }\n";
     let found = |storage: &str| {

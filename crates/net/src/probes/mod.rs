@@ -4,6 +4,7 @@ mod balancer;
 pub mod greeting;
 pub mod http;
 mod http2;
+pub mod nfs;
 mod rounds;
 pub mod session;
 
@@ -63,6 +64,7 @@ fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
     match kind {
         ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
         ProbeKind::Listens { address } => listens(*address),
+        ProbeKind::Nfs { address } => nfs::answers(*address).map_or_else(ProbeResult::bad, |()| ProbeResult::good()),
         ProbeKind::Balancer { address, sign, seldom: false } => balancer::serves(address, sign),
         ProbeKind::Balancer { address, sign, seldom: true } => balancer::served_lately(address, sign),
         ProbeKind::Doors { doors } => balancer::doors(doors),

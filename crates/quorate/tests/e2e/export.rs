@@ -47,14 +47,14 @@ fn only_its_clients_mount_it_and_it_moves_with_their_files() {
     assert_eq!(demo.places("nfs-export"), [standby, holder]);
 }
 
-mod emulated {
+pub mod emulated {
     use lab::Options;
 
     use super::*;
     use crate::support::options;
 
     /// Appends numbers under a lock, through one open file; then says how long it had to wait at most.
-    const WRITER: &str = r#"
+    pub const WRITER: &str = r#"
 import fcntl, os, time
 with open("/mnt/log", "w") as file:
     fcntl.lockf(file, fcntl.LOCK_EX)
@@ -67,7 +67,8 @@ with open("/mnt/log", "w") as file:
         print(number, longest, flush=True)
         time.sleep(0.2)
 "#;
-    const LOCK: &str = "python3 -c \"import fcntl; fcntl.lockf(open('/mnt/log', 'a'), fcntl.LOCK_EX | fcntl.LOCK_NB)\"";
+    pub const LOCK: &str =
+        "python3 -c \"import fcntl; fcntl.lockf(open('/mnt/log', 'a'), fcntl.LOCK_EX | fcntl.LOCK_NB)\"";
 
     #[test]
     fn the_kernels_client_keeps_its_open_file_and_its_lock() {

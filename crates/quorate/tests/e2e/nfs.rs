@@ -1,4 +1,4 @@
-//! Somebody else's NFS server: what will not do is refused before anything is changed, and one that goes away stops no host.
+//! NFS servers: an unsuitable one is refused before anything is changed, and one that goes away stops no host.
 //!
 //! The kernel's client and server run on emulated hosts, which are left to `make proof`.
 
@@ -47,7 +47,17 @@ fn a_server_that_does_not_answer_is_refused_also_for_a_cluster_that_runs() {
     demo.sh("node2", "test ! -e /etc/quorate/mount && test ! -e /grdata");
 }
 
+#[test]
+fn the_single_server_is_refused_on_the_system_disk() {
+    let file = FILE.replace("external: { address: 10.88.0.14, export: /srv/a }", "nfs: {}");
+    let demo = Demo::with("e2e-nfs-disk", &file.replace("12, roles: [compute]", "12, roles: [storage]"), 3);
+    refused(&demo, msg!("note-nfs-on-system-disk", directory = "/srv/nfs"));
+    demo.sh("node2", "test ! -e /etc/quorate && test ! -e /srv/nfs");
+}
+
 mod emulated {
+    mod server;
+
     use super::*;
 
     const LIMIT: Duration = Duration::from_secs(180);
@@ -131,6 +141,17 @@ mod emulated {
         assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-export-left", export = "*/srv/a")));
         demo.apply().expect(0);
         demo.sh("node2", "grep '/srv/b /grdata nfs .*vers=3,.*hard,.*local_lock=none' /proc/mounts");
+
+        // R517-7: NFS 3 locks use a separate protocol.
+        demo.sh(
+            "node2",
+            "systemd-run --quiet --unit holder flock /grdata/lock sh -c 'touch /run/locked; sleep infinity'",
+        );
+        eventually("node2 has the lock", LIMIT, || demo.try_sh("node2", "test -e /run/locked").0 == 0);
+        let try_lock = || demo.try_sh("node3", "flock --nonblock --conflict-exit-code 75 /grdata/lock true").0;
+        assert_eq!(try_lock(), 75);
+        demo.sh("node2", "systemctl stop holder");
+        eventually("node3 gets the lock", LIMIT, || try_lock() == 0);
 
         demo.run(&["destroy", "--yes", "demo"]).expect(0);
         demo.sh("node2", "! grep ' nfs ' /proc/mounts && test ! -e /grdata");

@@ -150,20 +150,22 @@ fn wrong_words_are_refused_and_chinese_is_spoken() {
     assert_eq!(chinese(&english.stderr), 0, "{}", english.stderr);
 }
 
-/// What the file may ask for and this version cannot bring: said before any host is touched.
 #[test]
-fn what_cannot_be_deployed_yet_is_refused_before_anything_is_touched() {
+fn a_virtual_ip_that_nothing_serves_is_refused_before_anything_is_touched() {
     let directory = tempfile::tempdir().unwrap();
     let file = include_str!("../../../../examples/rainbond-5.1-split.yaml");
-    let file =
-        file.replace("glusterfs: { replicas: 2 }", "nfs: {}").replace("42, roles: [storage]", "42, roles: [compute]");
+    let file = file.replace("      portsBy: platform\n", "      portsBy: quorate\n");
     std::fs::write(directory.path().join("cluster.yaml"), file).unwrap();
     run(directory.path(), &["check"]).expect(0);
     let ended = run(directory.path(), &["apply", "--yes"]).expect(1);
-    assert!(ended.stderr.contains("NFS server") && ended.stderr.contains("(storage1)"), "{}", ended.stderr);
+    assert!(
+        ended.stderr.says(msg!("note-not-deployable-yet", placements = "*(manage1, manage2, manage3)")),
+        "{}",
+        ended.stderr
+    );
     assert!(!directory.path().join("state").exists(), "nothing was begun");
     let chinese = run(directory.path(), &["--lang", "zh-CN", "apply", "--yes"]).expect(1);
-    assert!(chinese.stderr.contains("尚不能部署"), "{}", chinese.stderr);
+    assert!(chinese.stderr.contains("无法部署"), "{}", chinese.stderr);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! itself.
 
 pub mod nfs;
+pub mod nfs_server;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

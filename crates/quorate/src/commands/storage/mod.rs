@@ -57,6 +57,8 @@ pub enum Work {
     #[command(hide = true)]
     ServeExport { configuration: PathBuf, mount: PathBuf },
     #[command(hide = true)]
+    ServeNfs,
+    #[command(hide = true)]
     Wait,
 }
 
@@ -83,6 +85,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
         Work::ServeExport { configuration, mount } => {
             host_storage::ganesha::serve(configuration, mount).map_err(failed)?
         }
+        Work::ServeNfs => host_storage::ganesha::server::serve().map_err(failed)?,
         Work::Wait => writing::wait(),
     }
     Ok(ExitCode::SUCCESS)

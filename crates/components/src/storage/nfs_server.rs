@@ -1,0 +1,166 @@
+//! The cluster's single NFS server: nfs-ganesha on a local directory of the only storage host (R517-6).
+
+use std::net::SocketAddr;
+
+use minijinja::context;
+use model::places::NFS_PORT;
+use model::{Cluster, Host, Kubernetes, NfsServer};
+use wire::engines::Image;
+use wire::query::{self, Query};
+use wire::storage::MOUNT_UNIT;
+use wire::storage::nfs_server::{
+    CONFIGURATION, CONFIGURATION_DIR, CREATE_FLAG, GANESHA_CONFIGURATION, PID, Server, UNIT,
+};
+use wire::{DirectoryFacts, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect};
+
+use super::ganesha::{self, VFS};
+use crate::component::*;
+use crate::shared::ids::{self, NFS as ID};
+use crate::shared::{agent_config, directory, images, own_unit, plain_file, probe, render, room, touch};
+
+pub struct Nfs;
+declare_component!(Nfs, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    packages: &[VFS.package],
+    // The agent's step installs the binary that the unit runs.
+    order: Order { after: &[ids::IDENTITY, ids::AGENT], needs_bundle: true, ..Order::ANY },
+    refusals_are_per_host: true,
+    processes: &["ganesha.nfsd"],
+    ..Descriptor::stateful::<Nfs>(ID, Rollout::OneByOne, UNIT)
+};
+
+fn paths(server: &NfsServer) -> Server {
+    Server { directory: server.directory.as_str().into() }
+}
+
+fn files_query(server: &NfsServer) -> Query<DirectoryFacts> {
+    query::directory(paths(server).files())
+}
+
+/// The addresses that may mount the export: hosts with a mount, and the nodes of a platform, whose pods mount it directly.
+fn clients(cluster: &Cluster, server: &NfsServer) -> Vec<String> {
+    let node_roles = cluster.platform.map(|platform| Kubernetes::node_roles(Some(platform))).unwrap_or_default();
+    let is_client = |host: &&Host| {
+        server.mounts.iter().any(|mount| mount.hosts.contains(&host.name))
+            || node_roles.iter().any(|role| host.roles.contains(role))
+    };
+    cluster.hosts.iter().filter(is_client).map(|host| host.address.to_string()).collect()
+}
+
+fn answers(host: &Host) -> Probe {
+    probe(ID, "answers", ProbeKind::Nfs { address: SocketAddr::new(host.address, NFS_PORT) })
+}
+
+/// An empty export is created only for a cluster that has never had shared files.
+fn start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
+    let files = view.fact(&server.host, &files_query(server))?;
+    let note = |code: &str| Note::new(code).with("path", paths(server).files().display());
+    Some(if view.came_up(&server.host, UNIT) {
+        if files.exists { Start::Plain } else { Start::Waits(note("nfs-data-missing")) }
+    } else if files.own_disk && !server.system_disk {
+        Start::Refused(Note::new("nfs-on-system-disk").with("directory", &server.directory))
+    } else if files.exists {
+        Start::Plain
+    } else if view.facts.keys().any(|host| view.came_up(host, MOUNT_UNIT)) {
+        Start::Refused(note("nfs-data-not-migrated"))
+    } else {
+        Start::With { flags: vec![Resource::Flag { path: CREATE_FLAG.into(), content: String::new() }], after: vec![] }
+    })
+}
+
+impl Component for Nfs {
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        cluster.nfs_server().and_then(|server| cluster.host(&server.host)).into_iter().collect()
+    }
+
+    fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        cluster.nfs_server().map(|server| vec![files_query(server).into(), VFS.installed().into()]).unwrap_or_default()
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        let Some(server) = at.cluster.nfs_server() else { return vec![] };
+        let (paths, export) = (paths(server), format!("{CONFIGURATION_DIR}/export.conf"));
+        let values = context! {
+            cluster => at.cluster.name.as_str(), clients => clients(at.cluster, server), export => export.as_str(),
+            path => paths.files().display().to_string(), state => paths.recovery().display().to_string(), bricks => false,
+            directory => server.directory.as_str(), program => wire::PROGRAM, pid => PID,
+        };
+        let text = |template| render(template, values.clone());
+        let restart = || touch(UNIT, UnitEffect::Restart);
+        let mut resources = Vec::from_iter(VFS.install(at));
+        resources.extend([
+            directory(CONFIGURATION_DIR, "root", "root", 0o755),
+            plain_file(CONFIGURATION, agent_config::text(&paths), restart()),
+            plain_file(&export, text(include_str!("export.conf.j2")), touch(UNIT, UnitEffect::Reload)),
+            plain_file(GANESHA_CONFIGURATION, text(include_str!("ganesha.conf.j2")), restart()),
+        ]);
+        let [unit_file, unit] = own_unit(UNIT, text(include_str!("quorate-nfs.service.j2")), UnitEffect::Restart);
+        resources.extend([unit_file, ganesha::packaged_unit_disabled(), unit]);
+        resources
+    }
+
+    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+        let mut resources = self.desired(at);
+        if VFS.is_from(at, image) {
+            resources = images::take_all(resources, image, packages);
+            images::bind_usr(&mut resources, at, &wire::engines::directory(&image.digest), UNIT, true);
+            resources.sort_by_key(Resource::is_unit);
+        }
+        Some(resources)
+    }
+
+    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
+        vec![Port::Tcp(NFS_PORT, Caller::Peers)]
+    }
+}
+
+impl Preflight for Nfs {
+    /// A host that leaves the cluster is not refused here, or a lost server could never be replaced. The guard refuses to
+    /// remove a working server, and its successor does not start without files.
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        let was = before.nfs_server()?;
+        let stays = |now: &NfsServer| {
+            now.directory == was.directory && (now.host == was.host || after.host(&was.host).is_none())
+        };
+        let refusal = || Note::new("nfs-data-stays").with("host", &was.host).with("directory", &was.directory);
+        (!after.nfs_server().is_some_and(stays)).then(refusal)
+    }
+}
+
+impl Membership for Nfs {
+    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
+        let start = view.cluster.nfs_server().and_then(|server| Some((server.host.clone(), start(view, server)?)));
+        MembershipPlan { starts: start.into_iter().collect(), ..MembershipPlan::default() }
+    }
+
+    fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
+        // Clients would keep writing to it until they are remounted.
+        Some(answers(lost))
+    }
+}
+
+impl FailureModel for Nfs {
+    fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
+        self.hosts(cluster).iter().map(|host| (Capability::Storage, Rule::up(ID, &host.name))).collect()
+    }
+
+    fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
+        unit_failures(UNIT, cluster.nfs_server().map(|server| server.directory.as_str()))
+    }
+}
+
+impl Monitoring for Nfs {
+    fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let disk = cluster.nfs_server().map(|server| room::disk(ID, &server.directory));
+        std::iter::once(answers(host)).chain(disk).collect()
+    }
+
+    fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        vec![answers(host)]
+    }
+
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
+        cluster.nfs_server().map(|_| room::disk_watches(ID)).unwrap_or_default()
+    }
+}

@@ -1,0 +1,65 @@
+//! Starts the cluster's single NFS server: nfs-ganesha on a local directory.
+
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use host_system::{Error, json_file};
+use sd_notify::NotifyState;
+use wire::Note;
+use wire::storage::nfs_server::{CONFIGURATION, CREATE_FLAG, GANESHA_CONFIGURATION, PID, Server};
+
+/// The main process of the server's unit.
+///
+/// # Errors
+/// When the server cannot start, or has exited.
+pub fn serve() -> Result<(), Error> {
+    prepare(&json_file::configured(Path::new(CONFIGURATION))?, Path::new(CREATE_FLAG))?;
+    // This host may mount its own export. Without the flag, which the server inherits, an allocation in the server can wait
+    // for the writeback of pages that only the server can write.
+    if let Err(error) = rustix::process::configure_io_flusher_behavior(true) {
+        tracing::warn!(%error, "cannot set PR_SET_IO_FLUSHER (Linux 5.6): a local mount can hang under memory pressure");
+    }
+    super::supervise(Path::new(GANESHA_CONFIGURATION), PID, || drop(sd_notify::notify(&[NotifyState::Ready])))
+}
+
+/// The exported directory, if this host has one.
+pub fn data() -> Option<PathBuf> {
+    json_file::read::<Server>(CONFIGURATION).map(|server| server.files()).filter(|files| files.is_dir())
+}
+
+/// An empty export in the place of a missing disk would accept writes that the disk hides when it returns.
+fn prepare(server: &Server, flag: &Path) -> Result<(), Error> {
+    let (files, recovery) = (server.files(), server.recovery());
+    if !files.is_dir() && !flag.exists() {
+        return Err(Error::Noted(Note::new("nfs-data-missing").with("path", files.display())));
+    }
+    for (path, mode) in [(&files, 0o755), (&recovery, 0o700)] {
+        DirBuilder::new().recursive(true).mode(mode).create(path).map_err(Error::file("cannot create", path))?;
+    }
+    if flag.exists() {
+        fs::remove_file(flag).map_err(Error::file("cannot remove", flag))?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_flag_allows_an_empty_export_and_only_once() {
+        let root = tempfile::tempdir().unwrap();
+        let (server, flag) = (Server { directory: root.path().join("nfs") }, root.path().join("flag"));
+        let start = || prepare(&server, &flag).map_err(|error| error.note().code);
+        assert_eq!(start(), Err("nfs-data-missing".to_owned()));
+        assert!(!server.directory.exists());
+
+        fs::write(&flag, "").unwrap();
+        assert_eq!([start(), start()], [Ok(()), Ok(())]);
+        assert!(server.files().is_dir() && server.recovery().is_dir());
+
+        fs::remove_dir_all(&server.directory).unwrap();
+        assert_eq!(start(), Err("nfs-data-missing".to_owned()));
+    }
+}
