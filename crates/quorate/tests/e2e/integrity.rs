@@ -296,6 +296,28 @@ fn galera_survives_inconsistent_lagging_and_rolled_back_members() {
     wait_for_rows(&demo, &HOSTS, "SELECT id FROM t", "1\n2\n");
 }
 
+/// RA16-24: a transaction violates a foreign key on two of three members. They outvote the writer and keep their quorum.
+#[test]
+fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_third() {
+    let demo = Demo::deployed("e2e-galera-foreign-key");
+    let writer = &demo.galera_writer();
+    let others: Vec<_> = HOSTS.into_iter().filter(|host| host != writer).collect();
+    sql(
+        &demo,
+        writer,
+        "CREATE TABLE parent (id INT PRIMARY KEY); INSERT INTO parent VALUES (1), (2); \
+         CREATE TABLE child (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES parent (id))",
+    );
+    wait_for_rows(&demo, &HOSTS, "SELECT id FROM parent", "1\n2\n");
+    others.iter().for_each(|host| drop(sql(&demo, host, "SET wsrep_on = OFF; DELETE FROM parent WHERE id = 1")));
+
+    sql(&demo, writer, "INSERT INTO child VALUES (1)");
+    wait_for_note(&demo, "galera-inconsistent");
+    sql(&demo, others[0], "INSERT INTO child VALUES (2)");
+    wait_for_rows(&demo, &HOSTS, "SELECT id FROM parent UNION ALL SELECT id FROM child", "2\n2\n");
+    demo.wait_for_recovery("the former writer has a new copy");
+}
+
 #[test]
 fn galera_members_with_different_rows_are_outvoted() {
     let demo = Demo::fresh("e2e-galera-diverged");

@@ -1,9 +1,11 @@
 //! Faults at random on a replicated database, one or two at a time: `scripts/test` derives `SOAK_SEED` from
 //! the commit. Run it for longer with `make soak`.
 
+use std::time::{Duration, Instant};
+
 use crate::cases::proof;
 use crate::drill::assert_as_predicted;
-use crate::support::{Demo, HOSTS};
+use crate::support::{Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
 /// Seconds; as long as a lease of a primary can last when etcd's leader is lost with it, and a while to judge.
@@ -32,4 +34,27 @@ fn faults_at_random_end_as_predicted() {
         let behind_a_cut = "cut node2 from node1,node3 + stop vip node2";
         assert_as_predicted(&demo.drill_for(HOLD, &["--expect-loss", "--fault", behind_a_cut]), 1);
     }
+}
+
+/// R51-14: the virtual IP has exactly one holder for ten minutes, apart from one failover.
+#[test]
+fn one_gateway_holds_the_virtual_ip_for_ten_minutes() {
+    let mut demo = Demo::deployed("e2e-vip-soak");
+    let vip = demo.platform_vip();
+    let sample = |demo: &Demo, hosts: &[&'static str], minutes: u64| {
+        eventually("one host holds the address", Duration::from_secs(30), || demo.holders(hosts, &vip).len() == 1);
+        let (holder, begun) = (demo.holders(hosts, &vip)[0], Instant::now());
+        while begun.elapsed().as_secs() < minutes * 60 {
+            assert_eq!(demo.holders(hosts, &vip), [holder], "after {:?}", begun.elapsed());
+            std::thread::sleep(Duration::from_secs(1));
+        }
+        holder
+    };
+    let first = sample(&demo, &HOSTS, 4);
+    demo.lab.kill(first).unwrap();
+    let survivors: Vec<_> = HOSTS.into_iter().filter(|host| *host != first).collect();
+    sample(&demo, &survivors, 2);
+    demo.lab.start(first).unwrap();
+    demo.wait_for_recovery("the host is back");
+    sample(&demo, &HOSTS, 4);
 }

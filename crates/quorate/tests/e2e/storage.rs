@@ -537,3 +537,16 @@ fn rainbonds_files_are_deployed_whole_and_drilled() {
         }
     }
 }
+
+/// RA16-23: Docker refuses `rshared` for a mount without shared propagation.
+#[test]
+fn a_docker_container_writes_through_a_shared_bind_mount() {
+    let demo = fresh("e2e-storage-docker", FILE, ALL.len());
+    demo.apply().expect(0);
+    demo.install("node3", &["busybox-static"]);
+    demo.start_docker("node3");
+    demo.sh("node3", "tar -C / -c bin/busybox | docker import - box");
+    let write = "/bin/busybox sh -c 'echo docker > /data/word'";
+    demo.sh("node3", &format!("docker run --rm --network none --volume /grdata:/data:rshared box {write}"));
+    eventually("another host reads the file", LIMIT, || demo.try_sh("node1", "cat /grdata/word").1 == "docker\n");
+}
