@@ -201,7 +201,7 @@ fn coredns_has_no_address_of_its_own_for_the_bootstrap_name() {
     };
     let own = by_dns(include_str!("../../../examples/offline.yaml")).replace(
         "  endpoints:\n",
-        "  platform: { kind: kubernetes, version: 1.29.4 }\n  endpoints:\n    - { name: control, vip: 10.88.0.100 }\n",
+        "  platform: { kind: kubernetes, version: 1.34.3 }\n  endpoints:\n    - { name: control, vip: 10.88.0.100 }\n",
     );
     assert!(inspection::is_wanted(&model::parse(&own).unwrap()));
     let pinned = ["coredns 0/1", "node1 platform-name-in-coredns name=seed.example.com"];

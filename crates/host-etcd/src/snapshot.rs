@@ -202,10 +202,19 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
         &[&from, "--data-dir", &to, "--name", name, "--initial-cluster", &alone],
         &["--initial-advertise-peer-urls", peer_url, "--initial-cluster-token", &token],
     ];
-    // 3.4 has the one alone, and from 3.6 on the other alone can do it.
-    let program = if succeed("etcdutl", &["version"], SHORT).is_ok() { "etcdutl" } else { "etcdctl" };
-    Running::start(program, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
+    Running::start(&restore_tool(data), &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?
+        .end()?;
     succeed("chown", &["--recursive", "etcd:etcd", &to], SHORT).map(drop)
+}
+
+/// The tool of the version that will open the data. 3.4 has only etcdctl, and from 3.6 on only etcdutl can restore.
+fn restore_tool(data: &Path) -> String {
+    let of_kubernetes = data == Path::new(components::places::KUBE_ETCD_DATA);
+    match host_system::upstream::configured_etcd().filter(|_| of_kubernetes) {
+        Some(version) => format!("{}/etcdutl", wire::upstream::Project::Etcd.directory(&version)),
+        None if succeed("etcdutl", &["version"], SHORT).is_ok() => "etcdutl".to_owned(),
+        None => "etcdctl".to_owned(),
+    }
 }
 
 /// This member, which has ended, goes on with what was restored. What it had is kept beside its place.

@@ -4,7 +4,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use host_system::store::Store;
+use host_system::upstream::in_use;
 use wire::kubernetes::{KUBELET, NodeFacts};
+use wire::upstream::Project;
 
 use super::master::{self, Written};
 use super::node::{Pause, is_enrolled};
@@ -33,6 +35,7 @@ pub fn facts() -> NodeFacts {
         foreign: foreign(),
         name: release::current().and(super::settings().ok()).map(|node| node.name),
         releases: release::complete(),
+        upstream: [Project::Etcd, Project::Containerd].into_iter().filter_map(|it| Some((it, in_use(it)?))).collect(),
         kubelet: release::current(),
         kubelet_runs: host_system::systemd::unit(KUBELET).active == "active",
         switching: Pause::Upgrade.lasts(),

@@ -11,6 +11,7 @@ mod facts;
 mod fencing;
 mod heartbeat;
 mod host_network;
+mod images;
 mod keeper;
 mod kubeconfigs;
 mod labels;
@@ -32,6 +33,7 @@ mod stale;
 mod static_pod;
 mod tokens;
 mod turn;
+pub mod upstream;
 mod volumes;
 
 use std::path::{Path, PathBuf};

@@ -9,16 +9,15 @@ use std::time::{Duration, Instant};
 use host_system::{Error, command};
 use net::{hash, web};
 use wire::Note;
-use wire::kubernetes::{
-    CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, lists_images, minor, nested, program,
-};
+use wire::kubernetes::{CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, lists_images, minor, program};
 
 use super::{directory, link, put, read, write};
 
 /// Written last: what is there of it.
 const COMPLETE: &str = "release.json";
 const ANSWER: Duration = Duration::from_secs(15);
-const PULL: Duration = Duration::from_secs(900);
+pub(super) const ARCHITECTURE: &str = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
+pub(super) const PULL: Duration = Duration::from_secs(900);
 /// The pair's name may be moving just then.
 const ATTEMPTS: usize = 5;
 
@@ -57,17 +56,21 @@ pub(super) fn keep_only(kept: &[&str]) {
     }
 }
 
-fn proxy() -> Option<Proxy> {
+pub(super) fn proxy() -> Option<Proxy> {
     super::settings().ok()?.proxy
 }
 
 /// A file on this host, or at an address.
 pub(super) fn open(from: &str) -> io::Result<Box<dyn Read>> {
+    open_through(from, proxy().as_ref())
+}
+
+pub(super) fn open_through(from: &str, proxy: Option<&Proxy>) -> io::Result<Box<dyn Read>> {
     if from.starts_with('/') {
         return Ok(Box::new(File::open(from)?));
     }
     let ours = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
-    let proxies = proxy().map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
+    let proxies = proxy.map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
     let downloader = web::Downloader::new(ANSWER, web::TrustStore::new(&ours), proxies);
     let answer = downloader.request(&ureq::http::Method::GET, from.parse().map_err(io::Error::other)?, &[], None)?;
     if answer.status() != 200 {
@@ -81,7 +84,7 @@ pub(super) fn unfetched(from: &str) -> impl FnOnce(io::Error) -> Error + use<> {
     move |error| Error::Noted(note.with("error", error))
 }
 
-fn again<T, E>(mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
+pub(super) fn again<T, E>(mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
     let begun = Instant::now();
     for _ in 1..ATTEMPTS {
         match attempt() {
@@ -101,12 +104,17 @@ fn download(from: &str, to: &Path) -> io::Result<()> {
         .map_err(|error| io::Error::other(format!("its .sha256: {error}")))?
         .take(1024)
         .read_to_string(&mut sum)?;
+    save_verified(&mut open(from)?, sum.split_whitespace().next().unwrap_or_default(), to)
+}
+
+/// Saves an executable file under its name only if it has this SHA-256.
+pub(super) fn save_verified(from: &mut dyn Read, sum: &str, to: &Path) -> io::Result<()> {
     let fresh = to.with_extension("part");
     let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(&fresh)?;
-    let (digest, _) = hash::through(&mut open(from)?, &mut |piece| file.write_all(piece))?;
-    if !sum.split_whitespace().next().is_some_and(|sum| sum.eq_ignore_ascii_case(digest.hex())) {
+    let (digest, _) = hash::through(from, &mut |piece| file.write_all(piece))?;
+    if !sum.eq_ignore_ascii_case(digest.hex()) {
         return Err(io::Error::other(format!(
-            "checksum mismatch: SHA-256 {} differs from the .sha256 file",
+            "checksum mismatch: SHA-256 {} differs from the published checksum",
             digest.hex()
         )));
     }
@@ -128,36 +136,14 @@ fn flags(release: &Release) -> String {
 
 pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     let Release { version, repository, master } = release;
-    let (here, architecture) = (place(version), if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" });
+    let here = place(version);
     directory(&here)?;
     for name in PROGRAMS.into_iter().filter(|name| !here.join(name).exists()) {
-        let from = format!("{from}/{}", program(version, architecture, name));
+        let from = format!("{from}/{}", program(version, ARCHITECTURE, name));
         again(|| download(&from, &here.join(name))).map_err(unfetched(&from))?;
     }
     let listed = command::succeed(&kubeadm(version), &lists_images(version, repository), command::SHORT)?.stdout;
-    let program = host_system::command::program("ctr").display().to_string();
-    // Without --debug it asks for the progress ten times a second, and prints it.
-    let ctr = |words: &[&str]| {
-        let words = [&[program.as_str(), "--debug", "--namespace", "k8s.io", "images"], words].concat();
-        // It pulls by itself, not through containerd.
-        match proxy().map(|proxy| proxy.environment()) {
-            Some(set) => command::succeed("env", &[&set.each_ref().map(String::as_str)[..], &words].concat(), PULL),
-            None => command::succeed("ctr", words.get(1..).unwrap_or_default(), PULL),
-        }
-    };
-    let present = ctr(&["check", "--quiet"])?.stdout;
-    for image in images(&listed, repository, *master).iter().filter(|image| !present.lines().any(|has| has == *image)) {
-        let pull = |name: &str| ctr(&["pull", "--hosts-dir", "/etc/containerd/certs.d", name]);
-        let otherwise =
-            || nested(image).and_then(|other| pull(&other).and_then(|_| ctr(&["tag", "--force", &other, image])).ok());
-        let pulled = again(|| pull(image).or_else(|error| otherwise().ok_or(error)));
-        pulled.map_err(|error| {
-            let error = error.to_string();
-            // Its last word follows the log of all requests.
-            let cause = error.rsplit_once("ctr: ").map_or(error.as_str(), |(_, cause)| cause);
-            Error::Noted(Note::new("kubernetes-unpulled").with("image", image).with("error", cause))
-        })?;
-    }
+    super::images::pull_all(&images(&listed, repository, *master))?;
     if *master {
         // A kubelet that starts without it cannot watch it for the static pods.
         directory(Path::new(crate::MANIFESTS))?;

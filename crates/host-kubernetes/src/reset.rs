@@ -55,21 +55,33 @@ pub(super) fn halt() -> Result<(), Error> {
     Ok(())
 }
 
+/// Not `delete --force`, nor `--all`: they look into the devices cgroup, out of which systemd may have moved the process.
+/// containerd deletes the tasks that end.
+fn kill_tasks(selected: impl Fn(&str) -> bool) -> Result<(), Error> {
+    patiently(command::SHORT, || {
+        let tasks = ctr(&["tasks", "list", "--quiet"]);
+        let tasks: Vec<_> = tasks.split_whitespace().filter(|id| selected(id)).collect();
+        for id in &tasks {
+            ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
+        }
+        if tasks.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
+    })
+}
+
 /// Once the kubelet has stopped.
 pub fn reset() -> Result<(), Error> {
     // It would take the certificates that go for ones that have ended, and make the control plane again.
     if host_system::systemd::unit(KEEPER).exists {
         systemctl("stop", KEEPER)?;
     }
-    // Not `delete --force`, nor `--all`: they look into the devices cgroup, out of which systemd may have moved the process.
-    // containerd deletes the tasks that end.
-    patiently(command::SHORT, || {
-        let tasks = ctr(&["tasks", "list", "--quiet"]);
-        for id in tasks.split_whitespace() {
-            ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
-        }
-        if tasks.trim().is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
-    })?;
+    // The shim of containerd 2 exits only if a pod's sandbox ends last.
+    let containers = ctr(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#]);
+    kill_tasks(|id| containers.contains(id))?;
+    kill_tasks(|_| true)?;
+    // Only containerd 2 keeps these records. The first line is a heading.
+    for id in ctr(&["sandboxes", "list"]).lines().skip(1).filter_map(|line| line.split_whitespace().next()) {
+        ctr(&["sandboxes", "remove", "--force", id]);
+    }
     for id in ctr(&["containers", "list", "--quiet"]).split_whitespace() {
         ctr(&["containers", "delete", id]);
     }

@@ -41,7 +41,7 @@ pub fn exec(program: &str, arguments: &[String]) -> Result<std::convert::Infalli
 
 /// Runs a program to its end, or kills it at the deadline.
 pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
-    fed(program, args, None, None, limit)
+    fed(program, args, Input::None, None, limit)
 }
 
 /// The same for a list that begins with the program; `input` is what it reads.
@@ -70,13 +70,26 @@ fn listed(list: &[String], input: Option<&Secret>, ids: Option<(u32, u32)>, limi
     let Some((program, args)) = list.split_first() else {
         return Err(Error::Damaged("the command is empty".to_owned()));
     };
-    fed(program, &args.iter().map(String::as_str).collect::<Vec<_>>(), input, ids, limit)
+    fed(
+        program,
+        &args.iter().map(String::as_str).collect::<Vec<_>>(),
+        input.map_or(Input::None, Input::Pipe),
+        ids,
+        limit,
+    )
+}
+
+/// A program's standard input.
+enum Input<'a> {
+    None,
+    Pipe(&'a Secret),
+    Terminal(std::fs::File),
 }
 
 fn fed(
     program: &str,
     args: &[&str],
-    input: Option<&Secret>,
+    input: Input<'_>,
     ids: Option<(u32, u32)>,
     limit: Duration,
 ) -> Result<Output, Error> {
@@ -84,6 +97,11 @@ fn fed(
         program: std::iter::once(program).chain(args.iter().copied()).collect::<Vec<_>>().join(" "),
         outcome,
         message,
+    };
+    let (stdin, input) = match input {
+        Input::None => (Stdio::null(), None),
+        Input::Pipe(secret) => (Stdio::piped(), Some(secret)),
+        Input::Terminal(terminal) => (terminal.into(), None),
     };
     let mut command = engine(program);
     if let Some((user, group)) = ids {
@@ -100,7 +118,7 @@ fn fed(
         .env("SYSTEMCTL_SKIP_SYSV", "1")
         // systemctl would tell systemd that it is the agent, and is refused with a line in the journal.
         .env_remove("NOTIFY_SOCKET")
-        .stdin(if input.is_some() { Stdio::piped() } else { Stdio::null() })
+        .stdin(stdin)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -136,7 +154,22 @@ fn fed(
 
 /// Like [`run`], for programs whose failure is an error.
 pub fn succeed(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
-    let output = run(program, args, limit)?;
+    successful(program, args, run(program, args, limit)?)
+}
+
+/// Like [`succeed`], for a program that prompts for a password at its terminal.
+pub fn succeed_with_password(
+    program: &str,
+    args: &[&str],
+    password: &Secret,
+    limit: Duration,
+) -> Result<Output, Error> {
+    let (_keyboard, terminal) =
+        crate::terminal::with_line(password).map_err(Error::file("cannot pass a password to", program))?;
+    successful(program, args, fed(program, args, Input::Terminal(terminal), None, limit)?)
+}
+
+fn successful(program: &str, args: &[&str], output: Output) -> Result<Output, Error> {
     if output.success {
         return Ok(output);
     }
@@ -287,11 +320,14 @@ pub(crate) static TOOLS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     packages.flat_map(|package| package.programs).copied().collect::<BTreeSet<_>>().into_iter().collect()
 });
 
-/// A program of an engine as this host has it: from the image, or from its own packages.
+/// A program of an engine as this host has it: from an upstream release, from the image, or from its own packages.
 pub fn program(name: &str) -> PathBuf {
+    if name.starts_with(wire::kubernetes::RELEASES) {
+        return name.into();
+    }
     let file = Path::new(name).file_name().and_then(|file| file.to_str()).filter(|file| TOOLS.contains(file));
     let of_image = file.map(|file| Path::new(PROGRAMS).join(file)).filter(|path| path.exists());
-    of_image.unwrap_or_else(|| name.into())
+    crate::upstream::containerd_program(name).or(of_image).unwrap_or_else(|| name.into())
 }
 
 #[cfg(test)]

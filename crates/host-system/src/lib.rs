@@ -31,8 +31,10 @@ pub mod shared_mount;
 pub mod signed;
 pub mod store;
 pub mod systemd;
+mod terminal;
 pub mod tls;
 pub mod transfer;
+pub mod upstream;
 pub mod validate;
 pub mod vip;
 

@@ -28,6 +28,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
     let difference = match resource {
         Resource::Package { name, image: None, newest, .. } => package::observe(store, name, *newest),
         Resource::Package { name, image: Some(digest), .. } => image::observe(store, name, digest),
+        Resource::Release(install) => Ok(host_kubernetes::upstream::observe(install)),
         Resource::ContainerImage { reference, docker, .. } => Ok(container_image::observe(reference, *docker)),
         Resource::ServiceUser { name, id, .. } => Ok(account::observe_numbered(name, *id)),
         Resource::User { name } => Ok(account::observe(name)),
@@ -186,6 +187,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
     match resource {
         Resource::Package { name, image: None, .. } => package::apply(store, cluster, name),
         Resource::Package { name, image: Some(digest), .. } => image::apply(store, cluster, name, digest),
+        Resource::Release(install) => host_kubernetes::upstream::apply(store, cluster, install),
         Resource::ContainerImage { reference, archive, docker } => {
             container_image::apply(reference, archive.as_deref(), *docker)
         }

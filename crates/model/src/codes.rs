@@ -158,6 +158,10 @@ codes! {
     PLATFORM_OFFLINE = "platform-offline" ["kind"];
     BOOTSTRAP_PORTS = "bootstrap-ports" [];
     KUBERNETES_KEY = "kubernetes-key" ["key", "kind", "takes"];
+    KUBERNETES_UPSTREAM = "kubernetes-upstream" ["key", "value"];
+    KUBERNETES_UPSTREAM_PARTIAL = "kubernetes-upstream-partial" ["missing"];
+    KUBERNETES_UPSTREAM_SHARED = "kubernetes-upstream-shared" [];
+    KUBERNETES_REGISTRY = "kubernetes-registry" ["registry", "why"];
     KUBERNETES_BENEATH = "kubernetes-beneath" ["kind"];
     KUBERNETES_VALUE = "kubernetes-value" ["key", "value"];
     KUBERNETES_FLAG = "kubernetes-flag" ["key", "flag", "why"];

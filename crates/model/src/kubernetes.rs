@@ -20,6 +20,10 @@ pub struct Kubernetes {
     /// An address or a directory on the hosts, with releases as Kubernetes publishes them. `None`: the bootstrap pair, or
     /// without one Kubernetes' own.
     pub programs: Option<String>,
+    #[serde(default, skip_serializing_if = "crate::Upstream::is_empty")]
+    pub upstream: crate::Upstream,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub registries: Vec<crate::ImageRegistry>,
     pub image_repository: String,
     pub plugin: NetworkPlugin,
     pub pods: Ipv4Net,

@@ -17,6 +17,7 @@ pub mod edit;
 mod endpoint;
 mod file_source;
 mod front;
+mod image_registry;
 mod keys;
 mod kubernetes;
 mod manifest;
@@ -38,6 +39,7 @@ mod time;
 mod typed;
 mod types;
 mod units;
+mod upstream;
 mod yaml;
 
 pub use availability::{Availabilities, Availability};
@@ -51,6 +53,7 @@ pub use control_plane::{Audit, ComponentSettings, ControlPlane, Oidc};
 pub use database_tls::DatabaseTls;
 pub use file_source::{FileSource, Listing, SourceContents, SourceEntry};
 pub use front::{Lvs, Scheduler, Tls};
+pub use image_registry::ImageRegistry;
 pub use keys::without_value;
 pub use kubernetes::{Kubernetes, NetworkPlugin, Taint, is_label_value};
 pub use manifest::{Manifest, ManifestContents, ManifestObject};
@@ -70,6 +73,7 @@ pub use template::{Part, Template, Variable};
 pub use time::Time;
 use typed::source::Source;
 pub use types::*;
+pub use upstream::{RuntimeVersions, Upstream, Version};
 
 /// Largest cluster file that is read, in bytes.
 pub const MAX_BYTES: usize = yaml::MAX_BYTES;

@@ -217,16 +217,22 @@ async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, mode: &Mode
     session.frontend.confirm(&preview, &Question::ExecutePlan).await
 }
 
-/// A snapshot is the only way back from a new minor version of Kubernetes. It needs a backup target.
+/// A snapshot is the only way back from a new minor version of Kubernetes or its etcd. It needs a backup target.
 fn needs_snapshot(cluster: &Cluster, plan: &Plan) -> bool {
     let raises_minor = |note: &Note| {
         let [from, to] =
             ["from", "to"].map(|key| note.args.get(key).and_then(|version| wire::kubernetes::minor(version)));
-        note.code == code::PLAN_KUBERNETES_VERSION && from < to
+        from < to
     };
-    plan.remarks.iter().any(raises_minor)
-        && plan.steps.iter().any(|step| step.component == components::kubernetes::ID)
-        && !components::backup_masters(cluster).is_empty()
+    let upgrades = |(code, component): (&str, &str)| {
+        plan.remarks.iter().any(|note| note.code == code && raises_minor(note))
+            && plan.steps.iter().any(|step| step.component == component)
+    };
+    let announcements = [
+        (code::PLAN_KUBERNETES_VERSION, components::kubernetes::ID),
+        (code::PLAN_KUBERNETES_ETCD_VERSION, components::kubernetes::ETCD),
+    ];
+    announcements.into_iter().any(upgrades) && !components::backup_masters(cluster).is_empty()
 }
 
 async fn forward(session: Session, mut events: UnboundedReceiver<runner::Event>, rotation_follows: bool) {

@@ -43,7 +43,8 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
         let first = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.prepares_host);
         let signs = step.signs();
         let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.names_package_source);
-        let installs = step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. }));
+        let installs =
+            step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. } | Resource::Release(_)));
         let for_packages = |other: &str| match names_source(&step.component) {
             true => after.contains(&other),
             false => installs && names_source(other),

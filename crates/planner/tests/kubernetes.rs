@@ -13,7 +13,7 @@ use wire::engines::{Image, Packaged};
 use wire::kubernetes::{self, NodeFacts, Work};
 use wire::{Comparison, Difference, Fact, FactQuery, Facts, Resource};
 
-const EXAMPLE: &str = include_str!("../../../examples/kubernetes.yaml");
+const EXAMPLE: &str = include_str!("../../model/tests/fixtures/kubernetes-packages.yaml");
 
 type Hosts = BTreeMap<HostName, Facts>;
 
@@ -207,6 +207,89 @@ fn the_grpc_proxy_follows_the_balancer_and_a_worker_with_its_key_costs_all_autho
     let known = |cluster| components::kubernetes::authorities::replace::known_to(cluster, &["extra".into()]);
     assert_eq!(known(&plain), [kubernetes::CLIENT_CA]);
     assert_eq!(known(&grpc), kubernetes::AUTHORITIES);
+}
+
+const UPSTREAM: &str = "upstream: { etcd: 3.5.30, containerd: 2.1.9, runc: 1.4.1, cniPlugins: 1.9.1 }";
+
+#[test]
+fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
+    let (cluster, mut hosts) = (cluster(&format!("1.29.4, {UPSTREAM}")), running("1.29.4"));
+    for facts in hosts.values_mut() {
+        let data = FactQuery::Exists("/var/lib/quorate-kube-etcd/quorate/member".into());
+        let packages = FactQuery::Packages(vec!["containerd".into(), "etcd-server".into()]);
+        let versions = [("containerd", "1.6.20~ds1-1"), ("etcd-server", "3.4.23-4+b4")];
+        facts.answers.insert(data.key(), Fact::Exists(true));
+        facts.answers.insert(packages.key(), Fact::Packages(versions.map(|(a, b)| (a.into(), b.into())).into()));
+        facts.owned.push("unit:containerd.service".to_owned());
+    }
+    let wanted = per_host(&parts(&cluster, &hosts, None, Supply::Packages));
+    let keys: Vec<_> = wanted[&"node5".into()].iter().map(Resource::key).collect();
+    let has_key = |key: &str| keys.iter().any(|other| other == key);
+    assert!(has_key("release:runc") && !has_key("release:etcd") && !has_key("package:containerd"));
+
+    let compared = |resource: &Resource| {
+        let key = resource.key();
+        let changes =
+            ["release:", "containerd.service.d/", "/quorate-kube-etcd.service"].iter().any(|it| key.contains(it));
+        Comparison { key, difference: if changes { Difference::Missing } else { Difference::None }, drift: false }
+    };
+    let observed = wanted.iter().map(|(host, all)| (host.clone(), all.iter().map(compared).collect())).collect();
+    let absent = BTreeMap::new();
+    let seen = Comparisons {
+        facts: &hosts,
+        observed: &observed,
+        absent: &absent,
+        recover_with: None,
+        supply: Supply::Packages,
+    };
+    let plan = planner::steps::plan(&cluster, seen);
+    assert_eq!(planner::check::check(&plan), []);
+    for (component, restarts, remark) in
+        [("kube-etcd", 3, "plan-kubernetes-etcd-version"), ("containerd", 5, "plan-kubernetes-containerd-version")]
+    {
+        assert_eq!(plan.steps.iter().filter(|step| step.component == component && step.disturbs).count(), restarts);
+        assert!(waits_for(&plan, &format!("{component}/node2/run"), &format!("{component}/node2/configure")));
+        assert!(waits_for(&plan, &format!("{component}/node2/run"), &format!("{component}/node1/run")));
+        assert_eq!(plan.remarks.iter().filter(|note| note.code == remark).count(), 1);
+    }
+}
+
+#[test]
+fn an_upstream_etcd_lifts_the_limit_of_the_package() {
+    let mut hosts = running("1.30.3");
+    let asked = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
+    hosts.get_mut(&"node2".into()).unwrap().answers.insert(asked, Fact::Printed(Ok("etcd Version: 3.4.23\n".into())));
+    assert_eq!(refusal(&format!("1.31.4, {UPSTREAM}"), &hosts), None);
+    assert_eq!(refusal("1.31.4, upstream: { etcd: 3.5.10 }", &hosts).as_deref(), Some("kubernetes-etcd-old"));
+}
+
+#[test]
+fn registries_get_their_transport_and_accounts_stay_out_of_the_plan() {
+    let cluster = cluster(
+        "1.29.4, registryMirrors: { docker.io: 'https://a.io' }, registries: [{ address: 'b.io:5000', plainHttp: true }, \
+         { address: a.io, caFile: /ca.crt, account: { user: me, passwordFrom: { env: P } } }]",
+    );
+    let plan = plan(&cluster, &bare(&cluster), &Difference::Missing);
+    let find = |end: &str| plan.steps.iter().flat_map(|step| &step.resources).find(|it| it.key().ends_with(end));
+    let hosts_toml = |registry: &str| match find(&format!("/{registry}/hosts.toml")) {
+        Some(Resource::File { content, .. }) => content.as_str(),
+        other => panic!("{registry}: {other:?}"),
+    };
+    assert!(hosts_toml("b.io:5000").contains("server = \"http://b.io:5000\"\n[host.\"http://b.io:5000\"]"));
+    let ca = "ca = \"/etc/quorate/kubernetes/registry-a.io.crt\"";
+    assert!(hosts_toml("a.io").contains(ca) && hosts_toml("docker.io").contains(ca) && find("a.io.crt").is_some());
+
+    let Some(Resource::SecretFile { mode: 0o600, pieces, value: None, .. }) = find(kubernetes::REGISTRY_ACCOUNTS)
+    else {
+        panic!("the accounts must be a secret file without its value");
+    };
+    let filled = pieces.iter().map(|piece| match piece {
+        wire::service::Piece::Text(text) => text.clone(),
+        wire::service::Piece::Secret(_, escape) => escape.of("p\"w\\"),
+    });
+    let accounts: serde_json::Value = serde_json::from_str(&filled.collect::<String>()).unwrap();
+    assert_eq!(accounts, serde_json::json!({ "auths": { "a.io": { "username": "me", "password": "p\"w\\" } } }));
+    assert!(waits_for(&plan, "containerd/node5/run", "kubelet/node5/configure"));
 }
 
 #[test]

@@ -51,6 +51,13 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
     secrets.passwords.retain(|name, _| !name.starts_with(model::Endpoint::SECRETS) || own.contains(name));
     let certificates = given.iter().filter(|(name, _)| name.starts_with(model::Endpoint::SECRETS));
     secrets.passwords.extend(certificates.map(|(name, secret)| (name.clone(), secret.clone())));
+    let of_registries: Vec<_> = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets).collect();
+    secrets
+        .passwords
+        .retain(|name, _| !name.starts_with(model::ImageRegistry::SECRETS) || of_registries.contains(name));
+    secrets
+        .passwords
+        .extend(of_registries.into_iter().filter_map(|name| given.get(&name).cloned().map(|it| (name, it))));
     for (name, _) in cluster.service_secrets() {
         let secret = given.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(password);
         secrets.passwords.insert(name, secret);

@@ -50,6 +50,7 @@ pub const HOST_SILENT: &str = "host-silent";
 pub const HOST_UNREACHABLE: &str = "host-unreachable";
 pub const LOCK_HELD: &str = "lock-held";
 pub const LOCK_LOST: &str = "lock-lost";
+pub const PLAN_KUBERNETES_ETCD_VERSION: &str = "plan-kubernetes-etcd-version";
 pub const PLAN_KUBERNETES_VERSION: &str = "plan-kubernetes-version";
 pub const PLAN_OUTDATED: &str = "plan-outdated";
 pub const PLATFORM_AWAITED: &str = "platform-awaited";

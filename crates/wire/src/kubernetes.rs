@@ -25,6 +25,8 @@ pub const PACKAGES: [&str; 7] =
 pub const FOLDER: &str = "kubernetes";
 /// The image of every pod's sandbox. One for all releases, so that no upgrade restarts containerd.
 pub const PAUSE: &str = "pause:3.9";
+/// The registry accounts, in Docker's format. The kubelet looks for them here.
+pub const REGISTRY_ACCOUNTS: &str = "/var/lib/kubelet/config.json";
 
 /// A [`Node`] as JSON.
 pub const SETTINGS: &str = "/etc/quorate/kubernetes/node.json";
@@ -366,6 +368,9 @@ pub struct NodeFacts {
     /// The name that it has as a node.
     pub name: Option<String>,
     pub releases: Vec<Release>,
+    /// The versions of etcd and containerd, if they run from upstream releases.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub upstream: BTreeMap<crate::upstream::Project, String>,
     /// The version that the kubelet's unit runs.
     pub kubelet: Option<String>,
     pub kubelet_runs: bool,

@@ -38,6 +38,7 @@ pub mod storage;
 pub mod text;
 pub mod transfer;
 pub mod upload;
+pub mod upstream;
 pub mod watchdog;
 
 pub use backup::{BackupReply, BackupRequest};

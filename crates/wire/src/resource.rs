@@ -31,6 +31,8 @@ pub enum Resource {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         touches: Vec<Touch>,
     },
+    /// An upstream release of a program that Kubernetes nodes need.
+    Release(crate::upstream::Install),
     /// A container's image in its runtime's store, by its digest: loaded from an archive on the host, or pulled.
     ContainerImage {
         reference: String,
@@ -408,6 +410,7 @@ impl Resource {
     pub fn key(&self) -> String {
         match self {
             Self::Package { name, .. } => format!("package:{name}"),
+            Self::Release(install) => format!("{}:{}", crate::upstream::KIND, install.project.name()),
             Self::ContainerImage { reference, docker: true, .. } => format!("containerImage:docker:{reference}"),
             Self::ContainerImage { reference, .. } => format!("containerImage:{reference}"),
             Self::User { name } | Self::ServiceUser { name, .. } => format!("user:{name}"),

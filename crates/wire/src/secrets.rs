@@ -76,6 +76,7 @@ impl Resource {
                 SqlAuth::Socket | SqlAuth::Certificate | SqlAuth::Subject(_) => false,
             },
             Self::Package { name: _, image: _, newest: _, touches: _ }
+            | Self::Release(crate::upstream::Install { project: _, version: _, from: _, proxy: _ })
             | Self::ContainerImage { reference: _, archive: _, docker: _ }
             | Self::User { name: _ }
             | Self::ServiceUser { name: _, id: _, touches: _ }

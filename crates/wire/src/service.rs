@@ -140,6 +140,8 @@ pub enum Escape {
     Url,
     /// Between double quotes in one of systemd's environment files.
     Quoted,
+    /// Between the quotes of a JSON string.
+    Json,
 }
 
 impl Escape {
@@ -151,6 +153,10 @@ impl Escape {
         match self {
             Self::None => text.to_owned(),
             Self::Url => text.bytes().map(percent).collect(),
+            Self::Json => {
+                let quoted = serde_json::Value::from(text).to_string();
+                quoted[1..quoted.len() - 1].to_owned()
+            }
             Self::Quoted => ['\\', '"', '$', '`'].iter().fold(text.to_owned(), |t, c| t.replace(*c, &format!("\\{c}"))),
         }
     }

@@ -20,7 +20,7 @@ use crate::bundles::order::Order;
 use crate::bundles::packages::{self, Apt, Listed};
 use crate::bundles::recipe::Packages;
 use crate::bundles::writer::Writer;
-use crate::bundles::{charts, ends_all, files, images, kubernetes, unwritable};
+use crate::bundles::{charts, ends_all, files, images, kubernetes, unwritable, upstream};
 
 /// Everything that could not be had.
 #[derive(Default)]
@@ -124,6 +124,11 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
         begin(&what);
         for image in failed.of(&what, kubernetes::add(into, release))?.into_iter().flatten() {
             wanted.extend((!wanted.contains(&image)).then_some(image));
+        }
+        for (project, version) in upstream::wanted(&release.upstream) {
+            let what = format!("{} {version}", project.name());
+            begin(&what);
+            failed.of(&what, upstream::add(into, project, version, release.upstream.from.as_deref()))?;
         }
     }
     for image in &wanted {

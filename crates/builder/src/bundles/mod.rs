@@ -17,6 +17,7 @@ mod reference;
 mod registry;
 #[cfg(test)]
 mod tests;
+mod upstream;
 mod writer;
 
 use wire::{Note, code};

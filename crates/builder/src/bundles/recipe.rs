@@ -49,6 +49,20 @@ pub struct Kubernetes {
     /// An address or a directory with releases as Kubernetes publishes them.
     pub programs: Option<String>,
     pub image_repository: Option<String>,
+    #[serde(default)]
+    pub upstream: Upstream,
+}
+
+/// The same keys as under `platform.upstream` in the cluster file.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Upstream {
+    pub etcd: Option<String>,
+    pub containerd: Option<String>,
+    pub runc: Option<String>,
+    pub cni_plugins: Option<String>,
+    /// An HTTPS URL or a directory with the release files at their GitHub paths.
+    pub from: Option<String>,
 }
 
 /// An OCI image layout, as a directory or a tar archive.

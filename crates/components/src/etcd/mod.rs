@@ -6,6 +6,7 @@ mod group;
 pub(crate) mod instance;
 pub(crate) mod integrity;
 mod membership;
+mod version;
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -128,14 +129,9 @@ impl Component for EtcdCluster {
             // It counts at the next start alone, so nobody has to take it up.
             plain_file(&format!("{additions}/quorate-data.conf"), guard, vec![]),
         ];
-        let unit = || {
-            plain_file(
-                &format!("/etc/systemd/system/{KUBERNETES_UNIT}"),
-                include_str!("kubernetes.service").to_owned(),
-                restart(),
-            )
-        };
-        resources.extend((!self.etcd.is_own()).then(unit));
+        if !self.etcd.is_own() {
+            resources.extend(version::resources(at.cluster));
+        }
         resources.extend(self.etcd.integrity_units(at.cluster));
         resources.push(self.etcd.runs(true));
         resources
@@ -191,7 +187,11 @@ impl Preflight for EtcdCluster {
 
 impl Membership for EtcdCluster {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        self.etcd.named_in(membership::decide(self.etcd, view))
+        let mut plan = self.etcd.named_in(membership::decide(self.etcd, view));
+        if !self.etcd.is_own() {
+            version::judge_change(view, &mut plan);
+        }
+        plan
     }
 
     fn start_timeout_s(&self, _view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {

@@ -27,13 +27,14 @@ pub(super) fn has_runtime(image: &Image) -> bool {
     image.has(CONTAINERD.name)
 }
 
-/// The image's shim and runc come before the host's. Its iptables comes after: the host's knows which of the kernel's two
-/// filters is in use. A shim outlives the image that it was started from, so no digest is named.
+/// The image's shim and runc come before the host's. A shim outlives the image that it was started from, so no digest is named.
 pub(super) fn path() -> String {
-    format!(
-        "Environment=PATH=/etc/containerd/quorate:{CURRENT}/usr/libexec/containerd:\
-         /usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{CURRENT}/usr/libexec/iptables"
-    )
+    format!("Environment=PATH=/etc/containerd/quorate:{CURRENT}/usr/libexec/containerd:{}", host_path())
+}
+
+/// The image's iptables comes last: the host's knows which of the kernel's two filters is in use.
+pub(super) fn host_path() -> String {
+    format!("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{CURRENT}/usr/libexec/iptables")
 }
 
 fn settings(digest: &str) -> String {

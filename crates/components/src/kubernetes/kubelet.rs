@@ -92,6 +92,7 @@ impl Component for Kubelet {
         let mut resources = ["/etc/kubernetes", PKI, "/etc/quorate/kubernetes"]
             .map(|path| directory(path, "root", "root", 0o755))
             .to_vec();
+        resources.extend(super::registries::accounts(at.cluster));
         resources.extend(
             (resolver(at) == OWN_RESOLVER).then(|| file(OWN_RESOLVER, text(include_str!("resolv.conf.j2")), 0o644)),
         );

@@ -20,11 +20,13 @@ mod kubelet_settings;
 mod labels;
 pub(crate) mod manifests;
 pub(crate) mod masters;
-mod mirrors;
 mod nodes;
 mod pod_network;
+mod registries;
 pub(crate) mod runtime;
 mod skew;
+pub(crate) mod upgrade_path;
+pub(crate) mod upstream;
 mod volumes;
 
 use crate::shared::ids;

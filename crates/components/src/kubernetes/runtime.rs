@@ -6,10 +6,12 @@ use minijinja::context;
 use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
 use wire::engines::Image;
 use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
+use wire::upstream::Project;
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::nodes::{self, act, pki_file, roles, seen};
-use super::{configuration, host_network, image, kubelet_certificates, mirrors, skew, volumes};
+use super::upgrade_path::{self, Installed};
+use super::{configuration, host_network, image, kubelet_certificates, registries, skew, upstream, volumes};
 use crate::component::*;
 use crate::registry::{containerd, pair};
 use crate::shared::ids::{self, CONTAINERD as ID};
@@ -49,7 +51,7 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     }
 }
 
-fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
+pub(super) fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
     let url = kubernetes.proxy.clone()?;
     let networks = cluster.networks.iter().map(|network| network.cidr.to_string());
     let inside = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
@@ -84,19 +86,23 @@ fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
 /// `plugins`: where these packages have the standard CNI plugins.
 fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
+    let of_upstream = kubernetes.upstream.runtime.map(|it| upstream::directory(Project::CniPlugins, it.cni_plugins));
+    let plugins = of_upstream.as_deref().unwrap_or(plugins);
     let subnet = kubernetes.pods_of(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
     // No pod starts without this image, so another repository counts only once the host has it from there.
     let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
     let values = context! {
         pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
-        subnet => subnet.map(|subnet| subnet.to_string()),
+        subnet => subnet.map(|subnet| subnet.to_string()), upstream => upstream::unit_settings(at.cluster),
         environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
     };
     let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
     let folders =
         [ADDITIONS, "/etc/containerd", "/etc/cni", "/etc/cni/net.d", "/etc/kubernetes", PKI, "/etc/quorate/kubernetes"];
     let settings = serde_json::to_string_pretty(&node(at.cluster, kubernetes, at.host)).unwrap_or_default();
-    let mut resources: Vec<_> = packages.iter().copied().map(Resource::package).collect();
+    let packages = packages.iter().copied().filter(|package| !upstream::replaces(at.cluster, package));
+    let mut resources: Vec<_> = packages.map(Resource::package).collect();
+    resources.extend(upstream::runtime_resources(at.cluster));
     resources.extend(folders.map(|path| directory(path, "root", "root", 0o755)));
     resources.extend([
         file("/etc/modules-load.d/quorate-kubernetes.conf", include_str!("modules.conf"), vec![]),
@@ -117,7 +123,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
             touch(KEEPER, UnitEffect::Restart),
         ),
     ]);
-    resources.extend(mirrors::desired(at.cluster));
+    resources.extend(registries::desired(at.cluster));
     resources.extend(host_network::resources(at));
     resources
         .extend(subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])));
@@ -139,6 +145,8 @@ const DESCRIPTOR: Descriptor = Descriptor {
     order: Order {
         // The keeper is the program that comes with the agent.
         after: &[ids::NAMES, ids::AGENT, ids::SOURCES],
+        // Images are pulled with the kubelet's registry accounts.
+        after_configuring: &[ids::KUBELET],
         needs_bundle: true,
         ..Order::ANY
     },
@@ -152,7 +160,7 @@ impl Component for Runtime {
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::containerds);
-        [FactQuery::Kubernetes, host_network::network_manager().into()]
+        [FactQuery::Kubernetes, host_network::network_manager().into(), upgrade_path::packages().into()]
             .into_iter()
             .chain(replaced.into_iter().flatten())
             .collect()
@@ -182,16 +190,22 @@ impl Preflight for Runtime {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        let unsupported = skew::unsupported_containerd(at).map(|note| Finding {
+            severity: Severity::Warning,
+            note,
+            of_cluster: true,
+        });
         skew::containerd(at)
             .into_iter()
             .chain(cgroups::lacking(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
             .map(|note| Finding { severity: Severity::Error, note, of_cluster: false })
             .chain(forwarding::finding(at))
+            .chain(unsupported)
             .collect()
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
-        mirrors::unused(cluster)
+        registries::warnings(cluster)
     }
 
     fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
@@ -250,11 +264,34 @@ impl Membership for Runtime {
             let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());
             let release = Release { version, repository, master: roles(view.cluster, host).master };
             let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
+            if let Some(facts) = view.facts.get(&host.name) {
+                judge_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership);
+            }
             let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);
             membership.then.insert(host.name.clone(), fetch.into_iter().chain(enrol).map(act).collect());
         }
         membership
+    }
+}
+
+/// Announces or refuses a change of containerd. An unsupported pair is reported when either of its versions changes.
+fn judge_version(at: At<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) {
+    let Some(kubernetes) = &at.cluster.kubernetes else { return };
+    let (wanted, has) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
+    let unfit = wanted.and_then(|_| skew::containerd(at));
+    match unfit.map_or_else(|| upgrade_path::containerd(wanted, has), Err) {
+        Ok(change) => {
+            let warning =
+                upgrade_path::unsupported_on(kubernetes, has).filter(|_| kubernetes_changes || change.is_some());
+            let is_deployed = at.facts.owned.contains(&format!("unit:{UNIT}"));
+            for note in change.filter(|_| is_deployed).into_iter().chain(warning) {
+                if !membership.remarks.contains(&note) {
+                    membership.remarks.push(note);
+                }
+            }
+        }
+        Err(refusal) => drop(membership.starts.insert(at.host.name.clone(), Start::Refused(refusal))),
     }
 }
 

@@ -1,12 +1,13 @@
 //! Which versions may meet: Kubernetes' policy on version skew, proved for the whole way before its first step.
 
-use model::{Engines, Kubernetes};
+use model::{Engines, Kubernetes, Version};
 use wire::engines::Image;
 use wire::kubernetes::minor;
 use wire::query::{self, Output, Query, Versions};
 use wire::{FactQuery, Note};
 
 use super::nodes::{roles, seen};
+use super::{upgrade_path, upstream};
 use crate::component::{At, ClusterFacts};
 
 const ETCD: &str = "etcd-server";
@@ -22,13 +23,16 @@ pub(super) fn offered_etcd() -> Query<Versions> {
 
 /// Why the etcd that a master has will not do.
 pub(super) fn etcd(at: At<'_>) -> Option<Note> {
+    if let Some(version) = upstream::etcd(at.cluster) {
+        return too_old(at, &version.to_string());
+    }
     let text = at.fact(&installed_etcd())?.as_ref().ok()?;
     too_old(at, text.lines().next()?.rsplit(' ').next()?)
 }
 
 /// The same of the one that it would install.
 pub(super) fn etcd_to_come(at: At<'_>) -> Option<Note> {
-    let offered = at.fact(&offered_etcd())?;
+    let offered = at.fact(&offered_etcd()).filter(|_| upstream::etcd(at.cluster).is_none())?;
     let decided = etcd(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
     too_old(at, offered.get(ETCD).filter(|_| !decided)?)
 }
@@ -62,26 +66,42 @@ fn containerd_here(at: At<'_>) -> Option<String> {
 
 /// Why a node's containerd and its kubelet would have no version of their protocol in common.
 pub(super) fn containerd(at: At<'_>) -> Option<Note> {
-    // The image may bring another one.
-    if matches!(at.cluster.engines, Some(Engines::Image { .. })) { None } else { hosts_containerd(at) }
+    unfit(at, &expected_containerd(at)?)
 }
 
-fn hosts_containerd(at: At<'_>) -> Option<Note> {
-    let offered = || at.fact(&offered_containerd())?.get(CONTAINERD).cloned();
-    unfit(at, &containerd_here(at).or_else(offered)?)
+/// A warning if containerd's maintainers do not support the pair.
+pub(super) fn unsupported_containerd(at: At<'_>) -> Option<Note> {
+    let version = Version::of_package(&expected_containerd(at)?)?;
+    upgrade_path::unsupported_containerd(at.cluster.kubernetes.as_ref()?, version)
+}
+
+fn expected_containerd(at: At<'_>) -> Option<String> {
+    match upstream::runtime(at.cluster) {
+        Some(versions) => Some(versions.containerd.to_string()),
+        // The image may bring another one.
+        None if matches!(at.cluster.engines, Some(Engines::Image { .. })) => None,
+        None => hosts_containerd(at),
+    }
+}
+
+fn hosts_containerd(at: At<'_>) -> Option<String> {
+    containerd_here(at).or_else(|| at.fact(&offered_containerd())?.get(CONTAINERD).cloned())
 }
 
 /// Why the etcd or the containerd of an image will not do. A newer containerd may have changed its database.
 pub(super) fn of_image(at: At<'_>, image: &Image) -> Option<Note> {
     let runtime = || {
-        let Some(comes) = image.version(CONTAINERD) else { return hosts_containerd(at) };
+        if upstream::runtime(at.cluster).is_some() {
+            return None;
+        }
+        let Some(comes) = image.version(CONTAINERD) else { return unfit(at, &hosts_containerd(at)?) };
         let newer = containerd_here(at).filter(|here| numbers(here).get(..2) > numbers(&comes).get(..2));
         let older = |here| Note::new("kubernetes-containerd-newer").with("has", here).with("comes", &comes);
         newer.map(older).or_else(|| unfit(at, &comes))
     };
     image
         .version(ETCD)
-        .filter(|_| roles(at.cluster, at.host).master)
+        .filter(|_| roles(at.cluster, at.host).master && upstream::etcd(at.cluster).is_none())
         .and_then(|version| too_old(at, &version))
         .or_else(runtime)
 }

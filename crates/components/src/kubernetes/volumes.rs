@@ -66,7 +66,11 @@ mod tests {
             ..ApiFacts::default()
         };
         let due = |class: &str, path: &str| {
-            let file = example.replace("1.29.4", &format!("1.29.4, {class}"));
+            let file = if class.is_empty() {
+                example.clone()
+            } else {
+                example.replace("platform: {", &format!("platform: {{ {class},"))
+            };
             let file = format!("{file}  storage: {{ glusterfs: {{}}, mounts: [{{ path: {path} }}] }}\n");
             let work = classes(&model::parse(&file).unwrap(), Some(&has));
             work.map_or_else(|why| why.to_string(), |work| work.iter().map(Work::key).collect())

@@ -1,5 +1,6 @@
 //! containerd's configuration files for a registry.
 
+use model::{Cluster, ImageRegistry};
 use wire::Resource;
 
 use crate::shared::{directory, plain_file};
@@ -14,6 +15,18 @@ pub(super) fn hosts_toml(registry: &str) -> String {
 pub(crate) fn for_containerd(registry: &str, text: String) -> [Resource; 2] {
     let place = format!("{CONTAINERD}/{registry}");
     [directory(&place, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
+}
+
+/// Where nodes have a registry's private CA. Outside the registry's own directory, which another component may own.
+pub(crate) fn ca_file(registry: &ImageRegistry) -> Option<String> {
+    registry.ca_file.as_ref().map(|_| format!("/etc/quorate/kubernetes/registry-{}.crt", registry.address))
+}
+
+/// The first lines of a node's `hosts.toml`: how to reach the registry itself, after its mirrors.
+pub(crate) fn origin(cluster: &Cluster, registry: &str) -> Vec<String> {
+    let Some(registry) = cluster.image_registry(registry).filter(|it| it.has_own_transport()) else { return vec![] };
+    let ca = ca_file(registry).map(|path| format!("ca = \"{path}\""));
+    std::iter::once(format!("server = \"{}\"", registry.url())).chain(ca).collect()
 }
 
 /// The keys of what leads containerd from a registry to the pair.

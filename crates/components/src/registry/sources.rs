@@ -8,7 +8,7 @@ use wire::query::{self, Query};
 use wire::registry::{AUTHORITY, Check, PUSHED, PUSHED_METRIC, Service};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use super::containerd::{for_containerd, hosts_toml};
+use super::containerd::{for_containerd, hosts_toml, origin};
 use super::dns;
 use super::pair::{folder, service};
 use crate::component::*;
@@ -120,9 +120,13 @@ impl Component for Sources {
         }
         resources.extend(authority_in("/etc/containers/certs.d", &service));
         resources.extend(authority_in("/etc/docker/certs.d", &service));
-        let leads = |folder| render(include_str!("hosts.toml.j2"), values(folder));
+        let is_node = at.cluster.nodes().iter().any(|node| node.name == at.host.name);
+        let leads = |registry: Option<&str>| {
+            let origin = registry.filter(|_| is_node).map(|name| origin(at.cluster, name)).unwrap_or_default();
+            render(include_str!("hosts.toml.j2"), context! { origin, ..values(registry.map(folder)) })
+        };
         resources.extend(for_containerd(&service.to_string(), leads(None)));
-        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, leads(Some(folder(name))))));
+        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, leads(Some(name)))));
         if !mirrors.is_empty() {
             resources.push(directory("/etc/containers/registries.conf.d", "root", "root", 0o755));
             resources

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use wire::kubernetes::Work;
 use wire::{Fact, FactQuery, Facts, Resource};
 
-const EXAMPLE: &str = include_str!("../../../../examples/kubernetes.yaml");
+const EXAMPLE: &str = include_str!("../../../model/tests/fixtures/kubernetes-packages.yaml");
 
 /// The paths below a value that do not fit its type.
 fn misfits(types: &Value, (path, value): (&str, &Value), kind: &str) -> Vec<String> {

@@ -562,6 +562,34 @@ problem-kubernetes-key = `{ $key }` only applies to kubernetes, but the platform
     }
 
 problem-kubernetes-beneath = `kubernetes` only applies to rainbond 5.17 and 6, cloudpods 3.11 or later, and rancher 2.
+problem-kubernetes-upstream = Invalid value `{ $value }` for `upstream.{ $key }`.
+    .reason = Nodes download exactly this release, and must be able to verify and run it.
+    .hint = { $key ->
+        [etcd] Use a full version of etcd 3.5 or 3.6, such as 3.5.30.
+        [containerd] Use a full version from 1.7.0 on, such as 2.1.9.
+        [runc] Use a full version from 1.1.0 on, such as 1.4.1.
+        [cniPlugins] Use a full version from 1.0.0 on, such as 1.9.1.
+       *[from] Use a URL that starts with https:// and has no password, or a directory on the hosts that begins with /.
+    }
+
+problem-kubernetes-upstream-partial = `upstream` lacks a version for { $missing }.
+    .reason = containerd, runc and the CNI plugins replace the distribution's packages together.
+    .hint = Set all of `containerd`, `runc` and `cniPlugins`, or none of them.
+
+problem-kubernetes-upstream-shared = `upstream.etcd` cannot be used with `etcd: shared`.
+    .reason = It sets the version of the dedicated Kubernetes etcd. The cluster's etcd comes from packages or the engine image.
+    .hint = Remove `etcd: shared`, or remove `etcd` from `upstream`.
+
+problem-kubernetes-registry = Invalid entry for the registry `{ $registry }`.
+    .reason = Every node uses these settings to pull images.
+    .hint = { $why ->
+        [address] Use a host with an optional port, without https:// or a path, such as harbor.example.com:5000.
+        [twice] List each registry once.
+        [transport] Set either `caFile` or `plainHttp`: plain HTTP uses no certificate.
+       *[user] Use a user name that is not empty and has no colon. The password belongs in `passwordFrom`.
+    }
+
+problem-kubernetes-beneath = `kubernetes` only applies to rainbond with `version: 5.17`, and to cloudpods with `version` 3.11 or later.
     .reason = { $kind ->
         [kubernetes] This platform is Kubernetes itself.
        *[other] Quorate generates Helm values only for these versions.

@@ -562,6 +562,34 @@ problem-kubernetes-key = `{ $key }` 只对 kubernetes 有效，而此平台是 {
     }
 
 problem-kubernetes-beneath = `kubernetes` 只适用于 rainbond 5.17 和 6、cloudpods 3.11 及更高版本，以及 rancher 2。
+problem-kubernetes-upstream = `{ $value }` 不能用作 `upstream.{ $key }`。
+    .reason = 节点会下载这个确切的版本，并且必须能够校验和运行它。
+    .hint = { $key ->
+        [etcd] 请写 etcd 3.5 或 3.6 的完整版本号，例如 3.5.30。
+        [containerd] 请写不低于 1.7.0 的完整版本号，例如 2.1.9。
+        [runc] 请写不低于 1.1.0 的完整版本号，例如 1.4.1。
+        [cniPlugins] 请写不低于 1.0.0 的完整版本号，例如 1.9.1。
+       *[from] 请写以 https:// 开头且不含密码的地址，或主机上以 / 开头的目录。
+    }
+
+problem-kubernetes-upstream-partial = `upstream` 缺少 { $missing } 的版本。
+    .reason = containerd、runc 和 CNI 插件须一起取代发行版的软件包。
+    .hint = 请同时设置 `containerd`、`runc` 和 `cniPlugins`，或都不设置。
+
+problem-kubernetes-upstream-shared = `upstream.etcd` 不能与 `etcd: shared` 同时使用。
+    .reason = 它指定的是 Kubernetes 独立 etcd 的版本。集群的 etcd 来自软件包或引擎镜像。
+    .hint = 请删去 `etcd: shared`，或删去 `upstream` 中的 `etcd`。
+
+problem-kubernetes-registry = 镜像仓库 `{ $registry }` 的条目无效。
+    .reason = 每个节点都使用这些设置拉取镜像。
+    .hint = { $why ->
+        [address] 请写主机名，可带端口，不带 https:// 和路径，例如 harbor.example.com:5000。
+        [twice] 每个镜像仓库只能列出一次。
+        [transport] `caFile` 和 `plainHttp` 只能设置一个：明文 HTTP 不使用证书。
+       *[user] 用户名不能为空，也不能含冒号。密码应写在 `passwordFrom` 中。
+    }
+
+problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 和 `version` 不低于 3.11 的 cloudpods 有意义。
     .reason = { $kind ->
         [kubernetes] 此平台本身就是 Kubernetes。
        *[other] Quorate 只为这些版本生成 Helm values。

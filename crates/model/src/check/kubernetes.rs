@@ -59,6 +59,8 @@ pub(super) fn check(
         ("manifests", raw.manifests.as_ref().map(|at| at.span)),
         ("failoverSeconds", raw.failover_seconds.as_ref().map(|at| at.span)),
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
+        ("upstream", raw.upstream.as_ref().map(|at| at.span)),
+        ("registries", raw.registries.as_ref().map(|at| at.span)),
         ("registryMirrors", raw.registry_mirrors.as_ref().map(|at| at.span)),
         ("backup", raw.backup.as_ref().map(|at| at.span)),
         ("apiServer", raw.api_server.as_ref().map(|at| at.span)),
@@ -166,6 +168,8 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         etcd_proxy: etcd_proxy.as_deref().is_some_and(|text| flag(text) != Some(false)),
         grpc_proxy: etcd_proxy.as_deref() == Some("grpc"),
         programs,
+        upstream: super::node_sources::upstream(raw.upstream.as_ref(), etcd.as_deref() == Some("shared"), found),
+        registries: super::node_sources::registries(raw.registries.as_ref().map_or(&[], |at| &at.value), found),
         image_repository: image_repository.unwrap_or_else(|| Kubernetes::IMAGES.to_owned()),
         plugin: match plugin.as_deref() {
             None | Some("bridge") => NetworkPlugin::Bridge,
@@ -191,7 +195,7 @@ fn is_usable(net: Ipv4Net) -> bool {
 }
 
 /// An address with TLS and without a password, or a path on the hosts.
-fn is_place(text: &str) -> bool {
+pub(super) fn is_place(text: &str) -> bool {
     let rest = text.strip_prefix("https://").filter(|rest| !rest.contains(['@', '?', ' '])).or(text.strip_prefix('/'));
     rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_control))
 }
@@ -225,7 +229,7 @@ fn is_taken(port: u16) -> bool {
         || (KUBELET_HEALTH_PORT..=Kubernetes::SCHEDULER_PORT).contains(&port)
 }
 
-fn is_repository(text: &str) -> bool {
+pub(super) fn is_repository(text: &str) -> bool {
     let (registry, path) = text.split_once('/').unwrap_or((text, ""));
     let (name, port) = registry.split_once(':').unwrap_or((registry, "443"));
     let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"._-/".contains(&b);

@@ -25,6 +25,7 @@ mod misread;
 mod names;
 mod networks;
 mod node_labels;
+mod node_sources;
 mod notify;
 mod owners;
 mod paths;

@@ -34,12 +34,17 @@ pub(crate) struct Platform {
     /// Example: `1.27.16`
     /// See: docs/kubernetes.md#install-rainbond docs/kubernetes.md#install-cloudpods
     pub kubernetes: Option<At<String>>,
-    /// For `kubernetes`: HTTPS URL or host directory with the binaries, such as `v1.29.4/bin/linux/amd64/kubeadm`, each
+    /// For `kubernetes`: HTTPS URL or host directory with the binaries, such as `v1.34.3/bin/linux/amd64/kubeadm`, each
     /// with a `.sha256` file.
     ///
     /// Default: the bootstrap pair, otherwise the official downloads
     /// Example: `https://mirror.example.com/release`
     pub programs: Option<At<String>>,
+    /// For `kubernetes`: versions of etcd, containerd, runc and the CNI plugins to install from their upstream releases.
+    ///
+    /// Default: the distribution's packages or the engine image
+    /// See: docs/kubernetes.md#choose-a-version
+    pub upstream: Option<At<super::Upstream>>,
     /// For `kubernetes`: repository of the Kubernetes images.
     ///
     /// Default: the official registry
@@ -118,6 +123,11 @@ pub(crate) struct Platform {
     /// Default: none
     /// Example: `{ docker.io: 'https://mirror.example.com' }`
     pub registry_mirrors: Option<At<BTreeMap<String, At<String>>>>,
+    /// For `kubernetes`: registries that need an account, a private CA or plain HTTP.
+    ///
+    /// Default: none
+    /// See: docs/kubernetes.md#use-a-private-registry
+    pub registries: Option<At<Vec<super::ImageRegistry>>>,
     /// For `kubernetes`: `own` for a dedicated etcd, or `shared` for the cluster's etcd. Cannot be changed later.
     ///
     /// Default: `own`

@@ -73,8 +73,8 @@ fn shared_files_are_backed_up_where_no_database_is() {
     }
 
     let kubernetes = |backup: &str| {
-        let platform = format!("1.29.4, storageClass: shared, backup: {} }}\n", place(", host: node2"));
-        let text = model::preset(model::Preset::Kubernetes).replacen("1.29.4 }\n", &platform, 1);
+        let platform = format!("platform: {{ storageClass: shared, backup: {},", place(", host: node2"));
+        let text = model::preset(model::Preset::Kubernetes).replacen("platform: {", &platform, 1);
         made(format!("{text}  storage: {{ external: {{ address: nas, export: / }}, backup: {backup} }}\n"))
     };
     assert_eq!([kubernetes("true"), kubernetes(&place(""))], ["node2", "files-backup-place other=platform"]);

@@ -2,7 +2,7 @@
 
 use crate::findings;
 
-const EXAMPLE: &str = include_str!("../../../../examples/kubernetes.yaml");
+const EXAMPLE: &str = include_str!("../fixtures/kubernetes-packages.yaml");
 
 /// What is found with these further keys, without its places.
 fn found(text: &str, keys: &str) -> String {

@@ -11,6 +11,7 @@ mod file;
 mod hosts;
 mod kubernetes;
 mod misread;
+mod node_sources;
 mod services;
 mod typed;
 mod votes;

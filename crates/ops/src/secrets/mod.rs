@@ -41,6 +41,7 @@ struct Reference<'c> {
 enum Source<'c> {
     Secret(&'c SecretSource),
     Tls { certificate: &'c Path, key: &'c Path },
+    Ca(&'c Path),
 }
 
 fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
@@ -90,6 +91,17 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
     if let Some(server) = cluster.bootstrap.as_ref().and_then(Bootstrap::dns_server) {
         add("bootstrap.dns.server.secretFrom".to_owned(), Bootstrap::DNS_KEY, &server.secret);
     }
+    for registry in cluster.image_registries() {
+        if let Some(account) = &registry.account {
+            let key = format!("platform.registries[{}].account.passwordFrom", registry.address);
+            add(key, &registry.password_secret(), &account.password);
+        }
+    }
+    all.extend(cluster.image_registries().iter().filter_map(|registry| {
+        let (key, source) =
+            (format!("platform.registries[{}].caFile", registry.address), Source::Ca(registry.ca_file.as_ref()?));
+        Some(Reference { cluster: &cluster.name, key, names: vec![registry.ca_secret()], source })
+    }));
     all.extend(cluster.endpoints.iter().filter_map(|endpoint| {
         let (certificate, key) = endpoint.tls.as_ref()?.files.as_ref()?;
         let (names, source) = (endpoint.tls_secrets().into(), Source::Tls { certificate, key });
@@ -107,6 +119,7 @@ impl Reference<'_> {
         let values = match self.source {
             Source::Secret(source) => self.read_once(session, source).map(|value| vec![value]).map_err(Failure::from),
             Source::Tls { certificate, key } => read_tls(session, certificate, key),
+            Source::Ca(path) => read_ca(session, path),
         };
         let values = values.map_err(|failure| match failure.note() {
             Some(note) => Failure::new(failure.kind, note.clone().with(FILE_KEY, &self.key)),
@@ -182,6 +195,19 @@ fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Sec
         Failure::input(note.with_note("why", &why))
     })?;
     Ok(vec![Secret::new(chain), key])
+}
+
+/// Only the certificates: the file may also contain a key, and hosts get a copy that every user can read.
+fn read_ca(session: &Session, path: &Path) -> Result<Vec<Secret>, Failure> {
+    let text = read_pem(session, path)?;
+    let blocks =
+        text.split("-----BEGIN ").filter_map(|block| block.split_inclusive("-----END CERTIFICATE-----").next());
+    let blocks = blocks.filter(|block| block.starts_with("CERTIFICATE-----"));
+    let certificates: Vec<_> = blocks.map(|block| format!("-----BEGIN {block}\n")).collect();
+    if certificates.is_empty() || certificates.iter().any(|pem| pki::valid_until(pem).is_none()) {
+        return Err(Failure::input(Note::new("kubernetes-registry-ca").with("path", path.display())));
+    }
+    Ok(vec![Secret::new(certificates.concat())])
 }
 
 fn validate(cluster: &Cluster, values: &Values) -> Result<(), Failure> {

@@ -116,7 +116,7 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
             .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
             .replace("    mirrors:", "    dns: {}\n    mirrors:");
         let lvs = crate::lvs::FILE.to_owned() + &crate::web::server();
-        let kubernetes = include_str!("../../../../examples/kubernetes.yaml");
+        let kubernetes = include_str!("../../../model/tests/fixtures/kubernetes-packages.yaml");
         let replication = include_str!("../../../../examples/replication-balanced.yaml");
         clusters.extend([THREE_NODE, &dns, &lvs, kubernetes, replication].map(|text| model::parse(text).unwrap()));
         expected.extend(["containerd", "named-checkconf", "named-checkzone"]);

@@ -17,9 +17,31 @@ note-kubernetes-proxy-goes-first = the etcd grpc-proxy uses port 2379 on the wor
 note-kubernetes-proxy-beside-etcd = this worker runs an unmanaged etcd.service, which could not start again with `etcdProxy: grpc`. If it is unused, run `systemctl disable --now etcd` on the worker; otherwise set `etcdProxy: true`
 note-preflight-kubernetes-mirror-unused = the `registryMirrors` entry for { $registry } is ignored because the bootstrap pair mirrors that registry. Remove the entry
 note-kubernetes-node-stays = Kubernetes node { $host } would have neither the control nor the compute role: its pods would be terminated without a drain. Restore the role, run `quorate node remove { $host }`, then add the host again
-note-kubernetes-etcd-old = Kubernetes { $version } requires etcd { $oldest } or later, but this host would run { $has }. Choose an older Kubernetes version, or give the control plane nodes a package source or engine image with a newer etcd-server (Debian 13 has one) and, on a running cluster, run `quorate upgrade`
+note-kubernetes-etcd-old = Kubernetes { $version } requires etcd { $oldest } or later, but this host would run { $has }. Set a newer version in `platform.upstream.etcd`. With `etcd: shared`, provide a package source or engine image with a newer etcd-server (Debian 13 has one) and, on a running cluster, run `quorate upgrade`
+note-kubernetes-etcd-path = cannot change the Kubernetes etcd from { $from } to { $to }: { $why ->
+        [back] older minor versions cannot read its data. Set `platform.upstream.etcd` to { $from } or later
+        [jump] minor versions cannot be skipped. Set `platform.upstream.etcd` to the next minor version and apply that first
+        [patch] the upgrade is safe only from { $first } on. Set `platform.upstream.etcd` to that or a later patch release and apply it first
+       *[absent] all members must be reachable for a minor upgrade. Bring { $hosts } online, or replace it first
+    }
+note-plan-kubernetes-etcd-version = The Kubernetes etcd changes from { $from } to { $to }, one member at a time. { $minor ->
+        [yes] You can revert the version until the last member is upgraded; after that, a rollback requires a new cluster and a pre-upgrade snapshot (`quorate snapshot save --kubernetes`)
+       *[no] Its data format does not change
+    }
+note-plan-kubernetes-containerd-version = containerd changes from { $from } to { $to }, one node at a time. Pods keep running with their current shim. { $supported ->
+        [yes] They use the new one when they are recreated
+       *[no] The containerd project does not test this step: prefer one minor version at a time, or reboot each node afterwards with `quorate node reboot`
+    }
+note-kubernetes-containerd-back = cannot downgrade containerd from { $from } to { $to }: it may be unable to read the existing data. Set `platform.upstream.containerd` to { $from } or later
+note-kubernetes-containerd-unsupported = the containerd project does not support containerd { $has } with Kubernetes { $version }. Set `platform.upstream.containerd` to a supported version: { $supported }
+note-kubernetes-upstream-stays = this host uses the upstream release { $project } { $version }, and cannot return to the packaged version. Restore `{ $project }` under `platform.upstream`
+note-kubernetes-upstream-unfetched = cannot install { $from } ({ $error }). Running components are not affected. With a bootstrap pair, push a bundle whose recipe lists this version under `upstream`; otherwise check `platform.upstream` in the cluster file
+note-kubernetes-registry-ca = { $path } does not contain valid PEM certificates. Set `caFile` to the certificate of the CA that issued the registry's certificate
+note-preflight-kubernetes-registry-plain = the password for { $registry } is sent over plain HTTP, so anyone on the network can read it. Use HTTPS, with `caFile` if necessary
+note-bundle-upstream-version = this is not a full version. Use three numbers, such as 2.1.9
+note-bundle-upstream-unlisted = the release's checksum file does not list { $file }. Check the version, `platforms` and `from` in the recipe
 note-kubernetes-containerd-newer = the engine image would downgrade containerd from { $has } to { $comes }, which may be unable to read the existing data. Build the image without `--for` to keep the host's containerd, or with `--release trixie` for containerd 1.7
-note-kubernetes-containerd = Kubernetes { $version } requires containerd { $needs }, but this host has or would install { $has }: the kubelet would not start. Install a compatible containerd, or choose another Kubernetes version
+note-kubernetes-containerd = Kubernetes { $version } requires containerd { $needs }, but this host has or would install { $has }: the kubelet would not start. Select a compatible containerd in `platform.upstream`, or choose another Kubernetes version
 note-kubernetes-skew = cannot change Kubernetes to { $version }: { $why ->
         [back] all control plane nodes run 1.{ $runs } or later, and minor versions cannot be downgraded. Set 1.{ $runs } again, or see “Roll back an upgrade” in docs/kubernetes.md
         [jump] a control plane node runs 1.{ $runs }, and minor versions cannot be skipped. Upgrade to 1.{ $next } first
@@ -95,7 +117,7 @@ note-kubernetes-bare-pods = { $node } runs pods that no controller would recreat
 note-kubernetes-master-first = this control plane node must run the configured Kubernetes version before the add-ons are updated. Run `quorate apply` without selecting hosts or components
 note-kubernetes-turn = waiting for { $master } to renew its certificates
 note-kubernetes-unfetched = cannot download { $from } ({ $error }). Running components are not affected. With a bootstrap pair, push a bundle whose recipe lists this release under `kubernetes`; otherwise check `programs` in the cluster file
-note-kubernetes-unpulled = cannot pull the image { $image } ({ $error }). Running components are not affected. With a bootstrap pair, push a bundle whose recipe lists this release under `kubernetes`; otherwise check `imageRepository` in the cluster file
+note-kubernetes-unpulled = cannot pull the image { $image } ({ $error }). Running components are not affected. With a bootstrap pair, push a bundle whose recipe lists this release under `kubernetes`; otherwise check `imageRepository` and `registries` in the cluster file
 note-bundle-kubernetes-plain = binaries cannot be downloaded over plain HTTP, because their checksums could not be trusted either. Use an https URL or a directory
 note-bundle-kubeadm = kubeadm failed to list the images of this release on this machine: { $said }
 note-kubernetes-no-dns = no CoreDNS pod is ready, so pods cannot resolve service names. Check `kubectl -n kube-system describe pods -l k8s-app=kube-dns`, then run `quorate apply` again

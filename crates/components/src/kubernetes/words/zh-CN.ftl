@@ -17,9 +17,31 @@ note-kubernetes-proxy-goes-first = etcd 的 grpc-proxy 占用着工作节点的 
 note-kubernetes-proxy-beside-etcd = 此工作节点上运行着不属于集群的 etcd.service。使用 `etcdProxy: grpc` 后它将无法再次启动。如果不再使用，请在该主机上运行 `systemctl disable --now etcd`；否则请写 `etcdProxy: true`
 note-preflight-kubernetes-mirror-unused = { $registry } 已使用火种节点作为镜像源，因此 `registryMirrors` 中的这一项不会生效。请删除该项
 note-kubernetes-node-stays = { $host } 是 Kubernetes 的节点，而文件中它既没有 control 也没有 compute 角色：其 Pod 会未经排空就被终止。请恢复该角色，运行 `quorate node remove { $host }`，然后重新添加这台主机
-note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机将运行 { $has }。请为控制平面节点提供带有更新 etcd-server 的软件源或引擎镜像（Debian 13 中有；运行中的集群随后执行 `quorate upgrade`），或改用较旧的 Kubernetes
+note-kubernetes-etcd-old = Kubernetes { $version } 需要 etcd { $oldest } 或更高版本，而此主机将运行 { $has }。请在 `platform.upstream.etcd` 中指定更新的版本。使用 `etcd: shared` 时，请提供带有更新 etcd-server 的软件源或引擎镜像（Debian 13 中有；运行中的集群随后执行 `quorate upgrade`）
+note-kubernetes-etcd-path = 无法将 Kubernetes etcd 从 { $from } 改为 { $to }：{ $why ->
+        [back] 较旧的次版本无法读取它的数据。请将 `platform.upstream.etcd` 设为 { $from } 或更高版本
+        [jump] 不能跳过次版本。请先将 `platform.upstream.etcd` 设为下一个次版本并应用
+        [patch] 只有从 { $first } 起才能安全升级。请先将 `platform.upstream.etcd` 设为该版本或更新的补丁版本并应用
+       *[absent] 升级次版本时所有成员都必须可达。请先让 { $hosts } 上线，或替换它
+    }
+note-plan-kubernetes-etcd-version = Kubernetes etcd 将从 { $from } 变为 { $to }，逐个成员进行。{ $minor ->
+        [yes] 在最后一个成员升级之前可以改回版本；此后回退需要新集群和升级前的快照（`quorate snapshot save --kubernetes`）
+       *[no] 数据格式不变
+    }
+note-plan-kubernetes-containerd-version = containerd 将从 { $from } 变为 { $to }，逐个节点进行。Pod 继续使用当前的 shim 运行。{ $supported ->
+        [yes] Pod 重建后使用新的 shim
+       *[no] containerd 项目未测试这一跨度：建议每次只升级一个次版本，或在完成后用 `quorate node reboot` 逐台重启节点
+    }
+note-kubernetes-containerd-back = 无法将 containerd 从 { $from } 降级到 { $to }：它可能无法读取现有数据。请将 `platform.upstream.containerd` 设为 { $from } 或更高版本
+note-kubernetes-containerd-unsupported = containerd 项目不支持 containerd { $has } 与 Kubernetes { $version } 搭配使用。请将 `platform.upstream.containerd` 设为受支持的版本：{ $supported }
+note-kubernetes-upstream-stays = 此主机使用上游发布的 { $project } { $version }，不能改回软件包中的版本。请恢复 `platform.upstream` 下的 `{ $project }`
+note-kubernetes-upstream-unfetched = 无法安装 { $from }（{ $error }）；运行中的组件不受影响。若使用火种节点，请推送一个在 `upstream` 下列出此版本的离线包；否则请检查集群文件中的 `platform.upstream`
+note-kubernetes-registry-ca = { $path } 不含有效的 PEM 证书。请将 `caFile` 设为签发镜像仓库证书的 CA 的证书
+note-preflight-kubernetes-registry-plain = { $registry } 的密码通过明文 HTTP 发送，网络上的任何人都能读到。请使用 HTTPS，必要时设置 `caFile`
+note-bundle-upstream-version = 这不是完整的版本号。请写三个数字，例如 2.1.9
+note-bundle-upstream-unlisted = 该版本的校验和文件中没有 { $file }。请检查清单中的版本、`platforms` 和 `from`
 note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。构建镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7
-note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请安装兼容的 containerd，或改用其他版本的 Kubernetes
+note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请在 `platform.upstream` 中选择兼容的 containerd，或改用其他版本的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
     [back] 所有控制平面节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退升级”
     [jump] 有控制平面节点运行 1.{ $runs }，次版本不能跳过。请先应用 1.{ $next } 的某个版本
@@ -95,7 +117,7 @@ note-kubernetes-bare-pods = { $node } 上有不会被任何控制器在别处重
 note-kubernetes-master-first = 此控制平面节点尚未运行文件中的 Kubernetes，插件须在其后部署：请不带筛选条件运行 `quorate apply`
 note-kubernetes-turn = 正在等待 { $master } 续期证书
 note-kubernetes-unfetched = 无法获取 { $from }（{ $error }）；运行中的组件不受影响。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `programs`
-note-kubernetes-unpulled = 无法拉取镜像 { $image }（{ $error }）；运行中的组件不受影响。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `imageRepository`
+note-kubernetes-unpulled = 无法拉取镜像 { $image }（{ $error }）；运行中的组件不受影响。若使用火种节点，请推送一个在 `kubernetes` 下列出此版本的离线包；否则请检查文件中的 `imageRepository` 和 `registries`
 note-bundle-kubernetes-plain = 不支持通过明文 HTTP 下载二进制文件，因为其校验和同样不可信。请使用 https URL 或目录
 note-bundle-kubeadm = 该版本的 kubeadm 未能在本机列出其镜像：{ $said }
 note-kubernetes-no-dns = CoreDNS 没有就绪的 Pod，Pod 无法解析服务名；请查看 `kubectl -n kube-system describe pods -l k8s-app=kube-dns`，然后再次运行 `quorate apply`

@@ -1,9 +1,11 @@
 //! Kubernetes on lab hosts: it comes from one file and one bundle, and survives its masters.
 
+mod emulated;
 mod life;
 mod production;
 mod released;
 mod site;
+mod upstream;
 
 use std::time::Duration;
 
@@ -26,12 +28,12 @@ const MEMBERS: &str = "Kube(rnetes|let|Etcd)(Reduced|NoMargin|Lost)";
 
 #[test]
 fn the_control_plane_survives_its_masters() {
-    survives_its_masters("e2e-kubernetes", "1.29.4");
+    survives_its_masters("e2e-kubernetes", EXAMPLE, "1.34.3");
 }
 
-fn survives_its_masters(lab: &str, version: &str) {
+fn survives_its_masters(lab: &str, example: &str, version: &str) {
     let file =
-        EXAMPLE.replace("1.29.4", &format!("{version}, backup: {{ to: {{ directory: {{ path: /srv/backup }} }} }}"));
+        example.replace(version, &format!("{version}, backup: {{ to: {{ directory: {{ path: /srv/backup }} }} }}"));
     let mut demo = Demo::with_kubernetes(lab, (&file, "node4"), 5, &[version], Release::Bookworm);
     demo.nothing_to_do();
     eventually("the first snapshot comes unasked", Duration::from_secs(30), || {
@@ -39,6 +41,9 @@ fn survives_its_masters(lab: &str, version: &str) {
     });
     for master in MASTERS {
         assert_eq!(demo.nodes(master), NODES.map(|node| format!("{node} Ready v{version}")));
+    }
+    if example.contains("upstream:") {
+        upstream::assert_in_use(&demo, &MASTERS);
     }
     // No worker has more than the authorities' certificates, and nothing lets another one in.
     assert_eq!(demo.sh("node5", "ls /etc/kubernetes/pki"), "ca.crt\nclient-ca.crt\n");

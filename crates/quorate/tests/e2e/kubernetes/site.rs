@@ -18,6 +18,8 @@ use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, eventually, options, timed};
 
 pub const EXAMPLE: &str = include_str!("../../../../../examples/kubernetes.yaml");
+/// The same hosts with Kubernetes 1.29.4, and with etcd and containerd from the distribution.
+pub const PACKAGED: &str = include_str!("../../../../model/tests/fixtures/kubernetes-packages.yaml");
 pub const MASTERS: [&str; 3] = ["node1", "node2", "node3"];
 pub const LIMIT: Duration = Duration::from_secs(180);
 
@@ -26,12 +28,36 @@ pub const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl 
     --resource=endpointslices.discovery.k8s.io; do sleep 3; done; until kubectl create clusterrolebinding slices \
     --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done'";
 
-fn recipe(file: &str, versions: &[&str], release: Release) -> Value {
+/// A JSON file of `scripts/kubernetes`, which first builds these releases if they are not cached.
+fn built(versions: &[&str], name: &str) -> Value {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/kubernetes");
     let cache = Ended::from(Command::new(script).args(versions).output().unwrap()).expect(0).stdout;
-    let of =
-        |version: &&str| serde_json::from_slice(&fs::read(format!("{}/recipe-{version}.json", cache.trim())).unwrap());
-    let each: Vec<Value> = versions.iter().map(|version| of(version).unwrap()).collect();
+    serde_json::from_slice(&fs::read(format!("{}/{name}.json", cache.trim())).unwrap()).unwrap()
+}
+
+/// The version of an upstream release that the tests have, by its key. It changes with Debian unstable.
+pub fn upstream_version(key: &str) -> String {
+    built(&[], "upstream")[key].as_str().unwrap().to_owned()
+}
+
+/// The value of `platform.upstream` for all of them.
+pub fn upstream_versions() -> String {
+    let versions = ["etcd", "containerd", "runc", "cniPlugins"].map(|key| format!("{key}: {}", upstream_version(key)));
+    format!("{{ {} }}", versions.join(", "))
+}
+
+/// The value of `platform.upstream` in a cluster file.
+fn upstream_in(file: &str) -> Option<&str> {
+    let (_, rest) = file.split_once(" upstream: ")?;
+    rest.split_inclusive('}').next()
+}
+
+/// The bundle has the upstream releases if the file mentions the key, even in a comment.
+fn recipe(file: &str, versions: &[&str], release: Release) -> Value {
+    let mut each: Vec<_> = versions.iter().map(|version| built(versions, &format!("recipe-{version}"))).collect();
+    if file.contains("upstream") {
+        each[0]["kubernetes"][0]["upstream"] = built(&[], "upstream");
+    }
     let all = |key: &'static str| each.iter().flat_map(move |recipe| recipe[key].as_array().unwrap());
     let archives: BTreeMap<_, _> = all("archives").map(|archive| (archive["as"].to_string(), archive)).collect();
     let names: &[&str] = if file.contains("glusterfs:") { &["glusterfs-server", "nfs-ganesha-gluster"] } else { &[] };
@@ -76,6 +102,9 @@ impl Demo {
         let ports = if file.contains("portsBy") { " ports: [5443]," } else { "" };
         let endpoint = format!("    - {{ name: bootstrap, host: {source},{ports} names: [bootstrap.example.com] }}\n");
         demo.edit("  endpoints:\n", &format!("{pair}  endpoints:\n{endpoint}"));
+        if let Some(written) = upstream_in(file) {
+            demo.edit(written, &upstream_versions());
+        }
         if versions[0].starts_with("1.20.") {
             demo.sh("node1", NEWER_COREDNS);
         }

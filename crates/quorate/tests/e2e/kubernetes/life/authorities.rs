@@ -5,7 +5,7 @@ use std::time::Duration;
 use lab::Release;
 
 use crate::kubernetes::FAILOVER;
-use crate::kubernetes::site::{EXAMPLE, LIMIT, Requests, web};
+use crate::kubernetes::site::{LIMIT, PACKAGED, Requests, web};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
@@ -80,7 +80,7 @@ fn unnoticed(demo: &Demo, words: &[&str]) -> String {
 
 #[test]
 fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
-    let demo = Demo::with_kubernetes("e2e-kube-trust", (EXAMPLE, "node4"), 7, &["1.29.4"], Release::Bookworm);
+    let demo = Demo::with_kubernetes("e2e-kube-trust", (PACKAGED, "node4"), 7, &["1.29.4"], Release::Bookworm);
     demo.start_pods();
     let pods =
         || demo.kubectl("node2", "get pods -o wide --field-selector spec.nodeName=node4 | awk '{ print $1, $4 }'");

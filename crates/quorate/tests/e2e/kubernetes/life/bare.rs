@@ -6,13 +6,13 @@ use super::without;
 use crate::bare::image_for;
 use crate::drill::assert_as_predicted;
 use crate::kubernetes::NODES;
-use crate::kubernetes::site::{EXAMPLE, LIMIT, MASTERS};
+use crate::kubernetes::site::{LIMIT, MASTERS, PACKAGED};
 use crate::support::{Demo, eventually, options};
 
 const VERSION: &str = "1.29.4";
 
 fn image() -> String {
-    image_for("kubernetes", &[EXAMPLE]).display().to_string()
+    image_for("kubernetes", &[PACKAGED]).display().to_string()
 }
 
 fn deployed(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo {
@@ -28,7 +28,7 @@ fn deployed(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo 
 /// Debian 11's C library is too old for the image's programs.
 #[test]
 fn the_example_survives_a_master() {
-    let demo = deployed("e2e-kube-bare", EXAMPLE, &NODES, Release::Bullseye);
+    let demo = deployed("e2e-kube-bare", PACKAGED, &NODES, Release::Bullseye);
     assert_as_predicted(&demo.drill_for("15", &["--fault", &format!("kill host {}", demo.api_holder())]), 1);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.try_sh("node4", "pgrep -x 'containerd|httpd'; ls -d /opt/quorate/engines").1, "");

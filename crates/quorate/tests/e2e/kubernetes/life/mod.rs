@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use lab::Release;
 
-use super::site::{EXAMPLE, LIMIT, MASTERS, NEWER_COREDNS, Requests, web};
+use super::site::{LIMIT, MASTERS, NEWER_COREDNS, PACKAGED, Requests, web};
 use super::{FAILOVER, NODES};
 use crate::messages::{Expected, Says, msg};
 use crate::prometheus::Prometheus;
@@ -23,9 +23,14 @@ use crate::rolling::Watch;
 use crate::support::{Demo, eventually};
 use crate::writer::Writer;
 
+/// [`PACKAGED`] without these hosts.
 pub(super) fn without(hosts: &[&str]) -> String {
+    remove_hosts(PACKAGED, hosts)
+}
+
+pub(super) fn remove_hosts(file: &str, hosts: &[&str]) -> String {
     let stays = |line: &&str| !hosts.iter().any(|host| line.contains(&format!("name: {host},")));
-    EXAMPLE.lines().filter(stays).map(|line| format!("{line}\n")).collect()
+    file.lines().filter(stays).map(|line| format!("{line}\n")).collect()
 }
 
 /// With the oldest release that is known, whose pods have their tokens from Secrets.
@@ -38,14 +43,14 @@ fn with_database(not: &[&str]) -> String {
 }
 
 #[track_caller]
-fn refused(demo: &Demo, words: &[&str], because: impl Into<Expected>) {
+pub(super) fn refused(demo: &Demo, words: &[&str], because: impl Into<Expected>) {
     let ended = demo.run(words);
     assert!([1, 2].contains(&ended.code) && (ended.stdout.clone() + &ended.stderr).says(because), "{ended:?}");
 }
 
 #[test]
 fn the_oldest_release_survives_its_masters() {
-    super::survives_its_masters("e2e-kube-oldest", "1.20.3");
+    super::survives_its_masters("e2e-kube-oldest", &PACKAGED.replace("1.29.4", "1.20.3"), "1.20.3");
 }
 
 #[test]
@@ -104,8 +109,8 @@ fn masters_and_workers_come_and_go() {
 
 #[test]
 fn versions_and_certificates_change_under_requests() {
-    let file =
-        EXAMPLE.replace("1.29.4 }", "1.29.4, drainSeconds: 40, backup: { to: { directory: { path: /srv/backup } } } }");
+    let file = PACKAGED
+        .replace("1.29.4 }", "1.29.4, drainSeconds: 40, backup: { to: { directory: { path: /srv/backup } } } }");
     let demo = Demo::with_kubernetes("e2e-kube-upgrade", (&file, "node4"), 5, &["1.29.4", "1.30.3"], Release::Bookworm);
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);

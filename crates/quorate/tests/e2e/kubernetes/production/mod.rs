@@ -5,7 +5,7 @@ mod failover;
 mod network;
 pub(super) mod nodes;
 mod placement;
-mod runtime;
+pub(super) mod runtime;
 
 use crate::support::Demo;
 
@@ -25,7 +25,7 @@ const STAGES: &[Stage] = &[
     ("a wrong kubelet setting is rolled back", nodes::a_wrong_kubelet_setting_is_rolled_back),
     ("kubeconfigs are revoked one by one", nodes::kubeconfigs_are_revoked_one_by_one),
     // Runtime
-
+    ("pods use private registries", runtime::pods_use_private_registries),
     // Network
     ("pod network", network::a_firewall_between_pods_is_named_and_opened),
     ("forwarding", network::forwarding_survives_sysctl_conf),

@@ -1,0 +1,40 @@
+//! The version of the Kubernetes etcd, if the cluster file selects an upstream release.
+//!
+//! The package stays installed: it provides the account, and the cluster's own etcd usually runs on the same hosts.
+
+use model::Cluster;
+use wire::Resource;
+use wire::upstream::Project;
+
+use super::instance::{Etcd, KUBERNETES_UNIT};
+use crate::component::{ClusterFacts, MembershipPlan, Start};
+use crate::kubernetes::upgrade_path::{self, Installed};
+use crate::kubernetes::upstream;
+use crate::shared::{plain_file, touch};
+
+/// The release, if there is one, and the unit that runs it.
+pub(super) fn resources(cluster: &Cluster) -> impl Iterator<Item = Resource> + use<> {
+    let version = upstream::etcd(cluster);
+    let directory = version.map_or_else(|| "/usr/bin".to_owned(), |it| upstream::directory(Project::Etcd, it));
+    let unit = plain_file(
+        &format!("/etc/systemd/system/{KUBERNETES_UNIT}"),
+        crate::shared::render(include_str!("kubernetes.service.j2"), minijinja::context! { directory }),
+        touch(KUBERNETES_UNIT, wire::UnitEffect::Restart),
+    );
+    version.map(|version| upstream::install(cluster, Project::Etcd, version)).into_iter().chain([unit])
+}
+
+/// Announces a version change, or refuses it.
+pub(super) fn judge_change(view: ClusterFacts<'_>, membership: &mut MembershipPlan) {
+    let (etcd, cluster) = (Etcd::OfKubernetes, view.cluster);
+    let members = etcd.members(cluster);
+    let with_data: Vec<_> =
+        members.iter().filter(|host| view.fact(&host.name, &etcd.data_query(cluster)) == Some(&true)).collect();
+    let Some(first) = with_data.first() else { return };
+    let installed: Vec<_> = with_data.iter().filter_map(|host| Installed::etcd(view.facts.get(&host.name)?)).collect();
+    let absent: Vec<_> = view.absent(&members).iter().map(|host| host.name.as_str()).collect();
+    match upgrade_path::etcd(upstream::etcd(cluster), &installed, &absent) {
+        Ok(announcement) => membership.remarks.extend(announcement),
+        Err(refusal) => drop(membership.starts.insert(first.name.clone(), Start::Refused(refusal))),
+    }
+}

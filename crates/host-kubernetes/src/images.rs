@@ -1,0 +1,91 @@
+//! Pulls a release's images into containerd, before anything needs them.
+
+use std::fs;
+
+use host_system::Error;
+use host_system::command::{self, Output};
+use secret::Secret;
+use serde_json::Value;
+use wire::Note;
+use wire::kubernetes::{REGISTRY_ACCOUNTS, nested};
+
+use super::release::{PULL, again, proxy};
+
+/// Pulls those that are missing.
+pub(super) fn pull_all(images: &[String]) -> Result<(), Error> {
+    let present = ctr(&["check", "--quiet"], None)?.stdout;
+    let flags = pull_flags(&command::succeed("ctr", &["--version"], command::SHORT)?.stdout);
+    let accounts = fs::read_to_string(REGISTRY_ACCOUNTS).map(Secret::new).ok();
+    for image in images.iter().filter(|image| !present.lines().any(|has| has == *image)) {
+        let (user, password) = accounts.as_ref().and_then(|accounts| account(accounts, image)).unzip();
+        let user = user.map(|name| format!("--user={name}"));
+        let pull = |name: &str| {
+            let options = flags.iter().copied().chain(user.as_deref());
+            let words = ["pull", "--hosts-dir", "/etc/containerd/certs.d"].into_iter().chain(options).chain([name]);
+            ctr(&words.collect::<Vec<_>>(), password.as_ref())
+        };
+        let otherwise = || {
+            let other = nested(image)?;
+            pull(&other).and_then(|_| ctr(&["tag", "--force", &other, image], None)).ok()
+        };
+        again(|| pull(image).or_else(|error| otherwise().ok_or(error))).map_err(|error| {
+            let error = error.to_string();
+            // Its last word follows the log of all requests.
+            let cause = error.rsplit_once("ctr: ").map_or(error.as_str(), |(_, cause)| cause);
+            Error::Noted(Note::new("kubernetes-unpulled").with("image", image).with("error", cause))
+        })?;
+    }
+    Ok(())
+}
+
+fn ctr(words: &[&str], password: Option<&Secret>) -> Result<Output, Error> {
+    let program = command::program("ctr").display().to_string();
+    // It pulls by itself, not through containerd.
+    let environment: Vec<_> = proxy().iter().flat_map(wire::kubernetes::Proxy::environment).collect();
+    // Without --debug it asks for the progress ten times a second, and prints it.
+    let start = [program.as_str(), "--debug", "--namespace", "k8s.io", "images"];
+    let words: Vec<_> = environment.iter().map(String::as_str).chain(start).chain(words.iter().copied()).collect();
+    match password {
+        Some(password) => command::succeed_with_password("env", &words, password, PULL),
+        None => command::succeed("env", &words, PULL),
+    }
+}
+
+/// From version 2 on, ctr by default pulls through the daemon, and fetches the manifests of all platforms, which a bundle
+/// does not carry. Version 1 does neither, and rejects these flags.
+fn pull_flags(version: &str) -> &'static [&'static str] {
+    let major = version.split_whitespace().nth(2).and_then(|word| word.trim_start_matches('v').split('.').next());
+    if major == Some("1") { &[] } else { &["--local", "--skip-metadata"] }
+}
+
+/// The user and password for an image's registry, from the text of [`REGISTRY_ACCOUNTS`].
+fn account(accounts: &Secret, image: &str) -> Option<(String, Secret)> {
+    let accounts: Value = serde_json::from_str(accounts.expose()).ok()?;
+    let entry = accounts.get("auths")?.get(image.split('/').next()?)?;
+    let text = |key: &str| Some(entry.get(key)?.as_str()?.to_owned());
+    Some((text("username")?, Secret::new(text("password")?)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_containerd_2_gets_the_flags_for_partial_indexes() {
+        for (printed, flags) in [
+            ("ctr github.com/containerd/containerd 1.6.20~ds1\n", 0),
+            ("ctr containerd.io v1.7.28\n", 0),
+            ("ctr github.com/containerd/containerd/v2 v2.3.4\n", 2),
+        ] {
+            assert_eq!(pull_flags(printed).len(), flags, "{printed}");
+        }
+    }
+
+    #[test]
+    fn an_account_is_used_for_its_own_registry_only() {
+        let accounts = Secret::new(r#"{"auths": {"a.io:5000": {"username": "me", "password": "p\"w"}}}"#.to_owned());
+        let (user, password) = account(&accounts, "a.io:5000/k8s/pause:3.9").unwrap();
+        assert_eq!((user.as_str(), password.expose()), ("me", "p\"w"));
+        assert!(account(&accounts, "a.io/k8s/pause:3.9").is_none());
+    }
+}

@@ -1,0 +1,155 @@
+//! Installs upstream releases of etcd and the container runtime, each version in a directory of its own.
+
+use std::fs::{self, File, Permissions};
+use std::io::{self, Read};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::path::Path;
+
+use flate2::read::GzDecoder;
+use host_system::store::{Before, Store};
+use host_system::upstream::{in_use, installed, is_needed};
+use host_system::{Error, command};
+use wire::kubernetes::RELEASES;
+use wire::upstream::{Asset, Install, KIND, Project};
+use wire::{Change, Difference, Note};
+
+use super::release::{ARCHITECTURE, again, open_through, save_verified};
+
+pub fn observe(Install { project, version, .. }: &Install) -> Difference {
+    if missing_program(*project, Path::new(&project.directory(version))).is_none() {
+        return Difference::None;
+    }
+    let change = |before| vec![Change { aspect: "version".to_owned(), before, after: version.clone() }];
+    in_use(*project).filter(|used| used != version).map(change).map_or(Difference::Missing, Difference::Differs)
+}
+
+/// The release gets its directory only when it is verified, complete and runs on this host.
+pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Error> {
+    let Install { project, version, from, .. } = install;
+    store.own(cluster, &format!("{KIND}:{}", project.name()), || Ok(Before::Nothing))?;
+    for other in installed(*project).into_iter().filter(|other| !is_needed(*project, other)) {
+        remove_directory(Path::new(&project.directory(&other)))?;
+    }
+    let (asset, staging) = (project.asset(version, ARCHITECTURE), project.directory("partial"));
+    let (staging, target) = (Path::new(&staging), project.directory(version));
+    for path in [Path::new(RELEASES), staging] {
+        // etcd does not run as root, and the helper's umask may be strict.
+        let created = fs::create_dir_all(path).and_then(|()| fs::set_permissions(path, Permissions::from_mode(0o755)));
+        created.map_err(Error::file("cannot create", path))?;
+    }
+    let failed = |error: &dyn std::fmt::Display| {
+        let note = Note::new("kubernetes-upstream-unfetched").with("from", format!("{from}/{}", asset.path));
+        Error::Noted(note.with("error", error))
+    };
+    again(|| download(install, &asset, staging)).map_err(|error| failed(&error))?;
+    for program in project.programs().iter().take(1) {
+        // A process that another step is starting can briefly inherit the open file, which makes it "busy".
+        again(|| command::succeed(&staging.join(program).to_string_lossy(), &["--version"], command::SHORT))
+            .map_err(|error| failed(&error))?;
+    }
+    remove_directory(Path::new(&target))?;
+    let renamed = fs::rename(staging, &target).and_then(|()| File::open(RELEASES)?.sync_all());
+    renamed.map_err(Error::file("cannot create", &target))
+}
+
+/// Removes all versions of the project with this name.
+pub fn remove(name: &str) -> Result<bool, Error> {
+    let Some(project) = Project::ALL.into_iter().find(|project| project.name() == name) else { return Ok(false) };
+    host_system::store::remove_if_present(Path::new(&project.link()))?;
+    installed(project).iter().try_for_each(|version| remove_directory(Path::new(&project.directory(version))))?;
+    // It stays while it has other releases.
+    let _ = fs::remove_dir(RELEASES);
+    Ok(true)
+}
+
+fn remove_directory(path: &Path) -> Result<(), Error> {
+    if path.exists() { fs::remove_dir_all(path).map_err(Error::file("cannot remove", path)) } else { Ok(()) }
+}
+
+fn missing_program(project: Project, directory: &Path) -> Option<&'static str> {
+    project.programs().iter().copied().find(|name| !directory.join(name).exists())
+}
+
+fn download(Install { project, from, proxy, .. }: &Install, asset: &Asset, directory: &Path) -> io::Result<()> {
+    let open = |path: &str| open_through(&format!("{from}/{path}"), proxy.as_ref());
+    let mut checksums = String::new();
+    open(&asset.checksums)
+        .and_then(|file| file.take(Asset::CHECKSUMS_LIMIT).read_to_string(&mut checksums))
+        .map_err(|error| io::Error::other(format!("its checksum file: {error}")))?;
+    let sum = asset.checksum(&checksums).ok_or_else(|| io::Error::other("its checksum file does not list it"))?;
+    if *project == Project::Runc {
+        let program = directory.join(project.name());
+        save_verified(&mut open(&asset.path)?, &sum, &program)?;
+        fs::set_permissions(program, Permissions::from_mode(0o755))?;
+    } else {
+        let archive = directory.join(".archive");
+        save_verified(&mut open(&asset.path)?, &sum, &archive)?;
+        unpack_programs(&archive, directory)?;
+        fs::remove_file(archive)?;
+    }
+    match missing_program(*project, directory) {
+        Some(name) => Err(io::Error::other(format!("the archive does not contain {name}"))),
+        None => File::open(directory)?.sync_all(),
+    }
+}
+
+/// Only file names are used, so that no entry can write outside the directory.
+fn unpack_programs(archive: &Path, directory: &Path) -> io::Result<()> {
+    for entry in tar::Archive::new(GzDecoder::new(File::open(archive)?)).entries()? {
+        let mut entry = entry?;
+        let is_program = entry.header().entry_type().is_file() && entry.header().mode()? & 0o111 != 0;
+        let Some(path) = entry.path()?.file_name().filter(|_| is_program).map(|name| directory.join(name)) else {
+            continue;
+        };
+        let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(path)?;
+        io::copy(&mut entry, &mut file)?;
+        file.set_permissions(Permissions::from_mode(0o755))?;
+        file.sync_all()?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use flate2::Compression;
+    use flate2::write::GzEncoder;
+
+    use super::*;
+
+    fn archive(members: &[(&str, u32)]) -> Vec<u8> {
+        let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
+        for (name, mode) in members {
+            let mut header = tar::Header::new_gnu();
+            header.set_mode(*mode);
+            header.set_size(1);
+            builder.append_data(&mut header, format!("etcd-v3.5.30/{name}"), &b"x"[..]).unwrap();
+        }
+        builder.into_inner().unwrap().finish().unwrap()
+    }
+
+    /// The files that a download of these bytes yields, if the checksum file describes `summed`.
+    fn downloaded(published: &[u8], summed: &[u8]) -> Result<Vec<String>, String> {
+        let (mirror, target) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let from = mirror.path().display().to_string();
+        let install = Install { project: Project::Etcd, version: "3.5.30".to_owned(), from, proxy: None };
+        let asset = install.project.asset(&install.version, "amd64");
+        fs::create_dir_all(mirror.path().join(&asset.path).parent().unwrap()).unwrap();
+        fs::write(mirror.path().join(&asset.path), published).unwrap();
+        let line = format!("{}  etcd-v3.5.30-linux-amd64.tar.gz\n", net::hash::of(summed).hex());
+        fs::write(mirror.path().join(&asset.checksums), line).unwrap();
+        download(&install, &asset, target.path()).map_err(|error| error.to_string())?;
+        let entries = fs::read_dir(target.path()).unwrap();
+        let mut names: Vec<_> = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
+        names.sort();
+        Ok(names)
+    }
+
+    #[test]
+    fn only_the_programs_of_a_verified_and_complete_archive_are_installed() {
+        let whole = archive(&[("etcd", 0o755), ("README.md", 0o644), ("etcdctl", 0o755), ("etcdutl", 0o755)]);
+        let partial = archive(&[("etcd", 0o755), ("etcdctl", 0o755)]);
+        assert_eq!(downloaded(&whole, &whole).unwrap(), ["etcd", "etcdctl", "etcdutl"]);
+        assert!(downloaded(&whole, &partial).unwrap_err().contains("checksum mismatch"));
+        assert!(downloaded(&partial, &partial).unwrap_err().contains("etcdutl"));
+    }
+}

@@ -1,0 +1,42 @@
+//! Passes a password to a program that accepts it only on its command line, which every user can read, or at a terminal.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
+
+use nix::fcntl::OFlag;
+use nix::pty::{PtyMaster, grantpt, posix_openpt, ptsname_r, unlockpt};
+use secret::Secret;
+
+/// The kernel truncates longer lines.
+const LONGEST_LINE: usize = 4095;
+
+/// A pseudo-terminal on which the line has been typed. The program reads it from the file while the other end is open.
+pub(crate) fn with_line(line: &Secret) -> io::Result<(PtyMaster, File)> {
+    if line.expose().len() >= LONGEST_LINE || line.expose().contains(char::is_control) {
+        return Err(io::Error::other("the password is too long or contains a control character"));
+    }
+    let mut keyboard = posix_openpt(OFlag::O_RDWR | OFlag::O_NOCTTY | OFlag::O_CLOEXEC)?;
+    grantpt(&keyboard)?;
+    unlockpt(&keyboard)?;
+    let terminal =
+        File::options().read(true).write(true).custom_flags(OFlag::O_NOCTTY.bits()).open(ptsname_r(&keyboard)?)?;
+    writeln!(keyboard, "{}", line.expose())?;
+    Ok((keyboard, terminal))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{SHORT, succeed_with_password};
+
+    #[test]
+    fn a_program_reads_the_password_from_a_terminal() {
+        let read = |password: &str| {
+            let script = r#"test -t 0 && read -r line && printf %s "$line""#;
+            succeed_with_password("sh", &["-c", script], &Secret::new(password.to_owned()), SHORT)
+        };
+        assert_eq!(read("p:a \\\"$s").unwrap().stdout, "p:a \\\"$s");
+        assert!(read("two\nlines").is_err());
+    }
+}

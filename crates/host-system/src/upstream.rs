@@ -1,0 +1,67 @@
+//! Which upstream releases this host's units use.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use wire::upstream::Project;
+
+use crate::command;
+use crate::resources::unit;
+
+const ETCD_UNIT: &str = components::ETCD_UNITS[1];
+const CONTAINERD_UNIT: &str = "containerd.service";
+
+/// The version that runs, or else the one that the unit would start or was last started with. `None` for a package.
+pub fn in_use(project: Project) -> Option<String> {
+    let (unit, selected) = match project {
+        Project::Etcd => (ETCD_UNIT, configured_etcd()),
+        Project::Containerd => (CONTAINERD_UNIT, linked(project)),
+        Project::Runc | Project::CniPlugins => return linked(project),
+    };
+    if installed(project).is_empty() && selected.is_none() {
+        return None;
+    }
+    main_program(unit).map_or(selected, |program| project.version_of(program.parent()?))
+}
+
+/// Whether a unit runs this version, or would at its next start. The two differ during a change and after an interrupted one.
+pub fn is_needed(project: Project, version: &str) -> bool {
+    let names_it = |file: &str| {
+        let text = fs::read_to_string(Path::new(unit::DIRECTORY).join(file));
+        text.is_ok_and(|text| text.contains(&project.directory(version)))
+    };
+    [in_use(project), linked(project)].iter().flatten().any(|used| used == version)
+        || names_it(ETCD_UNIT)
+        || names_it(&format!("{CONTAINERD_UNIT}.d/quorate.conf"))
+}
+
+/// The versions that have a directory.
+pub fn installed(project: Project) -> Vec<String> {
+    let entries = fs::read_dir(wire::kubernetes::RELEASES).into_iter().flatten().flatten();
+    entries.filter_map(|entry| project.version_of(&entry.path())).collect()
+}
+
+/// The version that containerd was last started with.
+fn linked(project: Project) -> Option<String> {
+    project.version_of(&fs::read_link(project.link()).ok()?)
+}
+
+/// The version that the Kubernetes etcd runs from its next start on.
+pub fn configured_etcd() -> Option<String> {
+    let text = fs::read_to_string(Path::new(unit::DIRECTORY).join(ETCD_UNIT)).ok()?;
+    let program = text.lines().find_map(|line| line.strip_prefix("ExecStart="))?;
+    Project::Etcd.version_of(Path::new(program).parent()?)
+}
+
+/// One of containerd's programs, if this host has them from upstream.
+pub(crate) fn containerd_program(name: &str) -> Option<PathBuf> {
+    let project = Project::Containerd;
+    project.programs().contains(&name).then(|| Path::new(&project.link()).join(name)).filter(|path| path.exists())
+}
+
+fn main_program(unit: &str) -> Option<PathBuf> {
+    let shown = command::run("systemctl", &["show", "--property=MainPID", "--value", unit], command::SHORT).ok()?;
+    let words = fs::read_to_string(format!("/proc/{}/cmdline", shown.stdout.trim().parse::<u32>().ok()?)).ok()?;
+    // Until it executes the program, the process is a copy of systemd with a name in parentheses.
+    words.split('\0').next().filter(|program| program.starts_with('/')).map(PathBuf::from)
+}

@@ -1,0 +1,58 @@
+//! Container registries that Kubernetes nodes reach with an account, a private CA or plain HTTP.
+
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+use crate::service::ServiceAccount;
+use crate::types::Cluster;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImageRegistry {
+    /// As image references name it: a host, with an optional port.
+    pub address: String,
+    pub account: Option<ServiceAccount>,
+    /// On the operator's machine.
+    pub ca_file: Option<PathBuf>,
+    pub plain_http: bool,
+}
+
+impl ImageRegistry {
+    /// The prefix of the following names among the cluster's secrets.
+    pub const SECRETS: &str = "image-registry/";
+
+    pub fn password_secret(&self) -> String {
+        format!("{}{}/password", Self::SECRETS, self.address)
+    }
+
+    /// The CA is stored with the secrets so that operators who lack the file can still apply.
+    pub fn ca_secret(&self) -> String {
+        format!("{}{}/ca", Self::SECRETS, self.address)
+    }
+
+    /// The names that this registry uses.
+    pub fn secrets(&self) -> impl Iterator<Item = String> + use<> {
+        let password = self.account.as_ref().map(|_| self.password_secret());
+        password.into_iter().chain(self.ca_file.as_ref().map(|_| self.ca_secret()))
+    }
+
+    /// Whether containerd's defaults, HTTPS with the host's CAs, do not reach it.
+    pub fn has_own_transport(&self) -> bool {
+        self.plain_http || self.ca_file.is_some()
+    }
+
+    pub fn url(&self) -> String {
+        let host = if self.address == "docker.io" { "registry-1.docker.io" } else { &self.address };
+        format!("{}://{host}", if self.plain_http { "http" } else { "https" })
+    }
+}
+
+impl Cluster {
+    pub fn image_registries(&self) -> &[ImageRegistry] {
+        self.kubernetes.as_ref().map_or(&[], |kubernetes| &kubernetes.registries)
+    }
+
+    pub fn image_registry(&self, address: &str) -> Option<&ImageRegistry> {
+        self.image_registries().iter().find(|registry| registry.address.eq_ignore_ascii_case(address))
+    }
+}
