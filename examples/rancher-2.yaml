@@ -23,5 +23,5 @@ spec:
     # The Kubernetes API on port 6443, and Rancher on port 443. The first name is Rancher's hostname.
     - { name: control, vip: 10.88.0.100, names: [rancher.example.com] }
 
-  # Kubernetes 1.31 and later need etcd 3.5.11 or later, which Debian 13 ships and Debian 12 does not.
-  platform: { kind: rancher, version: 2.15.0, kubernetes: 1.34.3 }
+  # `upstream` installs these releases instead of the distribution's packages, which are often too old.
+  platform: { kind: rancher, version: 2.15.0, kubernetes: 1.34.3, upstream: { etcd: 3.5.30, containerd: 2.1.9, runc: 1.4.1, cniPlugins: 1.9.1 } }

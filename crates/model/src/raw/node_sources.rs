@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::ServiceAccount;
+use super::service::ServiceAccount;
 use crate::yaml::At;
 
 /// Upstream releases that Kubernetes nodes install instead of the distribution's packages.
