@@ -29,6 +29,11 @@ impl LabGuard {
             }
         }
     }
+
+    /// Takes over a lab that an earlier run has kept.
+    pub fn resume(name: &str) -> Result<Self> {
+        Ok(Self { lab: Lab::open(&crate::Site::from_env(), name)? })
+    }
 }
 
 fn keep() -> bool {

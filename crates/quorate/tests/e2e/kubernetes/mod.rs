@@ -61,6 +61,7 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     demo.start_pods();
     demo.pods_answer("node1", &NODES);
     snapshots_are_taken(&demo);
+    production::controlplane::secrets_are_encrypted(&mut demo);
 
     let alerts = Prometheus::watch(&demo);
     status_schedules_a_pod(&demo, &alerts);

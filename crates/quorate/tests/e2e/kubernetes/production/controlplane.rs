@@ -42,7 +42,7 @@ impl Demo {
     }
 }
 
-pub(super) fn secrets_are_encrypted(demo: &mut Demo) {
+pub(in crate::kubernetes) fn secrets_are_encrypted(demo: &mut Demo) {
     let value = demo.create_secret("at-rest");
     // A later ConfigMap shows that the search finds unencrypted values, and that the Secret has been flushed.
     demo.kubectl("node1", "create configmap at-rest --from-literal=key=visible-control-value");
