@@ -92,6 +92,8 @@ const SILENT: Duration = Duration::from_secs(1);
 const JUST_BEFORE_US: u64 = 3_000_000;
 /// The clients go on for so long when everything has recovered.
 const AFTERWARDS: Duration = Duration::from_secs(2);
+/// The reason why `workloads` is not tested.
+const NO_PODS: &str = "drill-no-pods";
 
 impl Conductor<'_> {
     /// Makes every trial in turn, as often as there are rounds.
@@ -115,7 +117,7 @@ impl Conductor<'_> {
                     break 'all;
                 }
                 (self.tell)(Moment::Begins { number, of, name: prediction.trial.name.clone() });
-                let trial = self.trial(number, round, prediction.clone());
+                let trial = self.trial(number, round, prediction.clone(), &mut report.not_tested);
                 (self.tell)(Moment::Ended { trial: Box::new(trial.clone()) });
                 // What is not whole is not broken further.
                 let go_on = trial.observation.as_ref().is_some_and(|o| o.whole_after_ms.is_some());
@@ -159,7 +161,13 @@ impl Conductor<'_> {
         seen.iter().map(|(host, facts)| (host.to_string(), versions_of(facts))).collect()
     }
 
-    fn trial(&mut self, number: usize, round: usize, prediction: Prediction) -> TrialReport {
+    fn trial(
+        &mut self,
+        number: usize,
+        round: usize,
+        prediction: Prediction,
+        not_tested: &mut Vec<NotTested>,
+    ) -> TrialReport {
         let mut report = TrialReport {
             round,
             prediction,
@@ -168,7 +176,7 @@ impl Conductor<'_> {
             differences: vec![],
             timeline: Default::default(),
         };
-        match self.broken(number, &report.prediction) {
+        match self.broken(number, &report.prediction, not_tested) {
             Ok((observation, timeline)) => {
                 report.differences = differences(&report.prediction, &observation);
                 if !report.differences.is_empty() {
@@ -186,6 +194,7 @@ impl Conductor<'_> {
         &mut self,
         number: usize,
         prediction: &Prediction,
+        not_tested: &mut Vec<NotTested>,
     ) -> Result<(Observation, crate::report::Timeline), Note> {
         let mut fleet = self.all_hosts()?;
         let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
@@ -201,7 +210,12 @@ impl Conductor<'_> {
             .map_err(|e| Note::new("drill-no-clients").with("error", e))?;
         let no_clients = |e: crate::workload::Error| Note::new("drill-no-clients").with("error", e);
         let resolve = |name: &str| net::web::resolve(name, 0).first().map(|found| found.ip());
-        let targets = Targets::of(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
+        let mut targets =
+            Targets::of(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
+        // Each further attempt would wait for the pods again.
+        if not_tested.iter().any(|it| it.why.code == NO_PODS) {
+            targets.omit_pods();
+        }
         let name = format!("d{}-{number}", OffsetDateTime::now_utc().unix_timestamp());
         let traces = Traces::new(&name, &targets).map_err(no_clients)?;
         let workload = match Workload::start(&name, &targets, &self.pace) {
@@ -211,6 +225,11 @@ impl Conductor<'_> {
                 return Err(no_clients(error));
             }
         };
+        if let Some(error) = workload.pods_error() {
+            let what = components::Capability::Workloads.id().to_owned();
+            not_tested.push(NotTested { what, why: Note::new(NO_PODS).with("error", error) });
+            targets.omit_pods();
+        }
         let holders = Holders::start(&self.runtime, self.cluster, &fleet, workload.now());
         let asked = asked(&targets);
         let begun = self.warm(&workload, &asked).and_then(|()| {

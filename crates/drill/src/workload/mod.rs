@@ -33,6 +33,7 @@ use crate::history::History;
 pub struct Workload {
     recorder: Arc<Recorder>,
     threads: Vec<JoinHandle<()>>,
+    pods_error: Option<Error>,
 }
 
 /// A client's work, ready to start.
@@ -52,6 +53,7 @@ impl Workload {
         traces.prepare()?;
         let recorder = Arc::new(Recorder::new(drill));
         let mut work: Vec<Work> = Vec::new();
+        let mut pods_error = None;
         if let Some(target) = &targets.database {
             work.extend(database::clients(&recorder, target, traces.table(), pace));
         }
@@ -78,16 +80,25 @@ impl Workload {
             let pace = pace.for_costly_probe(10);
             work.push(probes::writes(&recorder, target, &pace)?);
             if !target.workers.is_empty() {
-                work.push(probes::any(&recorder, ("pod-page", Capability::Workloads), &pods::deploy(target)?, &pace)?);
+                match pods::deploy(target) {
+                    Ok(pages) => work.push(probes::any(&recorder, ("pod-page", Capability::Workloads), &pages, &pace)?),
+                    Err(error) => pods_error = Some(error),
+                }
             }
         }
-        let mut workload = Self { recorder, threads: Vec::new() };
+        let mut workload = Self { recorder, threads: Vec::new(), pods_error };
         for (number, work) in work.into_iter().enumerate() {
             let thread = std::thread::Builder::new().name(format!("workload-{number}"));
             // What was started before stops when `workload` is dropped.
             workload.threads.push(thread.spawn(work).map_err(Error::Thread)?);
         }
         Ok(workload)
+    }
+
+    /// Why no client uses the drill's pods. A firewall or an admission policy may prevent it in a healthy cluster, so the
+    /// other clients run regardless.
+    pub fn pods_error(&self) -> Option<&Error> {
+        self.pods_error.as_ref()
     }
 
     /// Microseconds since the start, by the history's clock.

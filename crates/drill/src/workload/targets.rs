@@ -106,6 +106,12 @@ pub struct Ingress {
 }
 
 impl Targets {
+    pub(crate) fn omit_pods(&mut self) {
+        if let Some(kubernetes) = &mut self.kubernetes {
+            kubernetes.workers.clear();
+        }
+    }
+
     /// What a cluster offers. For etcd a client certificate is issued that is valid for a day and exists only in memory.
     /// `resolve` finds somebody else's load balancer.
     ///

@@ -189,6 +189,7 @@ note-drill-declined = the drill was not confirmed; no fault was injected
 note-drill-expects-loss = predicted to cause an outage: requires --expect-loss
 note-drill-stopped = stopped by the operator
 note-drill-ended-early = the drill ended early because the cluster did not recover
+note-drill-no-pods = the drill continued without its pods: { $error }
 note-drill-no-hosts = the hosts cannot be reached: { $error }
 note-drill-no-clients = cannot start the drill's test clients: { $error }
 note-drill-not-steady = the cluster is not healthy, so no fault was injected{ $what ->
