@@ -133,8 +133,11 @@ fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bo
         return volume.map_or(Ok(()), |volume| gate::open(id, &volume.storage));
     }
     if is_open {
+        let kill = || stale::kill_containers("another node holds its volume", |mount| gate::is_mount_of(id, mount));
+        // Only an open gate makes the next round try again. The second pass catches a container that restarted meanwhile.
+        kill()?;
         gate::close(id)?;
-        stale::kill_containers("another node holds its volume", |mount| gate::is_mount_of(id, mount))?;
+        kill()?;
     }
     Ok(())
 }
