@@ -72,6 +72,7 @@ impl Membership for Addons {
         let (labels, evictions) = labels::plan(view, has.cluster.as_ref());
         let (manifests, kept) = manifests::plan(wanted, has.cluster.as_ref());
         membership.remarks.extend(evictions.into_iter().chain(kept));
+        membership.remarks.extend(pod_network::firewall_remark(cluster, has.cluster.as_ref()));
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
             (!done || has.cluster.as_ref().is_some_and(|has| has.lacks_network_probe))

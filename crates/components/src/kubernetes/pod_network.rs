@@ -33,6 +33,12 @@ pub(super) fn openings(cluster: &Cluster) -> Vec<Opening> {
     openings
 }
 
+/// Announces these openings to a cluster of an earlier release, which is recognized by its lack of the probe.
+pub(super) fn firewall_remark(cluster: &Cluster, api: Option<&wire::kubernetes::ApiFacts>) -> Option<Note> {
+    let is_due = cluster.firewall == model::Firewall::Managed && api?.lacks_network_probe;
+    is_due.then(|| Note::new("plan-kubernetes-firewall").with("what", wire::firewall::what(&openings(cluster))))
+}
+
 pub(super) fn install_probe(kubernetes: &Kubernetes) -> Work {
     Work::NetworkProbe { image: format!("{}/{PAUSE}", kubernetes.image_repository) }
 }

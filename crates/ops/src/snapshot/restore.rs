@@ -109,6 +109,8 @@ fn preview(
         preview.add_cautions(
             file.cluster.kubernetes.as_ref().and_then(|runs| kubernetes::of_another_minor(from, runs.minor)),
         );
+        let has_volumes = file.cluster.kubernetes.is_some() && file.cluster.storage.is_some();
+        preview.add_cautions(has_volumes.then(|| Note::new("kubernetes-restore-volumes")));
     }
     preview.add_cautions(ca_warning);
     if !members.absent.is_empty() {
