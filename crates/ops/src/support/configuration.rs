@@ -36,7 +36,7 @@ fn add_file(archive: &mut Archive<'_>, path: &str, text: &str) {
 /// A value that was removed from a cluster file.
 #[derive(Debug, PartialEq)]
 pub(super) enum Removed {
-    /// The content of a service's file.
+    /// The content of a file of a service or of the Kubernetes control plane.
     File(String),
     /// The value of a key with a sensitive name.
     Secret(String),
@@ -69,6 +69,12 @@ pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
                 }
             }
         });
+    }
+    // A webhook's kubeconfig, for example, can contain a token or a key.
+    for component in ["apiServer", "controllerManager", "scheduler"] {
+        if let Some(files) = document.pointer_mut(&format!("/spec/platform/{component}/files")) {
+            hide(files, &mut |text| removed.push(Removed::File(text)));
+        }
     }
     visit(&mut document, &mut |value| {
         let fields = value.as_object_mut().into_iter().flatten();
@@ -133,6 +139,15 @@ mod tests {
         let source = serde_json::json!({ "source": "server", "private": true });
         assert_eq!(run["files"], serde_json::json!({ "/opt/server": source, "/etc/web.conf": REDACTED }));
         assert_eq!(run["env"]["source"], REDACTED);
+        assert_eq!(removed, [Removed::File("inline".to_owned())]);
+    }
+
+    #[test]
+    fn files_of_the_control_plane_are_removed() {
+        let (example, platform) = (include_str!("../../../../examples/kubernetes.yaml"), "  platform: { ");
+        let with_file = format!("{platform}apiServer: {{ files: {{ webhook.conf: inline }} }}, ");
+        let (document, removed) = split(&example.replace(platform, &with_file)).unwrap();
+        assert_eq!(document["spec"]["platform"]["apiServer"]["files"]["webhook.conf"], REDACTED);
         assert_eq!(removed, [Removed::File("inline".to_owned())]);
     }
 
