@@ -184,6 +184,8 @@ fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
 
 fn master_is_lost(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &str) {
     let (holds, address) = (demo.api_holder() == master, demo.web_at("node5"));
+    // Before the fault: Kubernetes may report the lost node before the alerts fire, and reports it only once.
+    demo.kubectl(master, "delete --raw /api/v1/namespaces/default/events");
     let write = demo.api_write();
     let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
     std::thread::sleep(Duration::from_secs(1));
@@ -205,7 +207,6 @@ fn master_is_lost(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &st
         let other = another_than(master);
         let events =
             || demo.try_sh(other, "kubectl get events --field-selector reason=NodeNotReady,involvedObject.kind=Node").1;
-        demo.kubectl(other, "delete events --all");
         eventually("the frozen node is given up", LIMIT, || events().contains(master));
         let events = events();
         assert!(NODES.iter().all(|node| events.contains(node) == (*node == master)), "{events}");
