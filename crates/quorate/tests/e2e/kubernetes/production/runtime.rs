@@ -11,7 +11,6 @@ const PASSWORD: &str = r#"s3cret-of-ci "\ $x"#;
 /// Starts the registries of `registries.sh` on a node with containerd 2, and returns their addresses and the value of
 /// `platform.registries` for them.
 pub(in crate::kubernetes) fn start_registries(demo: &Demo, host: &str) -> ([String; 2], String) {
-    demo.install(host, &["docker-registry"]);
     demo.sh(host, "systemctl disable --now docker-registry");
     let address = demo.address(host).to_string();
     let script = include_str!("../registries.sh").as_bytes();
