@@ -57,6 +57,7 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
         manifests: super::manifests::applied(api)?,
         own_classes,
         volumes: volumes::by_mount(api)?,
+        unfenced_claims: volumes::unfenced_claims(api)?,
         former_authorities: authorities::former_are_published(api)?,
         encrypted_with: super::encryption::recorded_key(api)?,
         untold_pods: tokens::is_due(told.as_ref()),

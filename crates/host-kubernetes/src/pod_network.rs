@@ -10,7 +10,7 @@ use host_system::{Error, netns};
 use net::probes::{LIMIT, ProbeResult};
 use serde_json::Value;
 use wire::Note;
-use wire::kubernetes::{DNS_UNANSWERED, PEERS_REACHED, PEERS_UNREACHED};
+use wire::kubernetes::{DNS_UNANSWERED, NO_PROBE_POD, PEERS_REACHED, PEERS_UNREACHED};
 
 use super::api::{self, items};
 use super::probe_pods::{DNS_SERVICE, NAME, PORT};
@@ -36,7 +36,12 @@ pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeRes
         Ok::<_, Note>(ready_pods(&found.unwrap_or_default()))
     };
     let pods = endpoints(NAME)?;
-    let Some(own) = pods.get(&node) else { return Ok(ProbeResult::good()) };
+    let unchecked = || -> Result<ProbeResult, Note> {
+        // Another probe reports a node that is not ready.
+        let is_ready = api::is_ready(&node, api.get(&api::node_path(&node))?.as_ref()).is_ok();
+        Ok(if is_ready { ProbeResult::good().reading(NO_PROBE_POD, true) } else { ProbeResult::good() })
+    };
+    let Some(own) = pods.get(&node) else { return unchecked() };
     let (dns_pods, peers) = (endpoints(DNS_SERVICE)?, peers(&pods, &node));
     let (seen, services_work) = thread::scope(|scope| {
         let services = scope.spawn(|| TcpStream::connect_timeout(&api_service, TIMEOUT).is_ok());
@@ -44,7 +49,7 @@ pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeRes
     });
     let seen = seen.map_err(|error| Error::file("cannot enter a network namespace in", "/run/netns")(error).note())?;
     // After a reboot, the API still lists the pod's previous address for a while.
-    let Some((answered, resolves)) = seen else { return Ok(ProbeResult::good()) };
+    let Some((answered, resolves)) = seen else { return unchecked() };
     let names = |wanted: bool| {
         let matching = peers.iter().zip(&answered).filter(|(_, answered)| **answered == wanted);
         matching.map(|((name, _), _)| *name).collect::<Vec<_>>().join(" ")

@@ -40,7 +40,7 @@ pub(super) fn end_api_server() -> Result<(), Error> {
     end("SIGTERM").or_else(|_| end("SIGKILL"))
 }
 
-/// The users' pods go on.
+/// The users' pods keep running, except those with a fenced volume.
 pub(super) fn halt() -> Result<(), Error> {
     if release::current().is_none() {
         return Ok(());
@@ -48,6 +48,7 @@ pub(super) fn halt() -> Result<(), Error> {
     let _alone = master::alone()?;
     master::Written::load().map(master::Written::stopped).transpose()?;
     crate::heartbeat::stop_kubelet()?;
+    crate::fencing::restore::stop_writers()?;
     let own = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;
     for id in ctr(&["containers", "list", "--quiet", own]).split_whitespace() {
         ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
@@ -109,13 +110,13 @@ pub fn reset() -> Result<(), Error> {
         let _ = fs::remove_file(file);
     }
     let _ = fs::remove_dir(crate::MANIFESTS);
+    crate::upstream::remove_all_but_runtime()?;
     let identity = Path::new(KUBELET_IDENTITY).parent();
-    for directory in
-        [NOTES, RELEASES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
-            .map(Path::new)
-            .into_iter()
-            .chain(identity)
-            .filter(|it| it.exists())
+    for directory in [NOTES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
+        .map(Path::new)
+        .into_iter()
+        .chain(identity)
+        .filter(|it| it.exists())
     {
         fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
     }

@@ -23,16 +23,27 @@ pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error>
 
 /// Kills the containers that have a matching mount.
 pub(super) fn kill_containers(reason: &str, matches: impl Fn(&Mount) -> bool) -> Result<(), Error> {
-    let tasks = |words: &[&str]| {
-        command::succeed("ctr", &[&["--namespace", "k8s.io", "tasks"], words].concat(), command::SHORT)
-    };
-    for line in tasks(&["list"])?.stdout.lines() {
+    for id in containers_with(matches)? {
+        tracing::info!("killing container {id}: {reason}");
+        tasks(&["kill", "--signal", "SIGKILL", &id])?;
+    }
+    Ok(())
+}
+
+/// The IDs of the running containers that have a matching mount.
+pub(super) fn containers_with(matches: impl Fn(&Mount) -> bool) -> Result<Vec<String>, Error> {
+    let mut ids = Vec::new();
+    for line in tasks(&["list"])?.lines() {
         let mut words = line.split_whitespace();
         let Some((id, process)) = words.next().zip(words.next()) else { continue };
         if mounts::of(process).iter().any(&matches) {
-            tracing::info!("killing container {id}: {reason}");
-            tasks(&["kill", "--signal", "SIGKILL", id])?;
+            ids.push(id.to_owned());
         }
     }
-    Ok(())
+    Ok(ids)
+}
+
+/// The output of `ctr tasks` with these arguments.
+pub(super) fn tasks(words: &[&str]) -> Result<String, Error> {
+    Ok(command::succeed("ctr", &[&["--namespace", "k8s.io", "tasks"], words].concat(), command::SHORT)?.stdout)
 }

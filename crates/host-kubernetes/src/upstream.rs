@@ -15,6 +15,9 @@ use wire::{Change, Difference, Note};
 
 use super::release::{ARCHITECTURE, again, open_through, save_verified};
 
+/// What a running containerd needs to start containers.
+const RUNTIME: [Project; 2] = [Project::Containerd, Project::Runc];
+
 pub fn observe(Install { project, version, .. }: &Install) -> Difference {
     if missing_program(*project, Path::new(&project.directory(version))).is_none() {
         return Difference::None;
@@ -52,14 +55,34 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
     renamed.map_err(Error::file("cannot create", &target))
 }
 
-/// Removes all versions of the project with this name.
+/// Removes all versions of the project with this name, unless a running containerd needs them.
 pub fn remove(name: &str) -> Result<bool, Error> {
     let Some(project) = Project::ALL.into_iter().find(|project| project.name() == name) else { return Ok(false) };
+    // A unit that was active before Quorate is not stopped, and a restart could orphan other programs' containers.
+    let is_running = || host_system::systemd::unit("containerd.service").active == "active";
+    if RUNTIME.contains(&project) && is_running() && in_use(Project::Containerd).is_some() {
+        return Ok(false);
+    }
     host_system::store::remove_if_present(Path::new(&project.link()))?;
     installed(project).iter().try_for_each(|version| remove_directory(Path::new(&project.directory(version))))?;
     // It stays while it has other releases.
     let _ = fs::remove_dir(RELEASES);
     Ok(true)
+}
+
+/// Empties the directory of releases, except for the container runtime, which is left to [`remove`].
+pub(super) fn remove_all_but_runtime() -> Result<(), Error> {
+    for entry in fs::read_dir(RELEASES).into_iter().flatten().flatten().filter(|entry| !is_runtime(&entry.path())) {
+        let (path, is_directory) = (entry.path(), entry.file_type().is_ok_and(|kind| kind.is_dir()));
+        let removed = if is_directory { fs::remove_dir_all(&path) } else { fs::remove_file(&path) };
+        removed.map_err(Error::file("cannot remove", &path))?;
+    }
+    let _ = fs::remove_dir(RELEASES);
+    Ok(())
+}
+
+fn is_runtime(path: &Path) -> bool {
+    RUNTIME.into_iter().any(|project| project.version_of(path).is_some() || path == Path::new(&project.link()))
 }
 
 fn remove_directory(path: &Path) -> Result<(), Error> {
@@ -142,6 +165,19 @@ mod tests {
         let mut names: Vec<_> = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
         names.sort();
         Ok(names)
+    }
+
+    #[test]
+    fn only_containerd_and_runc_outlast_the_kubelet() {
+        for (path, expected) in [
+            (Project::Containerd.directory("2.1.9"), true),
+            (Project::Containerd.link(), true),
+            (Project::Runc.directory("1.4.1"), true),
+            (Project::Etcd.directory("3.5.30"), false),
+            (format!("{RELEASES}/v1.34.3"), false),
+        ] {
+            assert_eq!(is_runtime(Path::new(&path)), expected, "{path}");
+        }
     }
 
     #[test]

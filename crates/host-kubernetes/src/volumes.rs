@@ -70,6 +70,18 @@ pub(super) fn by_mount(api: &Api) -> Result<BTreeMap<String, Vec<String>>, Note>
     Ok(all)
 }
 
+fn unfenced_claim(volume: &Value) -> Option<String> {
+    let is_unfenced = mount_of(volume).is_some() && gate::is_exclusive(volume) && gate::of_volume(volume).is_none();
+    let claim = ["namespace", "name"].map(|key| volume["spec"]["claimRef"][key].as_str().unwrap_or_default());
+    (is_unfenced && volume["status"]["phase"] == "Bound").then(|| claim.join("/"))
+}
+
+/// The claims of the `ReadWriteOnce` volumes that an earlier release created without a gate.
+pub(super) fn unfenced_claims(api: &Api) -> Result<Vec<String>, Note> {
+    let claims = api.list_as(ALL_VOLUMES, |volume| json!(unfenced_claim(&volume)))?;
+    Ok(claims.iter().filter_map(Value::as_str).map(str::to_owned).collect())
+}
+
 /// It is the default where there is none yet.
 pub(super) fn make_class(name: &str) -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
@@ -260,6 +272,24 @@ mod tests {
             assert_eq!((mount_of(&volume), gate::of_volume(&volume).is_some()), (Some("/srv/shared"), gated));
             volume["metadata"]["annotations"] = json!({});
             assert_eq!(mount_of(&volume), None);
+        }
+    }
+
+    #[test]
+    fn only_bound_exclusive_volumes_without_a_gate_are_unfenced() {
+        for (mode, is_legacy, phase, expected) in [
+            ("ReadWriteOnce", true, "Bound", true),
+            ("ReadWriteOnce", true, "Released", false),
+            ("ReadWriteOnce", false, "Bound", false),
+            ("ReadWriteMany", true, "Bound", false),
+        ] {
+            let claim = claim(&json!({ "accessModes": [mode] }));
+            let mut volume = volume(&claim, Path::new("/shared"));
+            volume["status"] = json!({ "phase": phase });
+            if is_legacy {
+                volume["spec"]["hostPath"]["path"] = json!("/shared/kube-volumes/a");
+            }
+            assert_eq!(unfenced_claim(&volume), expected.then(|| name(&claim).join("/")), "{mode} {is_legacy} {phase}");
         }
     }
 

@@ -208,7 +208,7 @@ impl HostHealth {
 impl Health {
     /// The same with what was seen of the platform.
     #[must_use]
-    pub fn with_platform(mut self, platform: Vec<Check>) -> Self {
+    pub fn with_platform(mut self, mut platform: Vec<Check>) -> Self {
         if platform.iter().any(|check| !check.notes.is_empty()) {
             self.state = self.state.max(State::Degraded);
             // Its installer has begun, and more is judged than this says.
@@ -225,6 +225,9 @@ impl Health {
                 lost.notes.push(why);
             }
         }
+        self.remarks.extend(platform.iter().filter_map(|check| check.remark.clone()));
+        // The remark explains why nothing was checked.
+        platform.retain(|check| check.total > 0 || check.remark.is_none());
         Self { platform, ..self }
     }
 

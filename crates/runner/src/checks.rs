@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use components::Component;
+use components::component::SurveyReports;
 use components::inspection::Check;
 use model::Cluster;
 use wire::Probe;
@@ -21,25 +23,28 @@ pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check
         for (name, probe) in component.monitoring().status_probes(cluster) {
             let hosts = component.hosts(cluster);
             let links: Vec<_> = hosts.into_iter().filter_map(|host| fleet.links.get(&host.name)).collect();
-            all.extend(check(&links, name, probe).await);
+            all.extend(check(*component, &links, name, probe).await);
         }
         if let Some(survey) = component.monitoring().survey(cluster) {
-            all.extend(crate::survey::run(&survey, &component.hosts(cluster), fleet).await);
+            all.extend(crate::survey::run(*component, &survey, &component.hosts(cluster), fleet).await);
         }
     }
     all
 }
 
 /// `None`: no host could tell, which their own probes show.
-async fn check(links: &[&Link], name: &'static str, probe: Probe) -> Option<Check> {
+async fn check(component: &dyn Component, links: &[&Link], name: &'static str, probe: Probe) -> Option<Check> {
     let mut seen = None;
     for link in links.iter().cycle().take(TRIES) {
         let Ok(mut reports) = link.call(call::probe(vec![probe.clone()]), ANSWER).await else { continue };
-        match reports.pop() {
-            Some(report) if report.ok && report.note.is_none() => return Check::of(name, [None]),
-            Some(report) if report.ok => seen = report.note.map(|note| (link.host.clone(), note)),
-            _ => {}
+        let Some(report) = reports.pop().filter(|report| report.ok) else { continue };
+        let fault = report.note.clone().map(|note| (link.host.clone(), note));
+        let remark = component.monitoring().status_remark(&SurveyReports::from([(link.host.clone(), report)]));
+        let passed = fault.is_none();
+        seen = Check::of(name, [fault]).map(|check| Check { remark, ..check });
+        if passed {
+            break;
         }
     }
-    Check::of(name, seen.map(Some))
+    seen
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use components::Component;
 use components::component::{Survey, SurveyReports, SurveyResult};
 use components::inspection::Check;
 use model::{Host, HostName};
@@ -12,8 +13,8 @@ use crate::checks::{ANSWER, TRIES};
 use crate::fleet::{Fleet, ask, successes};
 use crate::observe::FACTS_LIMIT;
 
-/// `None`: no host could be checked.
-pub(crate) async fn run(survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Option<Check> {
+/// `None`: no host could be checked, and their own probes show why.
+pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Option<Check> {
     let (mut reports, mut result) = (SurveyReports::new(), SurveyResult::default());
     for _ in 0..TRIES {
         let probe = |name: &HostName| {
@@ -28,12 +29,15 @@ pub(crate) async fn run(survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Opti
             break;
         }
     }
+    let remark = component.monitoring().status_remark(&reports);
     let firewalled = firewalls(survey, &result, fleet).await;
     // Without these hosts, only the faults that have another cause remain.
     reports.retain(|host, _| !firewalled.contains_key(host));
     let mut checked = (survey.evaluate)(&reports).hosts;
     checked.extend(firewalled.into_iter().map(|(host, note)| (host, Some(note))));
-    Check::of(survey.name, checked.into_iter().map(|(host, fault)| Some((host, fault?))))
+    let check = Check::of(survey.name, checked.into_iter().map(|(host, fault)| Some((host, fault?))));
+    let empty = || Check { check: survey.name, healthy: 0, total: 0, notes: vec![], outage: None, remark: None };
+    check.or_else(|| remark.is_some().then(empty)).map(|check| Check { remark, ..check })
 }
 
 /// The suspects whose firewall refuses the surveyed traffic.

@@ -92,6 +92,10 @@ pub const ADMINS: &str = "quorate:admins";
 pub const PEERS_REACHED: &str = "peersReached";
 pub const PEERS_UNREACHED: &str = "peersUnreached";
 pub const DNS_UNANSWERED: &str = "dnsUnanswered";
+/// A reading of [`Check::PodNetwork`] on a node that is ready, but whose probe pod is not.
+pub const NO_PROBE_POD: &str = "noProbePod";
+/// A reading of [`Check::NoBlockedPods`]: some of [`ApiFacts::unfenced_claims`], if there are any.
+pub const UNFENCED_CLAIMS: &str = "unfencedClaims";
 
 /// Of the storage class; and the directory of the shared storage that has its volumes.
 pub const PROVISIONER: &str = "quorate.dev/shared-storage";
@@ -424,6 +428,9 @@ pub struct ApiFacts {
     /// The volumes of [`PROVISIONER`], by the path at which they expect the shared storage.
     #[serde(default)]
     pub volumes: BTreeMap<String, Vec<String>>,
+    /// The claims, as `NAMESPACE/NAME`, of `ReadWriteOnce` volumes that an earlier release created without fencing.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unfenced_claims: Vec<String>,
     /// Servers in pods are still told to accept an authority that has gone.
     #[serde(default)]
     pub former_authorities: bool,

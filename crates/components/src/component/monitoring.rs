@@ -6,7 +6,7 @@ use model::{Cluster, Host, HostName};
 use wire::reach::Choice;
 use wire::{Note, Probe, ProbeReport};
 
-use super::{Survey, markers};
+use super::{Survey, SurveyReports, markers};
 
 /// How a running component is observed.
 pub trait Monitoring: markers::Monitoring {
@@ -34,6 +34,11 @@ pub trait Monitoring: markers::Monitoring {
 
     /// A check of the traffic between its hosts that only `status` runs, on all of them in parallel.
     fn survey(&self, cluster: &Cluster) -> Option<Survey> {
+        None
+    }
+
+    /// Information that is not a fault, from the reports of one of [`Self::status_probes`] or of [`Self::survey`].
+    fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
         None
     }
 

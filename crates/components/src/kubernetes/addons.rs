@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
-use wire::{FactQuery, Opening, Probe, ProbeKind};
+use wire::{FactQuery, Note, Opening, Probe, ProbeKind};
 
 use super::nodes::{act, delegated, roles, seen};
 use super::{configuration, encryption, joining, labels, manifests, pod_network, volumes};
@@ -107,6 +107,10 @@ impl Monitoring for Addons {
 
     fn survey(&self, cluster: &Cluster) -> Option<Survey> {
         pod_network::survey(cluster)
+    }
+
+    fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
+        pod_network::unchecked(reports)
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {

@@ -2,10 +2,11 @@
 
 use model::Kubernetes;
 use wire::Note;
-use wire::kubernetes::FailoverTiming;
+use wire::kubernetes::{FailoverTiming, UNFENCED_CLAIMS};
+use wire::registry::some_of;
 
 use super::nodes::seen;
-use crate::component::ClusterFacts;
+use crate::component::{ClusterFacts, SurveyReports};
 
 /// Kubelets renew their lease four times per duration. The controller manager ignores the duration itself, so this does not
 /// change the timing of clusters that keep Kubernetes' defaults.
@@ -35,6 +36,20 @@ pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<N
     let seconds = wanted.seconds.map_or_else(|| "default".to_owned(), |seconds| seconds.to_string());
     let changes = deployed(view).any(|timing| timing.seconds != wanted.seconds);
     changes.then(|| Note::new("plan-kubernetes-failover").with("seconds", seconds))
+}
+
+/// Names the volumes to which a faster failover could add a second writer.
+pub(super) fn unfenced_in_plan(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
+    let api = seen(view, view.cluster.masters()).find_map(|(_, facts)| facts.cluster.as_ref())?;
+    (wanted.seconds.is_some() && !api.unfenced_claims.is_empty()).then(|| unfenced(&some_of(&api.unfenced_claims)))
+}
+
+pub(super) fn unfenced_in_status(reports: &SurveyReports) -> Option<Note> {
+    reports.values().find_map(|report| report.readings.get(UNFENCED_CLAIMS)).map(String::as_str).map(unfenced)
+}
+
+fn unfenced(claims: &str) -> Note {
+    Note::new("kubernetes-volumes-unfenced").with("claims", claims)
 }
 
 fn grace_s(seconds: u64) -> u64 {

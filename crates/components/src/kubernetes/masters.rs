@@ -124,6 +124,7 @@ impl Membership for Masters {
         let mut newest = None;
         let timing = failover::timing(view, kubernetes);
         membership.remarks.extend(failover::remark(view, timing));
+        membership.remarks.extend(failover::unfenced_in_plan(view, timing));
         for (host, has) in seen(view, cluster.masters()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
             let at = At { cluster, host, facts };
@@ -232,6 +233,10 @@ impl Monitoring for Masters {
             .chain([("pod-failover", Check::NoBlockedPods)])
             .map(|(name, check)| (name, probe(ID, name, ProbeKind::Kubernetes(check))))
             .collect()
+    }
+
+    fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
+        failover::unfenced_in_status(reports)
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

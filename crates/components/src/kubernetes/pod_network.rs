@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{Check, DNS_UNANSWERED, PAUSE, PEERS_REACHED, PEERS_UNREACHED, Work};
+use wire::kubernetes::{Check, DNS_UNANSWERED, NO_PROBE_POD, PAUSE, PEERS_REACHED, PEERS_UNREACHED, Work};
 use wire::registry::some_of;
 use wire::{Note, Opening, Probe, ProbeKind, Traffic};
 
@@ -54,6 +54,13 @@ pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
     let mut openings = openings(cluster);
     openings.retain(|opening| !matches!(opening.what, Traffic::PodsToHost(_)));
     Some(Survey { name: "network", probe, evaluate, openings, firewall_note: "kubernetes-pods-firewalled" })
+}
+
+/// Names the ready nodes that could not take part.
+pub(super) fn unchecked(reports: &SurveyReports) -> Option<Note> {
+    let without_pod = reports.iter().filter(|(_, report)| report.readings.contains_key(NO_PROBE_POD));
+    let nodes: Vec<_> = without_pod.map(|(host, _)| host.to_string()).collect();
+    (!nodes.is_empty()).then(|| Note::new("kubernetes-pods-unchecked").with("nodes", some_of(&nodes)))
 }
 
 /// One attempt to reach a pod on another node.
@@ -154,6 +161,20 @@ mod tests {
         ] {
             assert_eq!(evaluated(reporting, failed, dns), (faults.to_owned(), suspects.to_owned()), "{case}");
         }
+    }
+
+    #[test]
+    fn a_ready_node_without_a_probe_pod_is_named_but_not_counted() {
+        let report = |(node, reading): (&str, &str)| {
+            let (component, name) = (KUBE_ADDONS.to_owned(), "network".to_owned());
+            let readings = BTreeMap::from([(reading.to_owned(), String::new())]);
+            (HostName::from(node), ProbeReport { component, name, ok: true, note: None, readings, took_ms: 1 })
+        };
+        let mut reports = SurveyReports::from([("a", PEERS_REACHED), ("b", NO_PROBE_POD)].map(report));
+        assert_eq!(unchecked(&reports).unwrap().args["nodes"], "b");
+        assert_eq!(evaluate(&reports).hosts.len(), 1);
+        reports.remove(&HostName::from("b"));
+        assert_eq!(unchecked(&reports), None);
     }
 
     #[test]

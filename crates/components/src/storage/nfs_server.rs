@@ -52,6 +52,27 @@ fn answers(host: &Host) -> Probe {
     probe(ID, "answers", ProbeKind::Nfs { address: SocketAddr::new(host.address, NFS_PORT) })
 }
 
+/// Whether the files of the cluster as it `was` are on another machine than its present server.
+fn was_served_elsewhere(was: &Cluster, now: &Cluster, is_reinstalled: bool) -> bool {
+    let server = |cluster: &Cluster| cluster.host(&cluster.nfs_server()?.host).map(|it| (it.name.clone(), it.address));
+    was.storage.is_some() && (is_reinstalled || server(was) != server(now))
+}
+
+/// Mounts alone do not show this: pods can mount the export directly, and a former server can have been its only client.
+fn has_had_files(view: ClusterFacts<'_>, server: &NfsServer) -> bool {
+    if view.facts.keys().any(|host| view.came_up(host, MOUNT_UNIT)) {
+        return true;
+    }
+    let states = view.facts.values().filter_map(|facts| facts.state.as_ref());
+    let Some(state) = states.max_by_key(|state| (state.version(), state.left.len())) else { return false };
+    // A successor can have the name and the address of the former server.
+    let is_blank = view.facts.get(&server.host).is_some_and(|facts| facts.owned.is_empty());
+    let is_deployed = view.facts.values().any(|facts| facts.progress.generation.is_some());
+    let is_reinstalled = (is_blank && is_deployed) || state.left.iter().any(|host| host == server.host.as_str());
+    let mut earlier = std::iter::once(&state.file).chain(&state.previous).filter_map(|text| model::parse(text).ok());
+    earlier.any(|was| was_served_elsewhere(&was, view.cluster, is_reinstalled))
+}
+
 /// An empty export is created only for a cluster that has never had shared files.
 fn start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
     let files = view.fact(&server.host, &files_query(server))?;
@@ -62,7 +83,7 @@ fn start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
         Start::Refused(Note::new("nfs-on-system-disk").with("directory", &server.directory))
     } else if files.exists {
         Start::Plain
-    } else if view.facts.keys().any(|host| view.came_up(host, MOUNT_UNIT)) {
+    } else if has_had_files(view, server) {
         Start::Refused(note("nfs-data-not-migrated"))
     } else {
         Start::With { flags: vec![Resource::Flag { path: CREATE_FLAG.into(), content: String::new() }], after: vec![] }
@@ -162,5 +183,40 @@ impl Monitoring for Nfs {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         cluster.nfs_server().map(|_| room::disk_watches(ID)).unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FILE: &str = "
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: a, address: 10.88.0.11, roles: [control] }
+    - { name: b, address: 10.88.0.12, roles: [storage] }
+    - { name: c, address: 10.88.0.13, roles: [compute] }
+  storage: { nfs: {}, mounts: [{ path: /shared, roles: [storage] }] }
+";
+
+    #[test]
+    fn a_new_machine_does_not_have_the_files_of_an_earlier_server() {
+        let now = model::parse(FILE).unwrap();
+        let changed = |from: &str, to: &str| model::parse(&FILE.replace(from, to)).unwrap();
+        let mut without_storage = now.clone();
+        without_storage.storage = None;
+        for (case, was, is_reinstalled, expected) in [
+            ("interrupted deployment", now.clone(), false, false),
+            ("storage added", without_storage, true, false),
+            ("reinstalled", now.clone(), true, true),
+            ("another name", changed("name: b", "name: d"), false, true),
+            ("another address", changed("10.88.0.12", "10.88.0.14"), false, true),
+        ] {
+            assert_eq!(was_served_elsewhere(&was, &now, is_reinstalled), expected, "{case}");
+        }
     }
 }

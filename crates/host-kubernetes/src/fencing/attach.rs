@@ -8,7 +8,7 @@ use host_system::{Error, shared_mount};
 use net::kubernetes::Api;
 use serde_json::Value;
 use wire::Note;
-use wire::kubernetes::Node;
+use wire::kubernetes::{KUBELET, Node};
 
 use super::lock::{self, Lock};
 use super::{claims, gate, is_terminating, pods_on};
@@ -129,6 +129,10 @@ fn look_up(api: &Api, claim: &str) -> Result<Option<Option<Volume>>, Note> {
 fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bool) -> Result<(), Error> {
     let claim = volume.map_or("", |volume| volume.claim.as_str());
     if lock::acquire(api, id, node, claim).map_err(Error::Noted)? {
+        // A snapshot restore stops the kubelet and closes the gates, and then replaces the lock that was just acquired.
+        if host_system::systemd::unit(KUBELET).active != "active" {
+            return Ok(());
+        }
         tracing::info!("acquired volume {id} ({claim})");
         return volume.map_or(Ok(()), |volume| gate::open(id, &volume.storage));
     }

@@ -48,12 +48,19 @@ pub(super) fn close(id: &str) -> Result<(), Error> {
 }
 
 pub(super) fn list_open() -> Result<BTreeSet<String>, Error> {
+    list(|target| target != Path::new(CLOSED))
+}
+
+pub(super) fn list_all() -> Result<BTreeSet<String>, Error> {
+    list(|_| true)
+}
+
+fn list(has_target: fn(&Path) -> bool) -> Result<BTreeSet<String>, Error> {
     crate::directory(Path::new(GATES))?;
     let paths = fs::read_dir(GATES).map_err(Error::file("cannot read", GATES))?.flatten().map(|entry| entry.path());
     // An extension marks a link that is being replaced.
-    let open =
-        paths.filter(|path| path.extension().is_none() && fs::read_link(path).is_ok_and(|to| to != Path::new(CLOSED)));
-    Ok(open.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
+    let gates = paths.filter(|path| path.extension().is_none() && fs::read_link(path).is_ok_and(|to| has_target(&to)));
+    Ok(gates.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
 }
 
 /// FUSE shows the mounted directory as the root, and NFS as part of the source.

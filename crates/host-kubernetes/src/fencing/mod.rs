@@ -8,6 +8,7 @@ pub(crate) mod attach;
 pub(crate) mod gate;
 pub(crate) mod lock;
 pub(crate) mod node;
+pub(crate) mod restore;
 pub(crate) mod waiting;
 
 use serde_json::Value;

@@ -9,6 +9,7 @@ use serde_json::Value;
 use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
 use wire::Note;
+use wire::kubernetes::UNFENCED_CLAIMS;
 use wire::registry::some_of;
 
 use super::lock::{self, Lock};
@@ -21,8 +22,13 @@ const PATIENCE: Duration = Duration::seconds(60);
 
 /// Not ok if no API server responds. Has a note if pods are waiting.
 pub(crate) fn probe() -> ProbeResult {
-    let found = api::admin(BALANCER, LIMIT).and_then(|api| inspect(&api));
-    found.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
+    let found = api::admin(BALANCER, LIMIT).and_then(|api| {
+        let result = ProbeResult { note: inspect(&api)?, ..ProbeResult::good() };
+        // A failure must not hide the waiting pods.
+        let unfenced = crate::volumes::unfenced_claims(&api).unwrap_or_default();
+        Ok(if unfenced.is_empty() { result } else { result.reading(UNFENCED_CLAIMS, some_of(&unfenced)) })
+    });
+    found.unwrap_or_else(ProbeResult::bad)
 }
 
 pub(super) fn pending_pods(api: &Api) -> Result<Vec<Value>, Note> {

@@ -56,6 +56,10 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
     let transition = removal.transition.as_ref().map(|file| &file.cluster);
     let note = if request.options.lost { Note::new("node-remove-lost") } else { Note::new("node-remove") };
     preview.add(Level::Info, note.with("hosts", comma_separated(hosts)));
+    // Nothing shuts a lost node out of the storage before its pods and volumes are released.
+    let lost =
+        before.nodes().into_iter().filter(|node| hosts.contains(&node.name) && !fleet.links.contains_key(&node.name));
+    preview.add_cautions(lost.map(|node| Note::new("kubernetes-fence-caution").with("node", &node.name)));
     for host in hosts.iter().filter_map(|host| before.host(host)) {
         let ids: Vec<_> = groups(before, host).map(|component| component.id()).collect();
         if !ids.is_empty() {

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use components::kubernetes::authorities::unenrol;
-use runner::Report;
 use runner::snapshot::{self, Members};
+use runner::{Fleet, Report};
 use wire::Note;
 use wire::etcd::snapshot::Of;
 
@@ -54,7 +54,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let needs_pki = replaces_cas || encryption_keys.is_some();
     let mode = Mode { approval: Approval::ShowOnly, authorities, encryption_keys, ..Mode::default() };
     check_rejoin(session, file, &mode).await?;
-    session.confirm_workflow(&preview(file, options, etcd, &members, ca_warning)).await?;
+    session.confirm_workflow(&preview(file, options, etcd, &members, &fleet, ca_warning)).await?;
 
     let (then, holder) = (if replaces_cas { unenrol(cluster) } else { vec![] }, session.settings.lock_holder());
     let restore = snapshot::restore(etcd.component(), cluster, &mut fleet, &members.facts, (from, then), holder);
@@ -98,6 +98,7 @@ fn preview(
     options: &RestoreOptions,
     etcd: Etcd,
     members: &Members,
+    fleet: &Fleet,
     ca_warning: Option<Note>,
 ) -> Preview {
     let (mut preview, from) = (Preview::default(), &options.snapshot);
@@ -111,6 +112,12 @@ fn preview(
         );
         let has_volumes = file.cluster.kubernetes.is_some() && file.cluster.storage.is_some();
         preview.add_cautions(has_volumes.then(|| Note::new("kubernetes-restore-volumes")));
+        let nodes = file.cluster.nodes();
+        let absent =
+            comma_separated(nodes.iter().map(|node| &node.name).filter(|name| !fleet.links.contains_key(*name)));
+        if has_volumes && !absent.is_empty() {
+            preview.add(Level::Caution, Note::new("kubernetes-restore-unreachable").with("hosts", absent));
+        }
     }
     preview.add_cautions(ca_warning);
     if !members.absent.is_empty() {

@@ -167,6 +167,7 @@ note-kubernetes-pods-firewalled = pod traffic between this node and other nodes 
 note-kubernetes-pods-isolated = pod traffic between this node and all other nodes fails. Check its network plugin, routes and firewall, and any security groups or source address checks between the nodes
 note-kubernetes-pods-unreachable = pods on this node cannot reach pods on { $peers }. Check the network plugin, routes and firewalls of these nodes, and any security groups between them
 note-kubernetes-pods-no-dns = pods on this node cannot resolve service names, although CoreDNS is ready. Check that UDP port 53 is allowed, and the logs of kube-proxy and CoreDNS (`kubectl -n kube-system logs -l k8s-app=kube-dns`)
+note-kubernetes-pods-unchecked = The pod network was not checked on { $nodes }: no probe pod is ready there. If this persists, check `kubectl -n kube-system describe pods -l app.kubernetes.io/name=quorate-network-probe`. If there are no such pods, run `quorate apply`
 note-kubernetes-forwarding-overridden = /etc/sysctl.conf disables IP forwarding, so `sysctl -p` and `sysctl --system` would interrupt pod traffic. Disable that line:
 check-volumes = volume provisioning
 note-kubernetes-class-taken = storage class { $class } already exists with the provisioner { $provisioner }. Set `storageClass` to another name
@@ -187,12 +188,14 @@ note-kubernetes-volumes-held = cannot release the volumes of { $node } ({ $why }
 note-plan-kubernetes-failover = { $seconds ->
         [default] Pod failover returns to the Kubernetes default of about six minutes.
        *[other] The pods of a lost node will be replaced within { $seconds } s.
-    } Existing pods keep their current tolerations until they are recreated, for example with `kubectl rollout restart`. ReadWriteOnce volumes from earlier releases are not fenced: see “Handle a node failure” in docs/kubernetes.md
+    } Existing pods keep their current tolerations until they are recreated, for example with `kubectl rollout restart`
+note-kubernetes-volumes-unfenced = The ReadWriteOnce volumes of these claims are from an earlier release and are not fenced: { $claims }. When the pods of an unreachable node are replaced, two pods can write to the same volume, and a short `failoverSeconds` makes this more likely. See “Convert an unfenced volume” in docs/kubernetes.md
 note-kubernetes-export-stays = cannot change the export: Kubernetes volumes are stored on { $was }, and running pods would keep writing there. First keep that export, remove `storageClass` and apply. Then stop those pods, copy the files, set the new export and restore `storageClass`
 note-kubernetes-volumes-stay = Kubernetes volumes are stored under { $was }, so all nodes must keep mounting the shared storage there. To move it, first keep `mounts` unchanged, remove `storageClass` and apply. Then delete the claims and PersistentVolumes (their directories are kept) and change the mounts
 note-kubernetes-volumes-there = the cluster file does not mount the shared storage at { $path } on all nodes, so pods would write these volumes to local disks: { $volumes }. Keep the mount, or first delete the claims and volumes (`kubectl delete pv`); their directories are kept
 note-plan-kubernetes-firewall = `firewall: managed` will also allow pod traffic: { $what }. NodePorts and host ports of pods then become reachable from any address, and pods can reach every port of their nodes. To prevent this, remove `firewall: managed` and maintain the rules yourself: see “Open firewall ports” in docs/install.md
-note-kubernetes-restore-volumes = The restore also resets which node holds each ReadWriteOnce volume, so two nodes may write to a volume that has moved since the snapshot. Stop the pods that use such volumes first
+note-kubernetes-restore-volumes = Containers with a fenced ReadWriteOnce volume will be stopped until the restore is complete, because it also resets which node holds each volume. The files in the volumes are not restored
+note-kubernetes-restore-unreachable = Continue only if these unreachable nodes are powered off: { $hosts }. Their pods cannot be stopped, and the restore can give their volumes to other nodes. Two pods could then write to the same volume and corrupt it
 note-plan-kubernetes-class-goes = storage class { $class } will be removed. Existing volumes are kept, but new claims get no volume, including those of a StatefulSet that scales up
 watch-kube-addons-service = a node cannot reach the Kubernetes API service, so its pods may be unable to reach any service
 watch-kube-addons-network = pods on a node cannot reach pods on other nodes, or cannot resolve service names. Run `quorate status` for the cause

@@ -167,6 +167,7 @@ note-kubernetes-pods-firewalled = 本节点与其他节点之间的 Pod 流量�
 note-kubernetes-pods-isolated = 本节点与所有其他节点之间的 Pod 流量不通。请检查它的网络插件、路由和防火墙，以及节点之间的安全组和源地址检查
 note-kubernetes-pods-unreachable = 本节点的 Pod 无法访问 { $peers } 上的 Pod。请检查这些节点的网络插件、路由和防火墙，以及它们之间的安全组
 note-kubernetes-pods-no-dns = CoreDNS 已就绪，但本节点的 Pod 无法解析服务名。请确认已放行 UDP 53 端口，并查看 kube-proxy 和 CoreDNS 的日志（`kubectl -n kube-system logs -l k8s-app=kube-dns`）
+note-kubernetes-pods-unchecked = 未检查 { $nodes } 的 Pod 网络：其上没有就绪的探测 Pod。如果持续如此，请查看 `kubectl -n kube-system describe pods -l app.kubernetes.io/name=quorate-network-probe`。如果这些 Pod 不存在，请运行 `quorate apply`
 note-kubernetes-forwarding-overridden = /etc/sysctl.conf 关闭了 IP 转发，`sysctl -p` 和 `sysctl --system` 会中断 Pod 流量。请停用该行：
 check-volumes = 存储卷制备
 note-kubernetes-class-taken = Kubernetes 中已有存储类 { $class }，其制备器是 { $provisioner }。请为 `storageClass` 另取名称
@@ -187,12 +188,14 @@ note-kubernetes-volumes-held = 无法释放 { $node } 的卷（{ $why }）。如
 note-plan-kubernetes-failover = { $seconds ->
         [default] Pod 故障切换时间将恢复为 Kubernetes 的默认值，约六分钟。
        *[other] 故障节点上的 Pod 将在 { $seconds } 秒内被替换。
-    }现有 Pod 在重建（例如 `kubectl rollout restart`）之前保留当前的容忍度。早期版本创建的 ReadWriteOnce 卷不受隔离保护：见 docs/zh-CN/kubernetes.md 的“处理节点故障”
+    }现有 Pod 在重建（例如 `kubectl rollout restart`）之前保留当前的容忍度
+note-kubernetes-volumes-unfenced = 以下卷声明的 ReadWriteOnce 卷由早期版本创建，不受隔离保护：{ $claims }。不可达节点上的 Pod 被替换时，两个 Pod 可能同时写入同一个卷；`failoverSeconds` 越短，风险越大。见 docs/zh-CN/kubernetes.md 的“转换未受隔离保护的卷”
 note-kubernetes-export-stays = Kubernetes 的卷位于 { $was }，正在运行的 Pod 会继续写入那里。请先保留该导出、删除 `storageClass` 并执行 apply；停止这些 Pod 并复制文件；然后添加新的导出，再写回 `storageClass`
 note-kubernetes-volumes-stay = Kubernetes 的卷位于 { $was } 之下，因此所有节点必须继续把共享存储挂载在那里。要移动它，请先照此保留 `mounts`、删除 `storageClass` 并执行 apply；再删除各卷的卷声明和 PersistentVolume（目录会保留）；然后修改挂载
 note-kubernetes-volumes-there = 以下卷位于 { $path } 之下，而文件没有让所有节点把共享存储挂载在那里，Pod 会因此写到各节点的本地磁盘上：{ $volumes }。请保留该挂载，或先删除它们的卷声明和这些卷（`kubectl delete pv`）；目录会保留
 note-plan-kubernetes-firewall = `firewall: managed` 还将放行 Pod 流量：{ $what }。此后任何地址都能访问 NodePort 和 Pod 的主机端口，Pod 也能访问节点的所有端口。如需避免，请删除 `firewall: managed` 并自行维护规则：见 docs/zh-CN/install.md 的“放行防火墙端口”
-note-kubernetes-restore-volumes = 恢复还会重置各 ReadWriteOnce 卷的持有节点，因此快照之后迁移过的卷可能被两个节点同时写入。请先停止使用这类卷的 Pod
+note-kubernetes-restore-volumes = 恢复会重置各卷的持有节点，因此使用受隔离保护的 ReadWriteOnce 卷的容器将停止运行，直到恢复完成。卷中的文件不会恢复
+note-kubernetes-restore-unreachable = 请确认以下不可达的节点已关机后再继续：{ $hosts }。它们的 Pod 无法停止，而恢复可能把它们的卷交给其他节点，导致两个 Pod 同时写入同一个卷并损坏数据
 note-plan-kubernetes-class-goes = 存储类 { $class } 将被删除。它的卷保留；新的卷声明无法绑定存储卷，StatefulSet 扩容时的卷声明也是如此
 watch-kube-addons-service = 节点无法访问 Kubernetes API 的服务地址，其 Pod 可能无法访问任何服务
 watch-kube-addons-network = 某个节点的 Pod 无法访问其他节点的 Pod，或无法解析服务名。请运行 `quorate status` 查看原因

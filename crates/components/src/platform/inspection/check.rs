@@ -21,6 +21,9 @@ pub struct Check {
     /// What serves nobody although it accepts connections, and why.
     #[serde(skip)]
     pub outage: Option<(Capability, Note)>,
+    /// Information that is not a fault. It is shown with the other remarks of `status`.
+    #[serde(skip)]
+    pub remark: Option<Note>,
 }
 
 impl Check {
@@ -28,7 +31,7 @@ impl Check {
     pub fn of(check: &'static str, things: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
         let things: Vec<_> = things.into_iter().collect();
         let (total, notes): (_, Vec<_>) = (things.len(), things.into_iter().flatten().collect());
-        (total > 0).then(|| Self { check, healthy: total - notes.len(), total, notes, outage: None })
+        (total > 0).then(|| Self { check, healthy: total - notes.len(), total, notes, outage: None, remark: None })
     }
 }
 

@@ -148,6 +148,7 @@ pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
             total: 0,
             notes: vec![],
             outage: None,
+            remark: None,
         })
     };
     let Some(check) = Check::of("api", lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?)))) else {

@@ -1,0 +1,34 @@
+//! A snapshot restore also restores the locks, so no node may rely on one that it acquired before.
+
+use std::time::Duration;
+
+use host_system::Error;
+use wire::Note;
+
+use super::gate;
+use crate::{patiently, stale};
+
+/// Kubernetes' default termination grace period.
+const GRACE: Duration = Duration::from_secs(30);
+
+/// Closes all gates and stops the containers that use them. The kubelet must be stopped, so that no gate opens again.
+pub(crate) fn stop_writers() -> Result<(), Error> {
+    // An interrupted attempt can leave containers behind closed gates.
+    let gates = gate::list_all()?;
+    if gates.is_empty() {
+        return Ok(());
+    }
+    gates.iter().try_for_each(|id| gate::close(id))?;
+    let writers = || stale::containers_with(|mount| gates.iter().any(|id| gate::is_mount_of(id, mount)));
+    let stop = |signal: &str| -> Result<(), Error> {
+        for id in writers()? {
+            // It may have exited meanwhile. The check below decides.
+            let _ = stale::tasks(&["kill", "--signal", signal, &id]);
+        }
+        patiently(GRACE, || {
+            let running = writers().map_err(|error| error.note())?;
+            if running.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
+        })
+    };
+    stop("SIGTERM").or_else(|_| stop("SIGKILL"))
+}
