@@ -163,7 +163,7 @@ pub(super) fn a_wrong_flag_is_rolled_back(demo: &mut Demo) {
     demo.kill_run(run);
     eventually("it is rolled back", LIMIT, || !has_wrong_flag());
     demo.unset_platform("scheduler");
-    demo.is_well();
-    eventually("nothing is left to do", LIMIT, || demo.run(&["plan", "--json"]).json()["steps"] == json!([]));
+    demo.settles(&["apply", "--yes"]);
+    demo.nothing_to_do();
     assert_eq!(others(), before);
 }
