@@ -78,7 +78,7 @@ class FieldReference:
                 names += [f"`{value}`" for value in form.get("enum") or [form["const"]]]
             elif "items" in form:
                 names.append(self.word("list ({})").format(self.type_name(form["items"])))
-            elif form.get("additionalProperties"):
+            elif isinstance(form.get("additionalProperties"), dict):
                 names.append(self.word("map ({})").format(self.type_name(form["additionalProperties"])))
             else:
                 word = self.word(form["type"] if isinstance(form["type"], str) else form["type"][0])

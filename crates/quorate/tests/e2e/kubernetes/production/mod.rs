@@ -75,7 +75,9 @@ fn deploy(versions: &[&str]) -> Demo {
     if let Some(file) = env::var_os("RESUME") {
         let lab = LabGuard::resume(LAB).unwrap();
         let key = lab.key_file();
-        return Demo::on_lab(lab, &fs::read_to_string(file).unwrap(), &key);
+        let demo = Demo::on_lab(lab, &fs::read_to_string(file).unwrap(), &key);
+        demo.settles(&["apply", "--yes"]);
+        return demo;
     }
     let with_backup = format!("version: {}, backup: {{ to: {{ directory: {{ path: /srv/backup }} }} }}", versions[0]);
     let file = EXAMPLE.replace(&format!("version: {CURRENT}"), &with_backup);
