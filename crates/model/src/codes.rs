@@ -167,6 +167,7 @@ codes! {
     KUBERNETES_FLAG = "kubernetes-flag" ["key", "flag", "why"];
     KUBELET_UNKNOWN = "kubelet-unknown" ["name", "nearest"];
     KUBELET_RESERVED = "kubelet-reserved" ["name"];
+    KUBELET_VALUE = "kubelet-value" ["name", "value", "format"];
     KUBELET_TOO_NEW = "kubelet-too-new" ["name", "since"];
     NODE_LABEL = "node-label" ["label"];
     NODE_TAINT = "node-taint" ["taint"];

@@ -45,6 +45,16 @@ struct Header {
     kind: String,
 }
 
+#[derive(Deserialize)]
+struct Named {
+    metadata: Metadata,
+}
+
+#[derive(Deserialize)]
+struct Metadata {
+    name: String,
+}
+
 fn is_separator(line: &str) -> bool {
     line.strip_prefix("---").map(str::trim).is_some_and(|rest| rest.is_empty() || rest.starts_with('#'))
 }
@@ -68,6 +78,15 @@ impl ManifestObject {
         }
         Ok(objects)
     }
+
+    /// Whether server-side apply can address it: it has a literal name, or is a list of objects.
+    pub fn is_applicable(&self) -> bool {
+        let has_name = crate::yaml::read_foreign::<Named>(&self.text).is_ok_and(|it| !it.metadata.name.is_empty());
+        // Flux has a real resource of the kind `Kustomization`, in another group.
+        let is_kustomization = crate::yaml::read_foreign::<Header>(&self.text)
+            .is_ok_and(|header| header.api_version.starts_with("kustomize.config.k8s.io/"));
+        (has_name || self.kind.ends_with("List")) && !is_kustomization
+    }
 }
 
 #[cfg(test)]
@@ -82,6 +101,19 @@ mod tests {
         let objects = ManifestObject::split("a.yaml", &text).unwrap();
         assert_eq!(format!("{objects:?}"), "[Secret at a.yaml:3, Namespace at a.yaml:11]");
         assert_eq!(objects[0].text, secret);
+    }
+
+    #[test]
+    fn templates_kustomizations_and_unnamed_objects_cannot_be_applied() {
+        for (text, expected) in [
+            ("apiVersion: v1\nkind: A\nmetadata: { name: a, namespace: b }\n", true),
+            ("apiVersion: v1\nkind: List\nitems: []\n", true),
+            ("apiVersion: v1\nkind: A\nmetadata: { generateName: a }\n", false),
+            ("apiVersion: v1\nkind: A\nmetadata:\n  name: {{ .Values.name }}\n", false),
+            ("apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nmetadata: { name: a }\n", false),
+        ] {
+            assert_eq!(ManifestObject::split("a.yaml", text).unwrap()[0].is_applicable(), expected, "{text}");
+        }
     }
 
     #[test]

@@ -4,7 +4,7 @@
 const MAX_CHARS: usize = 64;
 
 /// What other tools call things, and what they are called here.
-const ELSEWHERE: [(&str, &[&str]); 21] = [
+const ELSEWHERE: [(&str, &[&str]); 22] = [
     ("control", &["master", "masters", "manage", "manager", "controlplane", "controller", "server"]),
     ("compute", &["worker", "workers", "agent", "slave", "minion"]),
     ("database", &["db", "mysql", "mariadb", "databases"]),
@@ -22,6 +22,7 @@ const ELSEWHERE: [(&str, &[&str]); 21] = [
     ("podNetwork", &["podsubnet", "podcidr", "clustercidr", "networking"]),
     ("serviceNetwork", &["servicesubnet", "servicecidr"]),
     ("networkPlugin", &["cni"]),
+    ("args", &["extraargs"]),
     ("registryMirrors", &["mirrors", "mirror", "registries"]),
     ("proxy", &["httpproxy", "httpsproxy"]),
     ("zh-CN", &["cn", "zh", "zhcn", "chinese", "中文"]),

@@ -256,6 +256,10 @@ fn hint_for_key(kind: &str, before: &str) -> &'static str {
     let key = before.rsplit([' ', '\r', '\n', '{', ',']).find_map(|word| word.strip_suffix(':'));
     match (kind, key) {
         ("mapping", Some("registryMirrors")) => "mirrors",
+        ("mapping", Some("args")) => "flags",
+        ("mapping", Some("labels")) => "labels",
+        ("mapping", Some("audit")) => "audit",
+        ("text", Some("taints")) => "taints",
         ("text", Some("env" | "environment")) if before.trim_end().ends_with(['-', '[', ',']) => "assignment",
         _ => "none",
     }

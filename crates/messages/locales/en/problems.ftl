@@ -85,6 +85,9 @@ problem-wrong-type = { $expected ->
     .hint = { $expected ->
         [mapping] { $meant ->
             [mirrors] Map each registry to its mirror: {"{ docker.io: 'https://mirror.example.com' }"}.
+            [flags] Map each flag, without its dashes, to its value: {"{ audit-log-maxage: 30 }"}.
+            [labels] Map each label to its value: {"{ disk: ssd }"}.
+            [audit] To turn the audit log off, write {"audit: { enabled: false }"}.
            *[other] Use {"{ key: value }"}, or the keys indented on the lines below.
         }
         [list] { $meant ->
@@ -93,7 +96,8 @@ problem-wrong-type = { $expected ->
         }
         [text] { $meant ->
             [assignment] Write `- NAME=value` in a list, or `NAME: value` without the hyphen. Quote an entry that contains a colon followed by a space.
-           *[other] Use one value; quote it if it contains : or # or begins with a special character.
+            [taints] Write each taint as a string, such as 'dedicated=build:NoSchedule'.
+           *[other] Use one value; quote it if it contains a comma, : or #, or begins with a special character: 'a,b'.
         }
         [number] { $meant ->
             [none] Use digits only, without unit or quotes.
@@ -561,7 +565,6 @@ problem-kubernetes-key = `{ $key }` only applies to kubernetes, but the platform
        *[no] Remove `{ $key }`.
     }
 
-problem-kubernetes-beneath = `kubernetes` only applies to rainbond 5.17 and 6, cloudpods 3.11 or later, and rancher 2.
 problem-kubernetes-upstream = Invalid value `{ $value }` for `upstream.{ $key }`.
     .reason = Nodes download exactly this release, and must be able to verify and run it.
     .hint = { $key ->
@@ -589,7 +592,7 @@ problem-kubernetes-registry = Invalid entry for the registry `{ $registry }`.
        *[user] Use a user name that is not empty and has no colon. The password belongs in `passwordFrom`.
     }
 
-problem-kubernetes-beneath = `kubernetes` only applies to rainbond with `version: 5.17`, and to cloudpods with `version` 3.11 or later.
+problem-kubernetes-beneath = `kubernetes` only applies to rainbond 5.17 and 6, cloudpods 3.11 or later, and rancher 2.
     .reason = { $kind ->
         [kubernetes] This platform is Kubernetes itself.
        *[other] Quorate generates Helm values only for these versions.
@@ -602,7 +605,11 @@ problem-kubernetes-beneath = `kubernetes` only applies to rainbond with `version
        *[other] Remove this key.
     }
 
-problem-kubernetes-value = Invalid value `{ $value }` for `{ $key }`.
+problem-kubernetes-value = { $key ->
+        [ca] `oidc.ca` is not a PEM certificate.
+        [policy] `audit.policy` is not a valid audit policy.
+       *[other] Invalid value `{ $value }` for `{ $key }`.
+    }
     .reason = The value is passed to every node unchanged.
     .hint = { $key ->
         [programs] Use a URL that starts with https:// and has no password, or a directory on the hosts that begins with /.
@@ -611,18 +618,19 @@ problem-kubernetes-value = Invalid value `{ $value }` for `{ $key }`.
         [proxy] Use http://, a host and a port, such as http://proxy.example.com:3128. A password is not allowed, because every user on a node could read it.
         [noProxy] Use a list, each entry a domain, an IPv4 address or a network, such as [example.com, 10.0.0.0/8].
         [etcd] Use own for a dedicated Kubernetes etcd, or shared for the cluster's etcd.
-        [registryMirrors] Check both the key and the value. Use the registry as it appears in image references, without https://; and its mirror with https:// or http://, in lower case and without a password: docker.io: https://mirror.example.com.
+        [registryMirrors] Check both the key and the value. Use the registry as it appears in image references, without https:// or wildcards; and its mirror with https:// or http://, in lower case and without a password: docker.io: https://mirror.example.com.
         [etcdProxy] Use true for a TCP proxy, grpc for the etcd grpc-proxy, or false.
+        [args] Retype the value with ASCII punctuation.
         [files] Use a file name without a directory, made of letters, digits, dots, hyphens and underscores, such as admission.yaml.
-        [mounts] Use an absolute path that neither contains nor is inside /etc/kubernetes, /etc/quorate or /var/log/kubernetes.
-        [policy] Write the policy itself, not a path, as a block of text (`policy: |`) with `kind: Policy` and at least one rule.
-        [issuer] Use a URL that starts with https:// and has no password, query or fragment.
+        [mounts] Use one absolute path without a colon; the pod sees it read-only at the same path. It must neither contain nor be inside /etc/kubernetes, /etc/quorate or /var/log/kubernetes.
+        [policy] Write the policy itself, not a path, as a block of text (`policy: |`) with `apiVersion: audit.k8s.io/v1`, `kind: Policy` and at least one rule. Each rule needs a `level`: None, Metadata, Request or RequestResponse.
+        [issuer] Use a URL that starts with https:// and has no password, query or fragment. Omit /.well-known/openid-configuration.
         [clientId] Use the client ID that is registered with the provider, without spaces.
         [usernameClaim] Use the name of a claim, such as email.
         [groupsClaim] Use the name of a claim, such as groups.
         [usernamePrefix] Use a prefix without spaces that does not start with system:, such as "oidc:", or "" for none.
         [groupsPrefix] Use a prefix without spaces that does not start with system:, such as "oidc:", or "" for none.
-        [ca] Write the CA certificate itself, not a path, as a block of PEM text (`ca: |`) without a private key.
+        [ca] Write the complete CA certificate, not a path, as a block of PEM text (`ca: |`) without a private key.
         [manifests] Use the path of a file or directory, relative to the cluster file.
         [storageClass] Use a name of lower-case letters, digits and hyphens, such as shared; for no class, omit the key.
         [podNetwork] Use an IPv4 network from /8 to /22 in CIDR notation, such as 10.244.0.0/16.
@@ -643,6 +651,10 @@ problem-kubernetes-flag = Cannot set `{ $flag }` in `{ $key }.args`.
         [oidc] Newer releases reject the OIDC flags in combination with Quorate's authentication configuration.
         [authentication] This file would replace the one that is generated from `oidc`.
         [leader] Without leader election, the instances on several nodes would act at the same time.
+        [audit] Quorate writes the policy file and mounts it in the pod.
+        [bridge] The bridge plugin gives each node a /24, regardless of this flag.
+        [ports] A NodePort service could take over the port of SSH or the Kubernetes API.
+        [file] The pod would not have this file.
        *[certificates] Quorate issues, renews and rotates these credentials.
     }
     .hint = { $why ->
@@ -651,10 +663,14 @@ problem-kubernetes-flag = Cannot set `{ $flag }` in `{ $key }.args`.
         [address] Remove the flag. The API port is set by the `control` endpoint.
         [bind] Use 0.0.0.0, or remove the flag.
         [anonymous] Remove the flag. From Kubernetes 1.32, anonymous access is already limited to the health endpoints.
-        [authorization] List both, as in Node,RBAC,Webhook.
+        [authorization] List both Node and RBAC, in quotes, as in 'Node,RBAC,Webhook'.
         [network] Use `podNetwork` and `serviceNetwork` instead.
         [oidc] Use the `oidc` key instead.
         [authentication] Remove the flag, or remove `oidc` and configure the provider in your file.
+        [audit] Put the policy in `audit.policy` instead.
+        [bridge] Remove the flag: the bridge plugin gives each node a /24.
+        [ports] Use a range that excludes the ports of SSH and the Kubernetes API, such as 20000-32767.
+        [file] Add the file to `{ $key }.files`. Its path is /etc/kubernetes/files/COMPONENT/NAME, where COMPONENT is kube-apiserver, kube-controller-manager or kube-scheduler.
        *[other] Remove the flag.
     }
 
@@ -666,7 +682,19 @@ problem-kubelet-unknown = Unknown kubelet setting `{ $name }`.
     }
 problem-kubelet-reserved = The kubelet setting `{ $name }` is managed by Quorate.
     .reason = The security, health checks or registration of the nodes depend on it.
-    .hint = Remove it. To taint a node, set `taints` on its host.
+    .hint = { $name ->
+        [registerWithTaints] Remove it. To taint a node, set `taints` on its host.
+       *[other] Remove it.
+    }
+problem-kubelet-value = Invalid value `{ $value }` for the kubelet setting `{ $name }`.
+    .reason = The kubelet would fail to start, or misread it.
+    .hint = { $format ->
+        [duration] Use a duration with the unit s, m or h, such as 30s or 168h.
+        [quantity] Use a Kubernetes quantity, such as 500m for CPU, or 100Mi or 1Gi for a size.
+        [threshold] Use a quantity or a percentage without an operator, such as 500Mi or 10%.
+        [unsigned] Use a number that is not negative.
+       *[ascii] Retype the value with ASCII punctuation.
+    }
 problem-kubelet-too-new = The kubelet setting `{ $name }` requires Kubernetes { $since } or later.
     .reason = Older kubelets ignore it.
     .hint = Remove it, or upgrade Kubernetes first.
@@ -708,7 +736,7 @@ problem-kubernetes-lacks = Kubernetes cannot be deployed as configured.
     .hint = In the file, { kubernetes-needs }.
 
 kubernetes-needs = { $why ->
-    [version] set a full version from 1.20 to 1.37, such as 1.27.16
+    [version] set a full version from 1.20 to 1.37, such as 1.34.3
     [endpoint] add a dedicated API endpoint, with one port that is not etcd's or the kubelet's, and without `tls`, such as `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] give the control role to an odd number of hosts: each runs a Kubernetes etcd member, and two tolerate no more failures than one
     [members] give every control host the etcd role too, because each API server uses its local member; or remove `etcd: shared`
@@ -771,10 +799,11 @@ problem-time-server-inside = `{ $server }` is part of this cluster, not an upstr
     .hint = Remove it from `servers`; `time: {"{}"}` needs no server.
 
 problem-platform-version = Unsupported or malformed { $kind } version `{ $version }`.
-    .reason = The platform's database requirements depend on its version.
+    .reason = The platform's requirements depend on its version.
     .hint = { $kind ->
         [rancher] Use Rancher 1.6, or 2.9 or later, such as 2.15.0.
         [dce] Only DCE 5 is supported. Write a version such as 5.0.
+        [kubernetes] Use an upstream release without a suffix, such as 1.34.3.
        *[other] Use a supported release series, in digits and dots, such as { $expected }.
     }
 
@@ -782,8 +811,8 @@ problem-platform-database-alone = The database of { $kind } { $version } would b
     .reason = The platform's HA guide requires an external or highly available database. By default, the only copy is on the first management node, and the control plane fails with that host.
     .hint = Use galera: {"{}"} or replication: {"{}"} under spec.database, or external: {"{ host: …, user: … }"} for one that exists.
 
-problem-platform-without-kubernetes = No Kubernetes version is configured for Rancher 2.
-    .reason = Rancher 2 runs on a Kubernetes cluster that Quorate deploys.
+problem-platform-without-kubernetes = No Kubernetes version is configured for this platform.
+    .reason = Rancher 2, and Rainbond 6 with Kubernetes settings, run on a Kubernetes cluster that Quorate deploys.
     .hint = Add `kubernetes` under `platform`, such as `kubernetes: 1.34.3`.
 
 problem-platform-without-database = No database is configured for { $kind }.

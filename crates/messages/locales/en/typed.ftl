@@ -85,7 +85,7 @@ problem-path-windows = This is a Windows path.
 
 problem-path-url = This is a URL, not a path.
     .reason = A local file path is required.
-    .hint = Use /home/me/.ssh/id_ed25519 instead of file:///home/me/.ssh/id_ed25519, for example.
+    .hint = Use the path of a local file, without file://. Download a remote file first.
 
 problem-path-home = Only `~/`, your own home directory, is expanded.
     .reason = Expanding another user's home directory requires a shell.

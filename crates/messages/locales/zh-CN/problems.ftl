@@ -85,6 +85,9 @@ problem-wrong-type = { $expected ->
     .hint = { $expected ->
         [mapping] { $meant ->
             [mirrors] 请为每个镜像仓库指定镜像站：{"{ docker.io: 'https://mirror.example.com' }"}。
+            [flags] 请把每个参数（不带开头的连字符）映射到它的值：{"{ audit-log-maxage: 30 }"}。
+            [labels] 请把每个标签映射到它的值：{"{ disk: ssd }"}。
+            [audit] 如需关闭审计日志，请写 {"audit: { enabled: false }"}。
            *[other] 请写成 {"{ 键: 值 }"}，或在下面各行缩进写出各个键。
         }
         [list] { $meant ->
@@ -93,7 +96,8 @@ problem-wrong-type = { $expected ->
         }
         [text] { $meant ->
             [assignment] 请在列表中写 `- NAME=value`，或去掉连字符写 `NAME: value`。含有冒号加空格的列表项需要加引号。
-           *[other] 请只写一个值；含有 : 或 #，或以特殊字符开头时请加引号。
+            [taints] 请把每个污点写成字符串，例如 'dedicated=build:NoSchedule'。
+           *[other] 请只写一个值；含有逗号、: 或 #，或以特殊字符开头时请加引号：'a,b'。
         }
         [number] { $meant ->
             [none] 请只写数字，不带单位和引号。
@@ -561,7 +565,6 @@ problem-kubernetes-key = `{ $key }` 只对 kubernetes 有效，而此平台是 {
        *[no] 请删除 `{ $key }`。
     }
 
-problem-kubernetes-beneath = `kubernetes` 只适用于 rainbond 5.17 和 6、cloudpods 3.11 及更高版本，以及 rancher 2。
 problem-kubernetes-upstream = `{ $value }` 不能用作 `upstream.{ $key }`。
     .reason = 节点会下载这个确切的版本，并且必须能够校验和运行它。
     .hint = { $key ->
@@ -589,7 +592,7 @@ problem-kubernetes-registry = 镜像仓库 `{ $registry }` 的条目无效。
        *[user] 用户名不能为空，也不能含冒号。密码应写在 `passwordFrom` 中。
     }
 
-problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond 和 `version` 不低于 3.11 的 cloudpods 有意义。
+problem-kubernetes-beneath = `kubernetes` 只适用于 rainbond 5.17 和 6、cloudpods 3.11 及更高版本，以及 rancher 2。
     .reason = { $kind ->
         [kubernetes] 此平台本身就是 Kubernetes。
        *[other] Quorate 只为这些版本生成 Helm values。
@@ -602,7 +605,11 @@ problem-kubernetes-beneath = `kubernetes` 只对 `version: 5.17` 的 rainbond �
        *[other] 请删除此键。
     }
 
-problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
+problem-kubernetes-value = { $key ->
+        [ca] `oidc.ca` 不是 PEM 证书。
+        [policy] `audit.policy` 不是有效的审计策略。
+       *[other] `{ $value }` 不能用作 `{ $key }`。
+    }
     .reason = 每个节点都会原样使用这个值。
     .hint = { $key ->
         [programs] 请写以 https:// 开头且不含密码的地址，或主机上以 / 开头的目录。
@@ -611,18 +618,19 @@ problem-kubernetes-value = `{ $value }` 不能用作 `{ $key }`。
         [proxy] 请写 http://、主机和端口，例如 http://proxy.example.com:3128。其中不能有密码，因为节点上的每个账号都能读到它。
         [noProxy] 请写一个列表，每项是域名、IPv4 地址或网段，例如 [example.com, 10.0.0.0/8]。
         [etcd] 请写 own（Kubernetes 独用一个 etcd）或 shared（使用集群的 etcd）。
-        [registryMirrors] 请检查冒号两侧。镜像仓库按镜像名中的写法填写，不带 https://；镜像站地址要带 https:// 或 http://，使用小写且不含密码：docker.io: https://mirror.example.com。
+        [registryMirrors] 请检查冒号两侧。镜像仓库按镜像名中的写法填写，不带 https:// 和通配符；镜像站地址要带 https:// 或 http://，使用小写且不含密码：docker.io: https://mirror.example.com。
         [etcdProxy] 请写 true（原样转发连接的代理）、grpc（etcd 的 grpc-proxy）或 false。
+        [args] 请用半角标点重新输入该值。
         [files] 请写不含目录的文件名，由字母、数字、点、连字符和下划线组成，例如 admission.yaml。
-        [mounts] 请写绝对路径，且不能包含或位于 /etc/kubernetes、/etc/quorate 和 /var/log/kubernetes。
-        [policy] 请用文本块（`policy: |`）写出策略本身而不是路径，其中要有 `kind: Policy` 和至少一条规则。
-        [issuer] 请写以 https:// 开头的地址，不含密码、查询参数和片段。
+        [mounts] 请写一个不含冒号的绝对路径，它会以只读方式挂载到 Pod 中的同一路径。该路径不能包含或位于 /etc/kubernetes、/etc/quorate 和 /var/log/kubernetes。
+        [policy] 请用文本块（`policy: |`）写出策略本身而不是路径，其中要有 `apiVersion: audit.k8s.io/v1`、`kind: Policy` 和至少一条规则。每条规则都要有 `level`：None、Metadata、Request 或 RequestResponse。
+        [issuer] 请写以 https:// 开头的地址，不含密码、查询参数和片段，也不带 /.well-known/openid-configuration。
         [clientId] 请写在身份提供方注册的客户端 ID，不含空格。
         [usernameClaim] 请写声明的名称，例如 email。
         [groupsClaim] 请写声明的名称，例如 groups。
         [usernamePrefix] 请写不含空格且不以 system: 开头的前缀，例如 "oidc:"；不需要前缀时写 ""。
         [groupsPrefix] 请写不含空格且不以 system: 开头的前缀，例如 "oidc:"；不需要前缀时写 ""。
-        [ca] 请用 PEM 文本块（`ca: |`）写出 CA 证书本身而不是路径，且不能含私钥。
+        [ca] 请用 PEM 文本块（`ca: |`）写出完整的 CA 证书而不是路径，且不能含私钥。
         [manifests] 请写文件或目录的路径，相对路径基于集群文件所在目录。
         [storageClass] 请写由小写字母、数字和连字符组成的名称，例如 shared；不需要存储类时请删去该键。
         [podNetwork] 请用首地址写一个 /8 到 /22 的 IPv4 网段，例如 10.244.0.0/16。
@@ -643,6 +651,10 @@ problem-kubernetes-flag = 不能在 `{ $key }.args` 中设置 `{ $flag }`。
         [oidc] 较新的版本不允许 OIDC 参数与 Quorate 的认证配置同时使用。
         [authentication] 该文件会取代根据 `oidc` 生成的文件。
         [leader] 没有领导者选举时，多个节点上的实例会同时工作。
+        [audit] 策略文件由 Quorate 写入并挂载到 Pod 中。
+        [bridge] 无论该参数为何值，bridge 插件都为每个节点分配一个 /24 网段。
+        [ports] NodePort 服务可能占用 SSH 或 Kubernetes API 的端口。
+        [file] Pod 中不会有这个文件。
        *[certificates] 这些凭据由 Quorate 签发、续期和轮换。
     }
     .hint = { $why ->
@@ -651,10 +663,14 @@ problem-kubernetes-flag = 不能在 `{ $key }.args` 中设置 `{ $flag }`。
         [address] 请删除该参数。API 端口由 `control` 端点决定。
         [bind] 请使用 0.0.0.0，或删除该参数。
         [anonymous] 请删除该参数。从 Kubernetes 1.32 起，匿名访问已仅限于健康检查端点。
-        [authorization] 请同时列出两者，例如 Node,RBAC,Webhook。
+        [authorization] 请同时列出 Node 和 RBAC 并加引号，例如 'Node,RBAC,Webhook'。
         [network] 请改用 `podNetwork` 和 `serviceNetwork`。
         [oidc] 请改用 `oidc` 字段。
         [authentication] 请删除该参数；或删除 `oidc`，在您的文件中配置身份提供方。
+        [audit] 请改为把策略写在 `audit.policy` 中。
+        [bridge] 请删除该参数：bridge 插件为每个节点分配一个 /24 网段。
+        [ports] 请使用不含 SSH 和 Kubernetes API 端口的范围，例如 20000-32767。
+        [file] 请把该文件加入 `{ $key }.files`。其路径为 /etc/kubernetes/files/COMPONENT/NAME，COMPONENT 为 kube-apiserver、kube-controller-manager 或 kube-scheduler。
        *[other] 请删除该参数。
     }
 
@@ -666,7 +682,19 @@ problem-kubelet-unknown = 未知的 kubelet 设置 `{ $name }`。
     }
 problem-kubelet-reserved = kubelet 设置 `{ $name }` 由 Quorate 管理。
     .reason = 节点的安全、健康检查或注册依赖于它。
-    .hint = 请删除该设置。如需为节点添加污点，请在主机上设置 `taints`。
+    .hint = { $name ->
+        [registerWithTaints] 请删除该设置。如需为节点添加污点，请在主机上设置 `taints`。
+       *[other] 请删除该设置。
+    }
+problem-kubelet-value = kubelet 设置 `{ $name }` 的值 `{ $value }` 无效。
+    .reason = kubelet 会无法启动，或错误地解析该值。
+    .hint = { $format ->
+        [duration] 请写以 s、m 或 h 为单位的时长，例如 30s 或 168h。
+        [quantity] 请写 Kubernetes 的数量，例如 CPU 写 500m，大小写 100Mi 或 1Gi。
+        [threshold] 请写不带运算符的数量或百分比，例如 500Mi 或 10%（使用半角字符）。
+        [unsigned] 请写非负数。
+       *[ascii] 请用半角标点重新输入该值。
+    }
 problem-kubelet-too-new = kubelet 设置 `{ $name }` 需要 Kubernetes { $since } 或更高版本。
     .reason = 更早的 kubelet 会忽略它。
     .hint = 请删除该设置，或先升级 Kubernetes。
@@ -708,7 +736,7 @@ problem-kubernetes-lacks = 无法按当前配置部署 Kubernetes。
     .hint = 在文件中，{ kubernetes-needs }。
 
 kubernetes-needs = { $why ->
-    [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 1.27.16
+    [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 1.34.3
     [endpoint] 请添加一个专供其 API 使用、只有一个端口（不能是 etcd 或 kubelet 的端口）且不带 `tls` 的端点，例如 `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
     [members] 请让每台 control 主机也具有 etcd 角色，因为 API 服务器只连接本机的成员；或删除 `etcd: shared`
@@ -771,10 +799,11 @@ problem-time-server-inside = `{ $server }` 属于本集群，不是上游时间�
     .hint = 请把它从 `servers` 中删除；`time: {"{}"}` 不需要任何服务器。
 
 problem-platform-version = { $kind } 版本 `{ $version }` 不受支持或格式错误。
-    .reason = 平台对数据库的要求取决于它的版本。
+    .reason = 平台的要求取决于它的版本。
     .hint = { $kind ->
         [rancher] 请使用 Rancher 1.6，或 2.9 及更高版本，例如 2.15.0。
         [dce] 只支持 DCE 5。请写 5.0 这样的版本。
+        [kubernetes] 请写不带后缀的上游版本号，例如 1.34.3。
        *[other] 请只用数字写版本号，例如 { $expected }。
     }
 
@@ -782,8 +811,8 @@ problem-platform-database-alone = { $kind } { $version } 的数据库存在单�
     .reason = 它的高可用指南要求使用外部数据库或高可用数据库：默认情况下，唯一的数据在首台管理主机上，该主机故障后管理功能失效。
     .hint = 请在 spec.database 中写 galera: {"{}"} 或 replication: {"{}"}；已有的数据库写 external: {"{ host: …, user: … }"}。
 
-problem-platform-without-kubernetes = 未给 Rancher 2 配置 Kubernetes 版本。
-    .reason = Rancher 2 运行在由 Quorate 部署的 Kubernetes 集群上。
+problem-platform-without-kubernetes = 未给此平台配置 Kubernetes 版本。
+    .reason = Rancher 2 以及带有 Kubernetes 设置的 Rainbond 6 运行在由 Quorate 部署的 Kubernetes 集群上。
     .hint = 请在 `platform` 下添加 `kubernetes`，例如 `kubernetes: 1.34.3`。
 
 problem-platform-without-database = 未给 { $kind } 配置数据库。

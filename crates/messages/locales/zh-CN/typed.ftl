@@ -85,7 +85,7 @@ problem-path-windows = 这是 Windows 的路径。
 
 problem-path-url = 这是 URL，不是路径。
     .reason = 此处需要本地文件路径。
-    .hint = 只写路径，例如写 /home/me/.ssh/id_ed25519，而不是 file:///home/me/.ssh/id_ed25519。
+    .hint = 请写本地文件的路径，不带 file://。远程文件请先下载。
 
 problem-path-home = 这里只有 `~/` 表示主目录，即您自己的主目录。
     .reason = 其他用户的主目录只有 shell 才知道。

@@ -42,7 +42,7 @@ pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Find
 }
 
 /// The certificates of a PEM text without the remarks between them. `None` if it has none, or any other PEM block.
-fn certificates(text: &str) -> Option<String> {
+pub(super) fn certificates(text: &str) -> Option<String> {
     let (mut pem, mut inside) = (String::new(), false);
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
         match (line, inside) {

@@ -3,21 +3,27 @@
 //! Which flags and values exist depends on the release, so the components themselves judge that during the rollout.
 
 use serde::Deserialize;
-use serde::de::IgnoredAny;
 
-use super::Findings;
 use super::kubernetes::without_password;
+use super::{Findings, backend_tls};
 use crate::control_plane::{Audit, ComponentSettings, ControlPlane, Oidc};
+use crate::kubernetes::Kubernetes;
+use crate::typed::character;
 use crate::yaml::{self, At};
 use crate::{codes, raw};
 
 const API_SERVER: &str = "apiServer";
+const CONTROLLER_MANAGER: &str = "controllerManager";
+/// A pod sees its `files` in the subdirectory with its program's name.
+const FILES: &str = "/etc/kubernetes/files/";
+const SSH_PORT: u16 = 22;
 const DEFAULT_PREFIX: &str = "oidc:";
 /// Mounts in or above these paths would hide files that the pods need.
 const MANAGED_PATHS: [&str; 3] = ["/etc/kubernetes", "/etc/quorate", "/var/log/kubernetes"];
 
 /// The flags that Quorate owns, by reason. A trailing `*` matches any suffix.
-const RESERVED: [(&str, &[&str]); 7] = [
+const RESERVED: [(&str, &[&str]); 8] = [
+    ("audit", &["audit-policy-file"]),
     ("address", &["advertise-address", "secure-port"]),
     ("etcd", &["etcd-servers*", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-prefix", "storage-backend"]),
     ("encryption", &["encryption-provider-config*"]),
@@ -53,12 +59,19 @@ pub(super) fn check(raw: &raw::Platform, found: &mut Findings) -> ControlPlane {
         raw.map(|at| settings(key, &at.value, found)).unwrap_or_default()
     };
     let api_server = component(API_SERVER, raw.api_server.as_ref());
-    let controller_manager = component("controllerManager", raw.controller_manager.as_ref());
+    let controller_manager = component(CONTROLLER_MANAGER, raw.controller_manager.as_ref());
     let scheduler = component("scheduler", raw.scheduler.as_ref());
     let own_authentication = raw.api_server.as_ref().and_then(|at| at.value.args.get("authentication-config"));
     if let Some(at) = own_authentication.filter(|_| raw.oidc.is_some()) {
         let finding = codes::KUBERNETES_FLAG.at(at.span).arg("key", API_SERVER).arg("flag", "authentication-config");
         found.add(finding.arg("why", "authentication"));
+    }
+    if raw.network_plugin.as_ref().is_none_or(|at| at.value.trim() == "bridge") {
+        let args = raw.controller_manager.iter().flat_map(|at| &at.value.args);
+        for (flag, at) in args.filter(|(flag, _)| flag.starts_with("node-cidr-mask-size")) {
+            let finding = codes::KUBERNETES_FLAG.at(at.span).arg("key", CONTROLLER_MANAGER).arg("flag", flag);
+            found.add(finding.arg("why", "bridge"));
+        }
     }
     ControlPlane {
         api_server,
@@ -84,9 +97,26 @@ fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
         "bind-address" if !["0.0.0.0", "::"].contains(&value) && (key == API_SERVER || value != "127.0.0.1") => {
             Some("bind")
         }
+        "service-node-port-range" if covers_host_ports(value) => Some("ports"),
         "tls-cert-file" | "tls-private-key-file" if key == API_SERVER => Some("certificates"),
         _ => RESERVED.iter().find(|(_, patterns)| patterns.iter().any(matches)).map(|(why, _)| *why),
     }
+}
+
+fn covers_host_ports(range: &str) -> bool {
+    let bounds = range.split_once('-').and_then(|(low, high)| low.parse::<u16>().ok().zip(high.parse::<u16>().ok()));
+    bounds.is_some_and(|(low, high)| [SSH_PORT, Kubernetes::PORT].iter().any(|port| (low..=high).contains(port)))
+}
+
+/// Whether a flag's value names a path in `FILES` that the component's pod does not have.
+fn names_missing_file(key: &str, raw: &raw::KubeComponent, value: &str) -> bool {
+    let directory = match key {
+        API_SERVER => "kube-apiserver/",
+        CONTROLLER_MANAGER => "kube-controller-manager/",
+        _ => "kube-scheduler/",
+    };
+    let mut paths = value.split([',', ':']).filter_map(|part| part.strip_prefix(FILES));
+    paths.any(|path| path.strip_prefix(directory).is_none_or(|name| !raw.files.contains_key(name)))
 }
 
 fn is_file_name(name: &str) -> bool {
@@ -110,7 +140,10 @@ fn invalid(key: &str, at: &At<String>, shown: &str, found: &mut Findings) {
 fn settings(key: &str, raw: &raw::KubeComponent, found: &mut Findings) -> ComponentSettings {
     let mut settings = ComponentSettings::default();
     for (flag, at) in &raw.args {
-        if let Some(why) = refusal(key, flag, &at.value) {
+        let missing_file = names_missing_file(key, raw, &at.value).then_some("file");
+        if let Some(odd) = at.value.chars().find(|c| character::kind(*c).is_some()) {
+            invalid("args", at, &odd.to_string(), found);
+        } else if let Some(why) = refusal(key, flag, &at.value).or(missing_file) {
             found.add(codes::KUBERNETES_FLAG.at(at.span).arg("key", key).arg("flag", flag).arg("why", why));
         }
         settings.args.insert(flag.clone(), at.value.clone());
@@ -134,11 +167,24 @@ fn settings(key: &str, raw: &raw::KubeComponent, found: &mut Findings) -> Compon
 
 fn audit(raw: &raw::Audit, found: &mut Findings) -> Audit {
     #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
     struct Policy {
+        api_version: String,
         kind: String,
-        rules: Vec<IgnoredAny>,
+        rules: Vec<Rule>,
     }
-    let is_policy = |text: &str| yaml::read::<Policy>(text).is_ok_and(|it| it.kind == "Policy" && !it.rules.is_empty());
+    #[derive(Deserialize)]
+    struct Rule {
+        level: String,
+    }
+    let has_level = |rule: &Rule| ["None", "Metadata", "Request", "RequestResponse"].contains(&rule.level.as_str());
+    let is_valid = |it: Policy| {
+        it.api_version == "audit.k8s.io/v1"
+            && it.kind == "Policy"
+            && !it.rules.is_empty()
+            && it.rules.iter().all(has_level)
+    };
+    let is_policy = |text: &str| yaml::read::<Policy>(text).is_ok_and(is_valid);
     if let Some(at) = raw.policy.as_ref().filter(|at| !is_policy(&at.value)) {
         invalid("policy", at, at.value.lines().next().unwrap_or_default(), found);
     }
@@ -151,7 +197,11 @@ fn audit(raw: &raw::Audit, found: &mut Findings) -> Audit {
 
 fn oidc(raw: &raw::Oidc, found: &mut Findings) -> Oidc {
     let is_word = |text: &str| !text.is_empty() && !text.contains(|c: char| c.is_whitespace() || c.is_control());
-    let is_issuer = |text: &str| text.strip_prefix("https://").is_some_and(is_word) && !text.contains(['@', '?', '#']);
+    let is_issuer = |text: &str| {
+        text.strip_prefix("https://").is_some_and(is_word)
+            && !text.contains(['@', '?', '#'])
+            && !text.contains("/.well-known/openid-configuration")
+    };
     // Older releases read `-` as "no prefix".
     let is_prefix = |text: &str| text.is_empty() || (is_word(text) && text != "-" && !text.starts_with("system:"));
     let mut read = |key: &str, at: Option<&At<String>>, default: &str, fits: &dyn Fn(&str) -> bool| {
@@ -170,8 +220,7 @@ fn oidc(raw: &raw::Oidc, found: &mut Findings) -> Oidc {
         groups_prefix: read("groupsPrefix", raw.groups_prefix.as_ref(), DEFAULT_PREFIX, &is_prefix),
         ca: raw.ca.as_ref().map(|at| at.value.clone()),
     };
-    let is_ca = |text: &str| text.contains("-----BEGIN CERTIFICATE-----\n") && !text.contains("PRIVATE KEY");
-    if let Some(at) = raw.ca.as_ref().filter(|at| !is_ca(&at.value)) {
+    if let Some(at) = raw.ca.as_ref().filter(|at| backend_tls::certificates(&at.value).is_none()) {
         // The value may be a private key.
         invalid("ca", at, "…", found);
     }

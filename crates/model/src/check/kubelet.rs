@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::Findings;
+use super::{Findings, kubelet_values};
 use crate::codes;
 use crate::yaml::At;
 
@@ -38,6 +38,9 @@ const RESERVED: [&str; 27] = [
     "tlsCertFile",
     "tlsPrivateKeyFile",
 ];
+
+/// Accepted and ignored, so that a whole configuration file can be pasted.
+const HEADER: [(&str, &str); 2] = [("apiVersion", "kubelet.config.k8s.io/v1beta1"), ("kind", "KubeletConfiguration")];
 
 struct Field {
     name: &'static str,
@@ -91,6 +94,9 @@ fn keys(value: &Value) -> impl Iterator<Item = &String> {
 pub(super) fn check(raw: &BTreeMap<String, At<Value>>, minor: u32, found: &mut Findings) -> BTreeMap<String, Value> {
     let (fields, mut settings) = (fields(), BTreeMap::new());
     for (name, At { value, span }) in raw {
+        if HEADER.contains(&(name.as_str(), value.as_str().unwrap_or_default())) {
+            continue;
+        }
         let unknown =
             |name: &str, nearest: &str| codes::KUBELET_UNKNOWN.at(*span).arg("name", name).arg("nearest", nearest);
         let Some(field) = fields.iter().find(|field| field.name == name) else {
@@ -113,6 +119,9 @@ pub(super) fn check(raw: &BTreeMap<String, At<Value>>, minor: u32, found: &mut F
         };
         for key in keys(&value).filter(|key| !field.keys.is_empty() && !field.keys.contains(&key.as_str())) {
             found.add(unknown(&format!("{name}.{key}"), found.nearest(key, field.keys.iter().copied())));
+        }
+        if let Some((part, format)) = kubelet_values::malformed(name, &value) {
+            found.add(codes::KUBELET_VALUE.at(*span).arg("name", name).arg("value", part).arg("format", format));
         }
         settings.insert(name.clone(), value);
     }

@@ -74,6 +74,17 @@ pub(super) fn check(
     let version = match (platform.kind, &raw.kubernetes) {
         (PlatformKind::Kubernetes, None) => &raw.version,
         (_, Some(_)) if takes_one => &raw.kubernetes,
+        // The invalid version is reported separately.
+        (_, Some(_)) if raw.version.is_some() && platform.version.is_none() => return None,
+        (_, None) if platform.is_rancher_2() || (platform.is_rainbond_6() && !written.is_empty()) => {
+            // With Kubernetes, the `control` endpoint has a default port.
+            found.problems.retain(|problem| {
+                problem.code != codes::PORTS_MISSING.id
+                    || problem.args.get("endpoint").map(String::as_str) != Some(CONTROL)
+            });
+            found.add(codes::PLATFORM_NO_KUBERNETES.at(raw.kind.span));
+            return None;
+        }
         (kind, Some(at)) => {
             found.add(codes::KUBERNETES_BENEATH.at(at.span).arg("kind", kind.word()));
             return None;

@@ -20,6 +20,7 @@ mod front;
 mod hosts;
 mod http_proxy;
 mod kubelet;
+mod kubelet_values;
 mod kubernetes;
 mod misread;
 mod names;

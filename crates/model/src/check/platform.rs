@@ -31,9 +31,6 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
     if platform.uses_database() && !undecided && spec.database.is_none() && !among_services {
         found.add(codes::PLATFORM_NO_DATABASE.at(word.span).arg("kind", kind.word()));
     }
-    if platform.is_rancher_2() && at.value.kubernetes.is_none() {
-        found.add(codes::PLATFORM_NO_KUBERNETES.at(word.span));
-    }
     if kind == PlatformKind::Rainbond && version == Some((5, 1)) && database_alone(spec, hosts) {
         let finding = codes::PLATFORM_DATABASE_ALONE.at(word.span);
         found.add(finding.arg("kind", kind.word()).arg("version", "5.1"));

@@ -59,11 +59,20 @@ fn control_plane_settings_are_checked() {
         ("bind-address", "127.0.0.1", "bind"),
         ("oidc-issuer-url", "a", "oidc"),
         ("tls-cert-file", "/a", "certificates"),
+        ("audit-policy-file", "/a", "audit"),
+        ("service-node-port-range", "1-65535", "ports"),
+        ("admission-control-config-file", "/etc/kubernetes/files/kube-apiserver/a.yaml", "file"),
     ] {
         let found = found(EXAMPLE, &format!("apiServer: {{ args: {{ '{flag}': \"{value}\" }} }}"));
         assert_eq!(found, format!("kubernetes-flag key=apiServer flag={flag} why={why}"));
     }
     let oidc = |keys: &str| format!("oidc: {{ issuer: 'https://id.example.com', clientId: k, {keys} }}");
+    let policy = |version: &str, level: &str| {
+        format!(
+            "audit: {{ policy: '{{ apiVersion: audit.k8s.io/{version}, kind: Policy, rules: [{{ level: {level} }}] }}' }}"
+        )
+    };
+    assert_eq!(found(EXAMPLE, &policy("v1", "None")), "");
     for (keys, key) in [
         ("scheduler: { files: { ../a: b } }".to_owned(), "files"),
         ("scheduler: { mounts: [/etc] }".to_owned(), "mounts"),
@@ -72,11 +81,35 @@ fn control_plane_settings_are_checked() {
         ("oidc: { issuer: 'http://id.example.com', clientId: k }".to_owned(), "issuer"),
         (oidc("groupsPrefix: 'system:'"), "groupsPrefix"),
         (oidc("ca: hunter2"), "ca"),
+        (oidc(r#"ca: "-----BEGIN CERTIFICATE-----\nMIIB\n""#), "ca"),
+        (
+            "oidc: { issuer: 'https://a.example.com/.well-known/openid-configuration', clientId: k }".to_owned(),
+            "issuer",
+        ),
+        (policy("v1", "metadata"), "policy"),
+        (policy("v1beta1", "Metadata"), "policy"),
     ] {
         assert!(found(EXAMPLE, &keys).starts_with(&format!("kubernetes-value key={key} ")), "{keys}");
     }
     let both = oidc("groupsClaim: g") + ", apiServer: { args: { authentication-config: /a } }";
     assert!(found(EXAMPLE, &both).ends_with("why=authentication"));
+    let file = "scheduler: { args: { config: /etc/kubernetes/files/kube-scheduler/a }, files: { a: b } }";
+    assert_eq!(found(EXAMPLE, file), "");
+    let mask = "controllerManager: { args: { node-cidr-mask-size: 25 } }";
+    assert!(found(EXAMPLE, mask).ends_with("why=bridge"));
+    assert_eq!(found(EXAMPLE, &format!("{mask}, networkPlugin: none")), "");
+    assert!(found(EXAMPLE, "apiServer: { args: { feature-gates: 'A=true，B=true' } }").starts_with("odd-character"));
+}
+
+#[test]
+fn the_forms_of_other_tools_get_a_specific_hint() {
+    assert_eq!(found(EXAMPLE, "apiServer: { args: ['--v=2'] }"), "wrong-type expected=mapping meant=flags");
+    assert_eq!(found(EXAMPLE, "audit: false"), "wrong-type expected=mapping meant=audit");
+    assert!(found(EXAMPLE, "apiServer: { extraArgs: { v: 2 } }").ends_with("nearest=args"));
+    for (keys, meant) in [("labels: [disk=ssd]", "meant=labels"), ("taints: [{ key: a }]", "meant=taints")] {
+        let text = EXAMPLE.replacen("[compute]", &format!("[compute], {keys}"), 1);
+        assert!(found(&text, "drainSeconds: 9").ends_with(meant), "{keys}");
+    }
 }
 
 #[test]
@@ -87,6 +120,13 @@ fn kubelet_settings_are_checked_by_name_version_and_type() {
         ("systemReserved: { memroy: 1Gi }", "kubelet-unknown name=systemReserved.memroy nearest=memory"),
         ("serverTLSBootstrap: false", "kubelet-reserved name=serverTLSBootstrap"),
         ("singleProcessOOMKill: true", "kubelet-too-new name=singleProcessOOMKill since=1.32"),
+        ("apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration", ""),
+        ("shutdownGracePeriod: 1m30s, containerLogMaxSize: 100Mi, podPidsLimit: -1", ""),
+        ("shutdownGracePeriod: 30", "kubelet-value format=duration name=shutdownGracePeriod value=30"),
+        ("imageMinimumGCAge: 7d", "kubelet-value format=duration name=imageMinimumGCAge value=7d"),
+        ("systemReserved: { memory: 1GB }", "kubelet-value format=quantity name=systemReserved value=1GB"),
+        ("evictionHard: { memory.available: 5MB }", "kubelet-value format=threshold name=evictionHard value=5MB"),
+        ("maxPods: -1", "kubelet-value format=unsigned name=maxPods value=-1"),
         ("maxPods: many", "wrong-type expected=number meant=none"),
     ] {
         assert_eq!(found(EXAMPLE, &format!("kubelet: {{ {settings} }}")), expected);
@@ -142,6 +182,12 @@ fn rainbond_6_and_rancher_2_have_their_own_requirements() {
     assert_eq!(found(rancher, "drainSeconds: 9"), "", "it needs no database");
     let unversioned = found(&rancher.replace("version: 2.15.0, ", ""), "drainSeconds: 9");
     assert!(unversioned.contains("kubernetes-beneath kind=rancher"), "{unversioned}");
+    for text in [rainbond, rancher] {
+        let found = found(&text.replace("kubernetes: 1.34.3, ", ""), "drainSeconds: 9");
+        assert_eq!(found.trim(), "platform-without-kubernetes");
+    }
+    let old = found(&rancher.replace("2.15.0", "2.8.5"), "drainSeconds: 9");
+    assert!(old.starts_with("platform-version") && !old.contains("kubernetes-beneath"), "{old}");
 }
 
 #[test]

@@ -50,8 +50,12 @@ fn contents(root: &Path, bytes: &mut usize) -> Result<ManifestContents, Failure>
         if *bytes > MAX_BYTES {
             return Err(refused(Note::new("kubernetes-manifests-large").with("mib", MAX_BYTES >> 20), &path));
         }
-        let invalid = |line| refused(Note::new("kubernetes-manifest-invalid").with("line", line), &path);
-        objects.extend(ManifestObject::split(&path.display().to_string(), &text).map_err(invalid)?);
+        let invalid = |line: usize| refused(Note::new("kubernetes-manifest-invalid").with("line", line), &path);
+        let in_file = ManifestObject::split(&path.display().to_string(), &text).map_err(invalid)?;
+        if let Some(object) = in_file.iter().find(|object| !object.is_applicable()) {
+            return Err(refused(Note::new("kubernetes-manifest-invalid").with("line", object.line), &path));
+        }
+        objects.extend(in_file);
     }
     if objects.is_empty() {
         return Err(refused(Note::new("kubernetes-manifests-empty"), root));
@@ -85,11 +89,11 @@ mod tests {
         let read = || contents(directory.path(), &mut 0).map_err(|failure| failure.note().unwrap().code.clone());
         write("README.md", "not a manifest");
         assert_eq!(read().unwrap_err(), "kubernetes-manifests-empty");
-        write("b.yml", "{ apiVersion: v1, kind: B }");
-        write("a.yaml", "{ apiVersion: v1, kind: A }");
+        write("b.yml", "{ apiVersion: v1, kind: B, metadata: { name: b } }");
+        write("a.yaml", "{ apiVersion: v1, kind: A, metadata: { name: a } }");
         let first = read().unwrap();
         assert_eq!(first.objects.iter().map(|object| object.kind.as_str()).collect::<Vec<_>>(), ["A", "B"]);
-        write("a.yaml", "{ apiVersion: v2, kind: A }");
+        write("a.yaml", "{ apiVersion: v2, kind: A, metadata: { name: a } }");
         assert_ne!(read().unwrap().digest, first.digest);
         write("a.yaml", "replicas: 2");
         assert_eq!(read().unwrap_err(), "kubernetes-manifest-invalid");
