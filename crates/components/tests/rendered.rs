@@ -105,7 +105,13 @@ fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
         for (component, resource) in desired(cluster, host).into_iter().filter(|(id, _)| wanted(id)) {
             writeln!(list, "{component}: {}", line(&resource)).unwrap();
             if let Some((path, content)) = content(&resource) {
-                let name = path.strip_prefix("/etc").unwrap().display().to_string().replace('/', "-");
+                let name = path
+                    .strip_prefix("/etc")
+                    .or_else(|_| path.strip_prefix("/"))
+                    .unwrap()
+                    .display()
+                    .to_string()
+                    .replace('/', "-");
                 files.entry((name, content.to_owned())).or_default().push(host.name.as_str());
             }
         }

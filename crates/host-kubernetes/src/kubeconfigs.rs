@@ -12,13 +12,13 @@ use pki::kubernetes::{DAYS, valid_until};
 use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{CLIENT_CA, Grant, KubeconfigRequest};
+use wire::kubernetes::{AccessGrant, AccessRequest, CLIENT_CA};
 
 use super::api::name;
 use super::{api, authorities, note_file, put};
 
 const RBAC: &str = "rbac.authorization.k8s.io";
-/// The label with the ID, and the annotation with the [`Grant`].
+/// The label with the ID, and the annotation with the [`AccessGrant`].
 const KEY: &str = "quorate.dev/kubeconfig";
 const CERTIFICATE: &str = "quorate.dev/certificate";
 /// A directory with an empty file for each revoked ID.
@@ -47,7 +47,7 @@ fn delete(api: &Api, binding: &Value) -> Result<(), Note> {
     api.ask("DELETE", &path, None, &[404]).map(drop)
 }
 
-fn grant_of(binding: &Value) -> Option<Grant> {
+fn grant_of(binding: &Value) -> Option<AccessGrant> {
     serde_json::from_str(binding["metadata"]["annotations"][KEY].as_str()?).ok()
 }
 
@@ -58,7 +58,7 @@ fn is_valid(binding: &Value) -> bool {
     until.is_some_and(|until| until > OffsetDateTime::now_utc())
 }
 
-fn create(api: &Api, grant: &Grant, certificate: &str) -> Result<(), Note> {
+fn create(api: &Api, grant: &AccessGrant, certificate: &str) -> Result<(), Note> {
     if api.get(&format!("/apis/{RBAC}/v1/clusterroles/{}", grant.role))?.is_none() {
         return Err(Note::new("kubeconfig-no-role").with("role", &grant.role));
     }
@@ -85,18 +85,18 @@ fn delete_revoked(api: &Api, ids: &[String]) -> Result<(), Note> {
     bindings(api)?.iter().filter(is_revoked).try_for_each(|binding| delete(api, binding))
 }
 
-pub fn answer(request: &KubeconfigRequest) -> Result<Vec<Grant>, Error> {
+pub fn answer(request: &AccessRequest) -> Result<Vec<AccessGrant>, Error> {
     let api = api::any_master().map_err(Error::Noted)?;
     let answer = match request {
-        KubeconfigRequest::List => {
+        AccessRequest::List => {
             bindings(&api).map(|all| all.iter().filter(|it| is_valid(it)).filter_map(grant_of).collect())
         }
-        KubeconfigRequest::Grant { grant, certificate } => create(&api, grant, certificate).map(|()| vec![]),
+        AccessRequest::Grant { grant, certificate } => create(&api, grant, certificate).map(|()| vec![]),
         // The ID becomes a file name.
-        KubeconfigRequest::Revoke { id } if id.is_empty() || !id.bytes().all(|b| b.is_ascii_hexdigit()) => {
+        AccessRequest::Revoke { id } if id.is_empty() || !id.bytes().all(|b| b.is_ascii_hexdigit()) => {
             Err(Note::new("kubeconfig-unknown").with("id", id))
         }
-        KubeconfigRequest::Revoke { id } => {
+        AccessRequest::Revoke { id } => {
             put(&note_file(REVOKED).join(id), b"", 0o600)?;
             delete_revoked(&api, std::slice::from_ref(id)).map(|()| vec![])
         }

@@ -200,7 +200,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             host_kubernetes::drain_for_maintenance()?;
             Reply::Noted
         }
-        Request::Kubeconfig(request) => Reply::Kubeconfigs(host_kubernetes::answer_kubeconfig(&request)?),
+        Request::Access(request) => Reply::Access(host_kubernetes::answer_kubeconfig(&request)?),
         Request::Begin { token, begun } => {
             lock::admit(store, token)?;
             progress::begin(store, begun)?;

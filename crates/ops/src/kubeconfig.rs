@@ -11,7 +11,7 @@ use runner::{Fleet, call};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::{ADMINS, Grant, KubeconfigRequest};
+use wire::kubernetes::{ADMINS, AccessGrant, AccessRequest};
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
@@ -70,10 +70,10 @@ async fn issue(
 }
 
 /// Tries the reachable control plane nodes in turn.
-async fn ask_any(cluster: &Cluster, fleet: &Fleet, request: KubeconfigRequest) -> Result<Vec<Grant>, Failure> {
+async fn ask_any(cluster: &Cluster, fleet: &Fleet, request: AccessRequest) -> Result<Vec<AccessGrant>, Failure> {
     let mut error = None;
     for link in cluster.masters().into_iter().filter_map(|host| fleet.links.get(&host.name)) {
-        match link.call(call::kubeconfig(request.clone()), LIMIT).await {
+        match link.call(call::access(request.clone()), LIMIT).await {
             Ok(grants) => return Ok(grants),
             Err(note) if note.code.starts_with("kubeconfig-") => return Err(Failure::input(note)),
             Err(note) => error = error.or(Some(note)),
@@ -94,32 +94,32 @@ pub async fn create(
     file: &ClusterFile,
     access: Access,
     days: i64,
-) -> Result<(Grant, Secret), Failure> {
+) -> Result<(AccessGrant, Secret), Failure> {
     access.validate().map_err(Failure::input)?;
     let (mut fleet, Access { user, role, namespace }) = (connect(session, file).await?, access);
     let (id, expires_ms) =
         (format!("{:016x}", rand::random::<u64>()), runner::observe::now_ms() + days * wire::history::DAY_MS);
-    let grant = Grant { id, user, role, namespace, expires_ms };
+    let grant = AccessGrant { id, user, role, namespace, expires_ms };
     let (text, certificate) = issue(&file.cluster, &mut fleet, &grant.user, &grant.group(), days).await?;
-    ask_any(&file.cluster, &fleet, KubeconfigRequest::Grant { grant: grant.clone(), certificate }).await?;
+    ask_any(&file.cluster, &fleet, AccessRequest::Grant { grant: grant.clone(), certificate }).await?;
     Ok((grant, text))
 }
 
 /// The user kubeconfigs that are valid now.
-pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<Grant>, Failure> {
-    let mut grants = ask_any(&file.cluster, &connect(session, file).await?, KubeconfigRequest::List).await?;
+pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<AccessGrant>, Failure> {
+    let mut grants = ask_any(&file.cluster, &connect(session, file).await?, AccessRequest::List).await?;
     grants.sort_by(|a, b| (&a.user, a.expires_ms).cmp(&(&b.user, b.expires_ms)));
     Ok(grants)
 }
 
-pub async fn revoke(session: &Session, file: &ClusterFile, id: &str) -> Result<Grant, Failure> {
+pub async fn revoke(session: &Session, file: &ClusterFile, id: &str) -> Result<AccessGrant, Failure> {
     let fleet = connect(session, file).await?;
-    let grant = ask_any(&file.cluster, &fleet, KubeconfigRequest::List).await?.into_iter().find(|grant| grant.id == id);
+    let grant = ask_any(&file.cluster, &fleet, AccessRequest::List).await?.into_iter().find(|grant| grant.id == id);
     let grant = grant.ok_or_else(|| Failure::input(Note::new("kubeconfig-unknown").with("id", id)))?;
     // Every control plane node records it, and one is enough to enforce it.
     let request = |name: &HostName| {
         let is_control_plane = file.cluster.masters().iter().any(|host| host.name == *name);
-        is_control_plane.then(|| call::kubeconfig(KubeconfigRequest::Revoke { id: id.to_owned() }))
+        is_control_plane.then(|| call::access(AccessRequest::Revoke { id: id.to_owned() }))
     };
     let answer = runner::fleet::ask(&fleet.links, LIMIT, request).await.into_values().reduce(Result::or);
     answer.unwrap_or_else(|| Err(Note::new("kubeconfig-no-control-plane"))).map(|_| grant).map_err(Failure::failed)

@@ -10,11 +10,11 @@ use secret::Secret;
 use wire::database::external::{Rows, Statement};
 use wire::database::replication::{self, Status, Verification};
 use wire::history::{Event, HistoryReply, HistoryRequest, Index};
-use wire::kubernetes::{Grant, KubeconfigRequest};
 use wire::logs::{LogPage, LogRequest};
 use wire::maintenance::Maintenance;
 use wire::registry::{Ask, Catalogue, Digest, Generation, Told, Uploads};
 use wire::state::Revision;
+use wire::{AccessGrant, AccessRequest};
 use wire::{
     Act, ActResult, BackupReply, BackupRequest, Begun, ClusterState, Comparison, FactQuery, Facts, HostRecord,
     Injection, LockGrant, LockRequest, Note, Probe, ProbeReport, Reply, Request, Resource, SnapshotReply,
@@ -94,7 +94,7 @@ calls! {
 
     pub maintenance(me: String, list: Maintenance): Maintenance { me, list } => Noted;
     pub drain(): Drain => Noted;
-    pub kubeconfig(request: KubeconfigRequest): Kubeconfig[request] => Kubeconfigs(grants) -> Vec<Grant> = grants;
+    pub access(request: AccessRequest): Access[request] => Access(grants) -> Vec<AccessGrant> = grants;
     pub fence_node(node: String, removed: bool): FenceNode { node, removed } => Noted;
     pub reboot(): Reboot => Noted;
 

@@ -40,7 +40,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::Revisions
         | Request::Logs(_)
         | Request::Residue
-        | Request::Kubeconfig(wire::kubernetes::KubeconfigRequest::List)
+        | Request::Access(wire::AccessRequest::List)
         | Request::Ping
         | Request::AgentMetrics(_)
         | Request::Snapshot(_)

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::encryption::{EncryptionFacts, WriteKey};
 pub use crate::kubernetes_nodes::{
-    Grant, KubeconfigRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint,
+    AccessGrant, AccessRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint,
 };
 use crate::resource::Issued;
 

@@ -58,7 +58,7 @@ pub struct ManifestBatch {
 /// A kubeconfig for one user. Its permissions come from a role binding for a group that only its certificate has.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Grant {
+pub struct AccessGrant {
     pub id: String,
     pub user: String,
     /// A ClusterRole.
@@ -68,7 +68,7 @@ pub struct Grant {
     pub expires_ms: i64,
 }
 
-impl Grant {
+impl AccessGrant {
     /// The name of its group and of its role binding.
     pub fn group(&self) -> String {
         format!("quorate:kubeconfig:{}", self.id)
@@ -77,11 +77,11 @@ impl Grant {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum KubeconfigRequest {
+pub enum AccessRequest {
     List,
     /// `certificate`: the public part, by which a grant is recognized as expired or from a former CA.
     Grant {
-        grant: Grant,
+        grant: AccessGrant,
         certificate: String,
     },
     Revoke {

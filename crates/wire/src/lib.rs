@@ -48,6 +48,7 @@ pub use etcd::snapshot::{SnapshotReply, SnapshotRequest};
 pub use facts::{DirectoryFacts, Fact, FactQuery, Facts, Interface, UnitFacts};
 pub use fault::{Fault, Injection};
 pub use firewall::{Opening, Refusal, Traffic};
+pub use kubernetes::{AccessGrant, AccessRequest};
 pub use lock::{LockGrant, LockHolder, LockRequest};
 pub use message::{Act, ActResult, Envelope, Reply, Request};
 pub use note::Note;

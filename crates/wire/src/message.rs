@@ -151,7 +151,7 @@ pub enum Request {
     /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
     Drain,
     /// On a control plane node: list, grant or revoke the permissions of user kubeconfigs.
-    Kubeconfig(crate::kubernetes::KubeconfigRequest),
+    Access(crate::kubernetes::AccessRequest),
     /// On a control plane node: release the pods and volumes of a Kubernetes node that is powered off or was just removed.
     FenceNode {
         node: String,
@@ -242,7 +242,7 @@ pub enum Reply {
     /// `None`: there is no such table.
     Rows(Option<crate::database::external::Rows>),
     /// The valid kubeconfigs; empty unless they were asked for.
-    Kubeconfigs(Vec<crate::kubernetes::Grant>),
+    Access(Vec<crate::kubernetes::AccessGrant>),
     History(HistoryReply),
     /// `None` if the agent did not answer.
     AgentMetrics(Option<String>),

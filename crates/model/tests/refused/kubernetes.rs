@@ -64,7 +64,7 @@ fn control_plane_settings_are_checked() {
         ("admission-control-config-file", "/etc/kubernetes/files/kube-apiserver/a.yaml", "file"),
     ] {
         let found = found(EXAMPLE, &format!("apiServer: {{ args: {{ '{flag}': \"{value}\" }} }}"));
-        assert_eq!(found, format!("kubernetes-flag key=apiServer flag={flag} why={why}"));
+        assert_eq!(found, format!("kubernetes-flag flag={flag} key=apiServer why={why}"));
     }
     let oidc = |keys: &str| format!("oidc: {{ issuer: 'https://id.example.com', clientId: k, {keys} }}");
     let policy = |version: &str, level: &str| {
@@ -145,10 +145,11 @@ fn node_labels_and_taints_are_checked() {
         ("[compute], taints: ['a=b']", "node-taint taint=a=b"),
         ("[compute], taints: ['a=b:NoSchedule', 'a=c:NoSchedule']", "duplicate-key key=a"),
         ("[compute], taints: ['node.kubernetes.io/a:NoExecute']", "node-key-reserved key=node.kubernetes.io/a"),
-        ("[build], labels: { disk: ssd }", "not-a-node host=node4"),
     ] {
         assert_eq!(found(&EXAMPLE.replacen("[compute]", keys, 1), "drainSeconds: 9"), expected);
     }
+    let other = "  hosts:\n    - { name: other, address: 10.88.0.19, roles: [gateway], labels: { disk: ssd } }\n";
+    assert_eq!(found(&EXAMPLE.replace("  hosts:\n", other), "drainSeconds: 9"), "not-a-node host=other");
 }
 
 #[test]

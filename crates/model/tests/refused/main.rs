@@ -86,6 +86,7 @@ fn every_kind_of_problem_has_a_case_here() {
         include_str!("file.rs"),
         include_str!("hosts.rs"),
         include_str!("kubernetes.rs"),
+        include_str!("node_sources.rs"),
         include_str!("calculated.rs"),
         include_str!("services.rs"),
         include_str!("typed.rs"),

@@ -8,7 +8,7 @@ use ops::Failure;
 use ops::kubeconfig::{self, Access};
 use pki::kubernetes::DAYS;
 use wire::Note;
-use wire::kubernetes::Grant;
+use wire::kubernetes::AccessGrant;
 use wire::text::printable;
 
 use crate::args::FileArgs;
@@ -48,7 +48,7 @@ impl KubeconfigArgs {
     }
 }
 
-fn show(grants: Vec<Grant>, texts: &Texts) {
+fn show(grants: Vec<AccessGrant>, texts: &Texts) {
     let header = [
         "kubeconfig-column-id",
         "kubeconfig-column-user",
@@ -56,7 +56,7 @@ fn show(grants: Vec<Grant>, texts: &Texts) {
         "kubeconfig-column-namespace",
         "kubeconfig-column-expires",
     ];
-    let row = |Grant { id, user, role, namespace, expires_ms }| {
+    let row = |AccessGrant { id, user, role, namespace, expires_ms }| {
         let cells = [id, user, role, namespace.unwrap_or_else(|| "*".to_owned()), messages::clock(expires_ms)];
         cells.map(|cell| printable(&cell).into_owned()).to_vec()
     };
@@ -68,7 +68,7 @@ fn show(grants: Vec<Grant>, texts: &Texts) {
 pub async fn run(args: &KubeconfigArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
     let describe =
-        |note: Note, grant: &Grant| texts.note(&note.with("id", &grant.id).with("user", printable(&grant.user)));
+        |note: Note, grant: &AccessGrant| texts.note(&note.with("id", &grant.id).with("user", printable(&grant.user)));
     if args.list {
         let grants = kubeconfig::list(&session, &file).await?;
         if args.json { render::json(&grants) } else { show(grants, texts) }
