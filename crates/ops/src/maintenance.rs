@@ -201,8 +201,17 @@ pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName
     if let Some(off) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
         return Err(Failure::failed(Note::new("stop-is-off").with("host", off)));
     }
-    maintenance::spare(&applied.cluster, hosts, &mut fleet).await?;
+    let infrastructure = match maintenance::check_stop(&applied.cluster, hosts, &mut fleet).await {
+        Ok(()) => runner::platform::stop_refusal(&applied.cluster, hosts, &mut fleet).await,
+        Err(refusal) => Some(refusal.note),
+    };
     let impact = warn_of_pods(session, &applied.cluster, hosts, &mut fleet).await;
+    if let Some(refusal) = infrastructure {
+        if let Some(of_pods) = impact.refusal {
+            session.report(Level::Notice, of_pods);
+        }
+        return Err(runner::Error::from(refusal).into());
+    }
     if let Some(refusal) = impact.refusal {
         return Err(Failure::failed(refusal));
     }

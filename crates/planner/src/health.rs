@@ -225,10 +225,36 @@ impl Health {
                 lost.notes.push(why);
             }
         }
+        for check in &platform {
+            self.impair(check);
+        }
         self.remarks.extend(platform.iter().filter_map(|check| check.remark.clone()));
         // The remark explains why nothing was checked.
         platform.retain(|check| check.total > 0 || check.remark.is_none());
         Self { platform, ..self }
+    }
+
+    /// Marks the hosts that failed a check, and lowers the margin of the capability that they provide.
+    fn impair(&mut self, check: &Check) {
+        let Some(impairment) = &check.impairment else { return };
+        for (name, note) in &check.notes {
+            if let Some(host) = self.hosts.iter_mut().find(|host| host.host == *name) {
+                host.state = host.state.max(State::Degraded);
+                host.notes.push(note.clone());
+            }
+        }
+        let Some((most, why)) = impairment.limit() else { return };
+        let lower = |health: &mut CapabilityHealth| {
+            health.state = health.state.max(State::Degraded);
+            health.margin = health.margin.map(|margin| margin.min(most));
+            health.notes.push(why.clone());
+        };
+        if let Some(whole) = self.capabilities.iter_mut().find(|it| it.capability == impairment.capability) {
+            lower(whole);
+            if let Some(part) = whole.parts.iter_mut().find(|part| part.service.is_none()) {
+                lower(part);
+            }
+        }
     }
 
     /// Whether a run that has ended need not wait any longer: all is well, but for what no step waits for, such as the last

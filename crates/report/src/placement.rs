@@ -28,10 +28,19 @@ pub fn reasons(workload: &Workload, texts: &Texts) -> String {
 
 /// The totals, and what could not be read.
 pub fn summary(placement: &Placement) -> Vec<Note> {
+    summarize(placement, Note::new("placement-summary"))
+}
+
+/// The same below a list of all workloads, without the advice on how to list them.
+pub fn summary_of_list(placement: &Placement) -> Vec<Note> {
+    summarize(placement, Note::new("placement-totals"))
+}
+
+fn summarize(placement: &Placement, exposed: Note) -> Vec<Note> {
     let all = &placement.workloads;
     let count = |effect| all.iter().filter(|it| it.is_exposed() && it.effect == effect).count();
     let totals = if all.iter().any(Workload::is_exposed) {
-        Note::new("placement-summary")
+        exposed
             .with("quorum", count(Some(Effect::QuorumLost)))
             .with("down", count(Some(Effect::Down)))
             .with("interrupted", count(Some(Effect::Interrupted)))

@@ -11,7 +11,7 @@ use wire::database::external::{ExternalServer, Rows, Statement};
 
 use crate::fleet::Fleet;
 use crate::status::kept_secrets;
-use crate::{Error, call, observe};
+use crate::{Error, call, maintenance, observe};
 
 /// The platform's programs get three seconds, and its database as many for each wait.
 const LIMIT: Duration = Duration::from_secs(8);
@@ -19,6 +19,13 @@ const LIMIT: Duration = Duration::from_secs(8);
 /// Empty where there is none, or it is not installed.
 pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
     crate::checks::of_components(cluster, fleet).await.into_iter().chain(installed(cluster, fleet).await).collect()
+}
+
+/// Refuses to stop hosts if a capability would be left to hosts that fail one of the components' checks.
+pub async fn stop_refusal(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Option<Note> {
+    let checks = crate::checks::of_components(cluster, fleet).await;
+    let in_maintenance = maintenance::stoppable(maintenance::listed(fleet).await);
+    checks.iter().find_map(|check| check.impairment.as_ref()?.refusal(hosts, &in_maintenance))
 }
 
 async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 
 use components::authorities;
 pub use components::authorities::Phase;
-use components::kubernetes::encryption;
 use model::{Cluster, DatabaseMode};
 use secret::Secret;
 use time::OffsetDateTime;
@@ -26,9 +25,9 @@ pub enum Renew {
     Passwords(Vec<String>),
     /// The key that backups are encrypted to.
     BackupKey,
-    /// The key that Kubernetes Secrets are encrypted with.
+    /// The key that a component encrypts its data at rest with.
     EncryptionKey,
-    /// Drops the other keys, after all Secrets have been rewritten with the one `in_use`.
+    /// Drops the other keys, after all data has been rewritten with the one `in_use`.
     RetireEncryptionKeys { in_use: String },
     /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too, and
     /// whether all those `of_engines` do, or only those that a former host knew.
@@ -56,6 +55,11 @@ pub fn owed(state: &ClusterState) -> Option<Note> {
         Phase::Announced | Phase::Replaced => Note::new("authority-under-way"),
     };
     Some(note.with("outside", outside))
+}
+
+/// The advice to finish a rotation of an encryption key, which `apply` does not do.
+pub fn incomplete_key_rotation(cluster: &Cluster, secrets: &ClusterSecrets) -> Option<Note> {
+    authorities::all().find_map(|own| (own.incomplete_key_rotation)(cluster, secrets))
 }
 
 /// The names of the passwords that can be recreated: the file asks for them, and the operator does not give them.
@@ -98,10 +102,15 @@ pub fn renew(
             Ok(None)
         }
         Renew::EncryptionKey => {
-            encryption::add_key(secrets);
+            for own in authorities::all() {
+                (own.add_encryption_key)(secrets);
+            }
             Ok(None)
         }
-        Renew::RetireEncryptionKeys { in_use } => Ok(encryption::retire_keys(secrets, in_use).map(|()| None)?),
+        Renew::RetireEncryptionKeys { in_use } => {
+            authorities::all().try_for_each(|own| (own.retire_encryption_keys)(secrets, in_use))?;
+            Ok(None)
+        }
         Renew::Authorities { outside, of_engines } => {
             let phase = Phase::of(secrets);
             if phase == Phase::Settled {

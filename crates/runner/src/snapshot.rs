@@ -93,6 +93,8 @@ pub struct Members {
     pub with_data: Vec<HostName>,
     /// Members that were not reached, and may have some.
     pub absent: Vec<HostName>,
+    /// Whether those could form a quorum of their own.
+    pub majority_absent: bool,
     /// Hosts that were not reached, of a component that must hear all of its hosts before it goes on.
     pub unheard: Vec<HostName>,
 }
@@ -102,13 +104,14 @@ pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Resu
     let facts = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
     let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
-    let absent = members.filter(|host| !facts.contains_key(host)).collect();
+    let absent: Vec<_> = members.filter(|host| !facts.contains_key(host)).collect();
+    let majority_absent = 2 * absent.len() > component.hosts(cluster).len();
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
     let remembering =
         components::all().iter().filter(|c| which.is_none() && c.membership().has_stale_state(view).is_some());
     let hosts = remembering.flat_map(|c| c.hosts(cluster)).map(|host| host.name.clone());
     let unheard = hosts.filter(|host| !facts.contains_key(host)).collect();
-    Ok(Members { facts, works, with_data, absent, unheard })
+    Ok(Members { facts, works, with_data, absent, majority_absent, unheard })
 }
 
 /// What hosts do, one after another.

@@ -109,9 +109,10 @@ pub async fn status_with_reports(
             lacks.retain(|note| plain || note.code == UNDER_WAY);
             lacks.extend(of_images(Condition::Unusable, Note::new("status-engines-unusable")));
             lacks.extend(of_images(Condition::Replaced, Note::new("status-engines-replaced")));
+            let key_rotation = renew::incomplete_key_rotation(cluster, &state.secrets);
             let left = (!state.left.is_empty())
                 .then(|| Note::new(code::REMOVE_THEN_APPLY).with("hosts", state.left.join(", ")));
-            lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).collect()
+            lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).chain(key_rotation).collect()
         }
         None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],
         None => vec![],

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use components::Component;
 use components::component::{Survey, SurveyReports, SurveyResult};
-use components::inspection::Check;
+use components::inspection::{Check, Impairment};
 use model::{Host, HostName};
 use wire::{Note, query};
 
@@ -35,9 +35,23 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
     reports.retain(|host, _| !firewalled.contains_key(host));
     let mut checked = (survey.evaluate)(&reports).hosts;
     checked.extend(firewalled.into_iter().map(|(host, note)| (host, Some(note))));
+    let providers = |has_fault: bool| -> Vec<HostName> {
+        let matches = |host: &&HostName| checked.get(*host).is_some_and(|fault| fault.is_some() == has_fault);
+        survey.providers.iter().filter(matches).cloned().collect()
+    };
+    let impairment =
+        Some(Impairment { capability: survey.capability, failed: providers(true), passed: providers(false) });
     let check = Check::of(survey.name, checked.into_iter().map(|(host, fault)| Some((host, fault?))));
-    let empty = || Check { check: survey.name, healthy: 0, total: 0, notes: vec![], outage: None, remark: None };
-    check.or_else(|| remark.is_some().then(empty)).map(|check| Check { remark, ..check })
+    let empty = || Check {
+        check: survey.name,
+        healthy: 0,
+        total: 0,
+        notes: vec![],
+        outage: None,
+        remark: None,
+        impairment: None,
+    };
+    check.or_else(|| remark.is_some().then(empty)).map(|check| Check { remark, impairment, ..check })
 }
 
 /// The suspects whose firewall refuses the surveyed traffic.

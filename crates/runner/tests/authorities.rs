@@ -8,7 +8,7 @@ use components::kubernetes::authorities::replace::under_way;
 use components::kubernetes::authorities::{Authorities, authority, complete, former_marks};
 use components::kubernetes::encryption::keyring;
 use pki::kubernetes::{Holder, issue, public_half, valid_until};
-use runner::renew::{Renew, renew};
+use runner::renew::{Renew, incomplete_key_rotation, renew};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::encryption::{KEYRING, Keyring};
@@ -62,6 +62,7 @@ fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapsh
     complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
     let first = keyring(&secrets);
     renew(&cluster, &mut secrets, &Renew::EncryptionKey, |_| None, now).unwrap();
+    assert!(incomplete_key_rotation(&cluster, &secrets).is_some());
     let both = keyring(&secrets);
     assert!(both.names().len() == 2 && both.current() != first.current());
     let mut retire = |keys: &Keyring| {
@@ -72,6 +73,7 @@ fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapsh
     assert_eq!(keyring(&secrets).names(), &both.names() - &first.names());
     complete(&cluster, &mut secrets, &[(secret(KEYRING), first.text())].into(), now).unwrap();
     assert_eq!(keyring(&secrets), both);
+    assert_eq!(incomplete_key_rotation(&cluster, &secrets), None, "an imported key is not a rotation");
 }
 
 #[test]

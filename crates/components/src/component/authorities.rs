@@ -50,4 +50,10 @@ pub struct OwnAuthorities {
     pub advance: fn(&str, &mut ClusterSecrets, Phase, OffsetDateTime) -> Result<(), pki::Error>,
     /// Why the secret of this name cannot be rotated like a password.
     pub no_password: fn(&str) -> Option<Note>,
+    /// Starts a rotation of the key that encrypts the component's data at rest.
+    pub add_encryption_key: fn(&mut ClusterSecrets),
+    /// Ends that rotation by dropping all keys except the named one.
+    pub retire_encryption_keys: fn(&mut ClusterSecrets, &str) -> Result<(), Note>,
+    /// The advice for `status` if that rotation was started and has not ended.
+    pub incomplete_key_rotation: fn(&Cluster, &ClusterSecrets) -> Option<Note>,
 }

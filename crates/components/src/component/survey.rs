@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use model::HostName;
+use model::{Capability, HostName};
 use wire::{Note, Opening, Probe, ProbeReport};
 
 /// A probe that runs on all hosts of a component in parallel. A failed report means that the host cannot tell.
@@ -17,6 +17,10 @@ pub struct Survey {
     pub openings: Vec<Opening>,
     /// The note for such a firewall. Its arguments are `by`, `what` and `lines`.
     pub firewall_note: &'static str,
+    /// The capability that a host with a fault cannot provide.
+    pub capability: Capability,
+    /// The hosts that provide it.
+    pub providers: Vec<HostName>,
 }
 
 pub type SurveyReports = BTreeMap<HostName, ProbeReport>;

@@ -4,7 +4,8 @@
 //! every API server has loaded it. Existing Secrets are rewritten only when every API server writes with it. Each phase
 //! is derived from the nodes' facts, so any run continues an interrupted migration or rotation.
 
-use model::Host;
+use model::{Cluster, Host};
+use secret::Secret;
 use wire::Note;
 use wire::encryption::{FLAG, KEYRING, Keyring, WriteKey};
 use wire::kubernetes::{NodeFacts, Work, secret};
@@ -13,6 +14,9 @@ use wire::state::ClusterSecrets;
 use super::nodes::seen;
 use crate::component::ClusterFacts;
 use crate::component::authorities::Given;
+
+/// A cluster secret that exists during a rotation. A second key proves none, because a restore imports keys too.
+const ROTATING: &str = "encryption.rotating";
 
 pub fn keyring(secrets: &ClusterSecrets) -> Keyring {
     secrets.passwords.get(&secret(KEYRING)).map(|text| Keyring::parse(text.expose())).unwrap_or_default()
@@ -32,9 +36,25 @@ pub(super) fn complete(secrets: &mut ClusterSecrets, given: &Given) {
     }
 }
 
-/// Starts a rotation.
-pub fn add_key(secrets: &mut ClusterSecrets) {
+fn add_key(secrets: &mut ClusterSecrets) {
     store(secrets, &pki::kubernetes::new_encryption_key().merge(keyring(secrets)));
+}
+
+pub(super) fn start_rotation(secrets: &mut ClusterSecrets) {
+    add_key(secrets);
+    secrets.passwords.insert(secret(ROTATING), Secret::new("# The old keys are not retired yet.\n".to_owned()));
+}
+
+pub(super) fn incomplete_rotation(cluster: &Cluster, secrets: &ClusterSecrets) -> Option<Note> {
+    (cluster.kubernetes.is_some() && secrets.passwords.contains_key(&secret(ROTATING)))
+        .then(|| Note::new("kubernetes-key-rotation-unfinished"))
+}
+
+/// Whether a rotation has not retired the old keys yet, or an API server still has a retired key loaded.
+pub fn is_rotating(view: ClusterFacts<'_>, secrets: &ClusterSecrets) -> bool {
+    let names = keyring(secrets).names();
+    incomplete_rotation(view.cluster, secrets).is_some()
+        || deployed(view).any(|has| !has.encryption.reads.is_subset(&names))
 }
 
 /// Ends a rotation. `in_use` is the result of [`settled_key`], which proves that no Secret needs another key.
@@ -44,6 +64,7 @@ pub fn retire_keys(secrets: &mut ClusterSecrets, in_use: &str) -> Result<(), Not
         return Err(Note::new("kubernetes-key-rotation-unfinished"));
     }
     store(secrets, &keys.filter(|name| name == in_use));
+    secrets.passwords.remove(&secret(ROTATING));
     Ok(())
 }
 

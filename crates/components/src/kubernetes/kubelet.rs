@@ -188,7 +188,9 @@ impl FailureModel for Kubelet {
 
 impl Monitoring for Kubelet {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![healthy(), probe(ID, "ready", ProbeKind::Kubernetes(Check::Ready))]
+        // Without containerd the node starts no pod, long before it is reported as not ready.
+        let runtime = probe(ID, "runtime", ProbeKind::Unit { unit: crate::shared::units::CONTAINERD.to_owned() });
+        vec![healthy(), probe(ID, "ready", ProbeKind::Kubernetes(Check::Ready)), runtime]
     }
 
     fn readiness_probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -219,14 +221,20 @@ impl Monitoring for Kubelet {
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let mut versions: BTreeMap<&String, Vec<String>> = BTreeMap::new();
+        let mut unknown = Vec::new();
         for (host, reports) in reports {
             if let Some(version) = reports.iter().find_map(|report| report.readings.get(KUBELET_VERSION)) {
                 versions.entry(version).or_default().push(host.to_string());
+            } else if reports.iter().any(|report| report.component == ID && report.name == "ready" && report.ok) {
+                unknown.push(host.to_string());
             }
         }
+        // A list of versions must not suggest that the other nodes run no kubelet.
+        let unknown = (!versions.is_empty() && !unknown.is_empty())
+            .then(|| Note::new("kubernetes-kubelets-unknown").with("hosts", some_of(&unknown)));
         let told = |(version, hosts): (&String, Vec<String>)| {
             Note::new("kubernetes-kubelets").with("version", version).with("hosts", some_of(&hosts))
         };
-        versions.into_iter().map(told).collect()
+        versions.into_iter().map(told).chain(unknown).collect()
     }
 }

@@ -1,6 +1,6 @@
 //! The labels and taints that the cluster file gives to nodes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, Host, PlatformKind, Role, is_label_value};
 use wire::Note;
@@ -33,8 +33,21 @@ pub(super) fn registration_taints(cluster: &Cluster, host: &Host) -> String {
     of_role.into_iter().chain(of(cluster, host).taints.iter().map(Taint::to_string)).collect::<Vec<_>>().join(",")
 }
 
-/// The work for nodes that differ from the cluster file, and a warning for each taint that evicts pods. `api` is `None` if no
-/// API server answered.
+fn entries(of: &NodeLabels) -> BTreeSet<String> {
+    let labels = of.labels.iter().map(|(key, value)| format!("{key}={value}"));
+    labels.chain(of.taints.iter().map(Taint::to_string)).collect()
+}
+
+/// Lists the labels and taints that a node gains (`+`) and loses (`-`).
+fn changes(node: &str, has: &ObservedLabels, wanted: &NodeLabels) -> Option<Note> {
+    let (recorded, present, wanted) = (entries(&has.recorded), entries(&has.present), entries(wanted));
+    let removed = recorded.difference(&wanted).map(|entry| format!("-{entry}"));
+    let all: Vec<_> = removed.chain(wanted.difference(&present).map(|entry| format!("+{entry}"))).collect();
+    (!all.is_empty()).then(|| Note::new("plan-kubernetes-labels").with("host", node).with("changes", all.join(", ")))
+}
+
+/// The work for nodes that differ from the cluster file, with remarks on what changes on registered nodes and on each taint
+/// that evicts pods. `api` is `None` if no API server answered.
 pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<Work>, Vec<Note>) {
     let (mut work, mut remarks, unlabelled) = (Vec::new(), Vec::new(), ObservedLabels::default());
     for host in view.cluster.nodes() {
@@ -45,6 +58,7 @@ pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<Work>
         if (registered.is_none() && facts.is_none()) || (has.recorded == wanted && has.present == wanted) {
             continue;
         }
+        remarks.extend(registered.and_then(|has| changes(&node, has, &wanted)));
         if registered.is_some() || facts.is_some_and(|facts| facts.kubelet_runs) {
             let evicting = wanted.taints.difference(&has.present.taints).filter(|taint| taint.effect == "NoExecute");
             let remark = |taint| Note::new("plan-kubernetes-taint-evicts").with("host", &node).with("taint", taint);
@@ -77,14 +91,23 @@ mod tests {
     }
 
     #[test]
+    fn the_plan_lists_what_is_added_and_removed() {
+        let [before, after] = ["labels: { a: x, b: x }", "labels: { b: x }, taints: ['c=d:NoSchedule']"]
+            .map(cluster)
+            .map(|cluster| of(&cluster, &cluster.hosts[3]));
+        let has = ObservedLabels { recorded: before.clone(), present: before };
+        assert_eq!(changes("node4", &has, &after).unwrap().args["changes"], "-a=x, +c=d:NoSchedule");
+    }
+
+    #[test]
     fn changes_and_drift_are_planned_and_evictions_announced() {
         let (tainted, plain) = (cluster("taints: ['a=b:NoExecute']"), cluster("taints: []"));
         let (applied, none) = (of(&tainted, &tainted.hosts[3]), NodeLabels::default());
         for (cluster, recorded, present, expected) in [
-            (&tainted, &none, &none, (1, 1)),
+            (&tainted, &none, &none, (1, 2)),
             (&tainted, &applied, &applied, (0, 0)),
-            (&tainted, &applied, &none, (1, 1)),
-            (&plain, &applied, &applied, (1, 0)),
+            (&tainted, &applied, &none, (1, 2)),
+            (&plain, &applied, &applied, (1, 1)),
             (&plain, &none, &none, (0, 0)),
         ] {
             let observed = ObservedLabels { recorded: recorded.clone(), present: present.clone() };

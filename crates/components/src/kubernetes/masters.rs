@@ -41,6 +41,9 @@ pub(super) const OWN_AUTHORITIES: OwnAuthorities = OwnAuthorities {
     known_to: replace::known_to,
     advance: replace::advance,
     no_password: |name| name.starts_with(&secret("")).then(|| Note::new("kubernetes-secret-stays").with("name", name)),
+    add_encryption_key: encryption::start_rotation,
+    retire_encryption_keys: encryption::retire_keys,
+    incomplete_key_rotation: encryption::incomplete_rotation,
 };
 
 fn quota() -> Probe {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use model::{Cluster, HostName, Kubernetes, NetworkPlugin};
+use model::{Capability, Cluster, HostName, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{Check, DNS_UNANSWERED, NO_PROBE_POD, PAUSE, PEERS_REACHED, PEERS_UNREACHED, Work};
 use wire::registry::some_of;
 use wire::{Note, Opening, Probe, ProbeKind, Traffic};
@@ -53,7 +53,15 @@ pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
     let probe = network_probe(cluster.kubernetes.as_ref()?);
     let mut openings = openings(cluster);
     openings.retain(|opening| !matches!(opening.what, Traffic::PodsToHost(_)));
-    Some(Survey { name: "network", probe, evaluate, openings, firewall_note: "kubernetes-pods-firewalled" })
+    Some(Survey {
+        name: "network",
+        probe,
+        evaluate,
+        openings,
+        firewall_note: "kubernetes-pods-firewalled",
+        capability: Capability::Workloads,
+        providers: cluster.workers().iter().map(|host| host.name.clone()).collect(),
+    })
 }
 
 /// Names the ready nodes that could not take part.

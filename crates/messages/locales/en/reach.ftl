@@ -11,4 +11,5 @@ note-reach-yields = other hosts cannot reach this host ({ $choice }) but can rea
 note-port-silent = nothing is listening on { $address } ({ $error })
 note-no-host-reached = all hosts are unreachable from this machine, so the cluster state is unknown; it may still be healthy. See the errors below
 note-held-up = { $host } is blocking all writes: see below
+note-hosts-impaired = impaired on { $hosts }
 note-serves-as-before = still serving with the previous configuration, because a change is incomplete. If no run is in progress, run `quorate apply` again

@@ -371,5 +371,6 @@ help-kubeconfig--revoke = 吊销具有该 ID 的用户 kubeconfig
 help-kubeconfig--json = 以 JSON 输出列表
 help-lab-up--nested = 允许主机运行容器；集群文件包含 Kubernetes 时自动启用
 help-snapshot-list--kubernetes = 列出 Kubernetes etcd 的快照，而非集群协调用的 etcd
+help-snapshot-take--kubernetes = 集群没有 Kubernetes 时报错；即使不加此选项，也会包含它的 etcd
 help-snapshot-save--kubernetes = 保存 Kubernetes etcd，而非集群协调用的 etcd
 help-snapshot-restore--kubernetes = 恢复 Kubernetes etcd，而非集群协调用的 etcd。其控制平面和 kubelet 会重启

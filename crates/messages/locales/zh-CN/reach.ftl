@@ -11,4 +11,5 @@ note-reach-yields = 其他主机无法连接本机（{ $choice }），但能连�
 note-port-silent = { $address } 上没有进程监听（{ $error }）
 note-no-host-reached = 从本机无法连接任何主机，因此无法得知集群状况，它可能仍在正常工作：原因见下
 note-held-up = 所有写入都在等待 { $host }：原因见下
+note-hosts-impaired = 在 { $hosts } 上受损
 note-serves-as-before = 仍按变更前的方式提供服务，变更尚未完成；如果当前没有正在进行的变更，请再次运行 `quorate apply`

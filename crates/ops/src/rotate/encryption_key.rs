@@ -1,10 +1,14 @@
 //! Rotates the key that encrypts Kubernetes Secrets in two runs: adopt a new key, then retire the old ones.
 
+use std::collections::BTreeMap;
+
 use components::ClusterFacts;
 use components::kubernetes::encryption;
+use model::HostName;
+use runner::Fleet;
 use runner::observe::{self, FACTS_LIMIT};
 use runner::renew::Renew;
-use wire::Note;
+use wire::{Facts, Note};
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
@@ -12,27 +16,41 @@ use crate::preview::Level;
 use crate::run::{self, Mode, RunOptions};
 use crate::session::Session;
 
-/// The key with which all Secrets are encrypted, unless a migration or rotation is in progress.
-async fn settled_key(session: &Session, file: &ClusterFile) -> Result<Option<String>, Failure> {
-    let (cluster, mut fleet) = (&file.cluster, session.connect(file).await?);
-    let facts = observe::facts(cluster, &mut fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+/// The connections to all hosts, and their facts.
+async fn observe_all(session: &Session, file: &ClusterFile) -> Result<(Fleet, BTreeMap<HostName, Facts>), Failure> {
+    let mut fleet = session.connect(file).await?;
+    let facts = observe::facts(&file.cluster, &mut fleet, FACTS_LIMIT, |_| vec![]).await.facts;
     if !fleet.absent.is_empty() {
         return Err(fleet.explain(Note::new("kubernetes-key-needs-all")).into());
     }
-    Ok(encryption::settled_key(ClusterFacts { cluster, facts: &facts, recover_with: None }).map(str::to_owned))
+    Ok((fleet, facts))
 }
 
-/// Fails if the rotation cannot start.
-pub(super) async fn check(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+/// The key with which all Secrets are encrypted, unless a migration or rotation is in progress.
+async fn settled_key(session: &Session, file: &ClusterFile) -> Result<Option<String>, Failure> {
+    let (_, facts) = observe_all(session, file).await?;
+    let view = ClusterFacts { cluster: &file.cluster, facts: &facts, recover_with: None };
+    Ok(encryption::settled_key(view).map(str::to_owned))
+}
+
+/// Fails if the rotation cannot start. Returns whether an earlier one is incomplete.
+pub(super) async fn check(session: &Session, file: &ClusterFile) -> Result<bool, Failure> {
     if file.cluster.kubernetes.is_none() {
         return Err(Failure::input(Note::new("kubernetes-none")));
     }
-    settled_key(session, file).await.map(drop)
+    let (mut fleet, facts) = observe_all(session, file).await?;
+    let (state, _) = runner::status::kept(&mut fleet, FACTS_LIMIT).await;
+    let view = ClusterFacts { cluster: &file.cluster, facts: &facts, recover_with: None };
+    Ok(state.is_some_and(|state| encryption::is_rotating(view, &state.secrets)))
 }
 
-/// Always generates a key, even after an interruption: the previous attempt's key may have been exposed since.
-pub(super) async fn rotate(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
-    apply(session, file, Renew::EncryptionKey).await?;
+/// A rotation that `resumes` keeps the key that the interrupted one generated.
+pub(super) fn first_run(resumes: bool) -> Renew {
+    if resumes { Renew::Nothing } else { Renew::EncryptionKey }
+}
+
+pub(super) async fn rotate(session: &Session, file: &ClusterFile, resumes: bool) -> Result<(), Failure> {
+    apply(session, file, first_run(resumes)).await?;
     let mut key = settled_key(session, file).await?;
     // A step that had to be retried may have used up the first run's passes.
     if key.is_none() {

@@ -56,16 +56,15 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
         encryption_key: options.encryption_key || (all && file.cluster.kubernetes.is_some()),
         authorities: all || options.authorities,
     };
-    if scope.encryption_key {
-        encryption_key::check(session, file).await?;
-    }
+    // `--all` follows a compromise, which may have exposed the key of an interrupted rotation too.
+    let resumes = scope.encryption_key && encryption_key::check(session, file).await? && !all;
     let mut rotation = None;
     if scope.authorities {
         let cause = Cause::Request { keep_outside: options.keep_outside && !all };
         rotation = Some(CaRotation::inspect(session, file, cause).await?);
         ca::refuse_foreign_members(session, file).await?;
     }
-    confirm(session, file, &scope, rotation.as_ref()).await?;
+    confirm(session, file, &scope, rotation.as_ref(), resumes).await?;
 
     if !scope.accounts.is_empty() {
         let passwords = Renew::Passwords(scope.accounts.clone());
@@ -81,7 +80,7 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     }
     // Last, so that a former node's certificates no longer open etcd when the Secrets are rewritten.
     if scope.encryption_key {
-        session.phase(Phase::RotateEncryptionKey, encryption_key::rotate(session, file)).await?;
+        session.phase(Phase::RotateEncryptionKey, encryption_key::rotate(session, file, resumes)).await?;
     }
     Ok(scope)
 }
@@ -92,6 +91,7 @@ async fn confirm(
     file: &ClusterFile,
     scope: &Rotated,
     rotation: Option<&CaRotation<'_>>,
+    resumes_key: bool,
 ) -> Result<(), Failure> {
     let mut runs = Vec::new();
     if !scope.accounts.is_empty() {
@@ -100,7 +100,9 @@ async fn confirm(
     }
     runs.extend(scope.backup_key.then(|| (Note::new("rotate-plan-backup-key"), Renew::BackupKey)));
     runs.extend(rotation.map(|rotation| (Note::new("rotate-plan-authorities"), rotation.first_run())));
-    runs.extend(scope.encryption_key.then(|| (Note::new("rotate-plan-encryption-key"), Renew::EncryptionKey)));
+    runs.extend(
+        scope.encryption_key.then(|| (Note::new("rotate-plan-encryption-key"), encryption_key::first_run(resumes_key))),
+    );
     let (mut preview, mut has_steps, several) = (Preview::default(), false, runs.len() > 1);
     for (title, renew) in runs {
         let (inputs, mut fleet) = run::connect(session, file, &RunOptions::default(), &Mode::confirmed(renew)).await?;
@@ -115,8 +117,11 @@ async fn confirm(
         preview.sections.push(Section::Separator);
     }
     rotation.iter().for_each(|rotation| rotation.describe(&mut preview));
-    preview.add_cautions(scope.encryption_key.then(|| Note::new("kubernetes-key-rotation")));
-    if has_steps || rotation.is_some() {
+    let caution =
+        if resumes_key { Note::new("kubernetes-key-rotation-resumes") } else { Note::new("kubernetes-key-rotation") };
+    preview.add_cautions(scope.encryption_key.then_some(caution));
+    // The run that retires the old key restarts the control plane, even if the first run has no steps.
+    if has_steps || rotation.is_some() || resumes_key {
         return session.confirm_workflow(&preview).await;
     }
     session.emit(Event::Preview(&preview));

@@ -8,4 +8,4 @@ mod restore;
 mod save;
 
 pub use self::restore::{RestoreOptions, restore};
-pub use self::save::{Saved, fetch, list, save};
+pub use self::save::{Saved, fetch, list, save, take};

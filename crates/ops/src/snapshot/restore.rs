@@ -121,7 +121,14 @@ fn preview(
     }
     preview.add_cautions(ca_warning);
     if !members.absent.is_empty() {
-        preview.add(Level::Info, Note::new("snapshot-absent").with("hosts", comma_separated(&members.absent)));
+        let note = if members.majority_absent {
+            Note::new("snapshot-absent")
+        } else if etcd.has_kubernetes {
+            Note::new("snapshot-absent-minority-kubernetes")
+        } else {
+            Note::new("snapshot-absent-minority")
+        };
+        preview.add(Level::Info, note.with("hosts", comma_separated(&members.absent)));
     }
     preview.add_cautions(database_waits(members));
     preview

@@ -139,3 +139,11 @@ impl Drop for PartialFile<'_> {
         let _ = std::fs::remove_file(&self.part);
     }
 }
+
+/// Stores a snapshot of every etcd with the backups. `kubernetes` only requires that the cluster has it.
+pub async fn take(session: &Session, file: &ClusterFile, kubernetes: bool) -> Result<(), Failure> {
+    if kubernetes {
+        Etcd::select(&file.cluster, true)?;
+    }
+    crate::backup::take_snapshots(session, file).await
+}

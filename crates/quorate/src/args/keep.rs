@@ -223,6 +223,9 @@ pub enum SnapshotAction {
     Take {
         #[command(flatten)]
         file: FileArgs,
+        /// Fail if the cluster has no Kubernetes; its etcd is included even without this flag
+        #[arg(long)]
+        kubernetes: bool,
     },
     /// Save a snapshot to a local file in the standard etcd format
     Save {

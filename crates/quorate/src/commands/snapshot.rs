@@ -21,9 +21,9 @@ pub async fn run(action: SnapshotAction, texts: &Texts) -> Result<ExitCode, Fail
                 render::backup::every_snapshot(&snapshots, render::now_s(), texts)
             }
         }
-        SnapshotAction::Take { file } => {
+        SnapshotAction::Take { file, kubernetes } => {
             let (session, file) = terminal::open(&file, View::default(), texts)?;
-            ops::backup::take_snapshots(&session, &file).await?;
+            ops::snapshot::take(&session, &file, kubernetes).await?;
         }
         SnapshotAction::Save { to, file, backup, key, kubernetes } => {
             let (session, file) = terminal::open(&file, View::default(), texts)?;

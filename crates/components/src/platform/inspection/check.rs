@@ -24,6 +24,37 @@ pub struct Check {
     /// Information that is not a fault. It is shown with the other remarks of `status`.
     #[serde(skip)]
     pub remark: Option<Note>,
+    /// Set if the notes are faults of their hosts, and not only observed there.
+    #[serde(skip)]
+    pub impairment: Option<Impairment>,
+}
+
+/// How a check divides the hosts that provide a capability, of which one is enough.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Impairment {
+    pub capability: Capability,
+    pub failed: Vec<HostName>,
+    pub passed: Vec<HostName>,
+}
+
+impl Impairment {
+    fn failed_hosts(&self) -> Option<String> {
+        let names: Vec<_> = self.failed.iter().map(HostName::as_str).collect();
+        (!names.is_empty()).then(|| names.join(", "))
+    }
+
+    /// The most host failures that the capability still tolerates, and why.
+    pub fn limit(&self) -> Option<(usize, Note)> {
+        Some((self.passed.len().saturating_sub(1), Note::new("hosts-impaired").with("hosts", self.failed_hosts()?)))
+    }
+
+    /// Refuses to stop `hosts` if, with those `in_maintenance`, only hosts that failed the check would remain.
+    pub fn refusal(&self, hosts: &[HostName], in_maintenance: &[HostName]) -> Option<Note> {
+        let down = self.failed_hosts()?;
+        let stops_all = self.passed.iter().any(|host| hosts.contains(host))
+            && self.passed.iter().all(|host| hosts.contains(host) || in_maintenance.contains(host));
+        stops_all.then(|| Note::new("stop-loses").with("capabilities", self.capability.id()).with("down", down))
+    }
 }
 
 impl Check {
@@ -31,7 +62,15 @@ impl Check {
     pub fn of(check: &'static str, things: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
         let things: Vec<_> = things.into_iter().collect();
         let (total, notes): (_, Vec<_>) = (things.len(), things.into_iter().flatten().collect());
-        (total > 0).then(|| Self { check, healthy: total - notes.len(), total, notes, outage: None, remark: None })
+        (total > 0).then(|| Self {
+            check,
+            healthy: total - notes.len(),
+            total,
+            notes,
+            outage: None,
+            remark: None,
+            impairment: None,
+        })
     }
 }
 
@@ -118,4 +157,26 @@ pub(super) fn with_host(url: &str, host: &str) -> String {
 pub(super) fn endpoints(cluster: &Cluster) -> (Option<String>, Option<String>) {
     let address = |name| cluster.endpoint(name).map(|endpoint| addresses::address(cluster, endpoint));
     (address(model::CONTROL).or_else(|| address(model::PLATFORM)), address(model::PLATFORM))
+}
+
+#[cfg(test)]
+mod impairment_tests {
+    use super::*;
+
+    #[test]
+    fn a_host_that_failed_the_check_does_not_stand_in_for_others() {
+        let hosts = |names: &str| names.split_whitespace().map(HostName::from).collect::<Vec<_>>();
+        for (failed, passed, stopped, in_maintenance, margin, refused) in [
+            ("", "a b", "a b", "", None, false),
+            ("b", "a", "a", "", Some(0), true),
+            ("b", "a", "b", "", Some(0), false),
+            ("c", "a b", "a", "", Some(1), false),
+            ("c", "a b", "a", "b", Some(1), true),
+            ("a b", "", "a", "", Some(0), false),
+        ] {
+            let it = Impairment { capability: Capability::Workloads, failed: hosts(failed), passed: hosts(passed) };
+            assert_eq!(it.limit().map(|(most, _)| most), margin, "{it:?}");
+            assert_eq!(it.refusal(&hosts(stopped), &hosts(in_maintenance)).is_some(), refused, "{it:?} {stopped}");
+        }
+    }
 }

@@ -149,6 +149,7 @@ pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
             notes: vec![],
             outage: None,
             remark: None,
+            impairment: None,
         })
     };
     let Some(check) = Check::of("api", lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?)))) else {

@@ -18,7 +18,7 @@ use wire::FactQuery;
 use crate::component::ClusterFacts;
 
 pub use super::installer::platform;
-pub use check::Check;
+pub use check::{Check, Impairment};
 pub(super) use kubernetes::{ACCESS, KUBECTL};
 
 /// Whether there may be anything to look at.

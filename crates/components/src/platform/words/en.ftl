@@ -136,6 +136,7 @@ note-placement-host-path = data in a hostPath
 note-placement-no-controller = no controller
 note-placement-stateful-set = a StatefulSet pod moves only if its node is drained or fenced
 note-placement-summary = Workloads in all namespaces: { $total }. If one host fails: { $quorum } can lose quorum, { $down } can stay down, { $interrupted } can be interrupted. Unavailable now: { $unavailable }. To list them, run `quorate status --workloads`
+note-placement-totals = Workloads in all namespaces: { $total }. If one host fails: { $quorum } can lose quorum, { $down } can stay down, { $interrupted } can be interrupted. Unavailable now: { $unavailable }
 note-placement-tolerant = Workloads in all namespaces: { $total }. Each tolerates the failure of one host
 note-placement-limits = limited by the pods of { $workloads }
 note-placement-interrupts = a host failure interrupts { $workloads } until the pods are rescheduled

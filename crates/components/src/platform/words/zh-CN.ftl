@@ -136,6 +136,7 @@ note-placement-host-path = 数据位于 hostPath
 note-placement-no-controller = 没有控制器
 note-placement-stateful-set = StatefulSet 的 Pod 只有在节点被排空或隔离后才会迁移
 note-placement-summary = 所有命名空间共有 { $total } 个工作负载。一台主机故障时：{ $quorum } 个可能失去多数派，{ $down } 个可能持续不可用，{ $interrupted } 个可能中断。当前不可用：{ $unavailable } 个。运行 `quorate status --workloads` 可全部列出
+note-placement-totals = 所有命名空间共有 { $total } 个工作负载。一台主机故障时：{ $quorum } 个可能失去多数派，{ $down } 个可能持续不可用，{ $interrupted } 个可能中断。当前不可用：{ $unavailable } 个
 note-placement-tolerant = 所有命名空间共有 { $total } 个工作负载，均可容忍一台主机故障
 note-placement-limits = 受 { $workloads } 的 Pod 分布限制
 note-placement-interrupts = 主机故障会中断 { $workloads }，直到 Pod 重新调度
