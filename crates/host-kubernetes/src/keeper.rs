@@ -10,7 +10,7 @@ use host_system::{Error, command};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::Note;
-use wire::kubernetes::Node;
+use wire::kubernetes::{KUBELET, Node};
 
 use super::fencing::attach::Attacher;
 use super::fencing::node::readmit_returned;
@@ -116,7 +116,9 @@ fn certificates(node: &Node) -> Result<(), Error> {
     }
     // A step may have been at it.
     let _alone = alone()?;
-    let Some(written) = Written::load().filter(due) else { return Ok(()) };
+    // A restore stops the kubelet. Waiting for its pods would hold the lock that the restore needs to load imported keys.
+    let kubelet_runs = |_: &Written| host_system::systemd::unit(KUBELET).active == "active";
+    let Some(written) = Written::load().filter(due).filter(kubelet_runs) else { return Ok(()) };
     // A run was interrupted after it had replaced the pods. They may be crashing, so this must not depend on the API.
     if written.is_on_trial() {
         tracing::info!("completing an interrupted change of the control plane");
