@@ -48,6 +48,9 @@ pub(super) fn halt() -> Result<(), Error> {
     let _alone = master::alone()?;
     master::Written::load().map(master::Written::stopped).transpose()?;
     crate::heartbeat::stop_kubelet()?;
+    // The next run writes them again. An API server that started without the snapshot's encryption key would never become
+    // ready, and a kubelet that has not reached the API cannot replace a pod.
+    master::PODS.into_iter().try_for_each(|pod| host_system::store::remove_if_present(&master::manifest(pod)))?;
     crate::fencing::restore::stop_writers()?;
     let own = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;
     for id in ctr(&["containers", "list", "--quiet", own]).split_whitespace() {
