@@ -23,6 +23,7 @@ use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
 use crate::secrets::LocalSecrets;
 use crate::session::Session;
+use crate::session::boxed;
 use crate::sources::LocalSources;
 use crate::{backup, engines};
 
@@ -141,7 +142,7 @@ pub(crate) async fn run(
     let locked = async {
         // A slow front end must not delay the steps or the renewal of the lock.
         let forwarding = tokio::spawn(forward(session.clone(), receiver, mode.rotation_follows));
-        let report = run_locked(session, file, (inputs, fleet), (options, &mode), &mut announced).await;
+        let report = boxed(|| run_locked(session, file, (inputs, fleet), (options, &mode), &mut announced)).await;
         let _ = tokio::time::timeout(Duration::from_secs(1), forwarding).await;
         report
     };
@@ -177,10 +178,10 @@ async fn run_locked(
     announced: &mut Vec<HostName>,
 ) -> Result<Report, Failure> {
     let failure = |error| file.failure(error);
-    let prepared = runner::apply::prepare(inputs, fleet).await.map_err(failure)?;
+    let prepared = boxed(|| runner::apply::prepare(inputs, fleet)).await.map_err(failure)?;
     let plan = prepared.plan();
     if plan.is_empty() {
-        return prepared.execute().await.map_err(failure);
+        return boxed(|| prepared.execute()).await.map_err(failure);
     }
     announced.extend(plan.absent.keys().cloned());
     let approved = approve(session, file, plan, mode).await && !session.is_cancelled();
@@ -189,16 +190,16 @@ async fn run_locked(
             Ok(()) => session.report(Level::Progress, Note::new("snapshot-before-upgrade")),
             Err(_) if session.is_cancelled() => {}
             Err(why) => {
-                prepared.decline().await.map_err(failure)?;
+                boxed(|| prepared.decline()).await.map_err(failure)?;
                 return Err(Failure::failed(Note::new("apply-no-snapshot")).after(why));
             }
         }
     }
     if !approved || session.is_cancelled() {
-        return prepared.decline().await.map_err(failure);
+        return boxed(|| prepared.decline()).await.map_err(failure);
     }
     session.emit(Event::Executing(plan));
-    session.phase(Phase::Execute { steps: plan.steps.len() }, prepared.execute()).await.map_err(failure)
+    session.phase(Phase::Execute { steps: plan.steps.len() }, boxed(|| prepared.execute())).await.map_err(failure)
 }
 
 async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, mode: &Mode) -> bool {

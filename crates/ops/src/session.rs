@@ -158,6 +158,12 @@ impl Session {
     }
 }
 
+/// Moves a large future to the heap. Creating it here keeps its copies out of the caller's stack frame, which would
+/// overflow a thread's default stack in an unoptimized build.
+pub(crate) fn boxed<F: Future>(create: impl FnOnce() -> F) -> std::pin::Pin<Box<F>> {
+    Box::pin(create())
+}
+
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;

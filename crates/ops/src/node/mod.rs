@@ -25,6 +25,7 @@ use crate::plan::{Planned, plan};
 use crate::preview::{Level, Preview};
 use crate::run::RunOptions;
 use crate::session::Session;
+use crate::session::boxed;
 
 /// A host that is not in the cluster file.
 #[derive(Clone, Debug)]
@@ -99,7 +100,8 @@ pub async fn remove(
         runner::remove::keeps_its_group(&file.cluster, staying.count()).map_err(Failure::input)?;
         session.report(Level::Notice, Note::new("node-remove-refused").with("hosts", as_argument(hosts)));
     }
-    remove_named(RemovalRequest { session, saved: file, next: next?, options }, hosts).await
+    let request = RemovalRequest { session, saved: file, next: next?, options };
+    boxed(|| remove_named(request, hosts)).await
 }
 
 /// Replaces a host. Where possible, the successor joins before the host leaves.
@@ -132,7 +134,7 @@ pub async fn replace(
     }
     let request = RemovalRequest { session, saved: file, next, options };
     check_new_hosts(&request, std::slice::from_ref(name), request.options.run.engines.is_some()).await?;
-    remove_named(request, hosts).await
+    boxed(|| remove_named(request, hosts)).await
 }
 
 async fn remove_named(request: RemovalRequest<'_>, hosts: &[HostName]) -> Result<Removed, Failure> {
@@ -157,7 +159,8 @@ async fn remove_named(request: RemovalRequest<'_>, hosts: &[HostName]) -> Result
         return Err(Failure::input(note.with("all", as_argument(hosts.iter().chain(&others)))));
     }
     check_new_hosts(&request, &names_of(added(&applied.cluster, &saved.cluster)), false).await?;
-    removal::run(Removal::check(request, applied, fleet, hosts.to_vec()).await?).await
+    let removal = boxed(|| Removal::check(request, applied, fleet, hosts.to_vec())).await?;
+    boxed(|| removal::run(removal)).await
 }
 
 /// Whether a file was refused only because it no longer names some hosts.
@@ -184,7 +187,7 @@ pub(crate) async fn remove_dropped(
     options: RemoveOptions,
 ) -> Result<Option<Removed>, Failure> {
     let Some(removal) = check_dropped(session, file, options).await? else { return Ok(None) };
-    removal::run(removal).await.map(Some)
+    boxed(|| removal::run(removal)).await.map(Some)
 }
 
 /// `None`: the members that the file lacks were never in one, and only their engine knows them.
