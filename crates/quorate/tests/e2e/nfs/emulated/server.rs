@@ -110,7 +110,9 @@ fn a_missing_directory_is_not_recreated(demo: &Demo) {
     demo.sh(SERVER, "systemctl stop quorate-nfs && mv /srv/nfs /srv/aside");
     fails(demo, &["apply", "--yes"], msg!("note-nfs-data-missing"));
     demo.sh(SERVER, "! systemctl start quorate-nfs && test ! -e /srv/nfs && mv /srv/aside /srv/nfs");
-    well(demo, "the server starts when its files are back");
+    eventually("the server starts when its files are back", LIMIT, || demo.storage().0 == "healthy");
+    demo.apply().expect(0);
+    well(demo, "the failed run is completed");
 }
 
 #[test]
