@@ -24,6 +24,7 @@ mod tests;
 pub mod timeline;
 pub mod tolerance;
 mod tree;
+pub mod versions;
 pub mod warnings;
 pub mod words;
 

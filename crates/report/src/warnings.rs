@@ -66,7 +66,16 @@ pub fn doubts(doubts: &[model::Doubt], texts: &Texts) -> Vec<String> {
 /// What the components' preflight finds without hosts.
 pub fn of_components(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     let found = components::all().iter().flat_map(|component| component.preflight().file_findings(cluster));
-    found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note)).collect()
+    let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
+    let conflicts = crate::versions::conflicts(cluster).into_iter().map(|(severity, host, note)| {
+        let text = texts.note(&note);
+        if severity == Severity::Error {
+            texts.get("apply-would-refuse", &[("why", format!("{host}: {text}"))])
+        } else {
+            text
+        }
+    });
+    conflicts.chain(warnings).collect()
 }
 
 /// The first few, with a sign that there are more.

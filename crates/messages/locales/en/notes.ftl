@@ -83,6 +83,8 @@ note-secret-kept = { $kind ->
     }. Keeping the deployed value
 note-secret-kept-expired = keeping the deployed certificate, which must be renewed: { $why }
 note-secret-file-unreadable = cannot read the password file { $path }: { $error }
+note-ca-file-unreadable = cannot read the CA file { $path }: { $error }. Relative paths are resolved from the current directory
+note-secret-unreadable-here = { $why }. `apply` fails unless this file is already deployed. Check its path and permissions
 note-secret-prompt-failed = cannot prompt for `{ $question }`: { $error }. Run in a terminal, or read the password from env or file
 note-secret-unknown = unknown account { $name }. Accounts: { $known }
 note-plan-unreadable = { $path } is not a saved plan: { $error }. Create one with `quorate plan -o`

@@ -83,6 +83,8 @@ note-secret-kept = { $kind ->
     }。保留已部署的值
 note-secret-kept-expired = 保留已部署的证书，但它需要续期：{ $why }
 note-secret-file-unreadable = 无法读取存放密码的文件 { $path }：{ $error }
+note-ca-file-unreadable = 无法读取 CA 文件 { $path }：{ $error }。相对路径基于当前目录
+note-secret-unreadable-here = { $why }。除非该文件已经部署，否则 `apply` 会失败。请检查其路径和权限
 note-secret-prompt-failed = 无法提示输入 `{ $question }`：{ $error }；请在终端中运行，或从 env、file 取密码
 note-secret-unknown = 没有账号 { $name }；已有账号：{ $known }
 note-plan-unreadable = { $path } 不是保存的计划：{ $error }；请用 `quorate plan -o` 生成

@@ -1,6 +1,7 @@
 //! Reads the secrets that the cluster file refers to. A secret that is unavailable on this machine keeps its deployed
 //! value, so that a cluster can be recovered with only its file and an SSH key.
 
+mod kubernetes;
 mod source;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +17,7 @@ use secret::Secret;
 use wire::note::FILE_KEY;
 use wire::{ClusterState, Note, code};
 
+pub use self::kubernetes::{FileProblems, check_kubernetes_files};
 use self::source::read_secret;
 pub(crate) use self::source::ssh_target;
 pub use self::source::ssh_targets;
@@ -25,6 +27,8 @@ use crate::frontend::SecretOrigin;
 use crate::session::Session;
 
 type Values = BTreeMap<String, Secret>;
+
+const CA_UNREADABLE: &str = "ca-file-unreadable";
 
 /// A key of the cluster file that refers to secrets.
 #[derive(PartialEq)]
@@ -154,9 +158,7 @@ impl Reference<'_> {
         let note = match (&self.source, error) {
             (Source::Secret(SecretSource::Env(name)), _) => kept("env", name),
             (Source::Secret(SecretSource::Prompt(question)), _) => kept("prompt", question),
-            (_, Some(note)) if [code::SECRET_FILE_UNREADABLE, code::TLS_UNREADABLE].contains(&note.code.as_str()) => {
-                kept("file", note.args.get("path")?)
-            }
+            (_, Some(note)) if is_unreadable(note) => kept("file", note.args.get("path")?),
             // A certificate that has expired since it was deployed must not block the repair of something else.
             (Source::Tls { certificate, .. }, Some(note)) => {
                 let why = note.inner("why").filter(|why| why.code == code::TLS_NOT_VALID)?;
@@ -170,11 +172,16 @@ impl Reference<'_> {
     }
 }
 
+/// Whether a file is unavailable on this machine, so that its deployed value may replace it.
+fn is_unreadable(note: &Note) -> bool {
+    [code::SECRET_FILE_UNREADABLE, code::TLS_UNREADABLE, CA_UNREADABLE].contains(&note.code.as_str())
+}
+
 /// Whether a file was read and is wrong. No deployed value replaces it, so it is reported without connecting to the hosts.
 fn is_invalid(failure: &Failure) -> bool {
     let Some(note) = failure.note() else { return false };
     match note.code.as_str() {
-        code::SECRET_FILE_EMPTY | code::SECRET_FILE_ENCODING => true,
+        code::SECRET_FILE_EMPTY | code::SECRET_FILE_ENCODING | "kubernetes-registry-ca" => true,
         code::TLS_REFUSED => note.inner("why").is_some_and(|why| why.code != code::TLS_NOT_VALID),
         _ => false,
     }
@@ -199,7 +206,7 @@ fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Sec
 
 /// Only the certificates: the file may also contain a key, and hosts get a copy that every user can read.
 fn read_ca(session: &Session, path: &Path) -> Result<Vec<Secret>, Failure> {
-    let text = read_pem(session, path)?;
+    let text = files::saved(&runner::targets::expand(path, &session.settings.home), CA_UNREADABLE)?;
     let blocks =
         text.split("-----BEGIN ").filter_map(|block| block.split_inclusive("-----END CERTIFICATE-----").next());
     let blocks = blocks.filter(|block| block.starts_with("CERTIFICATE-----"));

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use messages::Texts;
 use model::Cluster;
 use ops::preflight::{LIMIT, ask_hosts};
-use ops::secrets::{LocalSecrets, read_local};
+use ops::secrets::{LocalSecrets, check_kubernetes_files, read_local};
 use ops::sources::LocalSources;
 use ops::{ClusterFile, Failure, Session};
 use planner::preflight::{self, Room, Severity};
@@ -116,8 +116,14 @@ fn foreseen(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<S
     let given = certificates.as_ref().cloned().unwrap_or_default();
     let of_clients = runner::secrets::certificate_warnings(cluster, &given);
     let certificate = certificates.err().and_then(|failure| Some(texts.note(failure.note()?)));
-    let refused = clash.is_some() || certificate.is_some();
-    let refusals = clash.into_iter().chain(certificate).map(|why| texts.get("apply-would-refuse", &[("why", why)]));
+    let files = check_kubernetes_files(session, cluster);
+    let invalid = files.invalid.iter().map(|note| texts.note(note));
+    let reasons: Vec<_> = clash.into_iter().chain(certificate).chain(invalid).collect();
+    let conflicts = report::versions::conflicts(cluster);
+    let refused =
+        !reasons.is_empty() || conflicts.iter().any(|(severity, ..)| *severity == components::Severity::Error);
+    let refusals = reasons.into_iter().map(|why| texts.get("apply-would-refuse", &[("why", why)]));
     let warnings = report::warnings::of_components(cluster, texts);
-    (refused, refusals.chain(warnings).chain(of_clients.iter().map(|note| texts.note(note))).collect())
+    let notes = of_clients.iter().chain(&files.unreadable).map(|note| texts.note(note));
+    (refused, refusals.chain(warnings).chain(notes).collect())
 }

@@ -1,0 +1,67 @@
+//! Conflicts between the versions of Kubernetes and its `upstream` releases, found without hosts.
+//!
+//! The rules stay in the components, which are asked about an empty host. Any verdict on a version then follows from the
+//! cluster file alone.
+
+use std::collections::BTreeMap;
+
+use components::{At, ClusterFacts, Severity, Start, kubernetes};
+use model::{Cluster, HostName};
+use wire::{Fact, FactQuery, Facts, Note};
+
+/// The components' other findings about an empty host say nothing about the real one.
+const CODES: [&str; 3] = ["kubernetes-etcd-old", "kubernetes-containerd", "kubernetes-containerd-unsupported"];
+
+/// Each conflict once, with the first host that it affects. `apply` refuses those of [`Severity::Error`].
+pub fn conflicts(cluster: &Cluster) -> Vec<(Severity, &HostName, Note)> {
+    let Some(host) = cluster.masters().into_iter().next() else { return vec![] };
+    let answers = [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into();
+    let facts = BTreeMap::from([(host.name.clone(), Facts { answers, ..Facts::default() })]);
+    let mut found = Vec::new();
+    if let Some(control_plane) = components::by_id(kubernetes::ID) {
+        let plan = control_plane.membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: None });
+        if let Some(Start::Refused(note)) = plan.starts.get(&host.name) {
+            found.push((Severity::Error, &host.name, note.clone()));
+        }
+    }
+    let empty = Facts::default();
+    for component in kubernetes::COMPONENTS.into_iter().filter_map(components::by_id) {
+        let findings = component.preflight().host_findings(At { cluster, host, facts: &empty });
+        found.extend(findings.into_iter().map(|finding| (finding.severity, &host.name, finding.note)));
+    }
+    found.retain(|(_, _, note)| CODES.contains(&note.code.as_str()));
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use model::{Preset, RuntimeVersions, Version};
+
+    use super::*;
+
+    #[test]
+    fn the_file_alone_shows_conflicts_with_upstream_releases() {
+        let old_etcd = (Severity::Error, "kubernetes-etcd-old");
+        let unsupported = (Severity::Warning, "kubernetes-containerd-unsupported");
+        for (minor, etcd, containerd, expected) in [
+            (34, "3.5.30", "2.1.9", vec![]),
+            (36, "", "", vec![]),
+            (31, "3.5.10", "", vec![old_etcd]),
+            (22, "", "2.1.9", vec![(Severity::Error, "kubernetes-containerd")]),
+            (36, "3.5.30", "2.1.9", vec![unsupported]),
+            (36, "3.5.12", "1.7.28", vec![old_etcd, unsupported]),
+        ] {
+            let mut cluster = model::parse(model::preset(Preset::Kubernetes)).unwrap();
+            let settings = cluster.kubernetes.as_mut().unwrap();
+            let runtime = settings.upstream.runtime.unwrap();
+            settings.minor = minor;
+            settings.upstream.etcd = Version::parse(etcd);
+            settings.upstream.runtime =
+                Version::parse(containerd).map(|containerd| RuntimeVersions { containerd, ..runtime });
+            let found = conflicts(&cluster);
+            let found: Vec<_> = found.iter().map(|(severity, _, note)| (*severity, note.code.as_str())).collect();
+            assert_eq!(found, expected, "1.{minor} with etcd {etcd} and containerd {containerd}");
+        }
+        assert!(conflicts(&model::parse(model::preset(Preset::ThreeNode)).unwrap()).is_empty());
+    }
+}
