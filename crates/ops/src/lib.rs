@@ -29,6 +29,7 @@ pub mod logs;
 pub mod maintenance;
 pub mod node;
 pub mod plan;
+mod pod_network;
 pub mod preflight;
 mod preview;
 pub mod reboot;

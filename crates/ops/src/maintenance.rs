@@ -14,6 +14,7 @@ use wire::maintenance::Maintained;
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::connect::Required;
 use crate::failure::{Failure, Kind};
+use crate::pod_network;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
@@ -36,10 +37,13 @@ pub async fn enter(session: &Session, file: &ClusterFile, hosts: &[HostName], pu
     let cluster = &applied.cluster;
     match purpose {
         Purpose::Stop => {
-            maintenance::check_stop(cluster, hosts, &mut fleet).await.map_err(|refusal| explain(*refusal, hosts))?;
+            check_stop(session, cluster, hosts, &mut fleet).await.map_err(|refusal| explain(*refusal, hosts))?;
             warn_of_pods(session, cluster, hosts, &mut fleet).await;
         }
-        Purpose::Drain => runner::remove::drainable(cluster, hosts, &mut fleet).await?,
+        Purpose::Drain => {
+            runner::remove::drainable(cluster, hosts, &mut fleet).await?;
+            pod_network::warn(session, cluster, hosts, &mut fleet).await;
+        }
     }
     hand_over(session, cluster, &mut fleet, hosts, purpose, &Outage::default()).await?;
     if purpose == Purpose::Stop {
@@ -61,7 +65,7 @@ pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostNam
     applied.require_hosts(hosts)?;
     require_any_host(&fleet)?;
     let cluster = &applied.cluster;
-    let mut outage = acceptable_outage(cluster, hosts, &mut fleet).await?;
+    let mut outage = acceptable_outage(session, cluster, hosts, &mut fleet).await?;
     warn_of_pods(session, cluster, hosts, &mut fleet).await;
     if outage.subjects.is_empty() {
         warn_of_backups(session, cluster, hosts);
@@ -70,7 +74,7 @@ pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostNam
         session.confirm(&preview, Question::AcceptOutage, Note::new("maintenance-declined")).await?;
         // Another host may have failed, or entered maintenance, while the question was open.
         let confirmed = outage;
-        outage = acceptable_outage(cluster, hosts, &mut fleet).await?;
+        outage = acceptable_outage(session, cluster, hosts, &mut fleet).await?;
         if !outage.subjects.is_subset(&confirmed.subjects) {
             return Err(Failure::failed(describe(Note::new("maintenance-outage-grew"), &outage.subjects)));
         }
@@ -79,8 +83,24 @@ pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostNam
     Ok(Forced { outage: outage.subjects.iter().map(components::Subject::id).collect() })
 }
 
-async fn acceptable_outage(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<Outage, Failure> {
-    match maintenance::check_stop(cluster, hosts, fleet).await.map_err(|refusal| *refusal) {
+/// The quorum guard and the pod network check.
+async fn check_stop(
+    session: &Session,
+    cluster: &Cluster,
+    hosts: &[HostName],
+    fleet: &mut Fleet,
+) -> Result<(), Box<Refusal>> {
+    let of_network = pod_network::stop_refusal(session, cluster, hosts, fleet).await;
+    pod_network::add_refusal(maintenance::check_stop(cluster, hosts, fleet).await, of_network)
+}
+
+async fn acceptable_outage(
+    session: &Session,
+    cluster: &Cluster,
+    hosts: &[HostName],
+    fleet: &mut Fleet,
+) -> Result<Outage, Failure> {
+    match check_stop(session, cluster, hosts, fleet).await.map_err(|refusal| *refusal) {
         Ok(()) => Ok(Outage::default()),
         Err(Refusal { cause: Cause::Outage(outage), .. }) => Ok(outage),
         Err(refusal) => Err(explain(refusal, hosts)),
@@ -201,10 +221,8 @@ pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName
     if let Some(off) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
         return Err(Failure::failed(Note::new("stop-is-off").with("host", off)));
     }
-    let infrastructure = match maintenance::check_stop(&applied.cluster, hosts, &mut fleet).await {
-        Ok(()) => runner::platform::stop_refusal(&applied.cluster, hosts, &mut fleet).await,
-        Err(refusal) => Some(refusal.note),
-    };
+    let infrastructure =
+        check_stop(session, &applied.cluster, hosts, &mut fleet).await.err().map(|refusal| refusal.note);
     let impact = warn_of_pods(session, &applied.cluster, hosts, &mut fleet).await;
     if let Some(refusal) = infrastructure {
         if let Some(of_pods) = impact.refusal {

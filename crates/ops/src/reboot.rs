@@ -13,6 +13,7 @@ use crate::connect::Required;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::maintenance::{self, Purpose};
+use crate::pod_network;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 use crate::status;
@@ -44,15 +45,26 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
     }
     let listed = runner::maintenance::listed(&mut fleet).await;
     let mut stoppable: Vec<_> = listed.iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect();
+    let network = pod_network::check(&applied.cluster, hosts, &mut fleet).await;
+    // A failed worker that is rebooted earlier may be repaired by that. The check is repeated before each host.
+    let mut may_recover = false;
     for host in hosts {
         // A reboot ends the maintenance of its host.
         stoppable.retain(|other| other != host);
         let host = std::slice::from_ref(host);
         runner::maintenance::spare_with(&applied.cluster, host, stoppable.clone(), &mut fleet).await?;
+        if let Some(network) = network.as_ref().filter(|_| !may_recover) {
+            if let Some(refusal) = network.refusal(host, &stoppable) {
+                return Err(Failure::failed(Note::new("reboot-pod-network").with_note("why", &refusal)));
+            }
+            may_recover = network.failed.iter().any(|failed| host.contains(failed));
+        }
     }
     let ending = listed.iter().filter(|entry| hosts.iter().any(|host| host.0 == entry.host));
     let mut preview = Preview::default();
     preview.add_cautions(ending.map(|entry| Note::new("reboot-ends-maintenance").with("host", &entry.host)));
+    let cordoned: Vec<_> = listed.iter().map(|entry| HostName::from(entry.host.as_str())).collect();
+    preview.add_cautions(network.and_then(|network| pod_network::warning(&network, hosts, &cordoned)));
     if let Some(placement) = runner::placement::read(&applied.cluster, &fleet).await {
         let refusals = hosts.iter().filter_map(|host| placement.impact(std::slice::from_ref(host), &stoppable).refusal);
         preview.add_cautions(refusals);
@@ -67,6 +79,9 @@ pub(crate) async fn one_at_a_time(
 ) -> Result<Health, Failure> {
     let mut health = status::health(session, file).await?;
     for (done, host) in hosts.iter().enumerate() {
+        if done > 0 {
+            pod_network::await_recovery(session, file, host).await?;
+        }
         if session.is_cancelled() {
             return Err(Failure::cancelled(
                 Note::new("reboot-stopped").with("hosts", as_argument(hosts.iter().skip(done))),
