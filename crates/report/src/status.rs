@@ -55,6 +55,14 @@ pub fn condition(component: &ComponentHealth) -> State {
     }
 }
 
+/// The unreachable hosts of a component that has no working member. They have no notes that could explain its state.
+pub fn unreachable_members(component: &ComponentHealth, health: &Health, texts: &Texts) -> Option<String> {
+    let is_unreachable = |name: &&HostName| health.hosts.iter().any(|host| host.host == **name && !host.reached);
+    let hosts: Vec<_> = component.failed.iter().filter(is_unreachable).map(HostName::to_string).collect();
+    (component.healthy == 0 && !hosts.is_empty() && !is_unknown(health))
+        .then(|| texts.get("status-members-unreachable", &[("hosts", crate::warnings::listed(hosts.into_iter()))]))
+}
+
 /// The unreachable host for which `node replace --lost` is suggested.
 pub fn possibly_lost(health: &Health) -> Option<&HostName> {
     // Where a capability is down, what brings it back comes first, and is said with it. One that somebody works on comes back.

@@ -13,6 +13,7 @@ note-step-starting = readiness checks are in progress
 steps-for-one-reason = { counted-steps } { $why }
 host-skipped = { $reason }. Skipped this host; rerun this command when it is reachable
 status-also-on = { $what } (also on { $others })
+status-members-unreachable = host unreachable: { $hosts }
 
 plan-total = { counted-steps } on { counted-hosts }
 plan-numbers = Component numbers are fixed (see `apply -j`); only components with planned steps are listed.

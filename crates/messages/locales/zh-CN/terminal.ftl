@@ -13,6 +13,7 @@ note-step-starting = 正在进行就绪检查
 steps-for-one-reason = { $steps } 步{ $why }
 host-skipped = { $reason }。已跳过此主机；主机恢复后请重新运行此命令
 status-also-on = { $what }（{ $others } 也一样）
+status-members-unreachable = 主机不可达：{ $hosts }
 
 plan-total = { $hosts } 台主机共 { $steps } 步
 plan-numbers = 组件编号是固定的（见 `apply -j`）；这里只列出本次计划涉及的组件。

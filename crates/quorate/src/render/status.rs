@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use messages::Texts;
-use model::HostName;
 use planner::health::{ComponentHealth, Health, State};
-use report::status::{condition, distinct, is_unknown, maintenance, possibly_lost};
+use report::status::{condition, distinct, is_unknown, maintenance, possibly_lost, unreachable_members};
 use wire::{Note, code};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
@@ -78,9 +77,11 @@ fn capabilities(health: &Health, texts: &Texts) {
     }
 }
 
-/// What hosts have to say, once for all that say the same but for their own name and address.
-fn once(notes: &[(HostName, Note)], health: &Health, texts: &Texts) -> String {
-    let shown = distinct(notes, health, texts).into_iter().map(|(host, _, words)| format!("{host}: {words}"));
+/// Why a component is not healthy. Notes that differ only in their host are merged.
+fn reasons(component: &ComponentHealth, health: &Health, texts: &Texts) -> String {
+    let notes =
+        distinct(&component.notes, health, texts).into_iter().map(|(host, _, words)| format!("{host}: {words}"));
+    let shown = unreachable_members(component, health, texts).into_iter().chain(notes);
     shown.collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
 }
 
@@ -100,7 +101,7 @@ fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, healt
                     texts.plain(&format!("component-{}", c.component))
                 },
                 format!("{}/{}", c.healthy, c.total),
-                once(&c.notes, health, texts),
+                reasons(c, health, texts),
             ],
         ));
     }
@@ -272,6 +273,43 @@ mod tests {
                 owed: vec![Note::new(owed).with("hosts", "node3")],
             };
             assert_eq!(possibly_lost(&health), is_suggested.then_some(&host.host), "{owed}");
+        }
+    }
+
+    #[test]
+    fn a_component_that_is_down_names_its_unreachable_hosts() {
+        let host = |name: &str, reached| planner::health::HostHealth {
+            host: name.into(),
+            address: String::new(),
+            roles: vec![],
+            reached,
+            state: State::Degraded,
+            leads: BTreeSet::new(),
+            notes: vec![],
+        };
+        let health = Health {
+            cluster: "demo".to_owned(),
+            state: State::Degraded,
+            capabilities: vec![],
+            components: vec![],
+            hosts: vec![host("node1", true), host("node3", false)],
+            platform: vec![],
+            placement: None,
+            remarks: vec![],
+            owed: vec![],
+        };
+        let texts = Texts::choose(Some("en"));
+        let named = texts.get("status-members-unreachable", &[("hosts", "node3".to_owned())]);
+        for (healthy, failed, expected) in [(0, "node3", named.as_str()), (1, "node3", ""), (0, "node1", "")] {
+            let component = ComponentHealth {
+                component: "kube-snapshots".to_owned(),
+                healthy,
+                total: healthy + 1,
+                unreachable: usize::from(failed == "node3"),
+                failed: vec![failed.into()],
+                notes: vec![],
+            };
+            assert_eq!(reasons(&component, &health, &texts), expected, "{healthy} healthy, {failed} failed");
         }
     }
 
