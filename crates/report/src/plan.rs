@@ -3,6 +3,8 @@
 use messages::Texts;
 use model::HostName;
 use planner::{ChangeKind, Plan, PlannedChange, Step};
+use wire::encryption::KEYRING;
+use wire::kubernetes::PKI;
 use wire::service::Piece;
 use wire::{Change, Resource};
 
@@ -79,13 +81,32 @@ pub fn drifted(change: &PlannedChange) -> bool {
 
 /// Whether `before` and `after` are the texts of a file, to be shown as a diff.
 pub fn is_content(aspect: &Change) -> bool {
-    aspect.aspect == "content"
+    aspect.aspect == "content" && !is_hidden(aspect)
+}
+
+/// Whether the host reported placeholders instead of values that may be secret.
+fn is_hidden(aspect: &Change) -> bool {
+    ["another", "other secrets"].contains(&aspect.before.as_str()) && aspect.after == "the cluster's"
+}
+
+fn hidden(aspect: &Change, texts: &Texts) -> String {
+    texts.get("change-hidden", &[("aspect", aspect.aspect.clone())])
+}
+
+/// Like [`detail`], in the operator's language and with the purpose of the resource where it is known.
+pub fn explain(change: &PlannedChange, aspect: &Change, texts: &Texts) -> Option<String> {
+    if !is_hidden(aspect) {
+        return detail(aspect);
+    }
+    let is_keyring = change.key == format!("file:{PKI}/{KEYRING}");
+    Some(if is_keyring { texts.plain("change-encryption-keys") } else { hidden(aspect, texts) })
 }
 
 /// Any other aspect of a change, such as a file's mode.
 pub fn detail(aspect: &Change) -> Option<String> {
     match aspect {
         _ if is_content(aspect) => None,
+        _ if is_hidden(aspect) => Some(hidden(aspect, &Texts::choose(Some("en")))),
         Change { aspect, before, after, .. } if !after.is_empty() => Some(format!("{aspect}: {before} → {after}")),
         _ => (aspect.aspect == "unknown").then(|| aspect.before.clone()),
     }

@@ -29,6 +29,8 @@ change-restart = restart
 change-reload = reload
 change-enable = start at boot
 change-drift = configuration drift: changed outside Quorate
+change-hidden = { $aspect }: replaced with the value in the cluster state (not shown)
+change-encryption-keys = updates the keys that encrypt Kubernetes Secrets (not shown). A rotation first adds a new key, and removes the old keys after all Secrets are re-encrypted
 
 plan-empty = nothing to change on { counted-hosts }
 plan-summary = { counted-steps } on { counted-hosts }, { $blocked } of them blocked

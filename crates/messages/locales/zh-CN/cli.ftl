@@ -26,6 +26,8 @@ change-restart = 重启
 change-reload = 重新加载
 change-enable = 开机自启
 change-drift = 配置漂移：在 Quorate 之外被改动
+change-hidden = { $aspect }：替换为集群状态中的值（不显示）
+change-encryption-keys = 更新用于加密 Kubernetes Secret 的密钥（不显示）。轮换时先添加新密钥，所有 Secret 重新加密后再删除旧密钥
 
 plan-empty = { $hosts } 台主机无需改动
 plan-summary = { $hosts } 台主机共 { $steps } 步，其中 { $blocked } 步受阻

@@ -165,7 +165,7 @@ fn show_change(out: &mut String, change: &PlannedChange, texts: &Texts) -> std::
                     }
                 }
             }
-        } else if let Some(detail) = words::detail(aspect) {
+        } else if let Some(detail) = words::explain(change, aspect, texts) {
             writeln!(out, "          {detail}")?;
         }
     }
@@ -196,6 +196,28 @@ mod tests {
             disturbs: false,
             blocked: None,
             limit_s: 1,
+        }
+    }
+
+    #[test]
+    fn a_hidden_value_is_explained_instead_of_shown_as_a_diff() {
+        let texts = Texts::choose(Some("zh-CN"));
+        let hidden = |aspect: &str| texts.get("change-hidden", &[("aspect", aspect.to_owned())]);
+        for (key, aspect, before, expected) in [
+            ("file:/etc/kubernetes/pki/encryption.key", "content", "another", texts.plain("change-encryption-keys")),
+            ("file:/etc/kubernetes/pki/ca.key", "content", "another", hidden("content")),
+            ("file:/credentials", "content", "other secrets", hidden("content")),
+            ("account:shop", "authentication", "another", hidden("authentication")),
+        ] {
+            let aspect = wire::Change {
+                aspect: aspect.to_owned(),
+                before: before.to_owned(),
+                after: "the cluster's".to_owned(),
+            };
+            let planned = PlannedChange { changes: vec![aspect], ..change(key, ChangeKind::Change, false) };
+            let mut shown = String::new();
+            show_change(&mut shown, &planned, &texts).unwrap();
+            assert_eq!(shown.lines().skip(1).map(str::trim).collect::<Vec<_>>(), [expected.as_str()], "{key}");
         }
     }
 
