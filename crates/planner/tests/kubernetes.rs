@@ -255,6 +255,22 @@ fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
 }
 
 #[test]
+fn the_step_that_downloads_a_release_first_installs_the_trusted_cas() {
+    let (cluster, cas) = (cluster(&format!("1.34.3, {UPSTREAM}")), Resource::package("ca-certificates"));
+    let mut components = Vec::new();
+    for step in plan(&cluster, &bare(&cluster), &Difference::Missing).steps {
+        let Some(download) = step.resources.iter().position(|it| matches!(it, Resource::Release(_))) else { continue };
+        assert!(step.resources[..download].contains(&cas), "{}", step.id);
+        components.push(step.component);
+    }
+    assert!(["containerd", "kube-etcd"].iter().all(|id| components.iter().any(|it| it == id)), "{components:?}");
+
+    let image = image(std::slice::from_ref(&cluster));
+    let wanted = per_host(&parts(&cluster, &bare(&cluster), None, Supply::Image(&image)));
+    assert!(!wanted[&"node1".into()].contains(&cas), "hosts with an engine image need no package source");
+}
+
+#[test]
 fn an_upstream_etcd_lifts_the_limit_of_the_package() {
     let mut hosts = running("1.30.3");
     let asked = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();

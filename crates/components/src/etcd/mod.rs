@@ -13,13 +13,14 @@ use std::net::{Ipv4Addr, SocketAddr};
 use minijinja::context;
 use model::places::{ETCD_DATA, KUBE_ETCD_DATA};
 use model::{Cluster, Host, HostName, Owner};
+use wire::engines::Image;
 use wire::resource::Certificate;
 use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::*;
 use crate::shared::agent_config::Access;
 use crate::shared::ids::{self, ETCD as ID};
-use crate::shared::{Catalog, credentials, deferred_file, directory, plain_file, probe, render, room};
+use crate::shared::{Catalog, credentials, deferred_file, directory, images, plain_file, probe, render, room};
 use instance::{CLIENT, ETCD_MEMBERS, Etcd, KUBERNETES_UNIT, LOCAL_ONLY, PACKAGE, PACKAGES};
 use membership::ETCD_ALONE;
 
@@ -135,6 +136,13 @@ impl Component for EtcdCluster {
         resources.extend(self.etcd.integrity_units(at.cluster));
         resources.push(self.etcd.runs(true));
         resources
+    }
+
+    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+        let mut resources = self.desired(at);
+        // Such a host may have no package source, and uses the CAs that it has.
+        resources.retain(|resource| *resource != version::trusted_cas());
+        Some(images::inside(resources, image, &at.facts.links, packages))
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {

@@ -12,6 +12,11 @@ use crate::kubernetes::upgrade_path::{self, Installed};
 use crate::kubernetes::upstream;
 use crate::shared::{plain_file, touch};
 
+/// The system's CAs, without which the release cannot be downloaded over HTTPS. Minimal installations lack them.
+pub(super) fn trusted_cas() -> Resource {
+    Resource::package("ca-certificates")
+}
+
 /// The release, if there is one, and the unit that runs it.
 pub(super) fn resources(cluster: &Cluster) -> impl Iterator<Item = Resource> + use<> {
     let version = upstream::etcd(cluster);
@@ -21,7 +26,8 @@ pub(super) fn resources(cluster: &Cluster) -> impl Iterator<Item = Resource> + u
         crate::shared::render(include_str!("kubernetes.service.j2"), minijinja::context! { directory }),
         touch(KUBERNETES_UNIT, wire::UnitEffect::Restart),
     );
-    version.map(|version| upstream::install(cluster, Project::Etcd, version)).into_iter().chain([unit])
+    let release = version.map(|version| [trusted_cas(), upstream::install(cluster, Project::Etcd, version)]);
+    release.into_iter().flatten().chain([unit])
 }
 
 /// Announces a version change, or refuses it.
