@@ -568,9 +568,9 @@ problem-kubernetes-key = `{ $key }` only applies to kubernetes, but the platform
 problem-kubernetes-upstream = Invalid value `{ $value }` for `upstream.{ $key }`.
     .reason = Nodes download exactly this release, and must be able to verify and run it.
     .hint = { $key ->
-        [etcd] Use a full version of etcd 3.5 or 3.6, such as 3.5.30.
+        [etcd] Use a full version of etcd 3.5 or 3.6, such as 3.5.33.
         [containerd] Use a full version from 1.7.0 on, such as 2.1.9.
-        [runc] Use a full version from 1.1.0 on, such as 1.4.1.
+        [runc] Use a full version from 1.1.0 on, such as 1.4.3.
         [cniPlugins] Use a full version from 1.0.0 on, such as 1.9.1.
        *[from] Use a URL that starts with https:// and has no password, or a directory on the hosts that begins with /.
     }

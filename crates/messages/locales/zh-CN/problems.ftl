@@ -568,9 +568,9 @@ problem-kubernetes-key = `{ $key }` 只对 kubernetes 有效，而此平台是 {
 problem-kubernetes-upstream = `{ $value }` 不能用作 `upstream.{ $key }`。
     .reason = 节点会下载这个确切的版本，并且必须能够校验和运行它。
     .hint = { $key ->
-        [etcd] 请写 etcd 3.5 或 3.6 的完整版本号，例如 3.5.30。
+        [etcd] 请写 etcd 3.5 或 3.6 的完整版本号，例如 3.5.33。
         [containerd] 请写不低于 1.7.0 的完整版本号，例如 2.1.9。
-        [runc] 请写不低于 1.1.0 的完整版本号，例如 1.4.1。
+        [runc] 请写不低于 1.1.0 的完整版本号，例如 1.4.3。
         [cniPlugins] 请写不低于 1.0.0 的完整版本号，例如 1.9.1。
        *[from] 请写以 https:// 开头且不含密码的地址，或主机上以 / 开头的目录。
     }
