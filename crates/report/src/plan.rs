@@ -89,24 +89,14 @@ fn is_hidden(aspect: &Change) -> bool {
     ["another", "other secrets"].contains(&aspect.before.as_str()) && aspect.after == "the cluster's"
 }
 
-fn hidden(aspect: &Change, texts: &Texts) -> String {
-    texts.get("change-hidden", &[("aspect", aspect.aspect.clone())])
-}
-
-/// Like [`detail`], in the operator's language and with the purpose of the resource where it is known.
+/// Describes an aspect of a change other than a file's text, such as its mode.
 pub fn explain(change: &PlannedChange, aspect: &Change, texts: &Texts) -> Option<String> {
-    if !is_hidden(aspect) {
-        return detail(aspect);
-    }
-    let is_keyring = change.key == format!("file:{PKI}/{KEYRING}");
-    Some(if is_keyring { texts.plain("change-encryption-keys") } else { hidden(aspect, texts) })
-}
-
-/// Any other aspect of a change, such as a file's mode.
-pub fn detail(aspect: &Change) -> Option<String> {
     match aspect {
         _ if is_content(aspect) => None,
-        _ if is_hidden(aspect) => Some(hidden(aspect, &Texts::choose(Some("en")))),
+        _ if is_hidden(aspect) && change.key == format!("file:{PKI}/{KEYRING}") => {
+            Some(texts.plain("change-encryption-keys"))
+        }
+        _ if is_hidden(aspect) => Some(texts.get("change-hidden", &[("aspect", aspect.aspect.clone())])),
         Change { aspect, before, after, .. } if !after.is_empty() => Some(format!("{aspect}: {before} → {after}")),
         _ => (aspect.aspect == "unknown").then(|| aspect.before.clone()),
     }

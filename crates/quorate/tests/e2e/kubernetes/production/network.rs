@@ -40,6 +40,11 @@ pub(super) fn a_firewall_between_pods_is_named_and_opened(demo: &mut Demo) {
     network_faults(demo, 5);
     demo.sh(NODE, REJECTS_EARLY);
     assert_eq!(network_faults(demo, 4), ["node5 kubernetes-pods-isolated"]);
+    // node4 is the only other worker.
+    for command in [&["maintenance", "enter", "node4"][..], &["node", "reboot", "node4", "--yes"]] {
+        let refused = demo.run(command).expect(1).stderr;
+        assert!(refused.says(msg!("note-stop-loses")), "{refused}");
+    }
     demo.sh(NODE, "nft delete table ip early");
 
     let reload = "nft -f /etc/nftables.conf";
