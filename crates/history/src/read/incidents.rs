@@ -1,16 +1,18 @@
 //! Groups related entries into incidents, and finds the cause of each.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
 use super::causes::DETECTION_MS;
 use super::entry::{Entry, Filter, Kind};
 
-/// An unresolved incident takes in what happens this soon after its latest entry.
+/// An unresolved incident is active for this long after its latest entry.
 const RELATED_MS: i64 = 60_000;
 /// The same for one that is resolved.
 const AFTERMATH_MS: i64 = 10_000;
+/// Hosts that are lost this close together are assumed to share a cause, such as a partition or a power failure.
+const SIMULTANEOUS_MS: i64 = 10_000;
 /// What fails this soon after a boot has not started yet.
 const STARTUP_MS: i64 = 20_000;
 /// Notifications wait for up to five minutes.
@@ -63,7 +65,47 @@ struct Group {
     unresolved: usize,
     latest_ms: i64,
     resolved_ms: i64,
+    /// Until when new failures count as its symptoms.
+    spreads_until_ms: i64,
     during: Option<usize>,
+}
+
+impl Group {
+    fn is_active(&self, at_ms: i64) -> bool {
+        at_ms - self.latest_ms <= if self.unresolved > 0 { RELATED_MS } else { AFTERMATH_MS }
+    }
+
+    /// The loss of a host is a cause of its own, unless the group began with something that explains it.
+    fn explains_loss(&self, entries: &[Entry], at_ms: i64) -> bool {
+        let first = &entries[self.members[0]];
+        match first.kind {
+            Kind::Fault => self.unresolved > 0 || self.resolved_ms == 0,
+            Kind::HostUnreachable => self.unresolved > 0 && at_ms - first.at_ms <= SIMULTANEOUS_MS,
+            // Hosts that have not come back.
+            Kind::NotRecorded | Kind::HostBooted => self.resolved_ms == 0,
+            _ => at_ms - first.at_ms <= DETECTION_MS,
+        }
+    }
+
+    /// A repeated entry does not prolong the spread, or a flapping member would attract every later failure.
+    fn add(&mut self, place: usize, entry: &Entry, is_repeated: bool) {
+        self.members.push(place);
+        if entry.kind == Kind::Alert {
+            return;
+        }
+        let end_ms = entry.at_ms + entry.duration_ms.filter(|_| entry.kind == Kind::NotRecorded).unwrap_or(0);
+        self.latest_ms = self.latest_ms.max(end_ms);
+        let spread_ms = match entry.kind {
+            // Each fault of a drill has symptoms of its own.
+            Kind::Fault => RELATED_MS,
+            _ if is_repeated => return,
+            _ if self.members.len() == 1 => RELATED_MS,
+            Kind::HostUnreachable | Kind::HostReachable | Kind::HostBooted | Kind::OutageStarted => RELATED_MS,
+            Kind::MemberFailed | Kind::Failover | Kind::Repair | Kind::OutageEnded => AFTERMATH_MS,
+            _ => return,
+        };
+        self.spreads_until_ms = self.spreads_until_ms.max(end_ms + spread_ms);
+    }
 }
 
 /// Returns the incidents with an entry that the filter selects, and marks their entries.
@@ -84,40 +126,43 @@ pub(super) fn group(entries: &mut [Entry], commands: &[Option<usize>], filter: &
 }
 
 fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
-    let (mut groups, mut current) = (Vec::<Group>::new(), None::<usize>);
+    let (mut groups, mut recent) = (Vec::<Group>::new(), BTreeSet::<usize>::new());
     // The group of each open condition.
     let mut open: BTreeMap<Condition<'_>, usize> = BTreeMap::new();
-    // The group and time of each host's latest boot.
-    let mut boots: BTreeMap<Option<&str>, (usize, i64)> = BTreeMap::new();
+    // The group and time of the latest entry of each kind, host and component.
+    let mut seen: BTreeMap<Condition<'_>, (usize, i64)> = BTreeMap::new();
     for (place, entry) in entries.iter().enumerate() {
-        let host = entry.host.as_deref();
-        let within = |limit_ms: i64| current.filter(|group| entry.at_ms - groups[*group].latest_ms <= limit_ms);
-        let related = within(RELATED_MS).filter(|group| groups[*group].unresolved > 0).or(within(AFTERMATH_MS));
-        // The loss of a host continues an incident of hosts, but is no effect of a member's earlier failure.
-        let may_lose_host = |group: &usize| {
-            let Group { members, unresolved, resolved_ms, .. } = &groups[*group];
-            let first = &entries[members[0]];
-            match first.kind {
-                Kind::Fault | Kind::HostUnreachable => *unresolved > 0 || *resolved_ms == 0,
-                // Hosts that have not come back.
-                Kind::NotRecorded | Kind::HostBooted => *resolved_ms == 0,
-                _ => entry.at_ms - first.at_ms <= DETECTION_MS,
-            }
-        };
-        let related = related.filter(|group| entry.kind != Kind::HostUnreachable || may_lose_host(group));
-        let of_host = || open.get(&(Kind::HostUnreachable, host, None)).copied();
-        let starting =
-            boots.get(&host).filter(|(_, ms)| entry.kind != Kind::HostUnreachable && entry.at_ms - ms <= STARTUP_MS);
-        let of_boot = starting.map(|(group, _)| *group);
+        let (host, at_ms) = (entry.host.as_deref(), entry.at_ms);
+        let identity = (entry.kind, host, entry.component.as_deref());
+        recent.retain(|group| at_ms - groups[*group].latest_ms <= ALERT_DELAY_MS);
+        let is_active = |group: &usize| groups[*group].is_active(at_ms);
+        let is_spreading = |group: &usize| is_active(group) && at_ms <= groups[*group].spreads_until_ms;
+        // The newest incident comes first, so that the events of an older one do not divert its symptoms.
+        let spreading = recent.iter().copied().rfind(is_spreading);
+        let active = spreading.or_else(|| recent.iter().copied().rfind(is_active));
+        let lost = |host| open.get(&(Kind::HostUnreachable, host, None)).copied();
+        let of_host = || lost(host).or_else(|| open.get(&(Kind::AgentUnresponsive, host, None)).copied());
+        let seen_within = |key, limit_ms: i64| seen.get(&key).filter(|it| at_ms - it.1 <= limit_ms).map(|it| it.0);
+        let of_boot = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
+        let flapping = || seen_within(identity, RELATED_MS).filter(is_active);
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
+            (_, Kind::HostReachable | Kind::HostRemoved) => (of_host(), false),
             (Some((key, false)), _) => (open.get(&key).copied(), false),
-            (Some((key, true)), _) => (open.get(&key).copied().or(of_boot).or(related), true),
-            (None, Kind::HostBooted) => (of_host().or(related), true),
-            (None, Kind::Fault) => (related.filter(|group| groups[*group].unresolved > 0), true),
+            (Some(_), _) if open.contains_key(&identity) => (open.get(&identity).copied(), false),
+            (_, Kind::HostUnreachable) => {
+                let explaining = spreading.filter(|group| groups[*group].explains_loss(entries, at_ms));
+                (of_host().filter(is_spreading).or(explaining), true)
+            }
+            (_, Kind::HealingStarted) => (of_boot().or(active), true),
+            (Some(_), _) => (of_boot().or(spreading).or_else(flapping), true),
+            (None, Kind::HostBooted) => (of_host().or(spreading), true),
+            (None, Kind::Fault) => (spreading.filter(|group| groups[*group].unresolved > 0), true),
             (None, Kind::NotRecorded) => (None, true),
-            (None, Kind::Alert) => (within(ALERT_DELAY_MS), false),
-            (None, Kind::Failover | Kind::RoleAcquired | Kind::RoleReleased | Kind::Repair) => (related, false),
+            (None, Kind::Alert) => (recent.iter().copied().max_by_key(|group| groups[*group].latest_ms), false),
+            (None, Kind::Failover | Kind::RoleAcquired | Kind::RoleReleased | Kind::Repair) => {
+                (lost(entry.argument("from")).or(active), false)
+            }
             (None, _) => continue,
         };
         let Some(number) = group.or(may_begin.then_some(groups.len())) else { continue };
@@ -125,27 +170,27 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             groups.push(Group { during: commands[place], ..Group::default() });
         }
         match condition {
-            Some((key, true)) if !open.contains_key(&key) => {
-                open.insert(key, number);
+            Some((_, true)) if !open.contains_key(&identity) => {
+                open.insert(identity, number);
                 groups[number].unresolved += 1;
             }
             Some((key, false)) => {
-                // The members on a removed host never recover.
-                let ends =
-                    |other: &Condition<'_>| *other == key || (entry.kind == Kind::HostRemoved && other.1 == host);
+                let ends = |other: &Condition<'_>| match entry.kind {
+                    // The members on a removed host never recover.
+                    Kind::HostRemoved => other.1 == host,
+                    Kind::HostReachable => *other == key || *other == (Kind::AgentUnresponsive, host, None),
+                    _ => *other == key,
+                };
                 for (_, group) in open.extract_if(.., |other, _| ends(other)) {
                     groups[group].unresolved -= 1;
-                    groups[group].resolved_ms = entry.at_ms;
+                    groups[group].resolved_ms = at_ms;
                 }
             }
             _ => {}
         }
-        groups[number].members.push(place);
-        boots.extend((entry.kind == Kind::HostBooted).then_some((host, (number, entry.at_ms))));
-        if entry.kind != Kind::Alert {
-            let gap_ms = entry.duration_ms.filter(|_| entry.kind == Kind::NotRecorded).unwrap_or(0);
-            (groups[number].latest_ms, current) = (groups[number].latest_ms.max(entry.at_ms + gap_ms), Some(number));
-        }
+        let is_repeated = seen.insert(identity, (number, at_ms)).is_some_and(|(group, _)| group == number);
+        groups[number].add(place, entry, is_repeated);
+        recent.insert(number);
     }
     groups
 }
@@ -181,9 +226,12 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
     Some(Incident {
         id: started_ms,
         started_ms,
-        ended_ms: (group.unresolved == 0).then_some(group.latest_ms),
+        ended_ms: (group.unresolved == 0).then_some(group.latest_ms.max(group.resolved_ms)),
         cause: cause.clone(),
         during: during.cloned(),
         outages,
     })
 }
+
+#[cfg(test)]
+mod tests;

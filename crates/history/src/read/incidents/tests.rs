@@ -1,0 +1,155 @@
+//! Timelines with the incident that each entry must join.
+
+use wire::Note;
+
+use super::{Entry, Filter, Incident, Kind, group};
+use Kind::{
+    AgentUnresponsive, Alert, Failover, Fault, HealingEnded, HealingStarted, HostBooted, HostReachable,
+    HostUnreachable, MemberFailed, MemberRecovered, OutageEnded, OutageStarted, RoleAcquired,
+};
+
+/// The second, the kind, `HOST/COMPONENT`, and the index of the expected incident. The host of a role is its previous holder.
+type Row = (i64, Kind, &'static str, usize);
+
+fn entry(&(second, kind, subject, _): &Row) -> Entry {
+    let (host, component) = subject.split_once('/').unwrap_or((subject, ""));
+    let named = |name: &str| (!name.is_empty()).then(|| name.to_owned());
+    // The grouping ignores the code.
+    let note = Note::new("history-member-failed");
+    let entry = Entry { component: named(component), ..Entry::new(second * 1000, kind, note.clone()) };
+    match kind {
+        Failover | RoleAcquired => Entry { note: note.with("from", host), ..entry }.on("successor"),
+        _ => Entry { host: named(host), ..entry },
+    }
+}
+
+#[track_caller]
+fn assert_grouped(name: &str, rows: &[Row]) -> Vec<Incident> {
+    let mut entries: Vec<_> = rows.iter().map(entry).collect();
+    let incidents = group(&mut entries, &vec![None; rows.len()], &Filter::default());
+    let index = |entry: &Entry| incidents.iter().position(|incident| Some(incident.id) == entry.incident);
+    assert_eq!(Vec::from_iter(entries.iter().map(index)), Vec::from_iter(rows.iter().map(|row| Some(row.3))), "{name}");
+    incidents
+}
+
+#[test]
+fn a_standing_fault_does_not_absorb_later_failures() {
+    let cases: [(&str, &[Row]); 5] = [
+        (
+            "a lost backup host, and then a lost control plane node",
+            &[
+                (0, HostUnreachable, "backup", 0),
+                (20, MemberFailed, "b/kube-snapshots", 0),
+                (40, HostUnreachable, "a", 1),
+                (40, OutageStarted, "/control", 1),
+                (42, RoleAcquired, "a/vip", 1),
+                (43, OutageEnded, "/control", 1),
+            ],
+        ),
+        (
+            "a stopped kubelet with a late symptom",
+            &[
+                (0, MemberFailed, "c/kubelet", 0),
+                (45, MemberFailed, "c/kube-addons", 0),
+                (90, MemberFailed, "a/kubernetes", 1),
+                (91, OutageStarted, "/control", 1),
+            ],
+        ),
+        (
+            "a blocked pod network whose probe flaps",
+            &[
+                (0, MemberFailed, "b/kube-addons", 0),
+                (1, MemberFailed, "c/kube-addons", 0),
+                (30, MemberRecovered, "c/kube-addons", 0),
+                (50, MemberFailed, "c/kube-addons", 0),
+                (80, MemberRecovered, "c/kube-addons", 0),
+                (100, MemberFailed, "c/kube-addons", 0),
+                (105, MemberFailed, "a/kubernetes", 1),
+            ],
+        ),
+        (
+            "recoveries of older faults between a loss and its symptoms",
+            &[
+                (0, MemberFailed, "b/kube-addons", 0),
+                (300, HostUnreachable, "backup", 1),
+                (600, HostUnreachable, "a", 2),
+                (601, MemberRecovered, "b/kube-addons", 0),
+                (602, HostReachable, "backup", 1),
+                (603, OutageStarted, "/control", 2),
+            ],
+        ),
+        (
+            "a failover that completes after another host is lost",
+            &[(0, HostUnreachable, "a", 0), (15, HostUnreachable, "backup", 1), (20, Failover, "a/database", 0)],
+        ),
+    ];
+    for (name, rows) in cases {
+        assert_grouped(name, rows);
+    }
+}
+
+#[test]
+fn the_symptoms_of_one_failure_form_one_incident() {
+    let cases: [(&str, &[Row]); 5] = [
+        (
+            "a lost host that returns after an hour",
+            &[
+                (0, HostUnreachable, "a", 0),
+                (0, OutageStarted, "/database", 0),
+                (8, Failover, "a/database", 0),
+                (8, OutageEnded, "/database", 0),
+                (45, MemberFailed, "b/kube-addons", 0),
+                (50, OutageStarted, "/workloads", 0),
+                (95, MemberFailed, "c/kube-addons", 0),
+                (100, OutageEnded, "/workloads", 0),
+                (300, Alert, "b", 0),
+                (3600, HostBooted, "a", 0),
+                (3601, HostReachable, "a", 0),
+                (3605, MemberFailed, "a/galera", 0),
+                (3640, HealingStarted, "a/galera", 0),
+                (3900, HealingEnded, "a/galera", 0),
+                (3901, MemberRecovered, "a/galera", 0),
+                (3905, RoleAcquired, "b/vip", 0),
+            ],
+        ),
+        (
+            "a partition",
+            &[
+                (0, HostUnreachable, "a", 0),
+                (5, HostUnreachable, "b", 0),
+                (6, OutageStarted, "/coordination", 0),
+                (600, HostReachable, "a", 0),
+                (602, MemberFailed, "c/etcd", 0),
+            ],
+        ),
+        ("a drill's fault", &[(0, Fault, "a", 0), (8, HostUnreachable, "a", 0), (9, OutageStarted, "/database", 0)]),
+        ("a shutdown", &[(0, AgentUnresponsive, "a", 0), (30, HostUnreachable, "a", 0), (200, HostReachable, "a", 0)]),
+        (
+            "a brick that heals after a long failure",
+            &[
+                (0, MemberFailed, "a/glusterfs", 0),
+                (600, MemberRecovered, "a/glusterfs", 0),
+                (603, HealingStarted, "a/glusterfs", 0),
+            ],
+        ),
+    ];
+    for (name, rows) in cases {
+        assert_grouped(name, rows);
+    }
+}
+
+#[test]
+fn a_host_that_is_lost_long_after_its_agent_resolves_both_incidents_when_it_returns() {
+    let rows = [
+        (0, AgentUnresponsive, "a", 0),
+        (600, HostUnreachable, "a", 1),
+        (600, OutageStarted, "/database", 1),
+        (608, OutageEnded, "/database", 1),
+        (900, HostReachable, "a", 1),
+    ];
+    let incidents = assert_grouped("an unresponsive agent", &rows);
+    assert_eq!(
+        Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len(), it.ended_ms))),
+        [(AgentUnresponsive, 0, Some(900_000)), (HostUnreachable, 1, Some(900_000))]
+    );
+}
