@@ -197,14 +197,28 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
     let alone = format!("{name}={peer_url}");
     // Members of two clusters that begin alike would take each other for their own.
     let token = format!("restored-{}", SystemTime::UNIX_EPOCH.elapsed().map_or(0, |t| t.as_secs()));
+    let tool = restore_tool(data);
     let arguments = [
         ["snapshot", "restore"].as_slice(),
         &[&from, "--data-dir", &to, "--name", name, "--initial-cluster", &alone],
         &["--initial-advertise-peer-urls", peer_url, "--initial-cluster-token", &token],
+        watch_invalidation(data, &tool),
     ];
-    Running::start(&restore_tool(data), &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?
-        .end()?;
+    Running::start(&tool, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
     succeed("chown", &["--recursive", "etcd:etcd", &to], SHORT).map(drop)
+}
+
+/// Kubernetes controllers resume their watches at the last revision that they saw. A higher, compacted revision makes them
+/// list again instead of keeping objects that the snapshot lacks. Older tools do not have these flags.
+fn watch_invalidation(data: &Path, tool: &str) -> &'static [&'static str] {
+    let can_bump = || {
+        succeed(tool, &["snapshot", "restore", "--help"], SHORT).is_ok_and(|it| it.stdout.contains("--bump-revision"))
+    };
+    if data == Path::new(components::places::KUBE_ETCD_DATA) && can_bump() {
+        &["--bump-revision", "1000000000", "--mark-compacted"]
+    } else {
+        &[]
+    }
 }
 
 /// The tool of the version that will open the data. 3.4 has only etcdctl, and from 3.6 on only etcdutl can restore.

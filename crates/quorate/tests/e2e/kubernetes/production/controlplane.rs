@@ -107,7 +107,14 @@ pub(super) fn a_snapshot_from_before_a_key_rotation_is_restored(demo: &mut Demo)
     assert!(refused.says(msg!("note-kubernetes-snapshot-keys-missing")), "{refused}");
     assert_eq!(demo.invocation("node1", "quorate-kube-etcd"), etcd);
     fs::rename(&moved, &pki).unwrap();
+    let revision = || -> u64 {
+        let list: serde_json::Value =
+            serde_json::from_str(&demo.kubectl("node1", "get --raw /api/v1/namespaces")).unwrap();
+        list["metadata"]["resourceVersion"].as_str().unwrap().parse().unwrap()
+    };
+    let last_seen = revision();
     demo.settles(&restore);
+    assert!(revision() > last_seen + 1_000_000, "the restore did not invalidate the watches of controllers");
     for master in MASTERS {
         assert_eq!(demo.secret_value(master, "rotated"), value);
         assert!(!demo.etcd_database_contains(master, &old_prefix), "{master}");
