@@ -18,7 +18,6 @@ pub mod firewall;
 pub mod frame;
 pub mod history;
 pub mod kubernetes;
-mod kubernetes_nodes;
 pub mod lock;
 pub mod logs;
 pub mod maintenance;

@@ -1,0 +1,31 @@
+//! Kubernetes on a host: its files, its desired configuration, the operations on it, and its observed state.
+
+mod check;
+mod facts;
+mod names;
+mod nodes;
+mod pki;
+mod release;
+mod settings;
+mod work;
+
+pub use check::{
+    Check, DNS_UNANSWERED, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, KUBELET_VERSION, NO_PROBE_POD, PEERS_REACHED,
+    PEERS_UNREACHED, UNFENCED_CLAIMS,
+};
+pub use facts::{ApiFacts, NodeFacts};
+pub use names::{
+    ADMIN_CONFIG, ADMINS, AUDIT_LOGS, BRIDGE, ENCRYPTION_CONFIG, ETCD_CERTIFICATES, ETCD_SECRET, GENERATED_FILES,
+    KEEPER, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, OPERATOR_FILES, PROVISIONER, REGISTRY_ACCOUNTS, SETTINGS,
+    VOLUMES,
+};
+pub use nodes::{AccessGrant, AccessRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint};
+pub use pki::{
+    AUTHORITIES, CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, FORMER, FRONT_PROXY_CA, PKI, SERVER_SIGNER, SIGNING,
+    WITH_SNAPSHOTS, pki_file, secret,
+};
+pub use release::{
+    CURRENT, FOLDER, PACKAGES, PAUSE, PROGRAMS, RELEASES, Release, images, lists_images, minor, nested, program,
+};
+pub use settings::{Addons, FailoverTiming, Master, Node, Proxy, Roles};
+pub use work::Work;

@@ -1,0 +1,31 @@
+//! Paths and units on a node, and the names of objects in the cluster.
+
+/// The registry accounts, in Docker's format. The kubelet looks for them here.
+pub const REGISTRY_ACCOUNTS: &str = "/var/lib/kubelet/config.json";
+
+/// A [`Node`](super::Node) as JSON.
+pub const SETTINGS: &str = "/etc/quorate/kubernetes/node.json";
+/// The API server's generated files, and the operator's `files` with one directory per component.
+pub const GENERATED_FILES: &str = "/etc/kubernetes/generated";
+pub const OPERATOR_FILES: &str = "/etc/kubernetes/files";
+pub const ENCRYPTION_CONFIG: &str = "/etc/kubernetes/generated/encryption.json";
+pub const AUDIT_LOGS: &str = "/var/log/kubernetes/audit";
+pub const KUBELET: &str = "kubelet.service";
+pub const KEEPER: &str = "quorate-kube-keeper.service";
+/// The kubeconfigs of a node's kubelet, and of root on a master; kubeadm has them there too.
+pub const KUBELET_CONFIG: &str = "/etc/kubernetes/kubelet.conf";
+pub const ADMIN_CONFIG: &str = "/etc/kubernetes/admin.conf";
+/// The kubelet's certificate and key, which it renews itself.
+pub const KUBELET_IDENTITY: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+pub const BRIDGE: &str = "quorate0";
+/// The certificates of Kubernetes' etcd.
+pub const ETCD_CERTIFICATES: &str = "/etc/quorate/kube-etcd";
+
+/// Namespace and name of the Secret with which Rainbond reaches Kubernetes' etcd (R517-10).
+pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
+/// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
+pub const ADMINS: &str = "quorate:admins";
+
+/// Of the storage class; and the directory of the shared storage that has its volumes.
+pub const PROVISIONER: &str = "quorate.dev/shared-storage";
+pub const VOLUMES: &str = "kube-volumes";

@@ -1,0 +1,74 @@
+//! The programs and images of a Kubernetes release.
+
+use serde::{Deserialize, Serialize};
+
+/// The programs of each release, under its version.
+pub const RELEASES: &str = "/usr/local/lib/quorate-kubernetes";
+/// In [`RELEASES`]: a link to the one whose kubelet runs.
+pub const CURRENT: &str = "current";
+/// What Quorate fetches of a release.
+pub const PROGRAMS: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
+/// Debian's packages that a node needs.
+pub const PACKAGES: [&str; 7] =
+    ["ca-certificates", "containerd", "containernetworking-plugins", "conntrack", "iproute2", "iptables", "nftables"];
+/// In a bundle's files: the folder with its releases.
+pub const FOLDER: &str = "kubernetes";
+/// The image of every pod's sandbox. One for all releases, so that no upgrade restarts containerd.
+pub const PAUSE: &str = "pause:3.9";
+
+/// What a node is to have of a release.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Release {
+    pub version: String,
+    pub repository: String,
+    pub master: bool,
+}
+
+/// Of a version such as `v1.30.3`.
+pub fn minor(version: &str) -> Option<u32> {
+    version.split('.').nth(1)?.parse().ok()
+}
+
+/// Where a program lies among releases, as Kubernetes publishes them.
+pub fn program(version: &str, architecture: &str, name: &str) -> String {
+    format!("{version}/bin/linux/{architecture}/{name}")
+}
+
+/// The arguments that make kubeadm list a release's images.
+pub fn lists_images<'a>(version: &'a str, repository: &'a str) -> [&'a str; 7] {
+    ["config", "images", "list", "--kubernetes-version", version, "--image-repository", repository]
+}
+
+/// Of that list, those that a master needs, or any other node.
+pub fn images(listed: &str, repository: &str, master: bool) -> Vec<String> {
+    let needed = |image: &&str| match image.rsplit('/').next().and_then(|last| last.split(':').next()) {
+        Some("etcd" | "pause") => false,
+        Some("kube-apiserver" | "kube-controller-manager" | "kube-scheduler") => master,
+        _ => true,
+    };
+    listed.split_whitespace().filter(needed).map(str::to_owned).chain([format!("{repository}/{PAUSE}")]).collect()
+}
+
+/// The other name of CoreDNS' image. kubeadm knows it in its own default registry alone, and mirrors have it too.
+pub fn nested(image: &str) -> Option<String> {
+    let (repository, tag) =
+        image.rsplit_once("/coredns:").filter(|(repository, _)| !repository.ends_with("/coredns"))?;
+    Some(format!("{repository}/coredns/coredns:{tag}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_gets_the_images_that_it_runs() {
+        let listed =
+            "m:5000/kube-apiserver:v1\nm:5000/kube-proxy:v1\nm:5000/coredns:v2\nm:5000/pause:3.2\nm:5000/etcd:3\n";
+        let of_worker = images(listed, "m:5000", false);
+        assert_eq!(of_worker, ["m:5000/kube-proxy:v1", "m:5000/coredns:v2", "m:5000/pause:3.9"]);
+        assert_eq!(images(listed, "m:5000", true).len(), 4);
+        let others: Vec<_> = of_worker.iter().filter_map(|image| nested(image)).collect();
+        assert_eq!((others.as_slice(), nested(&others[0])), (&["m:5000/coredns/coredns:v2".to_owned()][..], None));
+    }
+}

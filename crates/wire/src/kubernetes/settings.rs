@@ -1,0 +1,108 @@
+//! The desired configuration of a node, a control plane and the add-ons.
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
+
+use serde::{Deserialize, Serialize};
+
+/// What a node is told of itself.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Node {
+    pub name: String,
+    pub drain_s: u64,
+    /// With the bridge: the addresses of all pods.
+    pub pods: Option<String>,
+    /// With the bridge: those of the other nodes' pods, each with its node.
+    pub routes: BTreeMap<String, IpAddr>,
+    /// On a master: the API servers of the others.
+    pub other_masters: Vec<SocketAddr>,
+    /// On a control plane node: the address of each node, for which its kubelet may request a serving certificate.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub kubelets: BTreeMap<String, IpAddr>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy: Option<Proxy>,
+    /// With a storage class: where the shared storage is mounted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
+}
+
+/// The way to programs and images outside.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Proxy {
+    pub url: String,
+    /// Domains with all names in them, addresses and networks that are reached without it.
+    pub except: Vec<String>,
+}
+
+impl Proxy {
+    /// As Go's programs are told of it.
+    pub fn environment(&self) -> [String; 3] {
+        let Self { url, except } = self;
+        [format!("HTTP_PROXY={url}"), format!("HTTPS_PROXY={url}"), format!("NO_PROXY={}", except.join(","))]
+    }
+}
+
+/// All that a master's control plane is made of: where any of it changes, it restarts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Master {
+    pub cluster: String,
+    pub version: String,
+    /// kubeadm's configuration.
+    pub kubeadm: String,
+    #[serde(default, skip_serializing_if = "FailoverTiming::is_default")]
+    pub failover: FailoverTiming,
+    /// Its own API server.
+    pub address: SocketAddr,
+    /// Where clients come, as `HOST:PORT`.
+    pub endpoint: String,
+    /// Names and addresses of the API server.
+    pub subjects: Vec<String>,
+    /// The same of etcd's member, whose common name is the first. None where that is of the cluster's etcd.
+    pub etcd_subjects: Vec<String>,
+    /// The files that flags refer to, by path. They are written and rolled back together with the manifests.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub files: BTreeMap<String, String>,
+    /// The operator's host paths that the pods mount.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mounts: Vec<String>,
+}
+
+impl Master {
+    pub fn shares_etcd(&self) -> bool {
+        self.etcd_subjects.is_empty()
+    }
+}
+
+/// How soon the pods of a lost node are replaced. The default describes a cluster from an earlier release.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct FailoverTiming {
+    /// `None`: Kubernetes' defaults.
+    pub seconds: Option<u64>,
+    /// The cluster was created with fast failover, which then applies without a key in the cluster file.
+    pub fast_by_default: bool,
+}
+
+impl FailoverTiming {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// What exists once in the cluster: kube-proxy, CoreDNS, the network plugin, rights.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Addons {
+    /// The lines of kubeadm's configuration that they depend on.
+    pub kubeadm: String,
+    pub manifest: Option<String>,
+}
+
+/// What a node is to Kubernetes, by its labels and its taint.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Roles {
+    pub master: bool,
+    pub worker: bool,
+}
