@@ -3,18 +3,18 @@
 use std::fs;
 
 use host_system::Error;
-use host_system::command::{self, Output};
 use secret::Secret;
 use serde_json::Value;
 use wire::Note;
 use wire::kubernetes::{REGISTRY_ACCOUNTS, nested};
 
-use super::release::{PULL, again, proxy};
+use super::ctr;
+use super::release::again;
 
 /// Pulls those that are missing.
 pub(super) fn pull_all(images: &[String]) -> Result<(), Error> {
-    let present = ctr(&["check", "--quiet"], None)?.stdout;
-    let flags = pull_flags(&command::succeed("ctr", &["--version"], command::SHORT)?.stdout);
+    let present = ctr::images(&["check", "--quiet"], None)?;
+    let flags = pull_flags(&ctr::version()?);
     let accounts = fs::read_to_string(REGISTRY_ACCOUNTS).map(Secret::new).ok();
     for image in images.iter().filter(|image| !present.lines().any(|has| has == *image)) {
         let (user, password) = accounts.as_ref().and_then(|accounts| account(accounts, image)).unzip();
@@ -22,11 +22,11 @@ pub(super) fn pull_all(images: &[String]) -> Result<(), Error> {
         let pull = |name: &str| {
             let options = flags.iter().copied().chain(user.as_deref());
             let words = ["pull", "--hosts-dir", "/etc/containerd/certs.d"].into_iter().chain(options).chain([name]);
-            ctr(&words.collect::<Vec<_>>(), password.as_ref())
+            ctr::images(&words.collect::<Vec<_>>(), password.as_ref())
         };
         let otherwise = || {
             let other = nested(image)?;
-            pull(&other).and_then(|_| ctr(&["tag", "--force", &other, image], None)).ok()
+            pull(&other).and_then(|_| ctr::images(&["tag", "--force", &other, image], None)).ok()
         };
         again(|| pull(image).or_else(|error| otherwise().ok_or(error))).map_err(|error| {
             let error = error.to_string();
@@ -36,19 +36,6 @@ pub(super) fn pull_all(images: &[String]) -> Result<(), Error> {
         })?;
     }
     Ok(())
-}
-
-fn ctr(words: &[&str], password: Option<&Secret>) -> Result<Output, Error> {
-    let program = command::program("ctr").display().to_string();
-    // It pulls by itself, not through containerd.
-    let environment: Vec<_> = proxy().iter().flat_map(wire::kubernetes::Proxy::environment).collect();
-    // Without --debug it asks for the progress ten times a second, and prints it.
-    let start = [program.as_str(), "--debug", "--namespace", "k8s.io", "images"];
-    let words: Vec<_> = environment.iter().map(String::as_str).chain(start).chain(words.iter().copied()).collect();
-    match password {
-        Some(password) => command::succeed_with_password("env", &words, password, PULL),
-        None => command::succeed("env", &words, PULL),
-    }
 }
 
 /// From version 2 on, ctr by default pulls through the daemon, and fetches the manifests of all platforms, which a bundle

@@ -4,6 +4,7 @@ mod addons;
 mod api;
 mod authorities;
 mod credentials;
+mod ctr;
 mod drain;
 mod encryption;
 mod etcd_secret;

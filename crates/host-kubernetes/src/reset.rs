@@ -9,7 +9,7 @@ use host_system::{Error, command, mounts};
 use wire::Note;
 use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
 
-use super::{NOTES, PROTOCOL, TABLE, credentials, master, patiently, release};
+use super::{NOTES, PROTOCOL, TABLE, credentials, ctr, master, patiently, release};
 
 /// Releases before 1.27 would wait a minute for their watches.
 const GRACE: Duration = Duration::from_secs(12);
@@ -19,21 +19,18 @@ fn try_to(program: &str, words: &[&str]) -> String {
     command::run(program, words, command::SHORT).map(|output| output.stdout).unwrap_or_default()
 }
 
-fn ctr(words: &[&str]) -> String {
-    try_to("ctr", &[&["--namespace", "k8s.io"], words].concat())
-}
-
 /// Once the kubelet has stopped. It has the time to call itself not ready, so its clients have left when it goes.
 pub(super) fn end_api_server() -> Result<(), Error> {
     let named =
         r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.kubernetes.container.name"==kube-apiserver"#;
-    let servers = ctr(&["containers", "list", "--quiet", named]);
+    let servers = ctr::best_effort(&["containers", "list", "--quiet", named]);
     let end = |signal: &str| {
         for id in servers.split_whitespace() {
-            ctr(&["tasks", "kill", "--signal", signal, id]);
+            ctr::best_effort(&["tasks", "kill", "--signal", signal, id]);
         }
         patiently(GRACE, || {
-            let runs = ctr(&["tasks", "list", "--quiet"]).split_whitespace().any(|id| servers.contains(id));
+            let runs =
+                ctr::best_effort(&["tasks", "list", "--quiet"]).split_whitespace().any(|id| servers.contains(id));
             if runs { Err(Note::new("kubernetes-pods-stay")) } else { Ok(()) }
         })
     };
@@ -53,8 +50,8 @@ pub(super) fn halt() -> Result<(), Error> {
     master::PODS.into_iter().try_for_each(|pod| host_system::store::remove_if_present(&master::manifest(pod)))?;
     crate::fencing::restore::stop_writers()?;
     let own = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;
-    for id in ctr(&["containers", "list", "--quiet", own]).split_whitespace() {
-        ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
+    for id in ctr::best_effort(&["containers", "list", "--quiet", own]).split_whitespace() {
+        ctr::best_effort(&["tasks", "kill", "--signal", "SIGKILL", id]);
     }
     Ok(())
 }
@@ -63,10 +60,10 @@ pub(super) fn halt() -> Result<(), Error> {
 /// containerd deletes the tasks that end.
 fn kill_tasks(selected: impl Fn(&str) -> bool) -> Result<(), Error> {
     patiently(command::SHORT, || {
-        let tasks = ctr(&["tasks", "list", "--quiet"]);
+        let tasks = ctr::best_effort(&["tasks", "list", "--quiet"]);
         let tasks: Vec<_> = tasks.split_whitespace().filter(|id| selected(id)).collect();
         for id in &tasks {
-            ctr(&["tasks", "kill", "--signal", "SIGKILL", id]);
+            ctr::best_effort(&["tasks", "kill", "--signal", "SIGKILL", id]);
         }
         if tasks.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
     })
@@ -79,15 +76,17 @@ pub fn reset() -> Result<(), Error> {
         systemctl("stop", KEEPER)?;
     }
     // The shim of containerd 2 exits only if a pod's sandbox ends last.
-    let containers = ctr(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#]);
+    let containers =
+        ctr::best_effort(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#]);
     kill_tasks(|id| containers.contains(id))?;
     kill_tasks(|_| true)?;
     // Only containerd 2 keeps these records. The first line is a heading.
-    for id in ctr(&["sandboxes", "list"]).lines().skip(1).filter_map(|line| line.split_whitespace().next()) {
-        ctr(&["sandboxes", "remove", "--force", id]);
+    for id in ctr::best_effort(&["sandboxes", "list"]).lines().skip(1).filter_map(|line| line.split_whitespace().next())
+    {
+        ctr::best_effort(&["sandboxes", "remove", "--force", id]);
     }
-    for id in ctr(&["containers", "list", "--quiet"]).split_whitespace() {
-        ctr(&["containers", "delete", id]);
+    for id in ctr::best_effort(&["containers", "list", "--quiet"]).split_whitespace() {
+        ctr::best_effort(&["containers", "delete", id]);
     }
     let of_pods = |point: &Path| {
         let text = point.to_string_lossy();

@@ -3,19 +3,15 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use host_system::command;
 use serde_json::Value;
 use wire::Note;
+
+use super::ctr;
 
 /// A pod with another value in this label is another pod, so it restarts for new certificates and files.
 pub(super) const REVISION: &str = "quorate.dev/revision";
 const UID: &str = "io.kubernetes.pod.uid";
 const LOGS: &str = "/var/log/pods";
-
-fn ctr(words: &[&str]) -> Option<String> {
-    let output = command::succeed("ctr", &[&["--namespace", "k8s.io"], words].concat(), command::SHORT);
-    output.ok().map(|output| output.stdout)
-}
 
 pub(super) struct StaticPod {
     name: &'static str,
@@ -29,8 +25,8 @@ impl StaticPod {
     pub fn find(name: &'static str, revision: &str) -> Result<Self, Note> {
         let find = || {
             let filter = format!("labels.\"{REVISION}\"=={revision},labels.component=={name}");
-            let listed = ctr(&["containers", "list", "--quiet", &filter])?;
-            let sandbox = ctr(&["containers", "info", listed.split_whitespace().next()?])?;
+            let listed = ctr::output(&["containers", "list", "--quiet", &filter])?;
+            let sandbox = ctr::output(&["containers", "info", listed.split_whitespace().next()?])?;
             let sandbox: Value = serde_json::from_str(&sandbox).ok()?;
             let [uid, pod] = [UID, "io.kubernetes.pod.name"].map(|label| sandbox["Labels"][label].as_str());
             Some(Self {
@@ -51,8 +47,8 @@ impl StaticPod {
 
     fn is_running(&self) -> Option<bool> {
         let filter = format!("labels.\"{UID}\"=={},labels.\"io.cri-containerd.kind\"==container", self.uid);
-        let containers = ctr(&["containers", "list", "--quiet", &filter])?;
-        Some(ctr(&["tasks", "list", "--quiet"])?.split_whitespace().any(|task| containers.contains(task)))
+        let containers = ctr::output(&["containers", "list", "--quiet", &filter])?;
+        Some(ctr::output(&["tasks", "list", "--quiet"])?.split_whitespace().any(|task| containers.contains(task)))
     }
 
     /// The component's own error, if it has exited again after at least this many restarts.
