@@ -1,5 +1,9 @@
 //! This host's part of the run lock: one grant at a time, fencing tokens that only grow.
 
+mod file;
+
+pub use file::exclude_earlier_releases;
+
 use serde::{Deserialize, Serialize};
 use wire::lock::LOCK_TTL_MS;
 use wire::{LockGrant, LockHolder, LockRequest, Note, code};
@@ -8,14 +12,15 @@ use crate::Error;
 use crate::clock::now_ms;
 use crate::store::Store;
 
-const NAME: &str = "lock.json";
-
 /// What is kept of the lock.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Kept {
     /// The highest token ever seen here.
     token: u64,
     grant: Option<Grant>,
+    /// See [`exclude_earlier_releases`]. Stored as the format of the file.
+    #[serde(skip)]
+    restricted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -75,7 +80,7 @@ impl Grant {
 
 /// The highest token seen and the present holder, for the facts.
 pub fn look(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
-    let kept: Kept = store.read(NAME)?.unwrap_or_default();
+    let kept = file::load(store)?;
     let now = Moment::now();
     Ok((kept.token, kept.holder(&now).map(|g| g.shown(&now))))
 }
@@ -83,11 +88,11 @@ pub fn look(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
 /// Carries a lock request out.
 pub fn request(store: &Store, request: &LockRequest) -> Result<LockGrant, Error> {
     let _turn = store.turn();
-    let mut kept: Kept = store.read(NAME)?.unwrap_or_default();
+    let mut kept = file::load(store)?;
     let before = kept.clone();
     let grant = decide(&mut kept, request, &Moment::now(), now_ms());
     if kept != before {
-        store.write(NAME, &kept)?;
+        file::save(store, kept)?;
     }
     Ok(grant)
 }
@@ -96,14 +101,14 @@ pub fn request(store: &Store, request: &LockRequest) -> Result<LockGrant, Error>
 /// here, even where this host had not granted it the lock.
 pub fn admit(store: &Store, token: u64) -> Result<(), Error> {
     let _turn = store.turn();
-    let mut kept: Kept = store.read(NAME)?.unwrap_or_default();
+    let mut kept = file::load(store)?;
     if kept.token == 0 {
         // Every run leaves its token here before it acts: this host has been taken back since.
         return Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", 0).with("holder", "-")));
     }
     if token > kept.token {
         kept.token = token;
-        return store.write(NAME, &kept);
+        return file::save(store, kept);
     }
     if token == kept.token {
         return Ok(());

@@ -57,10 +57,16 @@ fn kubernetes_of_dba2f92f_is_taken_over() {
     let (before, write) = (identities(&demo), demo.api_write());
     assert!(before.iter().all(|ids| !ids.trim().is_empty()), "{before:?}");
 
-    demo.use_program(current);
+    let earlier = demo.use_program(current.clone());
     let bundle = demo.directory().join("site.tar");
     let applied = demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]).stdout;
     assert!(applied.says(msg!("note-plan-kubernetes-secure-defaults")), "{applied}");
+    // The earlier release would restart the API server without the encryption key.
+    demo.use_program(earlier);
+    let refused = demo.run(&["apply", "--yes"]);
+    let printed = format!("{}{}", refused.stdout, refused.stderr);
+    assert!(refused.code != 0 && printed.contains("lock.json"), "{printed}");
+    demo.use_program(current);
     demo.nothing_to_do();
     assert_encrypted(&demo, &secret, "migrated");
     demo.pods_answer("node1", &["node1"]);

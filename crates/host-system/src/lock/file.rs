@@ -1,0 +1,90 @@
+//! The lock file, whose second format keeps earlier releases from changing a host.
+//!
+//! Those releases check no version and ignore unknown fields. However, they read this file before every change, and quote
+//! a value of the wrong type in their error.
+
+use serde::{Deserialize, Serialize};
+
+use super::Kept;
+use crate::Error;
+use crate::store::Store;
+
+const NAME: &str = "lock.json";
+/// The releases that show this text call the file damaged, and cannot translate it.
+const NOTICE: &str = "This cluster needs a newer quorate. Upgrade quorate; this file is intact, do not delete it. \
+                      此集群需要更新版本的 quorate。请升级 quorate；此文件完好，请勿删除。";
+
+#[derive(Serialize, Deserialize)]
+#[serde(untagged)]
+enum LockFile {
+    Compatible(Kept),
+    /// `token` is [`NOTICE`], where earlier releases expect a number.
+    Restricted {
+        token: String,
+        lock: Kept,
+    },
+}
+
+pub(super) fn load(store: &Store) -> Result<Kept, Error> {
+    Ok(match store.read(NAME)? {
+        None => Kept::default(),
+        Some(LockFile::Compatible(lock)) => lock,
+        Some(LockFile::Restricted { lock, .. }) => Kept { restricted: true, ..lock },
+    })
+}
+
+pub(super) fn save(store: &Store, lock: Kept) -> Result<(), Error> {
+    if lock.restricted {
+        store.write(NAME, &LockFile::Restricted { token: NOTICE.to_owned(), lock })
+    } else {
+        store.write(NAME, &LockFile::Compatible(lock))
+    }
+}
+
+/// Makes earlier releases refuse this host for as long as it belongs to the cluster.
+pub fn exclude_earlier_releases(store: &Store) -> Result<(), Error> {
+    let _turn = store.turn();
+    let lock = load(store)?;
+    if lock.restricted { Ok(()) } else { save(store, Kept { restricted: true, ..lock }) }
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::{LockGrant, LockRequest};
+
+    use super::*;
+    use crate::lock::{admit, look, request};
+
+    /// The field of the lock file that earlier releases require.
+    #[derive(Debug, Deserialize)]
+    struct EarlierFormat {
+        token: u64,
+    }
+
+    #[test]
+    fn earlier_releases_are_excluded_and_the_lock_is_kept() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = Store::new(directory.path());
+        let acquire = |token, run: &str| {
+            let wanted = LockRequest::Acquire { token, holder: "operator".into(), run: run.into(), control: true };
+            request(&store, &wanted).unwrap()
+        };
+        let earlier = || store.read::<EarlierFormat>(NAME);
+        let is_excluded = || earlier().unwrap_err().to_string().contains("needs a newer quorate");
+
+        assert_eq!(acquire(7, "one"), LockGrant::Granted);
+        assert_eq!(earlier().unwrap().unwrap().token, 7);
+
+        exclude_earlier_releases(&store).unwrap();
+        assert!(is_excluded());
+        let (token, holder) = look(&store).unwrap();
+        assert_eq!((token, holder.unwrap().run.as_str()), (7, "one"));
+        assert!(matches!(acquire(8, "two"), LockGrant::Refused(_)));
+
+        request(&store, &LockRequest::Release { token: 7 }).unwrap();
+        assert_eq!(acquire(9, "two"), LockGrant::Granted);
+        admit(&store, 10).unwrap();
+        assert!(admit(&store, 9).is_err());
+        assert!(is_excluded());
+    }
+}
