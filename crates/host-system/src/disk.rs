@@ -15,7 +15,7 @@ pub fn under(directory: &Path) -> Option<Disk> {
     // Inside a directory that is its engine's alone others see what that lies on.
     let seen = directory.ancestors().map(rustix::fs::statvfs).find(|seen| !matches!(seen, Err(Errno::ACCESS)))?.ok()?;
     let mount = mount(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
-    Some(Disk { logs: logs(directory), ..sizes(mount, &seen) })
+    Some(Disk { logs: logs(directory), rotational: is_rotational(directory), ..sizes(mount, &seen) })
 }
 
 /// The filesystem that is mounted there, with one question to it.
@@ -30,6 +30,7 @@ fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
         size: (seen.f_blocks.saturating_sub(seen.f_bfree) + seen.f_bavail).saturating_mul(seen.f_frsize),
         free: seen.f_bavail.saturating_mul(seen.f_frsize),
         logs: 0,
+        rotational: false,
     }
 }
 
@@ -66,6 +67,15 @@ fn mount(path: &Path) -> PathBuf {
     points.filter(|m| path.starts_with(m)).max_by_key(|m| m.components().count()).unwrap_or_else(|| "/".into())
 }
 
+/// False for a filesystem without a single block device, such as Btrfs, ZFS or NFS.
+fn is_rotational(directory: &Path) -> bool {
+    let Ok(device) = fs::metadata(directory).map(|metadata| metadata.dev()) else { return false };
+    let device = format!("/sys/dev/block/{}:{}", rustix::fs::major(device), rustix::fs::minor(device));
+    // A partition uses the queue of its disk.
+    let flag = |queue: &str| fs::read_to_string(format!("{device}/{queue}/rotational"));
+    flag("queue").or_else(|_| flag("../queue")).is_ok_and(|text| text.trim() == "1")
+}
+
 /// What a database's binary and relay logs take; only its own account and root may look.
 fn logs(directory: &Path) -> u64 {
     let log = |name: &str| name.starts_with("mariadb-bin.") || name.starts_with("mariadb-relay");
@@ -89,7 +99,7 @@ mod tests {
     fn a_disk_is_named_before_it_is_full_and_when_it_is() {
         let data = Path::new("/var/lib/mysql");
         let judged = |free: u64, logs: u64| {
-            let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs };
+            let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs, rotational: false };
             let seen = judge(data, &disk);
             (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
         };

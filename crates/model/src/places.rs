@@ -11,6 +11,8 @@ pub const ETCD_DATA: [&str; 2] = ["/var/lib/etcd/quorate", "/var/lib/quorate-etc
 pub const KUBE_ETCD_DATA: &str = "/var/lib/quorate-kube-etcd/quorate";
 pub const KUBELET_DATA: &str = "/var/lib/kubelet";
 pub const CONTAINERD_DATA: &str = "/var/lib/containerd";
+/// Where a host stores container images: the first of these that exists.
+pub const IMAGE_DIRECTORIES: [&str; 3] = ["/var/lib/docker", CONTAINERD_DATA, "/var/lib"];
 
 /// Of Kubernetes' etcd: for clients, for peers, and for its health and metrics.
 pub const KUBE_ETCD_PORTS: [u16; 3] = [2479, 2480, 2481];

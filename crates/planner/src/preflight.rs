@@ -5,6 +5,7 @@
 mod alone;
 mod backup;
 mod blocks;
+mod build_disks;
 mod clocks;
 mod disks;
 mod external;
@@ -101,6 +102,7 @@ pub fn preflight(
     versions::check(&mut check);
     whole::check(&mut check, None, &Selection::default());
     disks::check(&mut check);
+    build_disks::check(&mut check);
     of_components(&mut check);
     ports::check(&mut check);
     together::identities(&mut check);
@@ -217,7 +219,7 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = vips::queries(cluster, host);
     queries.extend(components::external_query(cluster, host));
     queries.push(ports::query(cluster, host).into());
-    queries.extend(disks::queries(cluster, host).into_iter().map(Into::into));
+    queries.extend(disks::queries(cluster, host).into_iter().chain(build_disks::queries(host)).map(Into::into));
     queries.extend(versions::queries(cluster, host));
     queries.extend(components::on(cluster, host).flat_map(|c| c.preflight().extra_queries(cluster, host)));
     queries.extend(upgrade::noted(cluster, host));

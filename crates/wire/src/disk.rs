@@ -26,6 +26,9 @@ pub struct Disk {
     pub free: u64,
     /// What the binary and relay logs of a database in the directory take; 0 where that is not known.
     pub logs: u64,
+    /// The kernel reports its block device as rotational. Virtual disks often do, whatever backs them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rotational: bool,
 }
 
 impl Disk {

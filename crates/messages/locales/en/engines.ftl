@@ -19,6 +19,7 @@ note-disk-filling = filesystem { $mount } is { $used } % full: { $free } MiB lef
         [none] {""}
        *[other] {" "}(binary logs use { $logs } MiB)
     }. Free or add space
+note-preflight-build-disk-rotational = the disk of filesystem { $mount } reports itself as rotational, so image builds on this host may be slow. Use an SSD. Virtual disks often report this even on SSDs; in that case, ignore this warning
 note-preflight-disk-filling = filesystem { $mount } is { $used } % full: { $free } MiB left{ $logs ->
         [none] {""}
        *[other] {" "}(binary logs use { $logs } MiB)

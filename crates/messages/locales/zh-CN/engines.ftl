@@ -19,6 +19,7 @@ note-disk-filling = { $mount } 所在磁盘已使用 { $used } %，{ $directory 
     [none] {""}
    *[other] ，其中二进制日志占用 { $logs } MiB
 }；请在写满之前清理或扩容
+note-preflight-build-disk-rotational = 文件系统 { $mount } 所在磁盘报告自己是机械硬盘，此主机上的镜像构建可能较慢。请使用 SSD。虚拟磁盘即使位于 SSD 上也常这样报告，此时可忽略本警告
 note-preflight-disk-filling = { $mount } 所在磁盘已使用 { $used } %，还剩 { $free } MiB{ $logs ->
     [none] {""}
    *[other] ，二进制日志占用 { $logs } MiB

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
+mod build_disks;
 mod clocks;
 mod outside;
 
@@ -292,7 +293,13 @@ fn each_thing_that_can_be_wrong() {
             "a disk that fills up under two engines",
             |f| {
                 for directory in ["/var/lib/etcd/quorate", "/var/lib/mysql"] {
-                    let disk = wire::Disk { mount: "/var".into(), size: 100 << 30, free: 11 << 30, logs: 919 << 20 };
+                    let disk = wire::Disk {
+                        mount: "/var".into(),
+                        size: 100 << 30,
+                        free: 11 << 30,
+                        logs: 919 << 20,
+                        rotational: false,
+                    };
                     at(f, "node2").answers.insert(format!("disk:{directory}"), Fact::Disk(Some(disk)));
                 }
             },
