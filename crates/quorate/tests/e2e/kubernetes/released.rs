@@ -63,9 +63,10 @@ fn kubernetes_of_dba2f92f_is_taken_over() {
     assert!(applied.says(msg!("note-plan-kubernetes-secure-defaults")), "{applied}");
     // The earlier release would restart the API server without the encryption key.
     demo.use_program(earlier);
-    let refused = demo.run(&["apply", "--yes"]);
-    let printed = format!("{}{}", refused.stdout, refused.stderr);
-    assert!(refused.code != 0 && printed.contains("lock.json"), "{printed}");
+    assert_ne!(demo.run(&["apply", "--yes"]).code, 0);
+    let checked = demo.run(&["check", "--hosts"]);
+    let printed = format!("{}{}", checked.stdout, checked.stderr);
+    assert!(printed.contains("lock.json"), "{printed}");
     demo.use_program(current);
     demo.nothing_to_do();
     assert_encrypted(&demo, &secret, "migrated");
