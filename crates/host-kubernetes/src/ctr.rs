@@ -22,6 +22,11 @@ pub(super) fn best_effort(words: &[&str]) -> String {
     command::run("ctr", &arguments(words), command::SHORT).map(|output| output.stdout).unwrap_or_default()
 }
 
+/// The output of `ctr tasks`.
+pub(super) fn tasks(words: &[&str]) -> Result<String, Error> {
+    Ok(command::succeed("ctr", &arguments(&[&["tasks"], words].concat()), command::SHORT)?.stdout)
+}
+
 /// The output of `ctr images`, with the proxy settings and the time limit of a pull.
 pub(super) fn images(words: &[&str], password: Option<&Secret>) -> Result<String, Error> {
     let program = command::program("ctr").display().to_string();

@@ -3,10 +3,12 @@
 
 use std::path::Path;
 
+use host_system::Error;
 use host_system::mounts::{self, Mount};
 use host_system::shared_mount::{has_made, is_shared};
-use host_system::{Error, command};
 use wire::kubernetes::VOLUMES;
+
+use super::ctr::tasks;
 
 /// `done`: the mount for which that has happened. A former one that is still held keeps its number.
 pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error> {
@@ -41,9 +43,4 @@ pub(super) fn containers_with(matches: impl Fn(&Mount) -> bool) -> Result<Vec<St
         }
     }
     Ok(ids)
-}
-
-/// The output of `ctr tasks` with these arguments.
-pub(super) fn tasks(words: &[&str]) -> Result<String, Error> {
-    Ok(command::succeed("ctr", &[&["--namespace", "k8s.io", "tasks"], words].concat(), command::SHORT)?.stdout)
 }

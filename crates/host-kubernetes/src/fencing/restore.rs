@@ -6,7 +6,7 @@ use host_system::Error;
 use wire::Note;
 
 use super::gate;
-use crate::{patiently, stale};
+use crate::{ctr, patiently, stale};
 
 /// Kubernetes' default termination grace period.
 const GRACE: Duration = Duration::from_secs(30);
@@ -23,7 +23,7 @@ pub(crate) fn stop_writers() -> Result<(), Error> {
     let stop = |signal: &str| -> Result<(), Error> {
         for id in writers()? {
             // It may have exited meanwhile. The check below decides.
-            let _ = stale::tasks(&["kill", "--signal", signal, &id]);
+            let _ = ctr::tasks(&["kill", "--signal", signal, &id]);
         }
         patiently(GRACE, || {
             let running = writers().map_err(|error| error.note())?;
