@@ -78,6 +78,7 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::EncryptSecrets { key } => encryption::encrypt_secrets(key, purge_history),
         Work::Join { master } => master::join(master),
         Work::Joined => master::joined(),
+        Work::AwaitControlPlane => master::await_after_runtime_change(),
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::NetworkProbe { image } => probe_pods::install(image),

@@ -40,6 +40,8 @@ const AUTHORITIES: [&str; 5] = [
 const START: Duration = Duration::from_secs(300);
 /// A kubelet whose pods change in its first moments waits two minutes for the volumes of the former ones.
 const SETTLED: Duration = Duration::from_secs(6);
+/// The kubelet reconnects to containerd within 3 s, and lists the pods every second.
+const RESYNC: Duration = Duration::from_secs(6);
 
 /// What was written last.
 #[derive(Serialize, Deserialize)]
@@ -290,6 +292,14 @@ pub(super) fn join(master: &Master) -> Result<(), Error> {
         let awaited = || Note::new("kubernetes-unreported").with("node", &name);
         node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(awaited)
     })
+}
+
+/// A restarted containerd drops each pod in whose cgroup it finds no process, which happens on cgroup v1. The API server
+/// stays ready until the kubelet notices, so an immediate check would let the run continue with the next node.
+pub(super) fn await_after_runtime_change() -> Result<(), Error> {
+    let Some(Written { running: Some(revision), master, .. }) = Written::load() else { return Ok(()) };
+    std::thread::sleep(RESYNC);
+    rollout::await_pods(&revision, master.address, false)
 }
 
 pub(super) fn joined() -> Result<(), Error> {

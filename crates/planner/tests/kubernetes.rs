@@ -252,6 +252,9 @@ fn upstream_releases_are_downloaded_first_and_started_one_host_at_a_time() {
         assert!(waits_for(&plan, &format!("{component}/node2/run"), &format!("{component}/node1/run")));
         assert_eq!(plan.remarks.iter().filter(|note| note.code == remark).count(), 1);
     }
+    let last = |host: &str| plan.step(&format!("containerd/{host}/run")).unwrap().resources.last();
+    let recovery = Resource::Kubernetes(Work::AwaitControlPlane);
+    assert!(last("node1") == Some(&recovery) && last("node5") != Some(&recovery));
 }
 
 #[test]

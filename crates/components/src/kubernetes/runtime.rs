@@ -264,20 +264,23 @@ impl Membership for Runtime {
             let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());
             let release = Release { version, repository, master: roles(view.cluster, host).master };
             let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
-            if let Some(facts) = view.facts.get(&host.name) {
-                judge_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership);
-            }
+            let version_changes = view
+                .facts
+                .get(&host.name)
+                .is_some_and(|facts| judge_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership));
+            let recover = (version_changes && facts.cluster.is_some()).then_some(Work::AwaitControlPlane);
             let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);
-            membership.then.insert(host.name.clone(), fetch.into_iter().chain(enrol).map(act).collect());
+            membership.then.insert(host.name.clone(), recover.into_iter().chain(fetch).chain(enrol).map(act).collect());
         }
         membership
     }
 }
 
 /// Announces or refuses a change of containerd. An unsupported pair is reported when either of its versions changes.
-fn judge_version(at: At<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) {
-    let Some(kubernetes) = &at.cluster.kubernetes else { return };
+/// Returns whether the version of a deployed containerd changes.
+fn judge_version(at: At<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
+    let Some(kubernetes) = &at.cluster.kubernetes else { return false };
     let (wanted, has) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
     let unfit = wanted.and_then(|_| skew::containerd(at));
     match unfit.map_or_else(|| upgrade_path::containerd(wanted, has), Err) {
@@ -285,13 +288,19 @@ fn judge_version(at: At<'_>, kubernetes_changes: bool, membership: &mut Membersh
             let warning =
                 upgrade_path::unsupported_on(kubernetes, has).filter(|_| kubernetes_changes || change.is_some());
             let is_deployed = at.facts.owned.contains(&format!("unit:{UNIT}"));
-            for note in change.filter(|_| is_deployed).into_iter().chain(warning) {
+            let change = change.filter(|_| is_deployed);
+            let version_changes = change.is_some();
+            for note in change.into_iter().chain(warning) {
                 if !membership.remarks.contains(&note) {
                     membership.remarks.push(note);
                 }
             }
+            version_changes
         }
-        Err(refusal) => drop(membership.starts.insert(at.host.name.clone(), Start::Refused(refusal))),
+        Err(refusal) => {
+            membership.starts.insert(at.host.name.clone(), Start::Refused(refusal));
+            false
+        }
     }
 }
 

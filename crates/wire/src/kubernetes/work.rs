@@ -63,6 +63,8 @@ pub enum Work {
     Join { master: Master },
     /// That one comes to be ready.
     Joined,
+    /// After containerd has changed: waits for the control plane, whose pods the kubelet may have to restart.
+    AwaitControlPlane,
     /// The kubelet changes to this version.
     Kubelet { version: String, drain: bool },
     /// Through a master. `ready`: the nodes are waited for, so that CoreDNS' pods spread over them.
@@ -103,6 +105,7 @@ impl Work {
             Self::Master { master, .. } | Self::Join { master } => format!("controlPlane:{}", master.version),
             Self::EncryptSecrets { key } => format!("kubernetesEncryption:{key}"),
             Self::Joined => "controlPlaneReady:own".to_owned(),
+            Self::AwaitControlPlane => "controlPlaneReady:afterContainerd".to_owned(),
             Self::Kubelet { version, .. } => format!("kubelet:{version}"),
             Self::Addons { .. } => "kubernetesAddons:kube-system".to_owned(),
             Self::NetworkProbe { .. } => "kubernetesNetworkProbe:kube-system".to_owned(),
