@@ -75,6 +75,11 @@ impl Group {
         at_ms - self.latest_ms <= if self.unresolved > 0 { RELATED_MS } else { AFTERMATH_MS }
     }
 
+    /// Once its failures have recovered, they do not explain what fails during a later command.
+    fn is_superseded_by(&self, command: Option<usize>) -> bool {
+        self.unresolved == 0 && self.resolved_ms != 0 && command > self.during
+    }
+
     /// The loss of a host is a cause of its own, unless the group began with something that explains it.
     fn explains_loss(&self, entries: &[Entry], at_ms: i64) -> bool {
         let first = &entries[self.members[0]];
@@ -136,7 +141,8 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let identity = (entry.kind, host, entry.component.as_deref());
         recent.retain(|group| at_ms - groups[*group].latest_ms <= ALERT_DELAY_MS);
         let is_active = |group: &usize| groups[*group].is_active(at_ms);
-        let is_spreading = |group: &usize| is_active(group) && at_ms <= groups[*group].spreads_until_ms;
+        let accepts_failures = |group: &usize| is_active(group) && !groups[*group].is_superseded_by(commands[place]);
+        let is_spreading = |group: &usize| accepts_failures(group) && at_ms <= groups[*group].spreads_until_ms;
         // The newest incident comes first, so that the events of an older one do not divert its symptoms.
         let spreading = recent.iter().copied().rfind(is_spreading);
         let active = spreading.or_else(|| recent.iter().copied().rfind(is_active));
@@ -144,7 +150,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let of_host = || lost(host).or_else(|| open.get(&(Kind::AgentUnresponsive, host, None)).copied());
         let seen_within = |key, limit_ms: i64| seen.get(&key).filter(|it| at_ms - it.1 <= limit_ms).map(|it| it.0);
         let of_boot = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
-        let flapping = || seen_within(identity, RELATED_MS).filter(is_active);
+        let flapping = || seen_within(identity, RELATED_MS).filter(accepts_failures);
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
             (_, Kind::HostReachable | Kind::HostRemoved) => (of_host(), false),

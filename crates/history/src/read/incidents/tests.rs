@@ -3,8 +3,9 @@
 use wire::Note;
 
 use super::{Entry, Filter, Incident, Kind, group};
+use crate::read::causes;
 use Kind::{
-    AgentUnresponsive, Alert, Failover, Fault, HealingEnded, HealingStarted, HostBooted, HostReachable,
+    ActionStarted, AgentUnresponsive, Alert, Failover, Fault, HealingEnded, HealingStarted, HostBooted, HostReachable,
     HostUnreachable, MemberFailed, MemberRecovered, OutageEnded, OutageStarted, RoleAcquired,
 };
 
@@ -152,4 +153,32 @@ fn a_host_that_is_lost_long_after_its_agent_resolves_both_incidents_when_it_retu
         Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len(), it.ended_ms))),
         [(AgentUnresponsive, 0, Some(900_000)), (HostUnreachable, 1, Some(900_000))]
     );
+}
+
+#[test]
+fn an_outage_during_a_command_is_not_blamed_on_a_failure_that_has_recovered() {
+    let lost: &[Row] = &[(10, HostUnreachable, "c", 0)];
+    let returned: &[Row] = &[(10, HostUnreachable, "c", 0), (43, HostBooted, "c", 0), (47, HostReachable, "c", 0)];
+    let recovered: &[Row] = &[(40, MemberFailed, "a/kubernetes", 0), (47, MemberRecovered, "a/kubernetes", 0)];
+    let drilled: &[Row] = &[(10, Fault, "c", 0), (11, HostUnreachable, "c", 0), (47, HostReachable, "c", 0)];
+    // The earlier events, when the command starts, and the cause and number of outages of each incident.
+    let cases = [
+        ("the host has returned", returned, Some(52), vec![(HostUnreachable, 0), (ActionStarted, 1)]),
+        ("the host returns during the command", returned, Some(45), vec![(HostUnreachable, 0), (ActionStarted, 1)]),
+        ("the same member has recovered", recovered, Some(52), vec![(MemberFailed, 0), (ActionStarted, 1)]),
+        ("the host is still lost", lost, Some(52), vec![(HostUnreachable, 1)]),
+        ("no command is running", returned, None, vec![(HostUnreachable, 1)]),
+        ("the incident began during the same command", drilled, Some(5), vec![(Fault, 1)]),
+    ];
+    let outage = [(53, MemberFailed, "a/kubernetes", 0), (54, OutageStarted, "/control", 0)];
+    for (name, earlier, command_second, expected) in cases {
+        let note = Note::new("history-action-started").with("command", "apply");
+        let mut entries: Vec<_> = earlier.iter().chain(&outage).map(entry).collect();
+        entries.extend(command_second.map(|second: i64| Entry::new(second * 1000, ActionStarted, note)));
+        entries.sort_by_key(|entry| entry.at_ms);
+        let commands = causes::running_commands(&entries);
+        causes::explain(&mut entries, &commands);
+        let incidents = group(&mut entries, &commands, &Filter::default());
+        assert_eq!(Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len()))), expected, "{name}");
+    }
 }
