@@ -52,11 +52,16 @@ pub fn assess(cluster: &Cluster, previous: Option<&Cluster>, evidence: Evidence<
 pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostName, Note>) -> Health {
     let complete = |host: &model::Host| {
         let mut reports = evidence.snapshots.get(&host.name)?.reports.clone();
-        // An agent does not probe itself, or what only root can see. These must not count as failed.
-        for component in components::on(cluster, host).map(|component| component.monitoring()) {
-            let of_agent = component.agent_probes(cluster, host);
+        for component in components::on(cluster, host) {
+            let of_agent = component.monitoring().agent_probes(cluster, host);
+            let of_status = component.monitoring().probes(cluster, host);
+            for (_, probe) in of_agent.iter().filter(|(_, probe)| alerts_for_another(probe, &of_status)) {
+                let results = reports.iter_mut().filter(|it| it.component == probe.component && it.name == probe.name);
+                results.for_each(|report| component.id().clone_into(&mut report.component));
+            }
+            // An agent does not probe itself, or what only root can see. These must not count as failed.
             let is_unprobed = |probe: &Probe| of_agent.iter().all(|(_, own)| own.component != probe.component);
-            let unprobed = component.probes(cluster, host).into_iter().filter(is_unprobed);
+            let unprobed = of_status.into_iter().filter(is_unprobed);
             reports.extend(unprobed.filter(|probe| probe.component != "endpoint").map(assume_passed));
         }
         Some((host.name.clone(), reports))
@@ -76,6 +81,12 @@ pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostN
         }
     }
     health
+}
+
+/// Whether the agent reports a component's probe under another component, so that it raises that component's alerts.
+/// `status` does not count it there: an API server keeps serving while its kubelet is stopped.
+fn alerts_for_another(probe: &Probe, of_status: &[Probe]) -> bool {
+    components::by_id(&probe.component).is_some() && of_status.iter().all(|own| own.component != probe.component)
 }
 
 fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
@@ -180,6 +191,37 @@ mod tests {
         assert_eq!(down(&["node2", "node3"], "node2", false), ["database", "ingress"]);
         assert_eq!(down(&["node2", "node3"], "node2", true), [""; 0]);
         assert_eq!(down(&["node2"], "node1", true), ["coordination", "database"]);
+    }
+
+    #[test]
+    fn a_stopped_kubelet_is_no_outage_of_the_control_plane() {
+        let cluster = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
+        // The probe that fails on every host, the components that fail on node1, and the capabilities that are down.
+        let cases = [
+            ("none", vec![], vec![]),
+            ("kubelet-healthy", vec!["kubelet"], vec!["workloads"]),
+            ("api", vec!["kubernetes"], vec!["control"]),
+        ];
+        for (failing, failed, down) in cases {
+            let snapshot = |host: &model::Host| {
+                let holds = if host.name == HostName::from("node1") { "yes" } else { "no" };
+                let report = |(_, probe): (_, Probe)| ProbeReport {
+                    ok: probe.name != failing,
+                    readings: [("holds".to_owned(), holds.to_owned())].into(),
+                    ..assume_passed(probe)
+                };
+                let probes = components::on(&cluster, host).flat_map(|it| it.monitoring().agent_probes(&cluster, host));
+                (host.name.clone(), Arc::new(Snapshot { reports: probes.map(report).collect(), writer: false }))
+            };
+            let snapshots = cluster.hosts.iter().map(snapshot).collect();
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let members = health(&cluster, evidence, &BTreeMap::new()).components;
+            let on_first = members.iter().filter(|it| it.failed.contains(&HostName::from("node1")));
+            assert_eq!(Vec::from_iter(on_first.map(|it| it.component.as_str())), failed, "{failing}");
+            let subjects = assess(&cluster, None, evidence).subjects;
+            let lost = subjects.iter().filter(|(_, works)| !**works);
+            assert_eq!(Vec::from_iter(lost.map(|(id, _)| id.as_str())), down, "{failing}");
+        }
     }
 
     #[test]
