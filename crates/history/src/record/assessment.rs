@@ -204,7 +204,7 @@ mod tests {
         ];
         for (failing, failed, down) in cases {
             let snapshot = |host: &model::Host| {
-                let holds = if host.name == HostName::from("node1") { "yes" } else { "no" };
+                let holds = if host.name.as_str() == "node1" { "yes" } else { "no" };
                 let report = |(_, probe): (_, Probe)| ProbeReport {
                     ok: probe.name != failing,
                     readings: [("holds".to_owned(), holds.to_owned())].into(),
