@@ -58,6 +58,14 @@ impl Refusal {
         what(&self.refused)
     }
 
+    /// The refused ports and tunnels that only some network plugins use, formatted by [`what`].
+    pub fn plugin_traffic(&self) -> Option<String> {
+        let is_for_plugin =
+            |it: &&Opening| it.optional && matches!(it.what, Traffic::Tcp(_) | Traffic::Udp(_) | Traffic::IpInIp);
+        let openings: Vec<_> = self.refused.iter().filter(is_for_plugin).cloned().collect();
+        (!openings.is_empty()).then(|| what(&openings))
+    }
+
     /// Whether hosts of the cluster are shut out, and not only its clients.
     pub fn parts_hosts(&self) -> bool {
         self.refused.iter().any(|o| !o.from.is_empty() && !o.optional)

@@ -111,14 +111,22 @@ fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     let Some(Some(refusal)) = facts.get(&query(check.cluster, host)) else { return };
     let note = |code: &str| Note::new(code).with("by", &refusal.by).with("what", refusal.what());
     if check.cluster.firewall == model::Firewall::Managed && refusal.manageable {
-        check.on(Severity::Info, host, note("preflight-firewall-managed"));
+        let finding = match refusal.plugin_traffic() {
+            Some(traffic) => note("preflight-firewall-plugin-managed").with("traffic", traffic),
+            None => note("preflight-firewall-managed"),
+        };
+        check.on(Severity::Info, host, finding);
         return;
     }
     // Without each other's word no group comes about; without clients there is nobody to see that it has.
     let severity = if refusal.parts_hosts() { Severity::Error } else { Severity::Warning };
     let asked = check.cluster.firewall == model::Firewall::Managed;
-    let code = if asked { "preflight-firewall-unmanaged" } else { "preflight-firewall" };
-    check.on(severity, host, note(code).with("lines", refusal.lines.join("\n")));
+    let finding = match refusal.plugin_traffic() {
+        _ if asked => note("preflight-firewall-unmanaged"),
+        Some(traffic) => note("preflight-firewall-plugin").with("traffic", traffic),
+        None => note("preflight-firewall"),
+    };
+    check.on(severity, host, finding.with("lines", refusal.lines.join("\n")));
 }
 
 fn list(ports: impl IntoIterator<Item = impl ToString>) -> String {

@@ -290,6 +290,19 @@ fn each_thing_that_can_be_wrong() {
             &["Warning node1 preflight-firewall by=nftables lines=open it what=80"],
         ),
         (
+            "a firewall that also blocks a port of some network plugins",
+            |f| {
+                let refused = vec![
+                    wire::Opening::required(wire::Traffic::Tcp([80].into()), [].into()),
+                    wire::Opening { what: wire::Traffic::Udp([8472].into()), from: [].into(), optional: true },
+                ];
+                let lines = vec!["open it".to_owned()];
+                let refusal = wire::Refusal { by: "nftables".to_owned(), refused, lines, manageable: true };
+                at(f, "node1").answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
+            },
+            &["Warning node1 preflight-firewall-plugin by=nftables lines=open it traffic=8472/udp what=80, 8472/udp"],
+        ),
+        (
             "a disk that fills up under two engines",
             |f| {
                 for directory in ["/var/lib/etcd/quorate", "/var/lib/mysql"] {
