@@ -13,8 +13,9 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 
-use super::api::{is_ready, kubelet_version, node_path, readiness};
+use super::api::{kubelet_version, node_path, readiness};
 use super::master::Written;
+use super::network_plugin::require_ready;
 use super::{api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
 
 /// The ConfigMap that says what they were made of.
@@ -196,7 +197,9 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
             network_plugin(&master.version, from)?;
         }
         if ready {
-            patiently(LIMIT, || nodes.keys().try_for_each(|name| is_ready(name, api.get(&node_path(name))?.as_ref())))?;
+            patiently(LIMIT, || {
+                nodes.keys().try_for_each(|name| require_ready(&api, name, api.get(&node_path(name))?.as_ref()))
+            })?;
         }
         phase(&["addon", "coredns"])?;
         if ready { patiently(LIMIT, || resolves(&api)) } else { Ok(()) }

@@ -41,7 +41,7 @@ pub(super) fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
     Ok(api.ask("POST", &path, Some(("json", &eviction)), &[404, 409, 429])?.is_some())
 }
 
-fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {
+pub(super) fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {
     api.list(&format!("/api/v1/pods?fieldSelector=spec.nodeName%3D{node}"))
 }
 

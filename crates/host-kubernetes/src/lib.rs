@@ -18,6 +18,7 @@ mod kubeconfigs;
 mod labels;
 mod manifests;
 mod master;
+mod network_plugin;
 mod node;
 mod placement;
 mod pod;

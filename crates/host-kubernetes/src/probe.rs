@@ -11,9 +11,9 @@ use net::{tame, web};
 use wire::Note;
 use wire::kubernetes::{Check, KUBELET, KUBELET_VERSION};
 
-use super::api::{is_ready, kubelet_version, node_path};
+use super::api::{kubelet_version, node_path};
 use super::node::{Pause, maintenance_is_over};
-use super::{api, settings};
+use super::{api, network_plugin, settings};
 
 /// An election in etcd holds up all API servers at once. The address gains nothing by leaving one of them for that.
 const ELECTION: Duration = Duration::from_secs(3);
@@ -38,6 +38,7 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::Binds { class } => return super::volumes::probe(class),
         Check::NoBlockedPods => return super::fencing::waiting::probe(),
         Check::Ready => return ready().unwrap_or_else(ProbeResult::bad),
+        Check::NetworkPlugin => return network_plugin::probe(),
         Check::Service { address } => service(*address),
     };
     seen.map_or_else(ProbeResult::bad, |()| ProbeResult::good())
@@ -102,7 +103,8 @@ fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {
 
 fn ready() -> Result<ProbeResult, Note> {
     let name = settings().map_err(|error| error.note())?.name;
-    match api::node(Some(LIMIT))?.get(&node_path(&name)) {
+    let api = api::node(Some(LIMIT))?;
+    match api.get(&node_path(&name)) {
         // Its pods run on without a control plane, whose failure the masters tell.
         Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::good()),
         Ok(_) if maintenance_is_over(&name) => Err(Note::new("kubernetes-still-drained")),
@@ -111,7 +113,7 @@ fn ready() -> Result<ProbeResult, Note> {
         }
         seen => {
             let node = seen?;
-            is_ready(&name, node.as_ref())?;
+            network_plugin::require_ready(&api, &name, node.as_ref())?;
             let version = node.as_ref().and_then(kubelet_version);
             Ok(version.into_iter().fold(ProbeResult::good(), |result, it| result.reading(KUBELET_VERSION, tame(it))))
         }

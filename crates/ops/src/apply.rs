@@ -56,6 +56,10 @@ pub async fn apply_from_bundle(
     options: &RunOptions,
 ) -> Result<Outcome, Failure> {
     let bundle = registry::open_bundle(file, bundle)?;
+    let images = bundle.catalogue.images.keys().map(String::as_str);
+    if let Some(warning) = components::kubernetes::unmirrored_registries(&file.cluster, images) {
+        session.warn_once(warning);
+    }
     let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };
     first.steps.except.extend(components::after_the_push(&file.cluster).into_iter().map(str::to_owned));
     let first_part = file.cluster.kubernetes.is_some();

@@ -98,6 +98,13 @@ impl Monitoring for Addons {
         cluster.kubernetes.iter().map(|it| probe(ID, "service", ProbeKind::Kubernetes(service(it)))).collect()
     }
 
+    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        // First, because the first failure is shown while the step waits for the nodes.
+        let installs_plugin = cluster.kubernetes.iter().any(|it| matches!(it.plugin, NetworkPlugin::Manifest(_)));
+        let plugin = installs_plugin.then(|| probe(ID, "plugin", ProbeKind::Kubernetes(Check::NetworkPlugin)));
+        plugin.into_iter().chain(self.probes(cluster, host)).collect()
+    }
+
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         let control_plane = cluster.masters().iter().any(|master| master.name == host.name);
         let dns = control_plane.then(|| probe(ID, "dns", ProbeKind::Kubernetes(Check::Resolves)));

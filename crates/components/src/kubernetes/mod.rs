@@ -6,6 +6,7 @@
 pub(crate) mod addons;
 pub mod authorities;
 pub(crate) mod balancer;
+mod bundle_images;
 mod configuration;
 mod control_plane;
 pub mod encryption;
@@ -33,6 +34,7 @@ use crate::shared::ids;
 
 pub use crate::shared::ids::{KUBE_ETCD as ETCD, KUBERNETES as ID};
 pub use balancer::BALANCER;
+pub use bundle_images::unmirrored_registries;
 pub use configuration::{endpoint, kubeconfig};
 pub use host_network::NETWORK_MANAGER_CONFIG;
 pub use kubelet::{HEALTH_ADDRESS as KUBELET_HEALTH, PORT as KUBELET_PORT};

@@ -51,6 +51,8 @@ pub enum Check {
     NoBlockedPods,
     /// Kubernetes calls this node ready, as far as it can be asked.
     Ready,
+    /// This node does not wait for its network plugin while one of its host-network pods fails to start.
+    NetworkPlugin,
     /// The API answers at the address of its service, so kube-proxy has done its work on this node.
     Service { address: SocketAddr },
 }
