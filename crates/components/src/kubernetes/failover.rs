@@ -70,8 +70,10 @@ pub(super) fn controller_manager_flags(timing: FailoverTiming) -> Vec<(&'static 
     vec![
         ("node-monitor-grace-period", format!("{}s", grace_s(seconds))),
         ("node-monitor-period", "2s".to_owned()),
-        // By default, each additional node of a failed rack would wait another 10 s.
-        ("node-eviction-rate", "1".to_owned()),
+        // By default, each additional node of a failed rack would wait another 10 s. Never use 1: the limiter with which
+        // Kubernetes suspends eviction reports that rate, and `SwapLimiter` keeps a limiter whose rate is unchanged. Eviction
+        // would not resume after all nodes have been NotReady.
+        ("node-eviction-rate", "2".to_owned()),
         // The renew deadline stays at 10 s, so a leader survives the same API outages as with the defaults.
         ("leader-elect-lease-duration", "12s".to_owned()),
         ("leader-elect-retry-period", "1s".to_owned()),

@@ -654,6 +654,7 @@ problem-kubernetes-flag = Cannot set `{ $flag }` in `{ $key }.args`.
         [audit] Quorate writes the policy file and mounts it in the pod.
         [bridge] The bridge plugin gives each node a /24, regardless of this flag.
         [ports] A NodePort service could take over the port of SSH or the Kubernetes API.
+        [eviction] The rate must be a decimal number other than 1. At exactly 1, a Kubernetes bug keeps pod eviction from resuming after most or all nodes have been NotReady.
         [file] The pod would not have this file.
        *[certificates] Quorate issues, renews and rotates these credentials.
     }
@@ -670,6 +671,7 @@ problem-kubernetes-flag = Cannot set `{ $flag }` in `{ $key }.args`.
         [audit] Put the policy in `audit.policy` instead.
         [bridge] Remove the flag: the bridge plugin gives each node a /24.
         [ports] Use a range that excludes the ports of SSH and the Kubernetes API, such as 20000-32767.
+        [eviction] Use another rate, such as 2 or 0.5.
         [file] Add the file to `{ $key }.files`. Its path is /etc/kubernetes/files/COMPONENT/NAME, where COMPONENT is kube-apiserver, kube-controller-manager or kube-scheduler.
        *[other] Remove the flag.
     }

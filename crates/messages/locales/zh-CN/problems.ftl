@@ -654,6 +654,7 @@ problem-kubernetes-flag = 不能在 `{ $key }.args` 中设置 `{ $flag }`。
         [audit] 策略文件由 Quorate 写入并挂载到 Pod 中。
         [bridge] 无论该参数为何值，bridge 插件都为每个节点分配一个 /24 网段。
         [ports] NodePort 服务可能占用 SSH 或 Kubernetes API 的端口。
+        [eviction] 速率必须是不等于 1 的十进制数。速率恰好为 1 时，由于 Kubernetes 的缺陷，在多数或全部节点未就绪之后，Pod 驱逐不会恢复。
         [file] Pod 中不会有这个文件。
        *[certificates] 这些凭据由 Quorate 签发、续期和轮换。
     }
@@ -670,6 +671,7 @@ problem-kubernetes-flag = 不能在 `{ $key }.args` 中设置 `{ $flag }`。
         [audit] 请改为把策略写在 `audit.policy` 中。
         [bridge] 请删除该参数：bridge 插件为每个节点分配一个 /24 网段。
         [ports] 请使用不含 SSH 和 Kubernetes API 端口的范围，例如 20000-32767。
+        [eviction] 请使用其他速率，例如 2 或 0.5。
         [file] 请把该文件加入 `{ $key }.files`。其路径为 /etc/kubernetes/files/COMPONENT/NAME，COMPONENT 为 kube-apiserver、kube-controller-manager 或 kube-scheduler。
        *[other] 请删除该参数。
     }

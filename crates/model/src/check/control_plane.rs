@@ -98,9 +98,16 @@ fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
             Some("bind")
         }
         "service-node-port-range" if covers_host_ports(value) => Some("ports"),
+        "node-eviction-rate" | "secondary-node-eviction-rate" if !is_safe_eviction_rate(value) => Some("eviction"),
         "tls-cert-file" | "tls-private-key-file" if key == API_SERVER => Some("certificates"),
         _ => RESERVED.iter().find(|(_, patterns)| patterns.iter().any(matches)).map(|(why, _)| *why),
     }
+}
+
+/// The limiter with which Kubernetes suspends eviction reports a rate of 1, and is only replaced by one with another rate.
+/// Kubernetes compares 32-bit floats, and also accepts hexadecimal ones, which are refused here.
+fn is_safe_eviction_rate(value: &str) -> bool {
+    value.parse::<f32>().is_ok_and(|rate| rate.to_bits() != 1.0_f32.to_bits())
 }
 
 fn covers_host_ports(range: &str) -> bool {

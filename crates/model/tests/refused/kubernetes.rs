@@ -102,6 +102,19 @@ fn control_plane_settings_are_checked() {
 }
 
 #[test]
+fn an_eviction_rate_of_one_is_refused() {
+    for flag in ["node-eviction-rate", "secondary-node-eviction-rate"] {
+        let with = |rate: &str| found(EXAMPLE, &format!("controllerManager: {{ args: {{ {flag}: {rate} }} }}"));
+        for rate in ["1", "1.0", "'+1'", "'10e-1'", "'1.00000001'", "'0x1p0'"] {
+            assert_eq!(with(rate), format!("kubernetes-flag flag={flag} key=controllerManager why=eviction"), "{rate}");
+        }
+        for rate in ["0", "0.1", "1.01", "2"] {
+            assert_eq!(with(rate), "", "{rate}");
+        }
+    }
+}
+
+#[test]
 fn the_forms_of_other_tools_get_a_specific_hint() {
     assert_eq!(found(EXAMPLE, "apiServer: { args: ['--v=2'] }"), "wrong-type expected=mapping meant=flags");
     assert_eq!(found(EXAMPLE, "audit: false"), "wrong-type expected=mapping meant=audit");

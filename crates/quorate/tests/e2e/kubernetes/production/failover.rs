@@ -6,6 +6,7 @@ use lab::{Cut, Release};
 use serde_json::Value;
 
 use crate::drill::{assert_as_predicted, said};
+use crate::kubernetes::NODES;
 use crate::kubernetes::site::{EXAMPLE, LIMIT, MASTERS};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
@@ -79,6 +80,23 @@ pub(super) fn pods_leave_a_lost_worker(demo: &mut Demo) {
     await_schedulable(demo, "node5");
     demo.kubectl("node1", "delete deployment web --cascade=foreground");
     demo.start_pods();
+}
+
+/// Kubernetes suspends eviction while no node is ready. With an eviction rate of 1, it would never resume.
+pub(super) fn eviction_resumes_after_all_nodes_were_not_ready(demo: &mut Demo) {
+    // The static pods of the control plane keep running.
+    for node in NODES {
+        demo.sh(node, "systemctl stop kubelet");
+    }
+    eventually("the controller manager has marked all nodes", LIMIT, || {
+        std::thread::sleep(Duration::from_secs(1));
+        demo.nodes("node1").iter().all(|node| node.contains("NotReady"))
+    });
+    for node in NODES {
+        demo.sh(node, "systemctl start kubelet");
+    }
+    demo.is_well();
+    pods_leave_a_lost_worker(demo);
 }
 
 /// The slowest case: the new leader of the controller manager starts a new grace period.

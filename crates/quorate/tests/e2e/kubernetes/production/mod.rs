@@ -66,6 +66,7 @@ fn workloads_are_monitored_and_fail_over() {
             ("firewall", network::a_firewall_between_pods_is_named_and_opened),
             ("drill", failover::a_drill_covers_workloads),
             ("lost-leader", failover::losing_the_leader_evicts_only_its_own_pods),
+            ("after-disruption", failover::eviction_resumes_after_all_nodes_were_not_ready),
         ],
     );
 }
