@@ -109,15 +109,22 @@ fn resolves(api: &Api) -> Result<(), Note> {
     if *wanted == 0 || (present && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
 }
 
-/// Not ok where no API server answers; with a note where CoreDNS wants pods and has no ready one.
+/// Not ok if no API server responds. Has a note if CoreDNS is missing, or wants pods and has no ready one.
 pub(super) fn probe() -> ProbeResult {
-    let lacks = |it: &Value| it["spec"]["replicas"] != 0 && it["status"]["readyReplicas"].as_u64().unwrap_or(0) == 0;
-    match api::admin(BALANCER, probes::LIMIT).and_then(|api| api.get(COREDNS)) {
-        Ok(seen) => {
-            ProbeResult { note: seen.filter(lacks).map(|_| Note::new("kubernetes-no-dns")), ..ProbeResult::good() }
+    let coredns = api::admin(BALANCER, probes::LIMIT).and_then(|api| api.get(COREDNS));
+    coredns.map_or_else(ProbeResult::bad, |deployment| dns_result(deployment.as_ref()))
+}
+
+fn dns_result(deployment: Option<&Value>) -> ProbeResult {
+    let code = match deployment {
+        None => Some("kubernetes-dns-missing"),
+        // The operator has replaced CoreDNS.
+        Some(it) if it["spec"]["replicas"] == 0 => {
+            return ProbeResult::good().reading(wire::probe::NOT_APPLICABLE, true);
         }
-        Err(why) => ProbeResult::bad(why),
-    }
+        Some(it) => (it["status"]["readyReplicas"].as_u64().unwrap_or(0) == 0).then_some("kubernetes-no-dns"),
+    };
+    ProbeResult { note: code.map(Note::new), ..ProbeResult::good() }
 }
 
 /// Pods stay where they are, so a cluster that has grown from one node would lose its DNS with that one for minutes. The nodes
@@ -212,4 +219,25 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
         pods().and(rest.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
     patiently(LIMIT, || api.write(RECORD, &made))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dns_passes_only_with_a_ready_pod() {
+        let scaled =
+            |wanted: u64, ready: u64| json!({ "spec": { "replicas": wanted }, "status": { "readyReplicas": ready } });
+        for (deployment, code, omitted) in [
+            (None, Some("kubernetes-dns-missing"), false),
+            (Some(scaled(2, 0)), Some("kubernetes-no-dns"), false),
+            (Some(scaled(2, 1)), None, false),
+            (Some(scaled(0, 0)), None, true),
+        ] {
+            let result = dns_result(deployment.as_ref());
+            assert_eq!(result.note.as_ref().map(|note| note.code.as_str()), code);
+            assert_eq!(result.readings.contains_key(wire::probe::NOT_APPLICABLE), omitted);
+        }
+    }
 }

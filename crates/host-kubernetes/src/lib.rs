@@ -8,6 +8,7 @@ mod ctr;
 mod drain;
 mod encryption;
 mod etcd_secret;
+mod eviction;
 mod facts;
 mod fencing;
 mod heartbeat;

@@ -26,7 +26,16 @@ pub(super) fn probe(image: &str) -> ProbeResult {
     };
     // A webhook that refuses or hangs keeps pods out while all other writes go through.
     let unmade = |why| Some(Note::new("kubernetes-no-pod").with_note("why", &why));
-    ProbeResult { note: schedule(&api, image).unwrap_or_else(unmade), ..ProbeResult::good() }
+    let note = match schedule(&api, image).unwrap_or_else(unmade) {
+        None => api.list("/api/v1/nodes?resourceVersion=0").map(|nodes| no_ready_node(&nodes)),
+        failure => Ok(failure),
+    };
+    note.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
+}
+
+/// The test pod tolerates every taint, so it is also scheduled on nodes that are not ready.
+fn no_ready_node(nodes: &[Value]) -> Option<Note> {
+    nodes.iter().all(|node| api::is_ready("", Some(node)).is_err()).then(|| Note::new("kubernetes-no-ready-node"))
 }
 
 fn pod(image: &str, now_s: i64) -> Value {
@@ -58,4 +67,17 @@ fn schedule(api: &Api, image: &str) -> Result<Option<Note>, Note> {
     let _ = api.send("DELETE", &format!("{PODS}?labelSelector={LABEL}%3C{}", now_s - LIFE_S), None);
     let said = pod["status"]["conditions"][0]["message"].as_str().map_or_else(|| "Pending".to_owned(), tame);
     Ok(pod["spec"]["nodeName"].is_null().then(|| Note::new("kubernetes-unscheduled").with("said", said)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn scheduling_needs_a_ready_node() {
+        let node = |status: &str| json!({ "status": { "conditions": [{ "type": "Ready", "status": status }] } });
+        for (statuses, fails) in [(["False", "Unknown"], true), (["False", "True"], false)] {
+            assert_eq!(no_ready_node(&statuses.map(node)).is_some(), fails, "{statuses:?}");
+        }
+    }
 }

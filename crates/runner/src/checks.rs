@@ -32,12 +32,15 @@ pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check
     all
 }
 
-/// `None`: no host could tell, which their own probes show.
+/// `None`: the check does not apply, or no host could tell, which their own probes show.
 async fn check(component: &dyn Component, links: &[&Link], name: &'static str, probe: Probe) -> Option<Check> {
     let mut seen = None;
     for link in links.iter().cycle().take(TRIES) {
         let Ok(mut reports) = link.call(call::probe(vec![probe.clone()]), ANSWER).await else { continue };
         let Some(report) = reports.pop().filter(|report| report.ok) else { continue };
+        if report.readings.contains_key(wire::probe::NOT_APPLICABLE) {
+            return None;
+        }
         let fault = report.note.clone().map(|note| (link.host.clone(), note));
         let remark = component.monitoring().status_remark(&SurveyReports::from([(link.host.clone(), report)]));
         let passed = fault.is_none();

@@ -311,6 +311,9 @@ pub const STRATUM: &str = "stratum";
 /// The same: by how many seconds it is ahead.
 pub const CLOCK_AHEAD: &str = "clockAhead";
 
+/// A reading of a probe that had nothing to check. `status` omits the check instead of showing it as passed.
+pub const NOT_APPLICABLE: &str = "notApplicable";
+
 /// What a probe saw.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeReport {

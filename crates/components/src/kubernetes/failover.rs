@@ -2,7 +2,7 @@
 
 use model::Kubernetes;
 use wire::Note;
-use wire::kubernetes::{FailoverTiming, UNFENCED_CLAIMS};
+use wire::kubernetes::{EVICTION_WITHHELD, FailoverTiming, UNFENCED_CLAIMS};
 use wire::registry::some_of;
 
 use super::nodes::seen;
@@ -46,6 +46,11 @@ pub(super) fn unfenced_in_plan(view: ClusterFacts<'_>, wanted: FailoverTiming) -
 
 pub(super) fn unfenced_in_status(reports: &SurveyReports) -> Option<Note> {
     reports.values().find_map(|report| report.readings.get(UNFENCED_CLAIMS)).map(String::as_str).map(unfenced)
+}
+
+pub(super) fn withheld_in_status(reports: &SurveyReports) -> Option<Note> {
+    let nodes = reports.values().find_map(|report| report.readings.get(EVICTION_WITHHELD))?;
+    Some(Note::new("kubernetes-eviction-withheld").with("nodes", nodes))
 }
 
 fn unfenced(claims: &str) -> Note {

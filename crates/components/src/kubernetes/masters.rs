@@ -239,7 +239,7 @@ impl Monitoring for Masters {
     }
 
     fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
-        failover::unfenced_in_status(reports)
+        failover::withheld_in_status(reports).or_else(|| failover::unfenced_in_status(reports))
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

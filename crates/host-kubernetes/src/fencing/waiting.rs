@@ -9,21 +9,27 @@ use serde_json::Value;
 use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
 use wire::Note;
-use wire::kubernetes::UNFENCED_CLAIMS;
+use wire::kubernetes::{EVICTION_WITHHELD, UNFENCED_CLAIMS};
 use wire::registry::some_of;
 
 use super::lock::{self, Lock};
 use super::{claims, is_terminating, pods_on};
 use crate::api::{self, is_ready, name};
 use crate::drain::controller;
+use crate::eviction::{self, Untainted};
 
 /// Longer than a normal move of a volume between healthy nodes.
 const PATIENCE: Duration = Duration::seconds(60);
 
-/// Not ok if no API server responds. Has a note if pods are waiting.
+/// Not ok if no API server responds. Has a note if pods are waiting, or are not being evicted from a lost node.
 pub(crate) fn probe() -> ProbeResult {
     let found = api::admin(BALANCER, LIMIT).and_then(|api| {
-        let result = ProbeResult { note: inspect(&api)?, ..ProbeResult::good() };
+        let nodes = api.list("/api/v1/nodes?resourceVersion=0")?;
+        let Untainted { stalled, withheld } = eviction::untainted(&api, &nodes)?;
+        let not_evicted =
+            (!stalled.is_empty()).then(|| Note::new("kubernetes-eviction-stalled").with("nodes", some_of(&stalled)));
+        let result = ProbeResult { note: inspect(&api, &nodes)?.or(not_evicted), ..ProbeResult::good() };
+        let result = if withheld.is_empty() { result } else { result.reading(EVICTION_WITHHELD, some_of(&withheld)) };
         // A failure must not hide the waiting pods.
         let unfenced = crate::volumes::unfenced_claims(&api).unwrap_or_default();
         Ok(if unfenced.is_empty() { result } else { result.reading(UNFENCED_CLAIMS, some_of(&unfenced)) })
@@ -41,8 +47,8 @@ pub(super) fn blocking_lock<'l>(pod: &Value, locks: &'l [Lock]) -> Option<&'l Lo
     locks.iter().find(|lock| lock.node != node && claims.contains(&lock.claim))
 }
 
-fn inspect(api: &Api) -> Result<Option<Note>, Note> {
-    let (nodes, locks) = (api.list("/api/v1/nodes?resourceVersion=0")?, lock::all(api)?);
+fn inspect(api: &Api, nodes: &[Value]) -> Result<Option<Note>, Note> {
+    let locks = lock::all(api)?;
     let (ready, lost): (Vec<_>, Vec<_>) = nodes.iter().partition(|node| is_ready("", Some(node)).is_ok());
     let mut pods = if locks.is_empty() { vec![] } else { pending_pods(api)? };
     for node in lost {

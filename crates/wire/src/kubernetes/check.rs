@@ -21,6 +21,8 @@ pub const DNS_UNANSWERED: &str = "dnsUnanswered";
 pub const NO_PROBE_POD: &str = "noProbePod";
 /// A reading of [`Check::NoBlockedPods`]: some of [`ApiFacts::unfenced_claims`](super::ApiFacts::unfenced_claims), if there are any.
 pub const UNFENCED_CLAIMS: &str = "unfencedClaims";
+/// A reading of [`Check::NoBlockedPods`]: some of the lost nodes whose pods Kubernetes deliberately does not evict.
+pub const EVICTION_WITHHELD: &str = "evictionWithheld";
 
 /// How one sees that a part of it works.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,7 +40,7 @@ pub enum Check {
     KubeletStable { address: SocketAddr },
     /// How much of its quota etcd has used, by its metrics at this address. Never a failure.
     Quota { address: SocketAddr },
-    /// A pod with this image is given a node. It is deleted at once.
+    /// A pod with this image is given a node, and some node is ready. The pod is deleted at once.
     Schedules { image: String },
     /// A pod of CoreDNS is ready.
     Resolves,
@@ -47,7 +49,7 @@ pub enum Check {
     PodNetwork { dns: SocketAddr, api: SocketAddr },
     /// This storage class is there, and no claim waits long for a volume.
     Binds { class: String },
-    /// No pod waits for a lost node to be fenced, or for a volume that another node holds.
+    /// No pod waits for a lost node to be tainted or fenced, or for a volume that another node holds.
     NoBlockedPods,
     /// Kubernetes calls this node ready, as far as it can be asked.
     Ready,
