@@ -25,6 +25,9 @@ const PIECE: u64 = 4 << 20;
 /// What was left here by a program that was cut off goes after so long.
 const LEFT_BEHIND: Duration = Duration::from_secs(24 * 3600);
 const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
+const REVISIONS_PER_MS: u128 = 100;
+/// For a host whose clock is behind.
+const MIN_REVISION_BUMP: u128 = 1_000_000;
 
 /// A snapshot as a member gives it: read to its end without an error, it is whole.
 pub struct Stream {
@@ -198,11 +201,13 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
     // Members of two clusters that begin alike would take each other for their own.
     let token = format!("restored-{}", SystemTime::UNIX_EPOCH.elapsed().map_or(0, |t| t.as_secs()));
     let tool = restore_tool(data);
+    let bump = revision_bump(data, &tool, &from).map(|amount| format!("--bump-revision={amount}"));
+    let invalidation: Vec<_> = bump.iter().flat_map(|bump| [bump.as_str(), "--mark-compacted"]).collect();
     let arguments = [
         ["snapshot", "restore"].as_slice(),
         &[&from, "--data-dir", &to, "--name", name, "--initial-cluster", &alone],
         &["--initial-advertise-peer-urls", peer_url, "--initial-cluster-token", &token],
-        watch_invalidation(data, &tool),
+        &invalidation,
     ];
     Running::start(&tool, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
     succeed("chown", &["--recursive", "etcd:etcd", &to], SHORT).map(drop)
@@ -210,15 +215,22 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
 
 /// Kubernetes controllers resume their watches at the last revision that they saw. A higher, compacted revision makes them
 /// list again instead of keeping objects that the snapshot lacks. Older tools do not have these flags.
-fn watch_invalidation(data: &Path, tool: &str) -> &'static [&'static str] {
-    let can_bump = || {
-        succeed(tool, &["snapshot", "restore", "--help"], SHORT).is_ok_and(|it| it.stdout.contains("--bump-revision"))
-    };
-    if data == Path::new(components::places::KUBE_ETCD_DATA) && can_bump() {
-        &["--bump-revision", "1000000000", "--mark-compacted"]
-    } else {
-        &[]
+fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
+    if data != Path::new(components::places::KUBE_ETCD_DATA) {
+        return None;
     }
+    let help = succeed(tool, &["snapshot", "restore", "--help"], SHORT).ok()?;
+    help.stdout.contains("--bump-revision").then(|| {
+        let status = succeed(tool, &["snapshot", "status", "--write-out=json", snapshot], SHORT).ok();
+        let revision =
+            status.and_then(|it| serde_json::from_str::<serde_json::Value>(&it.stdout).ok()?["revision"].as_u64());
+        bump_towards_clock(revision.unwrap_or(0), SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default())
+    })
+}
+
+/// The target grows faster than etcd can write, so it also exceeds the revisions after an earlier restore.
+fn bump_towards_clock(revision: u64, since_epoch: Duration) -> u128 {
+    (since_epoch.as_millis() * REVISIONS_PER_MS).saturating_sub(revision.into()).max(MIN_REVISION_BUMP)
 }
 
 /// The tool of the version that will open the data. 3.4 has only etcdctl, and from 3.6 on only etcdutl can restore.
@@ -251,4 +263,23 @@ pub(super) fn set_aside(data: &Path) -> Result<(), Error> {
     }
     let free = (1..).map(|n| data.with_extension(format!("former-{n}"))).find(|path| !path.exists());
     free.map_or(Ok(()), |beside| fs::rename(data, &beside).map_err(Error::file("cannot move away", data)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_later_restore_has_a_higher_revision_whichever_snapshot_it_uses() {
+        let restored = |revision: u64, seconds: u64| {
+            let now = Duration::from_secs(1_800_000_000 + seconds);
+            revision + u64::try_from(bump_towards_clock(revision, now)).unwrap()
+        };
+        let (old, writes) = (500, 60_000);
+        let first = restored(old, 0);
+        let second = restored(first + writes, 60);
+        assert!(second > first + 2 * writes);
+        assert!(restored(old, 120) > second + writes);
+        assert_eq!(bump_towards_clock(first, Duration::ZERO), MIN_REVISION_BUMP);
+    }
 }

@@ -14,6 +14,7 @@ use host_system::resources::{file, unit};
 use host_system::store::{self, Store};
 use host_system::{Error, resources, systemd};
 use serde::{Deserialize, Serialize};
+use wire::kubernetes::Work;
 use wire::{Act, Note, Resource, UnitEffect, code};
 
 use crate::units;
@@ -203,8 +204,9 @@ impl<'a> Transaction<'a> {
             return Ok(transaction);
         }
         let mut saved = save(store, &act.resources)?;
-        // After a membership change the previous files no longer describe the group.
-        if act.resources.iter().any(Resource::is_act) {
+        // After a membership change the previous files no longer describe the group. A wait changes nothing.
+        let is_wait = |resource: &Resource| matches!(resource, Resource::Kubernetes(Work::AwaitControlPlane));
+        if act.resources.iter().any(|resource| resource.is_act() && !is_wait(resource)) {
             return Ok(transaction);
         }
         for resource in &act.resources {

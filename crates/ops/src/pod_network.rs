@@ -23,8 +23,8 @@ pub(crate) async fn check(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fle
     if !cluster.nodes().iter().any(|node| hosts.contains(&node.name)) {
         return None;
     }
-    let checks = boxed(|| runner::platform::checks(cluster, fleet)).await;
-    checks.into_iter().filter_map(|check| check.impairment).find(|it| it.capability == Capability::Workloads)
+    let impairments = boxed(|| runner::platform::impairments(cluster, fleet)).await;
+    impairments.into_iter().find(|it| it.capability == Capability::Workloads)
 }
 
 /// Names the failed workers that may receive the pods of `hosts`. `cordoned` workers receive none.

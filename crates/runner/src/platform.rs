@@ -21,11 +21,16 @@ pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
     crate::checks::of_components(cluster, fleet).await.into_iter().chain(installed(cluster, fleet).await).collect()
 }
 
+/// The capabilities that the components' checks find impaired on some hosts.
+pub async fn impairments(cluster: &Cluster, fleet: &Fleet) -> Vec<inspection::Impairment> {
+    crate::checks::of_components(cluster, fleet).await.into_iter().filter_map(|check| check.impairment).collect()
+}
+
 /// Refuses to stop hosts if a capability would be left to hosts that fail one of the components' checks.
 pub async fn stop_refusal(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Option<Note> {
-    let checks = crate::checks::of_components(cluster, fleet).await;
+    let impairments = impairments(cluster, fleet).await;
     let in_maintenance = maintenance::stoppable(maintenance::listed(fleet).await);
-    checks.iter().find_map(|check| check.impairment.as_ref()?.refusal(hosts, &in_maintenance))
+    impairments.iter().find_map(|impairment| impairment.refusal(hosts, &in_maintenance))
 }
 
 async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
