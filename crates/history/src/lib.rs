@@ -9,3 +9,5 @@ pub mod record;
 
 /// The role of the host whose database accepts writes.
 pub const WRITER: &str = "writer";
+/// A reading that the writer reports while its commits wait for a replica. It keeps its role until its lease expires.
+pub const COMMITS_BLOCKED: &str = "commits-blocked";

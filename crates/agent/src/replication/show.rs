@@ -27,6 +27,8 @@ const CUT_OFF: Duration = Duration::from_secs(5);
 const ACCEPTED: Duration = Duration::from_millis(500);
 /// A failed synchronous replica is replaced sooner than this, unless etcd rejects the change.
 const STALLED: Duration = Duration::from_secs(5);
+/// The history counts the database as down once no commit has been acknowledged for this long.
+const BLOCKED: Duration = Duration::from_secs(1);
 
 /// What is known besides what the protocol keeps.
 #[derive(Clone, Debug, Default)]
@@ -177,12 +179,13 @@ pub fn answer(node: &Node, me: &str, aside: &Aside, now: Duration) -> Answer {
         _ => (false, None, Some(why_not(node, leader, me))),
     };
     let follows = follows(node) && aside.hindrance(node).is_none();
+    let blocked = (node.in_vain(now) >= BLOCKED).then(|| (history::COMMITS_BLOCKED.to_owned(), "yes".to_owned()));
     let report = ProbeReport {
         component: "replication".to_owned(),
         name: "server".to_owned(),
         ok: ok || follows,
         note: if ok || !follows { note.clone() } else { None },
-        readings: BTreeMap::new(),
+        readings: BTreeMap::from_iter(blocked),
         took_ms: 0,
     };
     Answer { ok, note, until, reports: vec![report], gauges: gauges(node, me, aside) }

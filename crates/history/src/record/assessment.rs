@@ -134,10 +134,10 @@ pub(super) fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport
 /// `None` unless the cluster runs its own database.
 ///
 /// The rule of `database` says whether there can be a writer, which is also true throughout a failover. An outage ends
-/// only when there is a writer and the endpoint leads to a server.
+/// only when a writer acknowledges commits and the endpoint leads to a server.
 pub(super) fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: &Health) -> Option<bool> {
     let members = cluster.database_members();
-    let writes = |host: &&model::Host| evidence.snapshots.get(&host.name).is_some_and(|snapshot| snapshot.writer);
+    let writes = |host: &&model::Host| evidence.snapshots.get(&host.name).is_some_and(|it| it.acknowledges_writes());
     let ports = components::published(cluster).into_iter();
     let results = ports
         .filter(|port| components::behind(port.endpoint) == Capability::Database)
@@ -191,6 +191,21 @@ mod tests {
         assert_eq!(down(&["node2", "node3"], "node2", false), ["database", "ingress"]);
         assert_eq!(down(&["node2", "node3"], "node2", true), [""; 0]);
         assert_eq!(down(&["node2"], "node1", true), ["coordination", "database"]);
+    }
+
+    #[test]
+    fn a_writer_whose_commits_are_blocked_is_an_outage_and_no_change_of_role() {
+        let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
+        for blocked in [false, true] {
+            let host = &cluster.hosts[0];
+            let mut reports: Vec<_> = probes(&cluster, host).into_iter().map(assume_passed).collect();
+            reports[0].readings.extend(blocked.then(|| (crate::COMMITS_BLOCKED.to_owned(), "yes".to_owned())));
+            let snapshots = [(host.name.clone(), Arc::new(Snapshot { reports, writer: true }))].into();
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let assessment = assess(&cluster, None, evidence);
+            assert_eq!(assessment.subjects["database"], !blocked);
+            assert_eq!(assessment.writers, [host.name.clone()].into());
+        }
     }
 
     #[test]

@@ -8,7 +8,7 @@ use wire::history::{Event, day_of};
 use wire::{AWAITED, Note, ProbeReport};
 
 use super::debounce::Debounced;
-use crate::WRITER;
+use crate::{COMMITS_BLOCKED, WRITER};
 
 /// Longer than two rounds of probes, so that one late probe is no event.
 const MEMBER_HOLD_MS: i64 = 3000;
@@ -25,7 +25,7 @@ const DECISIVE_READINGS: [&str; 5] = ["holds", wire::LEADS, wire::BEHIND, wire::
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Snapshot {
     pub reports: Vec<ProbeReport>,
-    /// Whether this host's database accepts writes.
+    /// Whether this host's database is the writer.
     pub writer: bool,
 }
 
@@ -41,6 +41,10 @@ impl Snapshot {
             }
         }
         hasher.finish()
+    }
+
+    pub(super) fn acknowledges_writes(&self) -> bool {
+        self.writer && !self.reports.iter().any(|report| report.readings.contains_key(COMMITS_BLOCKED))
     }
 
     fn roles(&self) -> BTreeSet<String> {
