@@ -43,6 +43,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         selinux: selinux(),
         recorder_checksum: host_system::history::recorder_checksum(),
         listening: if of_ports { listening() } else { vec![] },
+        architecture: wire::Architecture::NATIVE,
         root: rustix::process::geteuid().is_root(),
         systemd: fs::exists("/run/systemd/system").unwrap_or(false),
         answers,

@@ -26,6 +26,8 @@ pub struct Facts {
     pub os: String,
     pub os_version: String,
     pub kernel: String,
+    #[serde(default)]
+    pub architecture: crate::Architecture,
     /// MiB.
     pub memory_mib: u64,
     /// MiB free on the filesystem of /var/lib.

@@ -4,6 +4,7 @@
 //! length-delimited JSON frames ([`frame`]). Everything that crosses a process boundary is defined here, so that
 //! who decides and who acts on a host speak of the same things.
 
+mod architecture;
 pub mod backup;
 pub mod balancer;
 pub mod code;
@@ -40,6 +41,7 @@ pub mod upload;
 pub mod upstream;
 pub mod watchdog;
 
+pub use architecture::Architecture;
 pub use backup::{BackupReply, BackupRequest};
 pub use database::external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts};
 pub use disk::Disk;
