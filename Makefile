@@ -6,25 +6,28 @@ CARGO ?= cargo
 # For the tests of the web console.
 BROWSER_PACKAGES := chromium fonts-noto-cjk
 
-.PHONY: protocol help build web package docs docs-generate deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
+.PHONY: protocol help build host-binaries web package docs docs-generate deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
 
 help: ## Show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 15
 
-build: ## The program, ready for hosts: target/x86_64-unknown-linux-gnu/release/quorate
+build: ## The binary for this machine: target/TUPLE/release/quorate
 	$(CARGO) build --release --locked --package quorate
+
+host-binaries: ## The binaries for Linux hosts of both architectures, or of ARCH, next to this machine's
+	CARGO='$(CARGO)' scripts/host-binaries $(ARCH)
 
 web: ## Rebuild the console's embedded front end from web/; needs Node.js
 	scripts/web build
 
-package: build ## A tarball for any Linux and a package for Debian, in target/package
-	scripts/package
+package: build $(if $(ARCH),host-binaries) ## A tarball, a .deb and an RPM for ARCH (this machine's), in target/package
+	ARCH='$(ARCH)' scripts/package
 
 docs: ## The manual as a searchable offline site, in target/docs
 	scripts/docs
 
 docs-generate: build ## Regenerate the CLI and cluster file references and the pictures from the binary
-	scripts/generate_docs.py $${CARGO_TARGET_DIR:-target}/x86_64-unknown-linux-gnu/release/quorate
+	. scripts/common && scripts/generate_docs.py "$$TARGET_DIR/release/quorate"
 
 deps: ## What the lab and the tests need from Debian
 	@scripts/deps

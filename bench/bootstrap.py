@@ -16,10 +16,9 @@ from statistics import median
 from measure.ceilings import Ceilings
 from measure.cluster import cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 PAIR = ["node1", "node2"]
 CLIENTS = ["node3", "node4", "node5", "node6", "node7"]
 LAYERS = 100

@@ -17,11 +17,9 @@ from statistics import median
 from measure.ceilings import Ceilings
 from measure.cluster import cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-HERE = Path(__file__).resolve().parent
-PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 HOSTS = 3
 AIM_APT, AIM_PRESENT = 0.5, 1.5
 LIMIT = 600

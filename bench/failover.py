@@ -14,11 +14,9 @@ from statistics import median
 from measure.ceilings import Ceilings
 from measure.cluster import DATABASE_VIP, PLATFORM_VIP, cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-HERE = Path(__file__).resolve().parent
-PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 AIMS = {"database": 1500.0, "ingress": 800.0}
 """Milliseconds."""
 STATUS_AIM_MS = 2000.0

@@ -18,10 +18,9 @@ from urllib.request import ProxyHandler, build_opener
 from measure.ceilings import Ceilings
 from measure.cluster import PLATFORM_VIP, cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 SERVERS = ["node3", "node4"]
 DIRECTOR = "node6"
 GUIDE = """

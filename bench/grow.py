@@ -14,11 +14,9 @@ from statistics import median
 from measure.ceilings import Ceilings
 from measure.cluster import cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-HERE = Path(__file__).resolve().parent
-PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 NEW = ["node4", "node5"]
 LIMIT = 900
 AIM = 1.5

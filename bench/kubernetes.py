@@ -20,11 +20,10 @@ from measure.api import Writer
 from measure.cluster import PLATFORM_VIP, cluster_file
 from measure.lab import Lab
 from measure.pods import pod_failover
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
 ROOT = Path(__file__).resolve().parent.parent
-PROGRAM = ROOT / "target/x86_64-unknown-linux-gnu/release/quorate"
 VERSION = os.environ.get("KUBERNETES", "1.34.3")
 MINOR = int(VERSION.split(".")[1])
 API = "v1beta2" if MINOR < 22 else "v1beta3" if MINOR < 31 else "v1beta4"

@@ -16,10 +16,8 @@ from pathlib import Path
 from statistics import median
 
 from measure import digits
-from measure.process import Failed, Run, measured, own_peak_kib
+from measure.process import PROGRAM, Failed, Run, measured, own_peak_kib
 
-HERE = Path(__file__).resolve().parent
-DEFAULT_PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 MODELS = Path("/usr/share/scram/input")
 RATIO = 0.5
 """At most so much of SCRAM's time."""
@@ -84,7 +82,7 @@ def cases(aralia: Path | None) -> list[Case]:
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--rounds", type=int, default=5, help="runs of each (default: 5)")
-    parser.add_argument("--quorate", default=str(DEFAULT_PROGRAM), metavar="PATH", help="the program to measure")
+    parser.add_argument("--quorate", default=str(PROGRAM), metavar="PATH", help="the program to measure")
     parser.add_argument("--aralia", type=Path, metavar="FOLDER", help="where das9601.xml and das9209.xml are")
     parser.add_argument("--json", type=Path, metavar="FILE", help="write the figures there, too")
     return parser.parse_args()

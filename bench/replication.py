@@ -18,11 +18,9 @@ from measure.ceilings import Ceilings
 from measure.environment import enter
 from measure.cluster import DATABASE_VIP, cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment
+from measure.process import PROGRAM, Failed, environment
 from measure.report import RESULTS, keep
 
-HERE = Path(__file__).resolve().parent
-PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 AIMS = {
     "server killed": 1500,
     "host killed": {"safe": 6000, "fast": 3000},

@@ -11,12 +11,12 @@ import sys
 from pathlib import Path
 
 from measure import environment, report
+from measure.process import PROGRAM
 from measure.rounds import Bench
 from measure.tools import TOOLS, Quorate
 
 HERE = Path(__file__).resolve().parent
 RESULTS = HERE / "results"
-DEFAULT_PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 
 
 def arguments() -> argparse.Namespace:
@@ -24,7 +24,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--rounds", type=int, default=3, help="fresh labs per tool (default: 3)")
     parser.add_argument("--tools", default=",".join(TOOLS), help=f"which, with commas (default: {','.join(TOOLS)})")
     parser.add_argument("--sizes", default="3,10,30", help="lab hosts for Quorate's growth; empty for none (default: 3,10,30)")
-    parser.add_argument("--quorate", type=Path, default=DEFAULT_PROGRAM, metavar="PATH", help="the program to measure")
+    parser.add_argument("--quorate", type=Path, default=PROGRAM, metavar="PATH", help="the program to measure")
     parser.add_argument("--lab", type=Path, metavar="PATH", help="the program that makes the labs, if it is another one")
     chosen = parser.parse_args()
     chosen.tools = [TOOLS[name] for name in chosen.tools.split(",") if name]

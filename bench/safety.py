@@ -23,11 +23,9 @@ from statistics import median
 
 from measure.cluster import DATABASE_VIP, cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-HERE = Path(__file__).resolve().parent
-PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 SEMI, ALONE, LAX, ASYNC, GALERA = (
     "semi-synchronous, as deployed", "semi-synchronous, agents ended", "semi-synchronous, replicas do not flush",
     "asynchronous", "Galera, as deployed")

@@ -13,10 +13,9 @@ from statistics import median
 from measure.ceilings import Ceilings
 from measure.cluster import cluster_file
 from measure.lab import Lab
-from measure.process import Failed, environment, measured
+from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-PROGRAM = Path(__file__).resolve().parent.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 BRICKS = ["node1", "node2", "node3"]
 OURS, PLAIN, WITH_TLS = "/shared", "/by-hand", "/by-hand-tls"
 CERTIFICATE = """cd /usr/lib/ssl

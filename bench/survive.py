@@ -10,11 +10,9 @@ import tempfile
 from pathlib import Path
 from statistics import median
 
-from measure.process import measured
+from measure.process import PROGRAM, measured
 from measure.report import RESULTS, keep
 
-HERE = Path(__file__).resolve().parent
-PROGRAM = HERE.parent / "target/x86_64-unknown-linux-gnu/release/quorate"
 SIZES = [10, 30, 100, 300, 1000, 3000, 10000]
 RACKS = 20
 TARGET_HOSTS, TARGET_SECONDS, TARGET_MIB = 1000, 1.0, 200

@@ -19,9 +19,9 @@ from history import install_history, shell
 from measure.ceilings import Ceilings
 from measure.cluster import cluster_file
 from measure.lab import Lab
-from measure.process import environment, measured
+from measure.process import PROGRAM, environment, measured
 from measure.report import keep
-from survive import PROGRAM, cluster
+from survive import cluster
 
 ROOT = Path(__file__).resolve().parent.parent
 PORT = 9350

@@ -1,6 +1,7 @@
 """Runs one command and says how long it took and how much memory it had."""
 
 import os
+import platform
 import resource
 import select
 import signal
@@ -8,6 +9,9 @@ import subprocess
 import time
 from dataclasses import dataclass
 from pathlib import Path
+
+# The result of `make build`.
+PROGRAM = Path(__file__).resolve().parents[2] / f"target/{platform.machine()}-unknown-linux-gnu/release/quorate"
 
 
 class Failed(Exception):

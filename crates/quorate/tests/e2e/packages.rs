@@ -52,6 +52,18 @@ fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
     assert_ne!(demo.invocation("node3", "theirs"), theirs, "it restarts after anybody else's installation");
 }
 
+/// Installs the RPM into an empty root, which also shows that it has no dependencies.
+fn assert_rpm_installs(package: &std::path::Path) {
+    let root = tempfile::tempdir().unwrap();
+    let installed = Command::new("rpm").arg("--root").arg(root.path()).arg("--install").arg(package).output().unwrap();
+    assert!(installed.status.success(), "{}", String::from_utf8_lossy(&installed.stderr));
+    let binary = std::fs::read(root.path().join("usr/bin/quorate")).unwrap();
+    assert!(binary == std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap(), "rpmbuild has modified the binary");
+    for file in ["man/man1/quorate.1.gz", "zsh/site-functions/_quorate", "quorate/examples/three-node.yaml"] {
+        assert!(root.path().join("usr/share").join(file).exists(), "{file}");
+    }
+}
+
 /// A machine with neither Rust nor this tree, and with nothing but the package, deploys another one.
 #[test]
 fn the_package_has_all_that_an_operator_needs() {
@@ -62,6 +74,7 @@ fn the_package_has_all_that_an_operator_needs() {
     assert!(packed.status.success(), "{}", String::from_utf8_lossy(&packed.stderr));
     let files: Vec<_> = std::fs::read_dir(&made).unwrap().flatten().map(|e| e.path()).collect();
     let package = files.iter().find(|f| f.extension().is_some_and(|e| e == "deb")).unwrap();
+    assert_rpm_installs(files.iter().find(|f| f.extension().is_some_and(|e| e == "rpm")).unwrap());
 
     let operator = demo.lab.host("node2").unwrap().address.to_string();
     let key = demo.lab.key_file();
