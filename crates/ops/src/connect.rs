@@ -7,7 +7,7 @@ use std::time::Duration;
 use model::Cluster;
 use runner::Fleet;
 use runner::fleet::Connected;
-use ssh::{Limits, OnUnknownKey, Program, Trust};
+use ssh::{HostBinaries, Limits, OnUnknownKey, Program, Trust};
 use wire::{ClusterState, Note};
 
 use crate::cluster_file::ClusterFile;
@@ -48,7 +48,7 @@ impl Session {
             let route = Route {
                 targets: targets.clone(),
                 directory: file.directory.clone(),
-                program: self.program(&file.directory)?,
+                binaries: self.host_binaries(&file.directory)?,
             };
             action.attach(&file.cluster, &fleet, route);
         }
@@ -60,9 +60,12 @@ impl Session {
         fleet
     }
 
-    pub(crate) fn program(&self, directory: &Path) -> Result<Program, Failure> {
-        let program = self.settings.binary.clone().map_or_else(|| Program::current(&directory.join("program")), Ok);
-        program.map_err(|error| Failure::failed(error.to_string()))
+    pub(crate) fn host_binaries(&self, directory: &Path) -> Result<HostBinaries, Failure> {
+        let own = match &self.settings.binary {
+            Some(binary) => Some(binary.clone()),
+            None => Program::current(&directory.join("program")).map_err(|error| Failure::failed(error.to_string()))?,
+        };
+        Ok(HostBinaries::new(own, self.settings.host_binaries.clone(), directory))
     }
 
     /// Connects to these targets, with the host keys that are pinned in the cluster's `directory`.
@@ -74,7 +77,7 @@ impl Session {
         required: Required,
         limits: Limits,
     ) -> Result<Fleet, Failure> {
-        let program = self.program(directory)?;
+        let binaries = self.host_binaries(directory)?;
         let unknown = self.settings.unknown_host_keys;
         let policy = if unknown == UnknownHostKeys::Accept { OnUnknownKey::AcceptNew } else { OnUnknownKey::Refuse };
         // A bastion is seen before the hosts behind it, so there may be two questions.
@@ -82,9 +85,11 @@ impl Session {
         loop {
             let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
             trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
-            match runner::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &program).await {
+            match runner::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &binaries).await {
                 Connected::Fleet(fleet) => return Ok(self.tracked(fleet)),
-                Connected::Refused(fleet, _) if required == Required::AnyHost && !fleet.links.is_empty() => {
+                Connected::Refused(fleet, _)
+                    if required == Required::AnyHost && !fleet.links.is_empty() && !fleet.lacks_host_binary() =>
+                {
                     return Ok(self.tracked(fleet));
                 }
                 Connected::Refused(_, error) => return Err(error.into()),

@@ -36,6 +36,8 @@ pub struct Settings {
     pub unknown_host_keys: UnknownHostKeys,
     /// The `quorate` binary to send to hosts, if it is not the running executable.
     pub binary: Option<ssh::Program>,
+    /// Finds the binaries for hosts of other architectures. Without it, such hosts are refused.
+    pub host_binaries: Option<ssh::HostBinarySearch>,
 }
 
 impl Settings {
@@ -52,6 +54,7 @@ impl Settings {
             ssh_agent: path("SSH_AUTH_SOCK").filter(|socket| !socket.as_os_str().is_empty()),
             unknown_host_keys: UnknownHostKeys::Refuse,
             binary: None,
+            host_binaries: None,
         }
     }
 

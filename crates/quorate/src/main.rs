@@ -7,6 +7,7 @@ mod output;
 mod args;
 mod commands;
 mod exit;
+mod release;
 mod render;
 mod terminal;
 mod usage;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use model::HostName;
-use ssh::{Connector, HELPER_DIR, HostKey, Limits, Program, Target, Trust};
+use ssh::{Connector, HELPER_DIR, HostBinaries, HostKey, Limits, Target, Trust};
 use tokio::task::JoinSet;
 use wire::{Note, code};
 
@@ -43,19 +43,19 @@ pub enum Connected {
 /// Connects to every target and starts the helper there.
 ///
 /// A host that cannot be reached is absent and no error.
-pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, program: &Program) -> Connected {
+pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, binaries: &HostBinaries) -> Connected {
     let connector = Arc::new(Connector::new(trust, limits));
     let mut tasks = JoinSet::new();
-    // Its name on the hosts is made while they are connected.
-    let own = program.clone();
-    let _hashing = tokio::spawn(async move { own.hashed().await });
+    // The binaries are hashed while the hosts are connected.
+    let loading = binaries.clone();
+    let _hashing = tokio::spawn(async move { loading.load().await });
     for target in targets {
-        let (connector, program) = (Arc::clone(&connector), program.clone());
+        let (connector, binaries) = (Arc::clone(&connector), binaries.clone());
         tasks.spawn(async move {
             let host = HostName(target.host.clone());
             let link = async {
                 let session = connector.connect(&target).await?;
-                let pipe = session.start_helper(&program, HELPER_DIR).await?;
+                let pipe = session.start_helper(&binaries, HELPER_DIR).await?;
                 Ok(Link::new(host.clone(), session, pipe))
             };
             let outcome: Result<Link, ssh::Error> = link.await;
@@ -134,6 +134,12 @@ impl Fleet {
         self.absent
             .iter()
             .fold(note, |note, (host, why)| note.caused_by(host.as_str(), why.inner("error").as_ref().unwrap_or(why)))
+    }
+
+    /// Whether a host is absent only because this machine lacks its binary. The host is up, so a verdict or a change
+    /// without it would be wrong.
+    pub fn lacks_host_binary(&self) -> bool {
+        self.absent.values().any(|why| why.inner("error").is_some_and(|error| error.code == code::SSH_HOST_BINARY))
     }
 
     /// The error for a cluster state that no host returned. Only if all hosts answered is the cluster known not to exist.

@@ -1,10 +1,11 @@
-//! The script before the helper: its text for one program, what it prints, and what went wrong if it prints nothing.
+//! The script before the helper: its text for the available binaries, what it prints, and what went wrong if it prints nothing.
 //! Decisions only; `upload` does the talking.
 
 use wire::Note;
 
 use crate::channel::Exit;
 use crate::error::{Error, SudoReason};
+use crate::host_binaries::HostBinaries;
 use crate::program::Program;
 use crate::target::{Sudo, Target};
 
@@ -13,20 +14,24 @@ pub(crate) const PROMPT: &str = "quorate-sudo-password:";
 
 const SCRIPT: &str = include_str!("bootstrap.sh");
 
-/// The remote command.
-pub(crate) fn command(program: &Program, dir: &str, sudo: Option<&Sudo>) -> Result<String, Error> {
+/// The remote command. The host selects the binary, so that its architecture costs no round trip.
+pub(crate) fn command(binaries: &HostBinaries, dir: &str, sudo: Option<&Sudo>) -> Result<String, Error> {
     let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '/' | '.' | '_' | '-');
     if !dir.starts_with('/') || !dir.chars().all(plain) {
         return Err(Error::Input(Note::new("ssh-helper-directory").with("directory", dir)));
     }
     let script: String = SCRIPT.lines().filter(|line| !line.starts_with('#')).map(|line| format!("{line}\n")).collect();
     let script = script
-        .replace("@SHA256@", program.sha256())
-        .replace("@SIZE@", &program.size().to_string())
+        .replace("@BINARIES@", &binaries.available().map(case_branch).collect::<Vec<_>>().join(" "))
         .replace("@MTIME@", &crate::HELPER_MTIME.to_string())
-        .replace("@OWN@", &program.is_own().to_string())
         .replace("@DIR@", dir);
     Ok(format!("{}sh -c '{script}'", as_root(sudo)))
+}
+
+fn case_branch(program: &Program) -> String {
+    let pattern = program.architecture().unwrap_or("*");
+    let (sha256, size, hashes_itself) = (program.sha256(), program.size(), program.hashes_itself());
+    format!("{pattern}) sha256={sha256} size={size} hashes_itself={hashes_itself} ;;")
 }
 
 /// A command that says the same first line once sudo has let it run, and is in the account's own locale again.
@@ -154,10 +159,10 @@ mod tests {
     fn survives_one_level_of_quoting_and_holds_no_secret() {
         let program = Program::new(b"x".as_slice());
         let sudo = Sudo::Password(Secret::new("hunter2".into()));
-        let command = command(&program, "/var/lib/quorate/bin", Some(&sudo)).unwrap();
+        let command = command(&HostBinaries::from(&program), "/var/lib/quorate/bin", Some(&sudo)).unwrap();
         assert_eq!(command.matches('\'').count(), 2);
         assert!(!command.contains("\\\\") && !command.contains("\\'"));
-        assert!(!command.contains("hunter2") && !command.contains("@SHA") && !command.contains("@DIR"));
+        assert!(!command.contains("hunter2") && !command.contains("@BINARIES") && !command.contains("@DIR"));
         assert!(command.contains("touch -d @1000000000 "));
     }
 
@@ -167,7 +172,8 @@ mod tests {
     #[case("/with'quote")]
     #[case("/with$dollar")]
     fn refuses_a_directory_that_a_shell_would_read(#[case] dir: &str) {
-        assert!(matches!(command(&Program::new(b"x".as_slice()), dir, None), Err(Error::Input(_))));
+        let binaries = HostBinaries::from(&Program::new(b"x".as_slice()));
+        assert!(matches!(command(&binaries, dir, None), Err(Error::Input(_))));
     }
 
     #[rstest]

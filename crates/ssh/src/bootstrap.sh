@@ -6,19 +6,22 @@ export PATH LC_ALL
 umask 022
 cd /
 dir=@DIR@
-program=$dir/quorate-@SHA256@
+machine=$(uname -m)
+sha256= size= hashes_itself=
+case $machine in @BINARIES@ esac
+program=$dir/quorate-$sha256
 fail() { printf "quorate-failed %s\n" "$1"; exit 1; }
 # The time of the file is set only after its content was verified and is safe on disk: half a write, a crash or a later
 # edit leaves another time or size, and hashing 16 MB at every start would cost more than the rest of it.
 state=need
 case $(stat -c "%u:%a:%F:%s:%Y" "$dir" "$program" 2>/dev/null) in
 "0:755:directory:"*"
-0:755:regular file:@SIZE@:@MTIME@") state=have ;;
+0:755:regular file:$size:@MTIME@") state=have ;;
 esac
 uid=$(id -u)
 # The line begins with a line end, because a talkative shell profile may have left one open.
-printf "\nquorate-ready %s %s %s\n" "$uid" "$(uname -m)" "$state"
-[ "$uid" = 0 ] || exit 1
+printf "\nquorate-ready %s %s %s\n" "$uid" "$machine" "$state"
+[ "$uid" = 0 ] && [ -n "$sha256" ] || exit 1
 if [ $state = need ]; then
 read -r how count || exit 1
 mkdir -p "$dir" && chown 0:0 "$dir" && chmod 755 "$dir" || fail directory
@@ -28,11 +31,11 @@ case $how in
 gzip) head -c "$count" | gzip -dc > "$tmp" || fail write ;;
 *) head -c "$count" > "$tmp" || fail write ;;
 esac
-[ "$(stat -c %s "$tmp")" = @SIZE@ ] && chmod 755 "$tmp" || fail checksum
+[ "$(stat -c %s "$tmp")" = "$size" ] && chmod 755 "$tmp" || fail checksum
 # Our own program hashes itself ten times as fast as sha256sum, which decides wherever that fails.
 sum=
-[ @OWN@ = false ] || sum=$("$tmp" checksum < /dev/null 2> /dev/null)
-[ "$sum" = @SHA256@ ] || [ "$(sha256sum < "$tmp")" = "@SHA256@  -" ] || fail checksum
+[ $hashes_itself = false ] || sum=$("$tmp" checksum < /dev/null 2> /dev/null)
+[ "$sum" = "$sha256" ] || [ "$(sha256sum < "$tmp")" = "$sha256  -" ] || fail checksum
 mv -fT "$tmp" "$program" || fail install
 trap - EXIT
 ( sync "$program" && touch -d @@MTIME@ "$program" ) < /dev/null > /dev/null 2>&1 &

@@ -56,8 +56,8 @@ pub enum Error {
     NotRoot { host: String, user: String },
     /// sudo does not make the account root.
     Sudo { host: String, user: String, reason: SudoReason },
-    /// The program was built for other machines than `remote`, which is what `uname -m` says there.
-    Architecture { host: String, remote: String, program: String },
+    /// This machine has no usable binary for the host's architecture.
+    Architecture { host: String, reason: Note },
     /// The program could not be put on the host; `step` is the bootstrap script's word for what failed.
     Upload { host: String, dir: String, step: String, output: String },
     /// The helper ended. `output` is the last that it wrote to stderr.
@@ -251,16 +251,13 @@ impl Error {
             Self::Sudo { user, reason, .. } => {
                 Note::new("ssh-sudo").with("user", user).with_note("error", &reason.note())
             }
-            Self::Architecture { remote, program, .. } => {
-                Note::new("ssh-architecture").with("remote", remote).with("program", program)
-            }
             Self::Upload { dir, step, output, .. } => {
                 said(Note::new("ssh-upload").with("directory", dir).with("step", step), output)
             }
             Self::Helper { exit, output, .. } => {
                 said(Note::new("ssh-helper-ended").with_note("exit", &exit.note()), output)
             }
-            Self::Frame { reason, .. } | Self::Input(reason) => reason.clone(),
+            Self::Architecture { reason, .. } | Self::Frame { reason, .. } | Self::Input(reason) => reason.clone(),
         }
     }
 }

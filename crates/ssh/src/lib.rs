@@ -10,10 +10,12 @@
 mod agent;
 mod auth;
 mod bootstrap;
+mod build_id;
 mod channel;
 mod connect;
 mod error;
 mod guard;
+mod host_binaries;
 mod host_key;
 mod keyfile;
 mod keys;
@@ -26,9 +28,11 @@ mod trust;
 mod upload;
 mod verifier;
 
+pub use build_id::BuildId;
 pub use channel::{Exec, Exit, Stdin, Stdout};
 pub use connect::Connector;
 pub use error::{Error, KeyFileReason, Phase, SudoReason, Tried, Without};
+pub use host_binaries::{HostBinaries, HostBinarySearch};
 pub use host_key::HostKey;
 pub use keys::{Identity, Keys, Passphrase};
 pub use pipe::{HelperPipe, HelperReceiver, HelperSender, MAX_FRAME, Traffic};

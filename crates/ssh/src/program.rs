@@ -13,6 +13,8 @@ use flate2::{Compression, write::GzEncoder};
 use ring::digest::{SHA256, digest};
 use tokio::sync::OnceCell;
 
+use crate::build_id::BuildId;
+
 /// An executable for the hosts; cheap to clone.
 #[derive(Clone)]
 pub struct Program(Arc<Inner>);
@@ -20,7 +22,7 @@ pub struct Program(Arc<Inner>);
 struct Inner {
     content: Content,
     size: u64,
-    sha256: OnceLock<String>,
+    summary: OnceLock<Summary>,
     gzip: OnceCell<Bytes>,
 }
 
@@ -30,15 +32,39 @@ enum Content {
     File {
         file: File,
         read: OnceLock<Bytes>,
-        noted: Noted,
+        cache: Cache,
+        /// The release whose marker is looked for in the file.
+        release: Option<BuildId>,
     },
 }
 
-/// The hash that a file was seen to have, for the next time.
-struct Noted {
+/// The facts for which the whole content must be read.
+struct Summary {
+    sha256: String,
+    build_id: Option<String>,
+}
+
+/// Stores a file's [`Summary`] for later runs, because hashing the file takes longer than logging in.
+struct Cache {
     path: PathBuf,
-    /// By which the file is known to be untouched since.
+    /// Changes when the file is modified or replaced.
     state: String,
+}
+
+impl Cache {
+    fn read(&self) -> Option<Summary> {
+        let text = fs::read_to_string(&self.path).ok()?;
+        let mut words = text.strip_prefix(&self.state)?.strip_suffix('\n')?.split(' ').map(str::to_owned);
+        Some(Summary { sha256: words.next().filter(|hash| hash.len() == 64)?, build_id: words.next() })
+    }
+
+    /// A failure only slows down the next run.
+    fn write(&self, summary: &Summary) {
+        let build_id = summary.build_id.as_ref().map(|id| format!(" {id}")).unwrap_or_default();
+        let text = format!("{}{}{build_id}\n", self.state, summary.sha256);
+        let file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&self.path);
+        let _ = file.and_then(|mut file| file.write_all(text.as_bytes()));
+    }
 }
 
 impl Program {
@@ -46,51 +72,56 @@ impl Program {
     pub fn new(bytes: impl Into<Bytes>) -> Self {
         let bytes = bytes.into();
         let size = bytes.len() as u64;
-        Self(Arc::new(Inner { content: Content::Bytes(bytes), size, sha256: OnceLock::new(), gzip: OnceCell::new() }))
+        Self(Arc::new(Inner { content: Content::Bytes(bytes), size, summary: OnceLock::new(), gzip: OnceCell::new() }))
     }
 
-    /// The running program itself. Its hash is noted at `path`, and taken from there as long as nobody has touched the
-    /// program: to hash it takes longer than to log in.
-    pub fn current(path: &Path) -> io::Result<Self> {
+    /// The running binary, with its hash cached in the file `cache`. `None` except on Linux, because hosts cannot run it.
+    pub fn current(cache: &Path) -> io::Result<Option<Self>> {
+        if !cfg!(target_os = "linux") {
+            return Ok(None);
+        }
         // Not current_exe(): that path may hold another version by now.
-        let file = File::open("/proc/self/exe")?;
+        Self::open(File::open("/proc/self/exe")?, cache.to_owned(), None).map(Some)
+    }
+
+    pub(crate) fn open(file: File, cache: PathBuf, release: Option<BuildId>) -> io::Result<Self> {
         let m = file.metadata()?;
         let times = [m.mtime(), m.mtime_nsec(), m.ctime(), m.ctime_nsec()].map(|t| t.to_string()).join(" ");
-        let state = format!("{} {} {} {times} ", m.dev(), m.ino(), m.size());
-        let noted = fs::read_to_string(path).ok();
-        let known = noted.and_then(|text| text.strip_prefix(&state).map(|hash| hash.trim_end().to_owned()));
-        let sha256 = known.filter(|hash| hash.len() == 64).map_or_else(OnceLock::new, OnceLock::from);
-        let content = Content::File { file, read: OnceLock::new(), noted: Noted { path: path.to_owned(), state } };
-        Ok(Self(Arc::new(Inner { content, size: m.size(), sha256, gzip: OnceCell::new() })))
+        let cache = Cache { path: cache, state: format!("{} {} {} {times} ", m.dev(), m.ino(), m.size()) };
+        let summary = cache.read().map_or_else(OnceLock::new, OnceLock::from);
+        let content = Content::File { file, read: OnceLock::new(), cache, release };
+        Ok(Self(Arc::new(Inner { content, size: m.size(), summary, gzip: OnceCell::new() })))
     }
 
     /// The hash that names it on the hosts, in hexadecimal. The first time it costs a few milliseconds per MB.
     pub fn sha256(&self) -> &str {
-        self.0.sha256.get_or_init(|| {
-            let mut sha256 = String::with_capacity(64);
+        &self.summary().sha256
+    }
+
+    /// The identity that is embedded in a file that was opened for a release.
+    pub(crate) fn build_id(&self) -> Option<&str> {
+        self.summary().build_id.as_deref()
+    }
+
+    fn summary(&self) -> &Summary {
+        self.0.summary.get_or_init(|| {
+            let mut summary = Summary { sha256: String::with_capacity(64), build_id: None };
             for byte in digest(&SHA256, self.bytes()).as_ref() {
-                let _ = write!(sha256, "{byte:02x}");
+                let _ = write!(summary.sha256, "{byte:02x}");
             }
-            if let Content::File { noted, .. } = &self.0.content {
-                // Without it the next run takes its time again.
-                let text = format!("{}{sha256}\n", noted.state);
-                let file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&noted.path);
-                let _ = file.and_then(|mut file| file.write_all(text.as_bytes()));
+            if let Content::File { cache, release, .. } = &self.0.content {
+                summary.build_id = release.and_then(|release| release.find_in(self.bytes())).map(str::to_owned);
+                // The result of a failed read must not outlive this run.
+                if self.bytes().len() as u64 == self.0.size {
+                    cache.write(&summary);
+                }
             }
-            sha256
+            summary
         })
     }
 
-    /// Hashes it where that keeps no connection waiting.
-    pub async fn hashed(&self) {
-        let program = self.clone();
-        let hash = tokio::task::spawn_blocking(move || program.sha256().len());
-        // Whoever needs the hash makes it otherwise.
-        let _ = hash.await;
-    }
-
-    /// Whether it is this program, which can be asked for its hash on the other host.
-    pub(crate) fn is_own(&self) -> bool {
+    /// Whether it is a Quorate binary, which can compute its own hash on the host.
+    pub(crate) fn hashes_itself(&self) -> bool {
         matches!(self.0.content, Content::File { .. })
     }
 
@@ -113,11 +144,11 @@ impl Program {
         self.0.size
     }
 
-    fn header(&self) -> Option<[u8; 20]> {
+    fn header(&self) -> Option<[u8; 64]> {
         match &self.0.content {
-            Content::Bytes(bytes) => bytes.get(..20)?.try_into().ok(),
+            Content::Bytes(bytes) => bytes.get(..64)?.try_into().ok(),
             Content::File { file, .. } => {
-                let mut header = [0; 20];
+                let mut header = [0; 64];
                 file.read_exact_at(&mut header, 0).ok().map(|()| header)
             }
         }
@@ -140,6 +171,16 @@ impl Program {
             22 => Some("s390x"),
             _ => None,
         }
+    }
+
+    /// Whether a 64-bit little-endian ELF file includes its section headers, which linkers write last.
+    pub(crate) fn is_complete(&self) -> bool {
+        let Some(header) = self.header() else { return false };
+        let field = |at: usize, length: usize| {
+            header.iter().skip(at).take(length).rev().fold(0, |value: u64, byte| (value << 8) | u64::from(*byte))
+        };
+        // e_shoff, e_shentsize and e_shnum.
+        field(40, 8).saturating_add(field(58, 2) * field(60, 2)) <= self.0.size
     }
 
     /// The compressed form. The fastest level: the gain of slower ones is less than the time they take.
@@ -177,18 +218,19 @@ mod tests {
     }
 
     #[test]
+    #[cfg(target_os = "linux")]
     fn its_own_hash_is_noted_until_somebody_touches_it() {
         let directory = tempfile::tempdir().unwrap();
         let noted = directory.path().join("program");
-        let own = Program::current(&noted).unwrap();
-        #[cfg(target_arch = "x86_64")]
-        assert_eq!(own.architecture(), Some("x86_64"));
+        let own = Program::current(&noted).unwrap().unwrap();
+        assert_eq!(own.architecture(), Some(std::env::consts::ARCH));
+        assert!(own.is_complete());
         let hash = own.sha256().to_owned();
         assert_eq!(hash, Program::new(fs::read("/proc/self/exe").unwrap()).sha256());
-        let known = |program: &Program| program.0.sha256.get().cloned();
-        assert_eq!(known(&Program::current(&noted).unwrap()), Some(hash.clone()));
+        let known = |program: &Program| program.0.summary.get().map(|summary| summary.sha256.clone());
+        assert_eq!(known(&Program::current(&noted).unwrap().unwrap()), Some(hash.clone()));
         let text = fs::read_to_string(&noted).unwrap();
         fs::write(&noted, text.replacen(' ', "1 ", 1)).unwrap();
-        assert_eq!(known(&Program::current(&noted).unwrap()), None);
+        assert_eq!(known(&Program::current(&noted).unwrap().unwrap()), None);
     }
 }

@@ -11,6 +11,7 @@ use wire::Note;
 use crate::bootstrap::{self, Ready, diagnose, find_line, prompts, tail};
 use crate::channel::{Exec, Exit, within};
 use crate::error::{Error, Phase, SudoReason};
+use crate::host_binaries::HostBinaries;
 use crate::pipe::HelperPipe;
 use crate::program::Program;
 use crate::session::Session;
@@ -27,11 +28,13 @@ const NEAR: Duration = Duration::from_millis(20);
 const STRIDE: usize = 1024 * 1024;
 
 impl Session {
-    /// Puts `program` into `dir` on the host unless it is there, and starts it as root with the argument `helper`.
-    pub async fn start_helper(&self, program: &Program, dir: &str) -> Result<HelperPipe, Error> {
-        program.hashed().await;
+    /// Puts the binary for the host's architecture into `dir` unless it is there, and starts it as root with the argument
+    /// `helper`.
+    pub async fn start_helper(&self, binaries: impl Into<HostBinaries>, dir: &str) -> Result<HelperPipe, Error> {
+        let binaries: HostBinaries = binaries.into();
+        binaries.load().await;
         let target = self.target();
-        let command = bootstrap::command(program, dir, target.sudo.as_ref())?;
+        let command = bootstrap::command(&binaries, dir, target.sudo.as_ref())?;
         let exec = self.exec(&command).await?;
         let mut starting = Starting { session: self, target, exec, output: BytesMut::new() };
 
@@ -41,11 +44,8 @@ impl Session {
         if !ready.root {
             return Err(Error::NotRoot { host: host(), user: target.user.clone() });
         }
-        if let Some(built_for) = program.architecture()
-            && built_for != ready.architecture
-        {
-            return Err(Error::Architecture { host: host(), remote: ready.architecture, program: built_for.into() });
-        }
+        let program =
+            binaries.select(&ready.architecture).map_err(|reason| Error::Architecture { host: host(), reason })?;
         let mut uploaded = None;
         if !ready.have {
             uploaded = Some(starting.upload(program, dir).await?);

@@ -73,6 +73,7 @@ pub const SECRET_UNKNOWN: &str = "secret-unknown";
 pub const SETTINGS_REFUSED: &str = "settings-refused";
 pub const SSH_CONNECTION_REFUSED: &str = "ssh-connection-refused";
 pub const SSH_HANDSHAKE: &str = "ssh-handshake";
+pub const SSH_HOST_BINARY: &str = "ssh-host-binary";
 pub const SSH_TIMEOUT: &str = "ssh-timeout";
 pub const STATE_MISSING: &str = "state-missing";
 pub const STEP_CANCELLED: &str = "step-cancelled";

@@ -37,7 +37,11 @@ const FRESH: Duration = Duration::from_secs(5);
 const SPLIT_EVERY: Duration = Duration::from_secs(10);
 const SPLIT_LIMIT: Duration = Duration::from_secs(120);
 /// Where distributions have GlusterFS's own judge of copies.
-const JUDGES: [&str; 2] = ["/usr/libexec/glusterfs/glfsheal", "/usr/lib/x86_64-linux-gnu/glusterfs/glfsheal"];
+const JUDGES: [&str; 3] = [
+    "/usr/libexec/glusterfs/glfsheal",
+    "/usr/lib/x86_64-linux-gnu/glusterfs/glfsheal",
+    "/usr/lib/aarch64-linux-gnu/glusterfs/glfsheal",
+];
 const REPAIR_EVERY: Duration = Duration::from_secs(3);
 const NAMED: usize = 5;
 

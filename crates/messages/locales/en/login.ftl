@@ -79,7 +79,14 @@ note-ssh-sudo-missing = it is not installed; install it, or log in as root
 note-ssh-sudo-stuck = no response to the command; output: { $output }
 note-ssh-sudo-other = it failed: { $output }
 
-note-ssh-architecture = the host is { $remote }, but this binary is built for { $program }. Use a Quorate build for { $remote }
+note-ssh-architecture = the architecture { $remote } is not supported. Use hosts with one of these: { $program }
+note-ssh-host-binary = this machine has no usable host binary for { $architecture }: { $error }. Install a Quorate package that includes quorate-linux-{ $architecture }, or build that file from this release's sources with `make host-binaries` and set QUORATE_HOST_BINARIES to its directory
+note-ssh-host-binary-missing = it is not in { $directories }
+note-ssh-host-binary-unreadable = cannot read { $path }: { $error }
+note-ssh-host-binary-invalid = { $path } is not a complete Linux executable for { $architecture }
+note-ssh-host-binary-unprotected = another user could modify { $path }, which would run as root on the hosts (it must belong to you or root, and must not be world-writable)
+note-ssh-host-binary-release = { $path } belongs to release { $found }, but this binary is { $expected }
+note-ssh-host-binary-unidentified = { $path } is not a Quorate binary of release { $expected }
 note-ssh-helper-directory = the helper's directory { $directory } must be an absolute path containing only letters, digits, `/`, `.`, `_` and `-`
 note-ssh-upload = cannot install the helper in { $directory } ({ $step ->
         [directory] creating the directory

@@ -79,7 +79,14 @@ note-ssh-sudo-missing = 没有安装；请安装它，或用 root 登录
 note-ssh-sudo-stuck = 命令无响应；输出：{ $output }
 note-ssh-sudo-other = 执行失败：{ $output }
 
-note-ssh-architecture = 主机架构为 { $remote }，而本程序是为 { $program } 构建的；请使用 { $remote } 版本的 Quorate
+note-ssh-architecture = 不支持 { $remote } 架构。请使用以下架构的主机：{ $program }
+note-ssh-host-binary = 本机没有可用于 { $architecture } 的主机二进制文件：{ $error }。请安装包含 quorate-linux-{ $architecture } 的 Quorate 安装包，或在本版本的源码中用 `make host-binaries` 构建该文件，并将 QUORATE_HOST_BINARIES 设为其所在目录
+note-ssh-host-binary-missing = 在 { $directories } 中未找到
+note-ssh-host-binary-unreadable = 无法读取 { $path }：{ $error }
+note-ssh-host-binary-invalid = { $path } 不是完整的 { $architecture } Linux 可执行文件
+note-ssh-host-binary-unprotected = 其他用户可以修改 { $path }，而该文件将在主机上以 root 身份运行（它必须属于您或 root，且不能对所有用户可写）
+note-ssh-host-binary-release = { $path } 属于版本 { $found }，而本程序的版本是 { $expected }
+note-ssh-host-binary-unidentified = { $path } 不是版本 { $expected } 的 Quorate 二进制文件
 note-ssh-helper-directory = helper 的目录 { $directory } 必须是绝对路径，且只含字母、数字、`/`、`.`、`_` 和 `-`
 note-ssh-upload = 无法把 helper 安装到 { $directory }（{ $step ->
         [directory] 创建目录

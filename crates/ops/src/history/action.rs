@@ -7,7 +7,7 @@ use model::Cluster;
 use runner::fleet::Connected;
 use runner::history::{Audit, LIMIT};
 use runner::{Fleet, call};
-use ssh::{OnUnknownKey, Program, Target, Trust};
+use ssh::{HostBinaries, OnUnknownKey, Target, Trust};
 use wire::history::{Event, Outcome};
 
 use crate::session::Settings;
@@ -26,7 +26,7 @@ pub struct Action {
 pub(crate) struct Route {
     pub targets: Vec<Target>,
     pub directory: PathBuf,
-    pub program: Program,
+    pub binaries: HostBinaries,
 }
 
 impl Action {
@@ -53,12 +53,12 @@ impl Action {
     /// Records the result on the first host that accepts it. If none does, the history shows only the start.
     pub async fn finish(&self, outcome: Outcome) {
         let route = self.route.lock().unwrap_or_else(PoisonError::into_inner).take();
-        let Some(Route { targets, directory, program }) = route else { return };
+        let Some(Route { targets, directory, binaries }) = route else { return };
         let Ok(trust) = Trust::open(directory.join("known_hosts"), OnUnknownKey::Refuse).map(Arc::new) else { return };
         let event = Event::ActionEnded { action: self.audit.action.clone(), outcome };
         for host in self.audit.hosts_for_result() {
             let target = targets.iter().filter(|target| target.host == host.as_str()).cloned().collect();
-            if let Connected::Fleet(fleet) = runner::fleet::connect(target, Arc::clone(&trust), LIMITS, &program).await
+            if let Connected::Fleet(fleet) = runner::fleet::connect(target, Arc::clone(&trust), LIMITS, &binaries).await
                 && let Some(link) = fleet.links.get(&host)
                 && link.call(call::history_append(event.clone()), LIMIT).await.is_ok()
             {

@@ -86,7 +86,7 @@ impl Connections {
                 file.targets.get_or_init(|| targets)
             }
         };
-        let program = session.program(&file.directory).map_err(Unwatched::Failed)?;
+        let binaries = session.host_binaries(&file.directory).map_err(Unwatched::Failed)?;
         let is_pinned = |target: &Target| {
             trust.has_key_for(target) && target.bastion.as_deref().is_none_or(|bastion| trust.has_key_for(bastion))
         };
@@ -108,8 +108,8 @@ impl Connections {
                     self.fleet.absent.remove(&name(target));
                 }
             }
-            let (hosts, trust, program) = (batch.iter().map(name).collect(), Arc::clone(&trust), program.clone());
-            self.pending.spawn(async move { (hosts, runner::fleet::connect(batch, trust, LIMITS, &program).await) });
+            let (hosts, trust, binaries) = (batch.iter().map(name).collect(), Arc::clone(&trust), binaries.clone());
+            self.pending.spawn(async move { (hosts, runner::fleet::connect(batch, trust, LIMITS, &binaries).await) });
         }
         Ok(())
     }
@@ -176,7 +176,8 @@ impl Connections {
         }
         let refusing = self.fleet.absent.iter().filter(|(_, why)| why.code == code::HOST_REFUSES);
         let refusing: Vec<_> = refusing.map(|(host, why)| (host.to_string(), why.clone())).collect();
-        (self.fleet.links.is_empty() && !refusing.is_empty()).then(|| Failure::failed(Reason::Hosts(refusing)))
+        let is_blocked = self.fleet.links.is_empty() || self.fleet.lacks_host_binary();
+        (is_blocked && !refusing.is_empty()).then(|| Failure::failed(Reason::Hosts(refusing)))
     }
 }
 

@@ -52,7 +52,8 @@ impl Operator {
         let known = lab.dir().join(format!("known_hosts-{}", std::process::id()));
         let trust = Arc::new(Trust::open(known, OnUnknownKey::AcceptNew).unwrap());
         let program = Program::new(std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap());
-        let connecting = runner::fleet::connect(vec![target], trust, Limits::default(), &program);
+        let binaries = ssh::HostBinaries::from(&program);
+        let connecting = runner::fleet::connect(vec![target], trust, Limits::default(), &binaries);
         let Connected::Fleet(fleet) = runtime.block_on(connecting) else { panic!("an unknown key") };
         assert!(fleet.absent.is_empty(), "{:?}", fleet.absent);
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap().as_millis();

@@ -53,6 +53,7 @@ mod files_backup;
 mod firewall;
 mod health;
 mod history;
+mod host_binaries;
 mod installers;
 mod integrity;
 mod kill_walk;

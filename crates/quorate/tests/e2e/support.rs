@@ -101,6 +101,10 @@ impl Demo {
         let release = std::env::var_os("QUORATE_RELEASE").filter(|_| emulated);
         let program = release.map_or_else(|| env!("CARGO_BIN_EXE_quorate").into(), PathBuf::from);
         let demo = Self { lab, program, directory: tempfile::tempdir().unwrap(), last: Mutex::default() };
+        std::fs::create_dir(demo.host_binaries()).unwrap();
+        if let Some(binary) = std::env::var_os("QUORATE_RELEASE_AARCH64").filter(|_| emulated) {
+            std::os::unix::fs::symlink(binary, demo.host_binaries().join("quorate-linux-aarch64")).unwrap();
+        }
         let network = demo.lab.subnet().to_string();
         let prefix = demo.prefix();
         let text = example
@@ -153,6 +157,11 @@ impl Demo {
         self.directory.path().join("state")
     }
 
+    /// The directory in which commands find the binaries for hosts of other architectures.
+    pub fn host_binaries(&self) -> PathBuf {
+        self.directory.path().join("host-binaries")
+    }
+
     /// Changes the cluster file.
     #[track_caller]
     pub fn edit(&self, from: &str, to: &str) {
@@ -179,6 +188,7 @@ impl Demo {
             .arg(file)
             .arg("--accept-new-host-keys")
             .env("XDG_STATE_HOME", self.state())
+            .env("QUORATE_HOST_BINARIES", self.host_binaries())
             .env("LANG", "C")
             .stdin(Stdio::null())
             .stdout(Stdio::piped())

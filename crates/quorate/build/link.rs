@@ -10,8 +10,7 @@ use std::{env, fs, io};
 /// All that Rust's own library asks for on Linux with the GNU C library, besides the compiler's support for unwinding.
 const LIBRARIES: [&str; 6] = ["c", "m", "rt", "util", "pthread", "dl"];
 
-fn main() -> io::Result<()> {
-    println!("cargo:rerun-if-changed=build.rs");
+pub fn statically() -> io::Result<()> {
     let set = |name: &str| env::var(name).unwrap_or_default();
     let gnu = set("CARGO_CFG_TARGET_OS") == "linux" && set("CARGO_CFG_TARGET_ENV") == "gnu";
     let already = set("CARGO_CFG_TARGET_FEATURE").split(',').any(|feature| feature == "crt-static");

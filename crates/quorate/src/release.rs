@@ -1,0 +1,14 @@
+//! This binary's release, which the host binaries of other architectures must share.
+
+use ssh::{BuildId, HostBinarySearch};
+
+/// `build.rs` derives the identity from the sources. `scripts/package` also reads this marker.
+const MARKER: &str = concat!("quorate-build-id=", env!("QUORATE_EMBEDDED_BUILD_ID"), ";");
+
+/// The settings for a workflow that connects to hosts.
+pub fn settings() -> ops::Settings {
+    // The optimiser must keep the marker in one piece.
+    let build_id = BuildId::from_marker(std::hint::black_box(MARKER));
+    let host_binaries = build_id.map(HostBinarySearch::from_environment);
+    ops::Settings { host_binaries, ..ops::Settings::from_environment() }
+}

@@ -1,0 +1,162 @@
+//! Chooses the binary for each host architecture: the running binary, or a file `quorate-linux-ARCH` of the same release.
+
+use std::fs::File;
+use std::io::ErrorKind;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
+
+use wire::{Note, code};
+
+use crate::build_id::BuildId;
+use crate::program::Program;
+
+/// As `uname -m` prints them.
+const ARCHITECTURES: [&str; 2] = ["x86_64", "aarch64"];
+
+/// Where to look for host binaries, and the release that they must belong to.
+#[derive(Clone, Debug)]
+pub struct HostBinarySearch {
+    pub build_id: BuildId,
+    /// In order of preference.
+    pub directories: Vec<PathBuf>,
+}
+
+impl HostBinarySearch {
+    /// `$QUORATE_HOST_BINARIES`, the directory of the running binary, and the directory that the packages use.
+    pub fn from_environment(build_id: BuildId) -> Self {
+        let named = std::env::var_os("QUORATE_HOST_BINARIES").filter(|path| !path.is_empty()).map(PathBuf::from);
+        let running = running_path();
+        let own = running.as_deref().and_then(Path::parent);
+        let packaged = own.and_then(Path::parent).map(|prefix| prefix.join("libexec/quorate"));
+        Self { build_id, directories: [named, own.map(Path::to_owned), packaged].into_iter().flatten().collect() }
+    }
+
+    /// The first usable file. Otherwise the reason why the first existing one was refused.
+    fn find(&self, architecture: &str, cache: &Path) -> Result<Program, Note> {
+        let mut refusal = None;
+        for directory in &self.directories {
+            let path = directory.join(format!("quorate-linux-{architecture}"));
+            let checked = match File::open(&path) {
+                Err(error) if error.kind() == ErrorKind::NotFound => continue,
+                Err(error) => Err(unreadable(&error)),
+                Ok(file) => self.check(file, architecture, cache),
+            };
+            match checked {
+                Ok(program) => return Ok(program),
+                Err(note) => refusal = refusal.or(Some(note.with("path", path.display()))),
+            }
+        }
+        let directories: Vec<_> = self.directories.iter().map(|path| path.display().to_string()).collect();
+        Err(refusal.unwrap_or_else(|| Note::new("ssh-host-binary-missing").with("directories", directories.join(", "))))
+    }
+
+    fn check(&self, file: File, architecture: &str, cache: &Path) -> Result<Program, Note> {
+        let metadata = file.metadata().map_err(|error| unreadable(&error))?;
+        let cache = cache.join(format!("program-{architecture}"));
+        let program = Program::open(file, cache, Some(self.build_id)).map_err(|error| unreadable(&error))?;
+        if program.architecture() != Some(architecture) || !program.is_complete() {
+            return Err(Note::new("ssh-host-binary-invalid").with("architecture", architecture));
+        }
+        // It runs as root on the hosts, and the running binary may be in a shared directory such as /tmp.
+        if !is_trusted_owner(metadata.uid()) || metadata.mode() & 0o002 != 0 {
+            return Err(Note::new("ssh-host-binary-unprotected"));
+        }
+        let expected = self.build_id.as_str();
+        match program.build_id() {
+            Some(found) if found == expected => Ok(program),
+            Some(found) => Err(Note::new("ssh-host-binary-release").with("found", found).with("expected", expected)),
+            None => Err(Note::new("ssh-host-binary-unidentified").with("expected", expected)),
+        }
+    }
+}
+
+fn running_path() -> Option<PathBuf> {
+    std::env::current_exe().ok().map(|path| path.canonicalize().unwrap_or(path))
+}
+
+/// Root, the operator, and the owner of the running binary can already run any code on the hosts.
+fn is_trusted_owner(uid: u32) -> bool {
+    let owns_running = || running_path().and_then(|path| path.metadata().ok()).is_some_and(|own| own.uid() == uid);
+    uid == 0 || uid == rustix::process::geteuid().as_raw() || owns_running()
+}
+
+fn unreadable(error: &std::io::Error) -> Note {
+    Note::new("ssh-host-binary-unreadable").with("error", error)
+}
+
+/// The binaries that this machine can send to hosts; cheap to clone.
+#[derive(Clone)]
+pub struct HostBinaries(Arc<Inner>);
+
+struct Inner {
+    own: Option<Program>,
+    search: Option<HostBinarySearch>,
+    cache: PathBuf,
+    /// The result of the search for each architecture that `own` does not cover.
+    found: OnceLock<Vec<(&'static str, Result<Program, Note>)>>,
+}
+
+impl HostBinaries {
+    /// `own` serves its architecture, and `search` the others. Hashes are cached in the directory `cache`.
+    pub fn new(own: Option<Program>, search: Option<HostBinarySearch>, cache: &Path) -> Self {
+        Self(Arc::new(Inner { own, search, cache: cache.to_owned(), found: OnceLock::new() }))
+    }
+
+    /// Finds and hashes the binaries on a thread that may block. The other methods do so themselves if necessary.
+    pub async fn load(&self) {
+        let binaries = self.clone();
+        let hash = move || binaries.available().map(|program| program.sha256().len()).sum::<usize>();
+        let _ = tokio::task::spawn_blocking(hash).await;
+    }
+
+    /// All usable binaries. One without a known architecture, such as a script, is last and serves any host.
+    pub(crate) fn available(&self) -> impl Iterator<Item = &Program> {
+        self.found().iter().filter_map(|(_, found)| found.as_ref().ok()).chain(&self.0.own)
+    }
+
+    /// The binary for a host on which `uname -m` prints `architecture`.
+    pub(crate) fn select(&self, architecture: &str) -> Result<&Program, Note> {
+        if let Some(program) = self.available().find(|p| p.architecture().is_none_or(|own| own == architecture)) {
+            return Ok(program);
+        }
+        Err(match self.found().iter().find(|(name, _)| *name == architecture) {
+            Some((_, Err(reason))) => {
+                Note::new(code::SSH_HOST_BINARY).with("architecture", architecture).with_note("error", reason)
+            }
+            _ => {
+                let searched = self.found().iter().map(|(name, _)| *name);
+                let supported: Vec<_> = self.own_architecture().into_iter().chain(searched).collect();
+                Note::new("ssh-architecture").with("remote", architecture).with("program", supported.join(", "))
+            }
+        })
+    }
+
+    fn own_architecture(&self) -> Option<&'static str> {
+        self.0.own.as_ref().and_then(Program::architecture)
+    }
+
+    fn found(&self) -> &[(&'static str, Result<Program, Note>)] {
+        self.0.found.get_or_init(|| {
+            let Some(search) = &self.0.search else { return Vec::new() };
+            let others = ARCHITECTURES.into_iter().filter(|name| Some(*name) != self.own_architecture());
+            others.map(|name| (name, search.find(name, &self.0.cache))).collect()
+        })
+    }
+}
+
+impl From<&Program> for HostBinaries {
+    fn from(only: &Program) -> Self {
+        Self::new(Some(only.clone()), None, Path::new(""))
+    }
+}
+
+impl From<&Self> for HostBinaries {
+    fn from(binaries: &Self) -> Self {
+        binaries.clone()
+    }
+}
+
+#[cfg(test)]
+#[path = "host_binaries_tests.rs"]
+mod tests;
