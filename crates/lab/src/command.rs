@@ -5,7 +5,7 @@ use std::io::Write;
 use std::process::{Command, ExitStatus, Stdio};
 use std::thread;
 
-use crate::{Error, Result};
+use crate::{Architecture, Error, Result};
 
 /// What a command left: its exit code and what it printed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,13 +37,10 @@ const PACKAGES: [(&str, &str); 10] = [
     ("chroot", "coreutils"),
 ];
 
-/// What emulated hosts need besides.
-const VM_PACKAGES: [(&str, &str); 2] = [("qemu-system-x86_64", "qemu-system-x86"), ("ssh", "openssh-client")];
-
-/// Refuses early, before anything is made, when a program is missing.
-pub fn check_tools(vms: bool) -> Result<()> {
-    let further: &[_] = if vms { &VM_PACKAGES } else { &[] };
-    PACKAGES.iter().chain(further).try_for_each(|(tool, package)| check(tool, package))
+/// Refuses early, before anything is made, when a program is missing. `vms` is the architecture of the emulated hosts.
+pub fn check_tools(vms: Option<Architecture>) -> Result<()> {
+    let further = vms.into_iter().flat_map(|architecture| [architecture.emulator(), ("ssh", "openssh-client")]);
+    PACKAGES.into_iter().chain(further).try_for_each(|(tool, package)| check(tool, package))
 }
 
 /// The same for one program.

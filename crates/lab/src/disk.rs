@@ -65,8 +65,8 @@ impl Disk {
 pub struct Logins {
     /// What every `authorized_keys` holds.
     public_keys: String,
-    /// The root's /etc/shadow with the lab's password for ops in it.
-    shadow: String,
+    /// The hash of the password of ops.
+    hash: String,
 }
 
 impl Logins {
@@ -80,9 +80,13 @@ impl Logins {
         let root_path = root.to_string_lossy();
         let openssl = [&*root_path, "openssl", "passwd", "-6", "-stdin"];
         let hash = run("hashing the password of the lab's user", "chroot", &openssl, password.as_bytes())?.stdout;
+        Ok(Self { public_keys, hash: hash.trim().to_owned() })
+    }
+
+    /// The `/etc/shadow` of a root filesystem, with the lab's password for ops.
+    fn shadow(&self, root: &Path) -> Result<String> {
         let path = root.join("etc/shadow");
-        let shadow = fs::read_to_string(&path).doing("cannot read", &path)?;
-        Ok(Self { public_keys, shadow: with_password(&shadow, OPS_USER, hash.trim()) })
+        Ok(with_password(&fs::read_to_string(&path).doing("cannot read", &path)?, OPS_USER, &self.hash))
     }
 }
 
@@ -99,7 +103,7 @@ fn with_password(shadow: &str, user: &str, hash: &str) -> String {
 }
 
 /// Writes a new host's own files.
-pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, logins: &Logins) -> Result<()> {
+pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, logins: &Logins) -> Result<()> {
     let disk = Disk::of(lab_dir, host.index);
     disk.create()?;
     for (number, filesystem) in state.filesystems.iter().enumerate() {
@@ -129,7 +133,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, logins: &Logins)
         ),
         ("machine-id", 0o444, format!("{machine_id}\n")),
         ("lab-network", 0o644, format!("ADDRESS={address}/{prefix}\nGATEWAY={}\n", state.operator)),
-        ("shadow", 0o640, logins.shadow.clone()),
+        ("shadow", 0o640, logins.shadow(root)?),
     ];
     for (file, mode, text) in files {
         write(&etc.join(file), mode, text.as_bytes())?;

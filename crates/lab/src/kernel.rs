@@ -2,14 +2,10 @@
 //!
 //! Containers need neither, so the root's recipe knows nothing of it and it is fetched only for labs with such a host.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::command::run;
-use crate::error::IoContext;
-use crate::root;
-use crate::site::{lock_dir, make_dir};
-use crate::{Release, Result, Site};
+use crate::derived::Recipe;
+use crate::{Architecture, Release, Result, Site, root};
 
 const UNPACK: &str = include_str!("kernel.sh");
 
@@ -20,36 +16,11 @@ pub struct Kernel {
     pub layer: PathBuf,
 }
 
-/// The kernel for this program's recipe, fetched now if it is not in the cache.
-pub fn ensure(site: &Site, root: &Path, release: Release) -> Result<Kernel> {
-    make_dir(&site.cache, 0o755)?;
-    let held = lock_dir(&site.cache)?;
-    let made = site.cache.join(format!("kernel-{}", root::recipe_hash(release, "", UNPACK)));
-    if !made.is_dir() {
-        fetch(site, root, release, &made)?;
-    }
-    drop(held);
-    Ok(Kernel { image: made.join("vmlinuz"), layer: made.join("layer") })
-}
-
-/// Under the cache's lock, like the building of a root, and renamed into place when it is complete.
-fn fetch(site: &Site, root: &Path, release: Release, made: &Path) -> Result<()> {
-    let work = site.cache.join("fetching");
-    if work.exists() {
-        fs::remove_dir_all(&work).doing("cannot remove the remains of an interrupted build", &work)?;
-    }
-    make_dir(&work, 0o755)?;
-    tracing::info!(kernel = %made.display(), "fetching the kernel of emulated hosts, once");
-    let sources = root::sources(&work, release)?;
-    let script = root::script(&work, "kernel.sh", UNPACK)?;
-    let fresh = work.join("made");
-    let quoted = |path: &Path| format!("'{}'", path.display());
-    let hook = format!("--customize-hook={} \"$1\" {} {}", quoted(&script), quoted(root), quoted(&fresh));
-    let mut args = vec!["--variant=custom".to_owned(), hook];
-    args.extend(root::acquire_options().into_iter().map(|o| format!("--aptopt={o}")));
-    args.extend([release.suite().to_owned(), work.join("tree").display().to_string(), sources.display().to_string()]);
-    let args: Vec<&str> = args.iter().map(String::as_str).collect();
-    run("fetching the kernel of emulated hosts", "mmdebstrap", &args, &[])?;
-    fs::rename(&fresh, made).doing("cannot move the kernel to", made)?;
-    fs::remove_dir_all(&work).doing("cannot remove", &work)
+/// The kernel for this program's recipe, fetched now if it is not in the cache. `root` is a root filesystem of this
+/// machine's architecture, and must be a bare one if the kernel is for another.
+pub fn ensure(site: &Site, root: &Path, release: Release, architecture: Architecture) -> Result<Kernel> {
+    let entry = site.cache.join(format!("kernel-{}", root::recipe_hash(release, architecture.debian(), UNPACK)));
+    let doing = "fetching the kernel of emulated hosts";
+    Recipe { doing, release, architecture, base: root.to_owned(), script: UNPACK.to_owned() }.ensure(site, &entry)?;
+    Ok(Kernel { image: entry.join("vmlinuz"), layer: entry.join("layer") })
 }

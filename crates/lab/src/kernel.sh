@@ -9,7 +9,8 @@ export APT_CONFIG="$MMDEBSTRAP_APT_CONFIG"
 
 install -d "$1/fetched" "$1/unpacked"
 cd "$1/fetched"
-image=$(apt-cache depends linux-image-cloud-amd64 | sed -n 's/^ *Depends: \(linux-image-[^ ]*\)$/\1/p' | head -n 1)
+architecture=$(apt-config dump --format '%v' APT::Architecture)
+image=$(apt-cache depends "linux-image-cloud-$architecture" | sed -n 's/^ *Depends: \(linux-image-[^ ]*\)$/\1/p' | head -n 1)
 apt-get -qq -o APT::Sandbox::User=root download "$image" kmod
 for package in *.deb; do dpkg-deb --extract "$package" "$1/unpacked"; done
 
@@ -21,9 +22,11 @@ cp -a "$1/unpacked/sbin/." "$layer/usr/sbin/"
 mv "$1/unpacked/lib/modules" "$layer/usr/lib/modules"
 mv "$1/unpacked"/boot/vmlinuz-* "$made/vmlinuz"
 ln -s usr/lib "$layer/lib"
-# With the root's own libraries: this machine need not have the program.
+# With the root's own libraries: this machine need not have the program. The layer's may be for another architecture.
+kmod=$root/usr/bin/kmod
+[ -e "$kmod" ] || kmod=$layer/usr/bin/kmod
 "$root/lib64/ld-linux-x86-64.so.2" --argv0 depmod --library-path "$root/usr/lib/x86_64-linux-gnu" \
-  "$layer/usr/bin/kmod" -b "$layer" "$(ls "$layer/usr/lib/modules")"
+  "$kmod" -b "$layer" "$(ls "$layer/usr/lib/modules")"
 
 # A container is given its cable under this name; here the card is found by a driver that nobody else would load.
 install -d -m 0755 "$layer/etc" "$layer/etc/systemd" "$layer/etc/systemd/system" \

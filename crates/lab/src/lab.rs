@@ -266,7 +266,7 @@ impl Lab {
     pub(crate) fn switch_on(&self, host: &HostState) -> Result<()> {
         match host.kind {
             Kind::Container => container::start(&self.dir, &self.names, &self.state, host),
-            Kind::Vm => vm::start(&self.dir, &self.names, host, self.state.hosts.len()),
+            Kind::Vm => vm::start(&self.dir, &self.names, &self.state, host),
         }
     }
 

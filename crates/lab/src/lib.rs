@@ -14,6 +14,7 @@
 //! | [`options`] | what a lab should be |
 //! | [`site`] | where labs and roots live on this machine |
 //! | [`root`] | the Debian tree that all hosts share: recipe, cache |
+//! | `system`, `derived` | the root filesystems of profiles and of ARM hosts, derived from that tree |
 //! | [`names`] | every name that a lab uses, from its name alone |
 //! | [`network`] | bridge, free subnets |
 //! | [`faults`] | cuts and pauses as one nftables ruleset |
@@ -27,9 +28,11 @@
 //! | [`up`], [`down`] | the life of a lab |
 #![allow(clippy::disallowed_methods)] // Containers, bridges and rulesets are made by system programs: this crate's whole purpose.
 
+mod architecture;
 pub mod cgroup;
 pub mod command;
 pub mod container;
+mod derived;
 pub mod disk;
 pub mod down;
 mod error;
@@ -41,16 +44,19 @@ pub mod names;
 pub mod nested;
 mod network;
 pub mod options;
+mod profile;
 pub mod ready;
 mod release;
 pub mod root;
 pub mod saved;
 pub mod site;
 pub mod state;
+mod system;
 pub mod undo;
 pub mod up;
 pub mod vm;
 
+pub use architecture::Architecture;
 pub use command::Output;
 pub use down::{down, down_all};
 pub use error::Error;
@@ -59,6 +65,7 @@ pub use guard::LabGuard;
 pub use ipnet::{IpNet, Ipv4Net};
 pub use lab::{Health, HostStatus, Lab};
 pub use options::{Filesystem, HostSpec, Hosts, Options};
+pub use profile::Profile;
 pub use release::Release;
 pub use site::Site;
 pub use state::{HostState, Kind, Size};

@@ -9,7 +9,7 @@ use std::time::Duration;
 use ipnet::{IpNet, Ipv4Net};
 use serde::{Deserialize, Serialize};
 
-use crate::{Error, Release, Result, Site, Size, names};
+use crate::{Architecture, Error, Profile, Release, Result, Site, Size, names};
 
 /// A host as somebody else named it, such as a cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,6 +89,10 @@ pub struct Options {
     pub vms: Vec<String>,
     /// Of each of those.
     pub vm_size: Size,
+    /// The architecture of the virtual machines. ARM hosts are always bare.
+    pub vm_architecture: Architecture,
+    /// The system that the hosts imitate.
+    pub profile: Profile,
     /// The Debian that the hosts run.
     pub release: Release,
     /// Hosts with systemd and sshd, and neither engines nor a package manager.
@@ -140,6 +144,8 @@ impl Options {
             filesystems: Vec::new(),
             vms: Vec::new(),
             vm_size: Size::default(),
+            vm_architecture: Architecture::default(),
+            profile: Profile::default(),
             release: Release::default(),
             bare: false,
             volatile: false,
@@ -153,6 +159,7 @@ impl Options {
     /// Refuses names and filesystems that could not be used.
     pub(crate) fn check(&self) -> Result<()> {
         names::check("lab", &self.name, 32)?;
+        self.check_systems()?;
         match (self.vms.first(), self.filesystems.first()) {
             (Some(host), Some(_)) => Err(Error::VmFilesystem(host.clone())),
             _ => self.filesystems.iter().try_for_each(Filesystem::check),

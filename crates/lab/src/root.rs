@@ -27,8 +27,8 @@ const BARE: &str = "\nrm -rf \"$root\"/usr/bin/apt* \"$root\"/usr/bin/dpkg* \"$r
 /// Raise it when the way of building changes the result in a way that the recipe does not show.
 const EDITION: &str = "1";
 /// Finished roots to keep, the most recently used first: a branch with another recipe should not cost a rebuild, nor a lab
-/// of another release.
-const KEEP: usize = 3;
+/// of another release or profile.
+const KEEP: usize = 8;
 /// What test hosts never read, left out to keep the root small.
 const EXCLUDED: [&str; 4] = ["/usr/share/man/*", "/usr/share/locale/*", "/usr/share/doc/*", "/usr/share/info/*"];
 
@@ -62,14 +62,9 @@ fn recipe(bare: bool) -> (String, String) {
     }
 }
 
-fn path(site: &Site, release: Release, bare: bool) -> PathBuf {
+pub(crate) fn path(site: &Site, release: Release, bare: bool) -> PathBuf {
     let (packages, customize) = recipe(bare);
     site.cache.join(format!("root-{}", recipe_hash(release, &packages, &customize)))
-}
-
-/// Whether [`ensure`] would return at once. If not, somebody who waits should be told why: about a minute, once.
-pub fn is_built(site: &Site, release: Release, bare: bool) -> bool {
-    path(site, release, bare).is_dir()
 }
 
 /// The root for this program's recipe, built now if it is not in the cache.
@@ -257,7 +252,7 @@ fn marker(root: &Path) -> PathBuf {
     root.with_extension("used")
 }
 
-fn mark_used(root: &Path) -> Result<()> {
+pub(crate) fn mark_used(root: &Path) -> Result<()> {
     let marker = marker(root);
     fs::write(&marker, "").doing("cannot write", &marker)
 }

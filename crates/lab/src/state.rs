@@ -12,7 +12,7 @@ use crate::error::IoContext;
 use crate::faults::Cut;
 use crate::options::Filesystem;
 use crate::site::lock_dir;
-use crate::{Error, Result, Site};
+use crate::{Architecture, Error, Result, Site};
 
 pub(crate) const FILE: &str = "lab.json";
 
@@ -49,6 +49,14 @@ impl Default for Size {
     }
 }
 
+/// What the emulated hosts of a lab have in common.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Emulation {
+    pub architecture: Architecture,
+    /// Whether their kernels enable SELinux.
+    pub selinux: bool,
+}
+
 /// One host of a lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -74,6 +82,8 @@ pub struct State {
     pub operator: Ipv4Addr,
     /// The shared root under the hosts' disks.
     pub root: PathBuf,
+    #[serde(default)]
+    pub emulation: Emulation,
     /// See [`crate::Options::layer`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layer: Option<PathBuf>,

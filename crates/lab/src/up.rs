@@ -4,8 +4,8 @@ use crate::lab::Lab;
 use crate::names::Names;
 use crate::options::{HostSpec, Hosts, Options, check_hosts, numbered, operator_address};
 use crate::site::make_dir;
-use crate::state::{HostState, Kind, Power, State, lab_subnets, lock_lab};
-use crate::{Error, Result, command, disk, faults, kernel, network, ready, root, saved, vm};
+use crate::state::{Emulation, HostState, Kind, Power, State, lab_subnets, lock_lab};
+use crate::{Error, Profile, Result, command, disk, faults, network, ready, saved, vm};
 
 impl Lab {
     /// Makes a lab and returns when sshd of every host answers. What was made until an error stays for a look at it;
@@ -15,10 +15,12 @@ impl Lab {
         if !nix::unistd::geteuid().is_root() {
             return Err(Error::NotRoot);
         }
-        command::check_tools(!options.vms.is_empty())?;
-        let root = root::ensure(&options.site, options.release, options.bare)?;
-        let kernel = || kernel::ensure(&options.site, &root, options.release);
-        let kernel = if options.vms.is_empty() { None } else { Some(kernel()?) };
+        command::check_tools(options.vm_system().map(|_| options.vm_architecture))?;
+        let root = options.container_system().root(&options.site)?;
+        let emulated = match options.vm_system() {
+            Some(system) => Some((system.root(&options.site)?, system.kernel(&options.site)?)),
+            None => None,
+        };
         network::raise_limits();
         let (lab, held) = Self::reserve(&options, root)?;
         if let Some(saved) = &lab.state.saved {
@@ -26,9 +28,11 @@ impl Lab {
         } else {
             let logins = disk::Logins::create(&lab.dir, &lab.state.root, &options.authorized)?;
             for host in &lab.state.hosts {
-                disk::prepare(&lab.dir, &lab.state, host, &logins)?;
-                if let (Kind::Vm, Some(kernel)) = (host.kind, &kernel) {
-                    vm::prepare(&lab.dir, &lab.state, host, kernel)?;
+                let emulated = emulated.as_ref().filter(|_| host.kind == Kind::Vm);
+                let root = emulated.map_or(&lab.state.root, |(root, _)| root);
+                disk::prepare(&lab.dir, &lab.state, host, root, &logins)?;
+                if let Some((root, kernel)) = emulated {
+                    vm::prepare(&lab.dir, host, root, kernel)?;
                 }
             }
         }
@@ -88,6 +92,10 @@ impl Lab {
             operator,
             layer: before.as_ref().map_or(&options.layer, |state| &state.layer).clone(),
             root: before.map_or(root, |state| state.root),
+            emulation: Emulation {
+                architecture: options.vm_architecture,
+                selinux: options.profile == Profile::Selinux,
+            },
             hosts: hosts.collect(),
             cuts: Vec::new(),
             filesystems: options

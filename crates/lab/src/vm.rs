@@ -30,14 +30,19 @@ pub const BOOT: Duration = Duration::from_secs(240);
 /// What the kernel is told. Nobody attacks this machine, and emulated, mitigations cost most: a program at another address
 /// is translated again for each start. What nobody flushes stays in memory for ten minutes instead of half of one: it is what a
 /// power loss is to take.
-const KERNEL: &str = "root=/dev/nvme0n1 rw console=ttyS0 loglevel=4 mitigations=off nokaslr norandmaps \
+const KERNEL: &str = "root=/dev/nvme0n1 rw net.ifnames=0 loglevel=4 mitigations=off nokaslr norandmaps \
                       sysctl.vm.dirty_expire_centisecs=60000";
 
 /// Makes the disk out of the layers that a container would see, in a mount namespace of its own: no crash leaves a
-/// mount. The file takes space on this machine's disk only as it is written to.
+/// mount. The file takes space on this machine's disk only as it is written to. With SELinux, the root is already
+/// labelled, but the host's own files and the kernel's layer are not.
 const MAKE_DISK: &str = r#"
 set -eu
 mount -t overlay overlay -o "$1" "$2"
+if [ -e "$2/etc/selinux/config" ]; then
+  chroot "$2" setfiles -F -m /etc/selinux/default/contexts/files/file_contexts /etc /home /root /usr/lib/modules
+  chcon system_u:object_r:root_t:s0 "$2"
+fi
 exec mke2fs -q -F -t ext4 -i 131072 -J size=64 -d "$2" "$3" 32G
 "#;
 
@@ -78,16 +83,17 @@ impl Files {
 }
 
 /// Makes the host's disk, once its own files have been written.
-pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, kernel: &Kernel) -> Result<()> {
+pub fn prepare(lab_dir: &Path, host: &HostState, root: &Path, kernel: &Kernel) -> Result<()> {
     let (disk, files) = (Disk::of(lab_dir, host.index), Files::of(lab_dir, host));
     fs::copy(&kernel.image, &files.kernel).doing("cannot write", &files.kernel)?;
     let key = disk.upper.join("etc/ssh/ssh_host_ed25519_key.pub");
     let public = fs::read_to_string(&key).doing("cannot read", &key)?;
     fs::write(&files.known_hosts, format!("{} {public}", host.address)).doing("cannot write", &files.known_hosts)?;
+    // The root comes first: an overlay shows the attributes of the uppermost directory, including its SELinux label.
     let layers = format!(
         "lowerdir={}:{},upperdir={},workdir={}",
+        root.display(),
         kernel.layer.display(),
-        state.root.display(),
         disk.upper.display(),
         disk.work.display()
     );
@@ -97,7 +103,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, kernel: &Kernel)
 }
 
 /// Switches the host on, in the background and detached from this process; it boots on its own.
-pub fn start(lab_dir: &Path, names: &Names, host: &HostState, hosts: usize) -> Result<()> {
+pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> Result<()> {
     let (disk, files) = (Disk::of(lab_dir, host.index), Files::of(lab_dir, host));
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
     cgroup.remove()?;
@@ -105,15 +111,17 @@ pub fn start(lab_dir: &Path, names: &Names, host: &HostState, hosts: usize) -> R
     network::lay_cable(names, host.index)?;
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
+    let architecture = state.emulation.architecture;
+    let (emulator, _) = architecture.emulator();
     let mut command = program("sh");
-    command.args(["-c", LAUNCH, "launch"]).args(cgroup.create()?).args(["--", &niceness(hosts), "qemu-system-x86_64"]);
+    command.args(["-c", LAUNCH, "launch"]).args(cgroup.create()?).args(["--", &niceness(state.hosts.len()), emulator]);
     command.args(["-name", &names.machine(host.index), "-no-user-config", "-nodefaults", "-display", "none"]);
-    // Programs would prefer a newer processor's wide instructions, which are the slowest to emulate.
-    command.args(["-machine", "q35", "-accel", "tcg,thread=multi,tb-size=512", "-cpu", "Westmere,+rdrand"]);
+    command.args(architecture.hardware()).args(["-accel", "tcg,thread=multi,tb-size=512"]);
     command
         .args(["-smp", &host.size.processors.to_string(), "-m", &host.size.mib.to_string(), "-kernel"])
         .arg(&files.kernel);
-    command.args(["-append", KERNEL]);
+    let security = if state.emulation.selinux { " security=selinux" } else { "" };
+    command.args(["-append", &format!("{KERNEL} console={}{security}", architecture.console())]);
     command.args(["-chardev", &format!("file,id=console,append=on,path={}", option(&disk.console))]);
     command.args(["-serial", "chardev:console"]);
     // The guest sees a disk with a cache that it must flush; a flush is an fsync of this machine.
@@ -125,7 +133,7 @@ pub fn start(lab_dir: &Path, names: &Names, host: &HostState, hosts: usize) -> R
     command.current_dir("/").stdin(Stdio::null()).stdout(log).stderr(errors);
     let mut child = command.spawn().map_err(|e| Error::Command {
         doing: format!("starting host {}", host.name),
-        program: "qemu-system-x86_64".to_owned(),
+        program: emulator.to_owned(),
         status: e.to_string(),
         stderr: String::new(),
     })?;

@@ -249,6 +249,8 @@ help-lab-up--file = 主机名和地址取自集群文件
 help-lab-up--subnet = 主机所在网络，例如 10.88.0.0/24；默认选择空闲网段
 help-lab-up--filesystems = 给每台主机的某个目录单独的文件系统，并限定大小，例如 /var/lib/mysql=400M
 help-lab-up--vms = 以虚拟机运行这些主机：速度较慢，但可模拟真实断电
+help-lab-up--vm-architecture = 虚拟机的架构：x86_64 或 aarch64（始终为裸主机）
+help-lab-up--profile = 主机模仿的系统：debian、rocky（始终为裸主机）、ubuntu 或 selinux（仅限虚拟机）
 help-lab-up--release = 主机运行的 Debian 版本：bookworm（12）、trixie（13），裸主机还可用 bullseye（11）
 help-lab-exec = 以 root 在主机中执行命令；其退出码即本命令的退出码
 help-lab-kill = 对主机强制断电

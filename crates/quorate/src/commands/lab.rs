@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
-use lab::{Cut, Error, Filesystem, Hosts, IpNet, Ipv4Net, Lab, Options, Release, Site};
+use lab::{Architecture, Cut, Error, Filesystem, Hosts, IpNet, Ipv4Net, Lab, Options, Profile, Release, Site};
 use model::{Cluster, EndpointKind, SshAuth, USUAL_KEY};
 
 use crate::render;
@@ -43,6 +43,12 @@ enum Action {
         /// Run these hosts as virtual machines: slower, but killing one is a real power failure
         #[arg(long = "vm", value_name = "HOST[,HOST…]", value_delimiter = ',')]
         vms: Vec<String>,
+        /// Architecture of the virtual machines: x86_64, or aarch64 (always bare)
+        #[arg(long = "vm-arch", value_name = "ARCH", default_value = "x86_64")]
+        vm_architecture: Architecture,
+        /// System that the hosts imitate: debian, rocky (always bare), ubuntu, or selinux (virtual machines only)
+        #[arg(long, default_value = "debian")]
+        profile: Profile,
         /// Debian release: bookworm (12), trixie (13), or bullseye (11) with --bare
         #[arg(value_parser = Release::of_hosts, long, default_value = "bookworm")]
         release: Release,
@@ -134,7 +140,9 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         act(&mut open()?, &hosts.iter().map(String::as_str).collect::<Vec<_>>())
     };
     match &args.action {
-        Action::Up { count, subnet, filesystems, vms, release, bare, nested, json, .. } => {
+        Action::Up {
+            count, subnet, filesystems, vms, vm_architecture, profile, release, bare, nested, json, ..
+        } => {
             let mut options = Options { site: site.clone(), ..Options::new(&args.name, count.unwrap_or_default()) };
             options.hosts = match cluster {
                 Some(cluster) => hosts_of(cluster)?,
@@ -143,10 +151,12 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
             options.authorized = cluster.map(public_keys).unwrap_or_default();
             options.filesystems.clone_from(filesystems);
             options.vms.clone_from(vms);
+            options.vm_architecture = *vm_architecture;
+            options.profile = *profile;
             options.release = *release;
             options.bare = *bare;
             options.nested = *nested || cluster.is_some_and(|it| it.kubernetes.is_some() && vms.is_empty());
-            if !lab::root::is_built(&site, *release, *bare) {
+            if !options.has_cached_roots() {
                 eprintln!("building the lab's root filesystem from Debian packages (about a minute, first use only)");
             }
             let lab = Lab::up(options)?;

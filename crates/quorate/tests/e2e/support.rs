@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use lab::{Hosts, LabGuard, Options, Release};
+use lab::{Architecture, Hosts, LabGuard, Options, Profile, Release};
 use mysql::prelude::Queryable;
 use tempfile::TempDir;
 
@@ -81,6 +81,21 @@ impl Demo {
     /// The same, and one of them is an emulated machine.
     pub fn with_vm(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
         Self::of_options(example, Options { vms: vec![vm.to_owned()], ..options(name, hosts) })
+    }
+
+    /// The same, and one of them is an emulated bare ARM host. The containers are bare too.
+    pub fn with_arm_host(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
+        let (vms, vm_architecture) = (vec![vm.to_owned()], Architecture::Aarch64);
+        Self::of_options(example, Options { vms, vm_architecture, bare: true, ..untouched(name, hosts) })
+    }
+
+    /// Hosts that imitate another system. With SELinux, node1 is an emulated host and the others are bare containers.
+    pub fn with_profile(profile: Profile, name: &str, example: &str, hosts: usize) -> Self {
+        let options = match profile {
+            Profile::Selinux => Options { vms: vec![HOSTS[0].to_owned()], bare: true, ..untouched(name, hosts) },
+            _ => options(name, hosts),
+        };
+        Self::of_options(example, Options { profile, ..options })
     }
 
     /// The same on another release of Debian.

@@ -1,0 +1,58 @@
+//! Cache entries that a script derives from a Debian root filesystem: profiles, ARM roots and kernels.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::command::run;
+use crate::error::IoContext;
+use crate::site::{lock_dir, make_dir};
+use crate::{Architecture, Release, Result, Site, root};
+
+/// How an entry is built.
+pub(crate) struct Recipe {
+    /// What is being done, for the log and for errors.
+    pub(crate) doing: &'static str,
+    pub(crate) release: Release,
+    /// The architecture of the packages that the script downloads.
+    pub(crate) architecture: Architecture,
+    /// The root filesystem that the script reads.
+    pub(crate) base: PathBuf,
+    /// Run by mmdebstrap with three directories: an empty tree with the package lists, the base, and the entry to create.
+    pub(crate) script: String,
+}
+
+impl Recipe {
+    /// Builds `entry` unless the cache has it. It is renamed into place when it is complete.
+    pub(crate) fn ensure(&self, site: &Site, entry: &Path) -> Result<()> {
+        make_dir(&site.cache, 0o755)?;
+        let _held = lock_dir(&site.cache)?;
+        if entry.is_dir() {
+            return Ok(());
+        }
+        let work = site.cache.join("deriving");
+        if work.exists() {
+            fs::remove_dir_all(&work).doing("cannot remove the remains of an interrupted build", &work)?;
+        }
+        make_dir(&work, 0o755)?;
+        tracing::info!(entry = %entry.display(), "{} (first use only)", self.doing);
+        let sources = root::sources(&work, self.release)?;
+        let script = root::script(&work, "derive.sh", &self.script)?;
+        let fresh = work.join("entry");
+        let [script, base, output] = [&script, &self.base, &fresh].map(|path| format!("'{}'", path.display()));
+        let mut args = vec![
+            "--variant=extract".to_owned(),
+            format!("--architectures={}", self.architecture.debian()),
+            // No program of another architecture is executed.
+            "--skip=check/qemu".to_owned(),
+            // What the script mounts disappears with it, however it ends.
+            format!("--extract-hook=unshare --mount --propagation private {script} \"$1\" {base} {output}"),
+        ];
+        args.extend(root::acquire_options().into_iter().map(|option| format!("--aptopt={option}")));
+        args.push(self.release.suite().to_owned());
+        args.extend([work.join("tree"), sources].map(|path| path.display().to_string()));
+        let args: Vec<&str> = args.iter().map(String::as_str).collect();
+        run(self.doing, "mmdebstrap", &args, &[])?;
+        fs::rename(&fresh, entry).doing("cannot move the result of the build to", entry)?;
+        fs::remove_dir_all(&work).doing("cannot remove", &work)
+    }
+}

@@ -1,0 +1,137 @@
+//! Which root filesystem the containers and the emulated hosts of a lab get.
+
+use std::path::{Path, PathBuf};
+
+use crate::derived::Recipe;
+use crate::kernel::{self, Kernel};
+use crate::{Architecture, Error, Options, Profile, Release, Result, Site, root};
+
+const FOREIGN: &str = include_str!("foreign.sh");
+
+/// The operating system of a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct System {
+    release: Release,
+    bare: bool,
+    profile: Profile,
+    architecture: Architecture,
+}
+
+impl System {
+    /// The root filesystem, which is built now if the cache lacks it.
+    pub(crate) fn root(self, site: &Site) -> Result<PathBuf> {
+        let base = root::ensure(site, self.release, self.bare)?;
+        let Some((recipe, entry)) = self.derived(site, &base) else { return Ok(base) };
+        // Marked first, so that no other process prunes it as soon as it exists.
+        root::mark_used(&entry)?;
+        recipe.ensure(site, &entry)?;
+        Ok(entry)
+    }
+
+    /// The kernel of an emulated host with this system.
+    pub(crate) fn kernel(self, site: &Site) -> Result<Kernel> {
+        kernel::ensure(site, &root::ensure(site, self.release, self.bare)?, self.release, self.architecture)
+    }
+
+    fn is_built(self, site: &Site) -> bool {
+        let base = root::path(site, self.release, self.bare);
+        base.is_dir() && self.derived(site, &base).is_none_or(|(_, entry)| entry.is_dir())
+    }
+
+    /// The recipe and the cache entry, unless this is Debian's own root filesystem.
+    fn derived(self, site: &Site, base: &Path) -> Option<(Recipe, PathBuf)> {
+        let Self { release, architecture, .. } = self;
+        let script = match architecture {
+            Architecture::X86_64 => self.profile.script()?,
+            Architecture::Aarch64 => FOREIGN.to_owned(),
+        };
+        let hash = root::recipe_hash(release, &base.file_name().unwrap_or_default().to_string_lossy(), &script);
+        let doing = "adapting the lab's root filesystem";
+        let recipe = Recipe { doing, release, architecture, base: base.to_owned(), script };
+        Some((recipe, site.cache.join(format!("root-{hash}"))))
+    }
+}
+
+impl Options {
+    /// Whether the cache has the root filesystems. Building one takes a minute or two.
+    pub fn has_cached_roots(&self) -> bool {
+        self.container_system().is_built(&self.site) && self.vm_system().is_none_or(|it| it.is_built(&self.site))
+    }
+
+    pub(crate) fn container_system(&self) -> System {
+        System {
+            release: self.release,
+            bare: self.bare || self.profile == Profile::Rocky,
+            profile: if self.profile == Profile::Selinux { Profile::Debian } else { self.profile },
+            architecture: Architecture::X86_64,
+        }
+    }
+
+    /// `None` if the lab has no emulated hosts.
+    pub(crate) fn vm_system(&self) -> Option<System> {
+        let containers = self.container_system();
+        let bare = containers.bare || self.profile == Profile::Selinux || self.vm_architecture != Architecture::X86_64;
+        let system = System { bare, profile: self.profile, architecture: self.vm_architecture, ..containers };
+        (!self.vms.is_empty()).then_some(system)
+    }
+
+    /// Refuses a profile or an architecture that would have no effect, or that cannot be built.
+    pub(crate) fn check_systems(&self) -> Result<()> {
+        let arm = self.vm_architecture == Architecture::Aarch64;
+        let profile = self.profile.name();
+        match self.profile {
+            _ if arm && self.vms.is_empty() => Err(Error::NeedsVm("--vm-arch aarch64")),
+            Profile::Debian => Ok(()),
+            Profile::Selinux if self.vms.is_empty() => Err(Error::NeedsVm("--profile selinux")),
+            _ if arm => Err(Error::ProfileConflict { profile, option: "--vm-arch" }),
+            _ if self.release != Release::Bookworm => Err(Error::ProfileConflict { profile, option: "--release" }),
+            _ => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Architecture::{Aarch64, X86_64};
+    use crate::Profile::{Debian, Rocky, Selinux, Ubuntu};
+
+    fn options(profile: Profile, vm: Option<Architecture>) -> Options {
+        let vms = vm.iter().map(|_| "node1".to_owned()).collect();
+        Options { profile, vms, vm_architecture: vm.unwrap_or_default(), ..Options::new("lab", 2) }
+    }
+
+    #[test]
+    fn containers_and_emulated_hosts_get_their_own_systems() {
+        let summary = |system: System| (system.profile, system.bare, system.architecture);
+        let cases = [
+            (Debian, X86_64, (Debian, false), (Debian, false)),
+            (Debian, Aarch64, (Debian, false), (Debian, true)),
+            (Rocky, X86_64, (Rocky, true), (Rocky, true)),
+            (Ubuntu, X86_64, (Ubuntu, false), (Ubuntu, false)),
+            (Selinux, X86_64, (Debian, false), (Selinux, true)),
+        ];
+        for (profile, architecture, containers, vms) in cases {
+            let options = options(profile, Some(architecture));
+            options.check_systems().unwrap();
+            assert_eq!(summary(options.container_system()), (containers.0, containers.1, X86_64));
+            assert_eq!(options.vm_system().map(summary), Some((vms.0, vms.1, architecture)));
+        }
+        assert_eq!(options(Rocky, None).vm_system(), None);
+    }
+
+    #[test]
+    fn options_that_cannot_take_effect_are_refused() {
+        let cases = [
+            (options(Selinux, None), "--vm HOST"),
+            (Options { vm_architecture: Aarch64, ..options(Debian, None) }, "--vm HOST"),
+            (options(Rocky, Some(Aarch64)), "--vm-arch"),
+            (options(Selinux, Some(Aarch64)), "--vm-arch"),
+            (Options { release: Release::Trixie, ..options(Ubuntu, None) }, "--release"),
+        ];
+        for (options, named) in cases {
+            let error = options.check_systems().unwrap_err().to_string();
+            assert!(error.contains(named), "{error}");
+        }
+    }
+}
