@@ -36,14 +36,14 @@ demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
 test: ## The core test set; SUITE=NAME runs one suite instead. Without a lab it runs the rest and lists what it omitted
-	@scripts/deps qemu-system-x86 $(BROWSER_PACKAGES) || [ -z "$$CI" ]
+	@scripts/deps qemu-system-x86 qemu-system-arm qemu-user-static $(BROWSER_PACKAGES) || [ -z "$$CI" ]
 	@scripts/test
 
 suites: ## List the suites
 	@scripts/suites.py
 
 proof: ## Every case of every test, a soak of HOURS (1), a long fuzz; goes on where it was stopped; PARTS="…" for some
-	@scripts/deps qemu-system-x86 $(BROWSER_PACKAGES)
+	@scripts/deps qemu-system-x86 qemu-system-arm qemu-user-static $(BROWSER_PACKAGES)
 	scripts/proof
 
 kubernetes: ## Releases of Kubernetes for lab hosts, from conda-forge; tests otherwise fetch them on first use
@@ -62,7 +62,7 @@ soak: deps build ## Break lab hosts at random for HOURS (1), again as SEED did; 
 	scripts/soak
 
 bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, growth, failover times, the cost of safety
-	@scripts/deps scram skopeo sysbench wrk qemu-system-x86 $(BROWSER_PACKAGES)
+	@scripts/deps scram skopeo sysbench wrk qemu-system-x86 qemu-system-arm qemu-user-static $(BROWSER_PACKAGES)
 	@failed=(); run() { echo "$$*"; env "$$@" || failed+=("$$*"); }; \
 	run bench/run.py; \
 	run bench/engines.py; \

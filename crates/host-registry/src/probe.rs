@@ -3,7 +3,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use components::registry::asked;
+use components::registry::resolvers::{RESOLV_CONF, RESOLVED_UPSTREAM, direct, effective};
 use host_system::clock::now_ms;
 use host_system::probes::names;
 use net::probes::{LIMIT, ProbeResult};
@@ -56,7 +56,9 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
         return ProbeResult::bad(note.with("name", &service.name).with("resolvers", listed(resolvers)));
     };
     let mut seen = serves(service, found.ip());
-    let asked = asked(&std::fs::read_to_string("/etc/resolv.conf").unwrap_or_default());
+    let [resolv_conf, upstream] =
+        [RESOLV_CONF, RESOLVED_UPSTREAM].map(|path| std::fs::read_to_string(path).unwrap_or_default());
+    let asked = effective(&resolv_conf, &upstream);
     let missing: Vec<_> = resolvers.iter().filter(|resolver| !asked.contains(resolver)).copied().collect();
     if by_dns && names::is_listed(&service.name) {
         seen.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
@@ -71,7 +73,7 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     {
         seen.note = Some(Note::new("bootstrap-only-resolver").with("resolver", only));
     }
-    let servers: Vec<_> = asked.iter().map(|resolver| SocketAddr::new(*resolver, dns::PORT)).collect();
+    let servers: Vec<_> = direct(&resolv_conf).into_iter().map(|resolver| SocketAddr::new(resolver, dns::PORT)).collect();
     let nameless = seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE).is_none();
     if nameless { seen.reading(NAMELESS, found.ip()) } else { seen }
 }

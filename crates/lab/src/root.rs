@@ -95,7 +95,9 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     let customize = script(&work, "customize.sh", &customize)?;
     let tree = work.join("tree");
     let packages = packages.split_whitespace().collect::<Vec<_>>().join(",");
-    let mut args = vec!["--variant=minbase".to_owned(), format!("--include={packages}")];
+    // An interrupted mmdebstrap leaves /proc and /sys mounted, which would block the next build.
+    let mut args = ["--mount", "--propagation", "private", "mmdebstrap", "--variant=minbase"].map(String::from).to_vec();
+    args.push(format!("--include={packages}"));
     // The result is renamed when it is complete; until then nothing needs to survive a power cut.
     args.push("--dpkgopt=force-unsafe-io".to_owned());
     args.extend(EXCLUDED.map(|path| format!("--dpkgopt=path-exclude={path}")));
@@ -103,7 +105,7 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     args.push(format!("--customize-hook={}", customize.display()));
     args.extend([release.suite().to_owned(), tree.display().to_string(), sources.display().to_string()]);
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
-    run("building the lab's root filesystem", "mmdebstrap", &args, &[])?;
+    run("building the lab's root filesystem", "unshare", &args, &[])?;
 
     fs::set_permissions(&tree, fs::Permissions::from_mode(0o755)).doing("cannot change the mode of", &tree)?;
     fs::rename(&tree, root).doing("cannot move the root filesystem to", root)?;

@@ -4,6 +4,7 @@
 pub(crate) mod containerd;
 pub(crate) mod dns;
 pub(crate) mod pair;
+pub mod resolvers;
 pub(crate) mod servers;
 mod sources;
 
@@ -22,7 +23,7 @@ use pair::takes_uploads;
 
 pub use crate::shared::ids::{BOOTSTRAP as ID, SOURCES};
 pub use pair::{folder, service};
-pub use sources::{Sources, asked, by_name};
+pub use sources::{Sources, by_name};
 
 pub(crate) struct Pair(pub Catalog);
 declare_component!(Pair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);

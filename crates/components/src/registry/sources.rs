@@ -1,7 +1,5 @@
 //! Every host as a client of the pair: apt, containerd, podman and Docker know its name and its authority, and never a host.
 
-use std::net::IpAddr;
-
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
 use wire::query::{self, Query};
@@ -11,6 +9,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 use super::containerd::{for_containerd, hosts_toml, origin};
 use super::dns;
 use super::pair::{folder, service};
+use super::resolvers::{self, RESOLV_CONF, RESOLVED_UPSTREAM};
 use crate::component::*;
 use crate::shared::ids::{self, SOURCES as ID};
 use crate::shared::{directory, plain_file, render};
@@ -24,21 +23,13 @@ fn apt() -> Query<bool> {
     query::exists("/usr/bin/apt-get")
 }
 
-fn resolvers() -> Query<Option<String>> {
-    query::file("/etc/resolv.conf")
-}
-
-/// The resolvers that the C library asks: the first three (DCE-16).
-pub fn asked(resolv_conf: &str) -> Vec<IpAddr> {
-    let lines = resolv_conf.lines().filter_map(|line| line.strip_prefix("nameserver")?.split_whitespace().next());
-    lines.filter_map(|address| address.parse().ok()).take(3).collect()
-}
-
 /// Only before a host's first run: afterwards a probe tells whether the name was delegated instead.
 fn unasked(at: At<'_>) -> Option<Finding> {
-    let text = at.fact(&resolvers()).filter(|_| at.facts.owned.is_empty())?;
+    let text = |path: &str| at.fact(&query::file(path)).map(|text| text.as_deref().unwrap_or_default());
+    let resolv_conf = text(RESOLV_CONF).filter(|_| at.facts.owned.is_empty())?;
+    let servers = resolvers::effective(resolv_conf, text(RESOLVED_UPSTREAM).unwrap_or_default());
     let pair: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
-    let asks = text.iter().flat_map(|text| asked(text)).any(|resolver| pair.contains(&resolver.to_string()));
+    let asks = servers.iter().any(|resolver| pair.contains(&resolver.to_string()));
     let note = Note::new("bootstrap-to-be-asked").with("name", service(at.cluster)?.name);
     let note = note.with("resolvers", pair.join(", "));
     (dns::unit(at.cluster).is_some() && !asks).then_some(Finding {
@@ -139,7 +130,8 @@ impl Component for Sources {
 impl Preflight for Sources {
     fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         let replaced = mirrors(cluster).map(|registry| FactQuery::Exists(hosts_toml(registry).into()));
-        replaced.chain(dns::unit(cluster).map(|_| resolvers().into())).collect()
+        let files = [RESOLV_CONF, RESOLVED_UPSTREAM].into_iter().filter(|_| dns::unit(cluster).is_some());
+        replaced.chain(files.map(|path| FactQuery::File(path.into()))).collect()
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -170,19 +162,5 @@ impl Monitoring for Sources {
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
         false
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_fourth_resolver_is_never_asked() {
-        let pair = [11, 12].map(|last| IpAddr::from([10, 0, 0, last]));
-        assert_eq!(asked("nameserver 10.0.0.11\nnameserver\t10.0.0.12 # standby\n"), pair);
-        let late = "nameserver 10.0.0.11\nnameserver 10.0.0.1\nnameserver 10.0.0.2\nnameserver 10.0.0.12\n";
-        assert_eq!(pair.map(|host| asked(late).contains(&host)), [true, false]);
-        assert!(asked("# nameserver 10.0.0.11\n").is_empty());
     }
 }

@@ -20,11 +20,11 @@ note-bootstrap-unpointed = cannot update { $name } on the DNS server { $server }
 note-bootstrap-no-keeper = the bootstrap sync daemon has not reported since boot, so this host is not serving. Check `journalctl -u quorate-bootstrap-keeper`
 note-bootstrap-yields = this host yields the bootstrap endpoint to the other bootstrap host
 note-bootstrap-unresolved = this host cannot resolve { $name }, so it cannot fetch images or packages. Add a DNS record that points to the primary bootstrap host
-note-bootstrap-unasked = this host cannot resolve { $name }, so it cannot fetch images or packages. Delegate the name to the bootstrap hosts in your DNS, or start /etc/resolv.conf with a `nameserver` line for each of { $resolvers } and add `options timeout:1`
-note-bootstrap-one-resolver = /etc/resolv.conf does not list the bootstrap host { $missing }: if the other one fails, this host cannot resolve the bootstrap endpoint. Add `nameserver { $missing }`, replacing any former bootstrap host
+note-bootstrap-unasked = this host cannot resolve { $name }, so it cannot fetch images or packages. Delegate the name to the bootstrap hosts in your DNS, or start /etc/resolv.conf with a `nameserver` line for each of { $resolvers } and add `options timeout:1`. With systemd-resolved, list them in `DNS=` and add `Domains=~{ $name }` in /etc/systemd/resolved.conf instead, then restart that service
+note-bootstrap-one-resolver = /etc/resolv.conf does not list the bootstrap host { $missing }: if the other one fails, this host cannot resolve the bootstrap endpoint. Add `nameserver { $missing }`, replacing any former bootstrap host. With systemd-resolved, add it to `DNS=` in /etc/systemd/resolved.conf instead
 note-plan-bootstrap-resolvers = The name servers for the bootstrap endpoint change from { $was } to { $now }. Quorate does not manage your DNS delegation or /etc/resolv.conf: list the remaining host first before you continue, and update them to the new servers
 note-bootstrap-nameless = Reverse lookup of { $address } fails on { $hosts }. Image pulls still work, but the DCE guide requires it: add PTR records for both bootstrap hosts
-note-bootstrap-only-resolver = /etc/resolv.conf lists only { $resolver }: if it fails, this host cannot resolve the bootstrap endpoint. Add a second `nameserver`
+note-bootstrap-only-resolver = /etc/resolv.conf lists only { $resolver }: if it fails, this host cannot resolve the bootstrap endpoint. Add a second `nameserver`. With systemd-resolved, add it to `DNS=` in /etc/systemd/resolved.conf instead
 note-bootstrap-nowhere = no host can fetch from the bootstrap endpoint
 note-bootstrap-no-room = not enough disk space in { $directory }: { $needed } MiB required, { $free } MiB free. Free some space, or mount a filesystem large enough for two generations
 note-bootstrap-blob-differs = the received blob does not match its digest { $digest } and was discarded
@@ -43,5 +43,5 @@ note-plan-bootstrap-ends = { $name } will stop serving, and the hosts will no lo
 note-plan-bootstrap-renamed = the bootstrap endpoint changes to { $new }. Image references and URLs that use { $name } will stop working
 note-plan-bootstrap-primary = { $host } becomes the primary bootstrap host: pushes require the endpoint to point to it, and `failback` moves the endpoint there
 note-plan-bootstrap-no-resolvers = { $was } will stop answering DNS queries. Remove them from your DNS delegation and from every /etc/resolv.conf; Quorate manages neither
-note-bootstrap-to-be-asked = /etc/resolv.conf lists no bootstrap host. Unless your DNS delegates { $name } to them, start that file on every host with a `nameserver` line for each of { $resolvers } and add `options timeout:1`
+note-bootstrap-to-be-asked = /etc/resolv.conf lists no bootstrap host. Unless your DNS delegates { $name } to them, start that file on every host with a `nameserver` line for each of { $resolvers } and add `options timeout:1`. With systemd-resolved, list them in `DNS=` and add `Domains=~{ $name }` in /etc/systemd/resolved.conf instead, then restart that service
 note-plan-bootstrap-alone = only one bootstrap host will remain: if it fails, no host can fetch images or packages

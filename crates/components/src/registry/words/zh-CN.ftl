@@ -20,11 +20,11 @@ note-bootstrap-unpointed = 无法在 DNS 服务器 { $server } 上修改 { $name
 note-bootstrap-no-keeper = 火种节点的同步守护进程自开机后未上报状态，此主机不提供服务。请查看 `journalctl -u quorate-bootstrap-keeper`
 note-bootstrap-yields = 此主机已将火种节点端点让给另一台火种节点
 note-bootstrap-unresolved = 此主机无法解析 { $name }，因此无法获取镜像和软件包。请在您的 DNS 中把它指向主火种节点
-note-bootstrap-unasked = 此主机无法解析 { $name }，因此无法获取镜像和软件包。请在您的 DNS 中把它委派给火种节点，或在 /etc/resolv.conf 开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`
-note-bootstrap-one-resolver = /etc/resolv.conf 未列出火种节点 { $missing }：另一台故障时，此主机将无法解析火种节点端点。请添加 `nameserver { $missing }`，并删除已移除的火种节点
+note-bootstrap-unasked = 此主机无法解析 { $name }，因此无法获取镜像和软件包。请在您的 DNS 中把它委派给火种节点，或在 /etc/resolv.conf 开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`。若使用 systemd-resolved，请改为在 /etc/systemd/resolved.conf 的 `DNS=` 中列出它们并添加 `Domains=~{ $name }`，然后重启该服务
+note-bootstrap-one-resolver = /etc/resolv.conf 未列出火种节点 { $missing }：另一台故障时，此主机将无法解析火种节点端点。请添加 `nameserver { $missing }`，并删除已移除的火种节点。若使用 systemd-resolved，请改为添加到 /etc/systemd/resolved.conf 的 `DNS=` 中
 note-plan-bootstrap-resolvers = 火种节点端点的 DNS 服务器将从 { $was } 变为 { $now }。Quorate 不管理 DNS 委派和 /etc/resolv.conf：继续之前请将保留的主机排在首位，并更新为新的服务器
 note-bootstrap-nameless = { $hosts } 的 DNS 服务器无法反向解析 { $address }。这不影响拉取，但 DCE 的文档有此要求：请在您的 DNS 中为两台火种节点添加反向记录（PTR）
-note-bootstrap-only-resolver = /etc/resolv.conf 仅列出 { $resolver }：它故障时，此主机将无法解析火种节点端点。请添加第二个 `nameserver`
+note-bootstrap-only-resolver = /etc/resolv.conf 仅列出 { $resolver }：它故障时，此主机将无法解析火种节点端点。请添加第二个 `nameserver`。若使用 systemd-resolved，请改为添加到 /etc/systemd/resolved.conf 的 `DNS=` 中
 note-bootstrap-nowhere = 没有任何主机能通过火种节点端点取到内容
 note-bootstrap-no-room = { $directory } 磁盘空间不足：需要 { $needed } MiB，可用 { $free } MiB。请释放空间，或挂载足以容纳两个内容版本的文件系统
 note-bootstrap-blob-differs = 收到的 { $digest } 摘要不符，已丢弃
@@ -43,5 +43,5 @@ note-plan-bootstrap-ends = { $name } 将不再提供任何内容，各主机也�
 note-plan-bootstrap-renamed = 火种节点将改为 { $new }。引用 { $name } 的镜像和地址将无法再获取
 note-plan-bootstrap-primary = { $host } 将成为主火种节点：推送时端点必须指向它，`failback` 会将端点切回该主机
 note-plan-bootstrap-no-resolvers = { $was } 将停止响应 DNS 查询。请把它们从您的委派和每个 /etc/resolv.conf 中去掉：Quorate 不会修改这两者
-note-bootstrap-to-be-asked = /etc/resolv.conf 中没有火种节点。除非您的 DNS 已把 { $name } 委派给它们，否则请在每台主机上该文件的开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`
+note-bootstrap-to-be-asked = /etc/resolv.conf 中没有火种节点。除非您的 DNS 已把 { $name } 委派给它们，否则请在每台主机上该文件的开头为 { $resolvers } 各写一行 `nameserver`，并加上 `options timeout:1`。若使用 systemd-resolved，请改为在 /etc/systemd/resolved.conf 的 `DNS=` 中列出它们并添加 `Domains=~{ $name }`，然后重启该服务
 note-plan-bootstrap-alone = 将只剩一台火种节点：该节点故障时，所有主机都无法获取镜像和软件包
