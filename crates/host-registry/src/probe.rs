@@ -73,7 +73,8 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     {
         seen.note = Some(Note::new("bootstrap-only-resolver").with("resolver", only));
     }
-    let servers: Vec<_> = direct(&resolv_conf).into_iter().map(|resolver| SocketAddr::new(resolver, dns::PORT)).collect();
+    let servers: Vec<_> =
+        direct(&resolv_conf).into_iter().map(|resolver| SocketAddr::new(resolver, dns::PORT)).collect();
     let nameless = seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE).is_none();
     if nameless { seen.reading(NAMELESS, found.ip()) } else { seen }
 }

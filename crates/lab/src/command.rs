@@ -5,6 +5,7 @@ use std::io::Write;
 use std::process::{Command, ExitStatus, Stdio};
 use std::thread;
 
+use crate::emulator::Emulator;
 use crate::{Architecture, Error, Result};
 
 /// What a command left: its exit code and what it printed.
@@ -39,7 +40,8 @@ const PACKAGES: [(&str, &str); 10] = [
 
 /// Refuses early, before anything is made, when a program is missing. `vms` is the architecture of the emulated hosts.
 pub fn check_tools(vms: Option<Architecture>) -> Result<()> {
-    let further = vms.into_iter().flat_map(|architecture| [architecture.emulator(), ("ssh", "openssh-client")]);
+    let emulator = vms.map(Emulator::of).into_iter();
+    let further = emulator.flat_map(|emulator| [(emulator.program, emulator.package), ("ssh", "openssh-client")]);
     PACKAGES.into_iter().chain(further).try_for_each(|(tool, package)| check(tool, package))
 }
 

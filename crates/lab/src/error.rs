@@ -39,13 +39,15 @@ pub enum Error {
     #[error("the lab has no profile `{asked}`; choose one of {known}")]
     NoProfile { asked: String, known: String },
 
-    #[error("the lab cannot emulate `{0}`; choose x86_64 or aarch64")]
-    NoArchitecture(String),
+    #[error("emulated hosts need an x86-64 machine; omit `--vm` to use containers")]
+    CannotEmulate,
 
     #[error("`{0}` applies to emulated hosts, but the lab has none; add `--vm HOST`")]
     NeedsVm(&'static str),
 
-    #[error("the profile {profile} is built from Debian 12 for x86-64 only; omit `--profile` or `{option}`")]
+    #[error(
+        "the profile {profile} is built from Debian 12 for this machine's architecture only; omit `--profile` or `{option}`"
+    )]
     ProfileConflict { profile: &'static str, option: &'static str },
 
     #[error("`{name}` is not a valid {what} name: use 1 to {max} lower-case letters, digits and inner hyphens")]

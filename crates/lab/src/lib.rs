@@ -28,13 +28,13 @@
 //! | [`up`], [`down`] | the life of a lab |
 #![allow(clippy::disallowed_methods)] // Containers, bridges and rulesets are made by system programs: this crate's whole purpose.
 
-mod architecture;
 pub mod cgroup;
 pub mod command;
 pub mod container;
 mod derived;
 pub mod disk;
 pub mod down;
+mod emulator;
 mod error;
 pub mod faults;
 mod guard;
@@ -56,7 +56,6 @@ pub mod undo;
 pub mod up;
 pub mod vm;
 
-pub use architecture::Architecture;
 pub use command::Output;
 pub use down::{down, down_all};
 pub use error::Error;
@@ -70,6 +69,7 @@ pub use release::Release;
 pub use site::Site;
 pub use state::{HostState, Kind, Size};
 pub use undo::{Armed, Supervisor, Undo, supervise};
+pub use wire::Architecture;
 
 /// What the operations of this crate return.
 pub type Result<T> = std::result::Result<T, Error>;

@@ -96,7 +96,8 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     let tree = work.join("tree");
     let packages = packages.split_whitespace().collect::<Vec<_>>().join(",");
     // An interrupted mmdebstrap leaves /proc and /sys mounted, which would block the next build.
-    let mut args = ["--mount", "--propagation", "private", "mmdebstrap", "--variant=minbase"].map(String::from).to_vec();
+    let mut args =
+        ["--mount", "--propagation", "private", "mmdebstrap", "--variant=minbase"].map(String::from).to_vec();
     args.push(format!("--include={packages}"));
     // The result is renamed when it is complete; until then nothing needs to survive a power cut.
     args.push("--dpkgopt=force-unsafe-io".to_owned());

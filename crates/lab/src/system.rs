@@ -41,10 +41,7 @@ impl System {
     /// The recipe and the cache entry, unless this is Debian's own root filesystem.
     fn derived(self, site: &Site, base: &Path) -> Option<(Recipe, PathBuf)> {
         let Self { release, architecture, .. } = self;
-        let script = match architecture {
-            Architecture::X86_64 => self.profile.script()?,
-            Architecture::Aarch64 => FOREIGN.to_owned(),
-        };
+        let script = if architecture == Architecture::NATIVE { self.profile.script()? } else { FOREIGN.to_owned() };
         let hash = root::recipe_hash(release, &base.file_name().unwrap_or_default().to_string_lossy(), &script);
         let doing = "adapting the lab's root filesystem";
         let recipe = Recipe { doing, release, architecture, base: base.to_owned(), script };
@@ -63,7 +60,7 @@ impl Options {
             release: self.release,
             bare: self.bare || self.profile == Profile::Rocky,
             profile: if self.profile == Profile::Selinux { Profile::Debian } else { self.profile },
-            architecture: Architecture::X86_64,
+            architecture: Architecture::NATIVE,
         }
     }
 
@@ -80,6 +77,7 @@ impl Options {
         let arm = self.vm_architecture == Architecture::Aarch64;
         let profile = self.profile.name();
         match self.profile {
+            _ if Architecture::NATIVE != Architecture::X86_64 && !self.vms.is_empty() => Err(Error::CannotEmulate),
             _ if arm && self.vms.is_empty() => Err(Error::NeedsVm("--vm-arch aarch64")),
             Profile::Debian => Ok(()),
             Profile::Selinux if self.vms.is_empty() => Err(Error::NeedsVm("--profile selinux")),
@@ -90,7 +88,7 @@ impl Options {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, target_arch = "x86_64"))]
 mod tests {
     use super::*;
     use crate::Architecture::{Aarch64, X86_64};

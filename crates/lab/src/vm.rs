@@ -17,6 +17,7 @@ use std::time::Duration;
 use crate::cgroup::Cgroup;
 use crate::command::{program, run};
 use crate::disk::Disk;
+use crate::emulator::Emulator;
 use crate::error::IoContext;
 use crate::kernel::Kernel;
 use crate::names::Names;
@@ -111,17 +112,16 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     network::lay_cable(names, host.index)?;
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
-    let architecture = state.emulation.architecture;
-    let (emulator, _) = architecture.emulator();
+    let Emulator { program: emulator, hardware, console, .. } = Emulator::of(state.emulation.architecture);
     let mut command = program("sh");
     command.args(["-c", LAUNCH, "launch"]).args(cgroup.create()?).args(["--", &niceness(state.hosts.len()), emulator]);
     command.args(["-name", &names.machine(host.index), "-no-user-config", "-nodefaults", "-display", "none"]);
-    command.args(architecture.hardware()).args(["-accel", "tcg,thread=multi,tb-size=512"]);
+    command.args(hardware).args(["-accel", "tcg,thread=multi,tb-size=512"]);
     command
         .args(["-smp", &host.size.processors.to_string(), "-m", &host.size.mib.to_string(), "-kernel"])
         .arg(&files.kernel);
     let security = if state.emulation.selinux { " security=selinux" } else { "" };
-    command.args(["-append", &format!("{KERNEL} console={}{security}", architecture.console())]);
+    command.args(["-append", &format!("{KERNEL} console={console}{security}")]);
     command.args(["-chardev", &format!("file,id=console,append=on,path={}", option(&disk.console))]);
     command.args(["-serial", "chardev:console"]);
     // The guest sees a disk with a cache that it must flush; a flush is an fsync of this machine.

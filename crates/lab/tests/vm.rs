@@ -5,14 +5,51 @@
 use std::path::Path;
 
 use lab::names::Names;
-use lab::{Cut, Error, Health, Kind, Lab, LabGuard, Options, Site};
+use lab::{Architecture, Cut, Error, Health, Kind, Lab, LabGuard, Options, Profile, Site};
 
-#[test]
-fn an_emulated_host_loses_what_a_power_loss_takes() {
+fn private_site() -> (tempfile::TempDir, Site) {
     // Not in /tmp, which may be a file system in memory that cannot carry an overlay.
     let dir = tempfile::Builder::new().prefix("quorate-lab-test").tempdir_in("/var/lib").unwrap();
     let site = Site { state: dir.path().to_owned(), ..Site::from_env() };
-    let options = |vm: &str| Options { site: site.clone(), vms: vec![vm.to_owned()], ..Options::new("emulated", 2) };
+    (dir, site)
+}
+
+#[test]
+fn an_emulated_host_loses_what_a_power_loss_takes() {
+    behaves_like_a_machine(Architecture::X86_64);
+}
+
+#[test]
+fn an_arm_host_has_the_same_faults() {
+    behaves_like_a_machine(Architecture::Aarch64);
+}
+
+#[test]
+fn selinux_is_enforced_from_boot_and_denials_are_logged() {
+    let (_dir, site) = private_site();
+    let vms = vec!["node1".to_owned()];
+    let mut lab = LabGuard::up(Options { site, vms, profile: Profile::Selinux, ..Options::new("selinux", 1) }).unwrap();
+    let sh = |lab: &Lab, script: &str| lab.exec("node1", &["sh", "-c", script]).unwrap().stdout;
+    let state =
+        "getenforce; cut -d: -f3 /proc/1/attr/current; find / -xdev ! -name lost+found -context '*:unlabeled_t:*'";
+    assert_eq!(sh(&lab, state), "Enforcing\ninit_t\n");
+    lab.kill("node1").unwrap();
+    lab.start("node1").unwrap();
+    assert_eq!(sh(&lab, state), "Enforcing\ninit_t\n");
+    // The policy confines ip, which must not read a user's file.
+    let denied = "echo link > /root/batch; systemd-run --wait --quiet ip -batch /root/batch || echo denied; \
+                  for _ in $(seq 60); do journalctl -b -o cat | grep -q 'denied.*comm=\"ip\".*\"root\"' && echo logged && break; sleep 1; done";
+    assert_eq!(sh(&lab, denied), "denied\nlogged\n");
+}
+
+fn behaves_like_a_machine(vm_architecture: Architecture) {
+    let (_dir, site) = private_site();
+    let options = |vm: &str| Options {
+        site: site.clone(),
+        vms: vec![vm.to_owned()],
+        vm_architecture,
+        ..Options::new("emulated", 2)
+    };
     assert!(matches!(Lab::up(options("node3")), Err(Error::NoSuchHost { .. })));
     let filesystems = vec!["/srv=64M".parse().unwrap()];
     assert!(matches!(Lab::up(Options { filesystems, ..options("node1") }), Err(Error::VmFilesystem(_))));
@@ -25,6 +62,7 @@ fn an_emulated_host_loses_what_a_power_loss_takes() {
     // A kernel of its own, one network, the same commands.
     let kernel = |host: &str| sh(&lab, host, "uname -r").stdout;
     assert_ne!(kernel("node1"), kernel("node2"));
+    assert_eq!(sh(&lab, "node1", "uname -m").stdout.trim(), vm_architecture.name());
     let [first, second] = ["node1", "node2"].map(|h| lab.host(h).unwrap().address);
     assert!(sh(&lab, "node1", &format!("ping -c1 -W5 {second}")).ok());
     assert!(sh(&lab, "node2", &format!("ping -c1 -W5 {first}")).ok());
@@ -32,7 +70,7 @@ fn an_emulated_host_loses_what_a_power_loss_takes() {
     assert_eq!(sh(&lab, "node1", "echo \"it's $HOME\"; hostname; pwd").stdout, "it's /root\nnode1\n/\n");
     assert_eq!(lab.exec_with_stdin("node1", &["cat"], b"through").unwrap().stdout, "through");
     // What its kernel has in modules is there when it is asked for.
-    assert!(sh(&lab, "node1", "nft add table inet kept && nft delete table inet kept").ok());
+    assert!(sh(&lab, "node1", "ip link add kept type dummy && ip link delete kept").ok());
 
     // The network's faults; there is no way in but the network.
     lab.cut(Cut::Host("node1".into())).unwrap();

@@ -78,6 +78,7 @@ mod packages;
 mod pair;
 mod platform;
 mod power;
+mod profiles;
 mod proxy;
 mod rancher;
 mod released;

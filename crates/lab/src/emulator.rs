@@ -1,0 +1,34 @@
+//! How QEMU emulates each architecture.
+
+use crate::Architecture;
+
+pub(crate) struct Emulator {
+    pub(crate) program: &'static str,
+    /// The Debian package that contains the program.
+    pub(crate) package: &'static str,
+    /// The options for the board and the processor.
+    pub(crate) hardware: [&'static str; 4],
+    /// The kernel's name for the serial port.
+    pub(crate) console: &'static str,
+}
+
+impl Emulator {
+    /// Both processors are old on purpose. Programs would use the wide vector instructions and the pointer authentication
+    /// of newer ones, which are the slowest to emulate. Both have AES instructions.
+    pub(crate) fn of(architecture: Architecture) -> Self {
+        match architecture {
+            Architecture::X86_64 => Self {
+                program: "qemu-system-x86_64",
+                package: "qemu-system-x86",
+                hardware: ["-machine", "q35", "-cpu", "Westmere,+rdrand"],
+                console: "ttyS0",
+            },
+            Architecture::Aarch64 => Self {
+                program: "qemu-system-aarch64",
+                package: "qemu-system-arm",
+                hardware: ["-machine", "virt", "-cpu", "cortex-a72"],
+                console: "ttyAMA0",
+            },
+        }
+    }
+}
