@@ -279,7 +279,28 @@ pub struct Ssh {
     /// Whether commands go through `sudo`; `None` when the user is root.
     pub sudo: Option<Sudo>,
     pub bastion: Option<Bastion>,
+    #[serde(skip)]
+    pub omitted: OmittedLogin,
 }
+
+/// The login settings that the file leaves to the operator's `~/.ssh/config`.
+///
+/// All values are equal: whether a default is spelled out must not make two clusters differ.
+#[derive(Clone, Debug, Default)]
+pub struct OmittedLogin {
+    pub user: bool,
+    pub port: bool,
+    /// For an account other than root that the SSH configuration supplies.
+    pub sudo_password: Option<SecretSource>,
+}
+
+impl PartialEq for OmittedLogin {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for OmittedLogin {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

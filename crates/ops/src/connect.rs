@@ -79,9 +79,13 @@ impl Session {
     ) -> Result<Fleet, Failure> {
         let binaries = self.host_binaries(directory)?;
         let unknown = self.settings.unknown_host_keys;
-        let policy = if unknown == UnknownHostKeys::Accept { OnUnknownKey::AcceptNew } else { OnUnknownKey::Refuse };
-        // A bastion is seen before the hosts behind it, so there may be two questions.
-        let mut questions = if unknown == UnknownHostKeys::Ask { 2 } else { 0 };
+        let policy = match unknown {
+            UnknownHostKeys::Accept => OnUnknownKey::AcceptNew,
+            UnknownHostKeys::Ask => OnUnknownKey::Ask,
+            UnknownHostKeys::Refuse => OnUnknownKey::Refuse,
+        };
+        // A bastion is seen before the hosts behind it, so each may need its own question.
+        let mut questions = if unknown == UnknownHostKeys::Ask { ssh::config::MAX_JUMPS + 2 } else { 0 };
         loop {
             let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
             trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));

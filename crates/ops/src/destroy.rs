@@ -43,7 +43,7 @@ pub async fn destroy(
     let destroyed = Destroyed { hosts, unreachable: fleet.absent };
     if destroyed.is_complete() {
         // A new cluster of the same name must not be mistaken for this one. Its journals and root key stay.
-        for name in ["memory.json", "known_hosts"] {
+        for name in ["memory.json", "known_hosts", ssh::config::ROUTES_FILE] {
             let _ = std::fs::remove_file(file.directory.join(name));
         }
     }

@@ -172,7 +172,7 @@ fn is_input(error: &ssh::Error) -> bool {
         | Error::NotRoot { .. }
         | Error::Sudo { .. }
         | Error::Input(_) => true,
-        Error::Bastion { source, .. } => is_input(source),
+        Error::Bastion { source, .. } | Error::Configured { source, .. } => is_input(source),
         _ => false,
     }
 }

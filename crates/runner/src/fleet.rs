@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use model::HostName;
-use ssh::{Connector, HELPER_DIR, HostBinaries, HostKey, Limits, Target, Trust};
+use ssh::{Connector, HELPER_DIR, HostBinaries, HostKey, Limits, Session, Target, Trust};
 use tokio::task::JoinSet;
 use wire::{Note, code};
 
@@ -53,12 +53,14 @@ pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, bi
         let (connector, binaries) = (Arc::clone(&connector), binaries.clone());
         tasks.spawn(async move {
             let host = HostName(target.host.clone());
-            let link = async {
-                let session = connector.connect(&target).await?;
-                let pipe = session.start_helper(&binaries, HELPER_DIR).await?;
-                Ok(Link::new(host.clone(), session, pipe))
+            let start = |session: Session| {
+                let (host, binaries) = (host.clone(), binaries.clone());
+                async move {
+                    let pipe = session.start_helper(&binaries, HELPER_DIR).await?;
+                    Ok::<_, ssh::Error>(Link::new(host, session, pipe))
+                }
             };
-            let outcome: Result<Link, ssh::Error> = link.await;
+            let outcome = connector.connect_and(&target, start).await;
             (host, outcome)
         });
     }

@@ -44,6 +44,7 @@ pub mod secrets;
 pub mod service;
 mod settle;
 pub mod snapshot;
+pub mod ssh_config;
 pub mod state;
 pub mod status;
 mod survey;

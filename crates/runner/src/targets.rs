@@ -3,9 +3,9 @@
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
-use model::{Cluster, Host, SecretSource, SshAuth, USUAL_KEY};
+use model::{Host, SecretSource, SshAuth, USUAL_KEY};
 use secret::Secret;
-use ssh::{Auth, Keys, Sudo, Target};
+use ssh::{Auth, Keys, Routing, Sudo, Target};
 use wire::{Note, code};
 
 use crate::Error;
@@ -20,20 +20,17 @@ pub trait Operator {
     fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note>;
 }
 
-/// The targets of all hosts, in file order. Each key is read and decrypted once.
+/// The targets of these hosts, in their order. Each key is read and decrypted once.
+///
+/// [`crate::ssh_config::attach`] completes them, and reports an unusable default key.
 pub fn targets(
-    cluster: &Cluster,
+    hosts: &[Host],
     home: &Path,
     keys: &mut Keys,
     operator: &mut dyn Operator,
 ) -> Result<Vec<Target>, Error> {
     let mut reading = Reading { home, keys, operator, known: Vec::new() };
-    cluster.hosts.iter().map(|host| reading.target(host)).collect()
-}
-
-/// The target of a host that is in no cluster file.
-pub fn target(host: &Host, home: &Path, keys: &mut Keys, operator: &mut dyn Operator) -> Result<Target, Error> {
-    Reading { home, keys, operator, known: Vec::new() }.target(host)
+    hosts.iter().map(|host| reading.target(host)).collect()
 }
 
 struct Reading<'a> {
@@ -66,17 +63,25 @@ impl Reading<'_> {
                     auth: self.auth(&bastion.auth, bastion.passphrase.as_ref())?,
                     sudo: None,
                     bastion: None,
+                    routing: Routing::default(),
                 }))
             }
+        };
+        let auth = match self.auth(&host.ssh.auth, host.ssh.passphrase.as_ref()) {
+            Err(Error::Ssh(error @ ssh::Error::KeyFile { .. })) if host.ssh.auth == SshAuth::UsualKeys => {
+                Auth::Unavailable(Box::new(error))
+            }
+            other => other?,
         };
         Ok(Target {
             host: host.name.to_string(),
             address: host.ssh_address(),
             port: host.ssh.port,
             user: host.ssh.user.clone(),
-            auth: self.auth(&host.ssh.auth, host.ssh.passphrase.as_ref())?,
+            auth,
             sudo,
             bastion,
+            routing: Routing::default(),
         })
     }
 
@@ -89,23 +94,33 @@ impl Reading<'_> {
         Ok(secret)
     }
 
-    fn auth(&mut self, auth: &SshAuth, passphrase: Option<&SecretSource>) -> Result<Auth, Error> {
+    fn auth(&mut self, auth: &SshAuth, source: Option<&SecretSource>) -> Result<Auth, Error> {
         if let SshAuth::Password(source) = auth {
             return Ok(Auth::Password(self.secret(source)?));
         }
         let operator = &mut *self.operator;
-        let mut say = |key: &Path, wrong: usize| match passphrase {
-            // A variable or a file would say the same once more.
-            Some(source) if wrong == 0 || (wrong < 3 && matches!(source, SecretSource::Prompt(_))) => {
-                operator.secret(source).map(Some)
-            }
-            Some(_) => Ok(None),
-            None => operator.passphrase(key, wrong),
-        };
+        let mut say = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
         Ok(Auth::Keys(match auth {
             SshAuth::KeyFile(path) => self.keys.named(&expand(path, self.home), &mut say)?,
             _ => self.keys.usual(&expand(Path::new(USUAL_KEY), self.home), &mut say)?,
         }))
+    }
+}
+
+/// The next passphrase to try, from the cluster file's `source` or else from the operator.
+pub(crate) fn passphrase(
+    operator: &mut dyn Operator,
+    source: Option<&SecretSource>,
+    key: &Path,
+    wrong: usize,
+) -> Result<Option<Secret>, Note> {
+    match source {
+        // A variable or a file would say the same once more.
+        Some(source) if wrong == 0 || (wrong < 3 && matches!(source, SecretSource::Prompt(_))) => {
+            operator.secret(source).map(Some)
+        }
+        Some(_) => Ok(None),
+        None => operator.passphrase(key, wrong),
     }
 }
 

@@ -38,6 +38,7 @@ pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiti
             };
             (result, Tried::Password)
         }
+        Auth::Unavailable(error) => return Err(Error::clone(error)),
     };
     match result {
         AuthResult::Success => Ok(()),

@@ -152,6 +152,7 @@ mod tests {
             auth: Auth::Password(Secret::new("x".into())),
             sudo,
             bastion: None,
+            routing: Default::default(),
         }
     }
 

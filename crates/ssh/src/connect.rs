@@ -2,7 +2,6 @@
 //! checked against the pinned one, and the login, each within its limit.
 
 use std::collections::HashMap;
-use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -20,7 +19,7 @@ use crate::channel::within;
 use crate::error::{Error, Phase, foreign};
 use crate::guard::Guarded;
 use crate::session::Session;
-use crate::target::{Limits, Target};
+use crate::target::{Auth, Limits, Target};
 use crate::trust::Trust;
 use crate::verifier::{Failure, Verifier, protocol};
 
@@ -28,10 +27,11 @@ use crate::verifier::{Failure, Verifier, protocol};
 pub struct Connector {
     trust: Arc<Trust>,
     limits: Limits,
-    bastions: Mutex<HashMap<(String, SocketAddr), Shared>>,
+    bastions: Mutex<HashMap<Vec<(String, String)>, Shared>>,
 }
 
-type Shared = Arc<tokio::sync::Mutex<Option<Session>>>;
+/// The last attempt to connect to a bastion, and when it ended.
+type Shared = Arc<tokio::sync::Mutex<Option<(Instant, Result<Session, Error>)>>>;
 
 impl Connector {
     /// A connector that trusts the pinned keys of `trust`.
@@ -44,8 +44,11 @@ impl Connector {
         &self.trust
     }
 
-    /// Connects and logs in.
-    pub async fn connect(&self, target: &Target) -> Result<Session, Error> {
+    /// Connects and logs in, without any fallback.
+    pub(crate) async fn connect_exactly(&self, target: &Target) -> Result<Session, Error> {
+        if let Auth::Unavailable(error) = &target.auth {
+            return Err(Error::clone(error));
+        }
         let Some(bastion) = &target.bastion else { return self.direct(target).await };
         let wrap = |source| Error::Bastion {
             host: target.host.clone(),
@@ -74,7 +77,7 @@ impl Connector {
     }
 
     async fn through(&self, target: &Target, via: Session) -> Result<Session, Error> {
-        let opening = via.tunnel(target.socket());
+        let opening = via.tunnel(target);
         let channel = match within(self.limits.connect, opening).await {
             Some(Ok(channel)) => channel,
             Some(Err(russh::Error::ChannelOpenFailure(reason))) => {
@@ -93,13 +96,20 @@ impl Connector {
         Box::pin(async move {
             let slot = {
                 let mut bastions = self.bastions.lock().unwrap_or_else(PoisonError::into_inner);
-                bastions.entry((target.user.clone(), target.socket())).or_default().clone()
+                let chain = target.chain().map(|hop| (hop.user.clone(), hop.endpoint())).collect();
+                bastions.entry(chain).or_default().clone()
             };
+            let arrived = Instant::now();
             let mut slot = slot.lock().await;
             match slot.as_ref() {
-                Some(session) if session.is_open() => Ok(session.clone()),
-                _ => Ok(slot.insert(self.connect(target).await?).clone()),
+                Some((_, Ok(session))) if session.is_open() => return Ok(session.clone()),
+                // Otherwise each host behind it would add a timeout or a refused login.
+                Some((ended, Err(error))) if *ended > arrived => return Err(error.clone()),
+                _ => {}
             }
+            let outcome = self.connect(target).await;
+            *slot = Some((Instant::now(), outcome.clone()));
+            outcome
         })
     }
 
@@ -123,7 +133,7 @@ impl Connector {
             Some(Ok(handle)) => handle,
             Some(Err(Failure::Known(error))) => return Err(*error),
             Some(Err(Failure::Ssh(error))) => {
-                let (host, address) = (target.host.clone(), target.socket());
+                let (host, address) = (target.host.clone(), target.endpoint());
                 return Err(Error::Handshake { host, address, reason: protocol(&error) });
             }
             None => return Err(timeout(target, Phase::Connect, self.limits.exchange)),
@@ -172,11 +182,11 @@ fn host_key_order(pinned: &[Algorithm]) -> Vec<Algorithm> {
 }
 
 fn unreachable(target: &Target, reason: Note) -> Error {
-    Error::Unreachable { host: target.host.clone(), address: target.socket(), reason }
+    Error::Unreachable { host: target.host.clone(), address: target.endpoint(), reason }
 }
 
 fn timeout(target: &Target, phase: Phase, after: Duration) -> Error {
-    Error::Timeout { host: target.host.clone(), address: target.socket(), phase, after }
+    Error::Timeout { host: target.host.clone(), address: target.endpoint(), phase, after }
 }
 
 fn network(error: &std::io::Error) -> Note {

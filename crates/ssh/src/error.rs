@@ -1,7 +1,6 @@
 //! What can go wrong between here and a running helper. The words are in the program's catalogues: [`Error::note`] gives
 //! the code and the arguments, [`Error::host`] whom it concerns.
 
-use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -11,14 +10,14 @@ use crate::channel::Exit;
 use crate::host_key::HostKey;
 
 /// A failed connection, login, start or exchange. Reasons are notes of their own.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub enum Error {
     /// No TCP connection.
-    Unreachable { host: String, address: SocketAddr, reason: Note },
+    Unreachable { host: String, address: String, reason: Note },
     /// Nothing came back in time.
-    Timeout { host: String, address: SocketAddr, phase: Phase, after: Duration },
+    Timeout { host: String, address: String, phase: Phase, after: Duration },
     /// Something answers, but no SSH connection comes of it.
-    Handshake { host: String, address: SocketAddr, reason: Note },
+    Handshake { host: String, address: String, reason: Note },
     /// First contact: the key must be confirmed and pinned before anything is sent.
     UnknownHostKey(Box<HostKey>),
     /// Another key than the pinned ones (their lines and fingerprints); nothing was sent.
@@ -46,6 +45,8 @@ pub enum Error {
     NotSigned { host: String, key: String, reason: Note },
     /// The way to the host leads through a bastion, and it failed there.
     Bastion { host: String, bastion: String, source: Box<Error> },
+    /// The operator's SSH configuration at `path` has a say. The notes describe its settings and the other routes.
+    Configured { host: String, source: Box<Error>, path: PathBuf, notes: Vec<Note> },
     /// The connection ended under way.
     Lost { host: String, reason: Note },
     /// The server runs no commands for this account.
@@ -147,7 +148,7 @@ impl Error {
     pub fn is_absent(&self) -> bool {
         match self {
             Self::Unreachable { .. } | Self::Timeout { .. } | Self::Lost { .. } => true,
-            Self::Bastion { source, .. } => source.is_absent(),
+            Self::Bastion { source, .. } | Self::Configured { source, .. } => source.is_absent(),
             _ => false,
         }
     }
@@ -175,6 +176,7 @@ impl Error {
             | Self::AuthRefused { host, .. }
             | Self::NotSigned { host, .. }
             | Self::Bastion { host, .. }
+            | Self::Configured { host, .. }
             | Self::Lost { host, .. }
             | Self::Refused { host, .. }
             | Self::Shell { host, .. }
@@ -239,6 +241,9 @@ impl Error {
             }
             Self::Bastion { bastion, source, .. } => {
                 Note::new("ssh-bastion").with("bastion", bastion).with_note("error", &source.note())
+            }
+            Self::Configured { source, path, notes, .. } => {
+                notes.iter().fold(source.note(), |note, cause| note.caused_by(&path.to_string_lossy(), cause))
             }
             Self::Lost { reason, .. } => Note::new("ssh-lost").with_note("error", reason),
             Self::Refused { user, reason, .. } => {

@@ -11,6 +11,9 @@ pub struct HostKey {
     pub host: String,
     /// The address that offered it.
     pub address: IpAddr,
+    /// The DNS name to which it is pinned instead, if the operator's SSH configuration gave one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hostname: Option<String>,
     /// The port that offered it.
     pub port: u16,
     /// `ssh-ed25519` and the like.
@@ -24,10 +27,10 @@ pub struct HostKey {
 impl HostKey {
     /// Address and port as known_hosts writes them.
     pub fn location(&self) -> String {
-        location(self.address, self.port)
+        self.hostname.as_ref().map_or_else(|| location(self.address, self.port), |name| location(name, self.port))
     }
 }
 
-pub(crate) fn location(address: IpAddr, port: u16) -> String {
+pub(crate) fn location(address: impl std::fmt::Display, port: u16) -> String {
     if port == 22 { address.to_string() } else { format!("[{address}]:{port}") }
 }

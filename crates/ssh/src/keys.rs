@@ -11,6 +11,7 @@ use secret::Secret;
 use wire::Note;
 
 use crate::agent::Agent;
+use crate::config::KeyRequest;
 use crate::error::{Error, KeyFileReason, Without};
 use crate::keyfile::{self, Held};
 
@@ -42,7 +43,7 @@ impl std::fmt::Debug for Identity {
 pub struct Keys {
     agent: Agent,
     opened: BTreeMap<PathBuf, Vec<Identity>>,
-    usual: Option<Vec<Identity>>,
+    usual: Option<Result<Vec<Identity>, Error>>,
 }
 
 impl Keys {
@@ -64,21 +65,39 @@ impl Keys {
     /// What `ssh` offers by itself: the key in the usual file, and those in the agent.
     pub fn usual(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
         if let Some(keys) = &self.usual {
-            return Ok(keys.clone());
+            return keys.clone();
         }
-        let others = self.held_by_agent(None);
-        let mut keys = match self.named(path, passphrase) {
-            Ok(keys) => keys,
-            Err(error) if others.is_empty() => return Err(error),
-            Err(error) => {
-                tracing::debug!(%error, "only the agent's keys are offered");
-                Vec::new()
-            }
-        };
-        let known: Vec<_> = keys.iter().map(Identity::public).collect();
-        keys.extend(others.into_iter().filter(|other| !known.contains(&other.public())));
+        let request =
+            KeyRequest { opened: Vec::new(), files: vec![path.to_owned()], with_agent: true, may_prompt: true };
+        let keys = self.any_of(request, passphrase);
         self.usual = Some(keys.clone());
-        Ok(keys)
+        keys
+    }
+
+    /// Each usable key once. An unusable file is an error only if no key remains.
+    pub fn any_of(&mut self, request: KeyRequest, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
+        let (mut keys, mut errors) = (request.opened, Vec::new());
+        let mut add = |others: Vec<Identity>| {
+            let known: Vec<_> = keys.iter().map(Identity::public).collect();
+            keys.extend(others.into_iter().filter(|other| !known.contains(&other.public())));
+        };
+        for path in &request.files {
+            match self.named(path, passphrase) {
+                Ok(opened) => add(opened),
+                Err(error) => {
+                    tracing::debug!(%error, "the key is not offered");
+                    errors.push(error);
+                }
+            }
+        }
+        if request.with_agent {
+            add(self.held_by_agent(None));
+        }
+        let is_missing = |error: &Error| matches!(error, Error::KeyFile { reason: KeyFileReason::Missing, .. });
+        match errors.into_iter().min_by_key(is_missing) {
+            Some(error) if keys.is_empty() => Err(error),
+            _ => Ok(keys),
+        }
     }
 
     fn open(&self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {

@@ -12,6 +12,7 @@ mod auth;
 mod bootstrap;
 mod build_id;
 mod channel;
+pub mod config;
 mod connect;
 mod error;
 mod guard;
@@ -39,7 +40,7 @@ pub use pipe::{HelperPipe, HelperReceiver, HelperSender, MAX_FRAME, Traffic};
 pub use program::Program;
 pub use secret::Secret;
 pub use session::Session;
-pub use target::{Auth, Limits, Sudo, Target};
+pub use target::{Auth, Limits, Routing, Sudo, Target};
 pub use trust::{OnUnknownKey, Trust};
 
 /// Where helpers live on a host: owned by root and writable by nobody else.

@@ -1,6 +1,5 @@
 //! An authenticated connection to one host, on which commands run.
 
-use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -103,12 +102,12 @@ impl Session {
         Arc::clone(&self.0.keep_open)
     }
 
-    pub(crate) async fn tunnel(&self, to: SocketAddr) -> Result<Channel<Msg>, russh::Error> {
-        self.0.handle.channel_open_direct_tcpip(to.ip().to_string(), to.port().into(), "127.0.0.1", 0).await
+    pub(crate) async fn tunnel(&self, to: &Target) -> Result<Channel<Msg>, russh::Error> {
+        self.0.handle.channel_open_direct_tcpip(to.hostname(), to.port.into(), "127.0.0.1", 0).await
     }
 
     pub(crate) fn timeout(&self, phase: Phase) -> Error {
-        let (host, address) = (self.0.target.host.clone(), self.0.target.socket());
+        let (host, address) = (self.0.target.host.clone(), self.0.target.endpoint());
         Error::Timeout { host, address, phase, after: self.0.limits.start }
     }
 }

@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use secret::Secret;
 
+use crate::config::Fallback;
+use crate::error::Error;
 use crate::keys::Identity;
 
 /// One host as SSH sees it.
@@ -24,12 +26,40 @@ pub struct Target {
     pub sudo: Option<Sudo>,
     /// The host in between, if the address is not reachable from here. Its `sudo` is not used.
     pub bastion: Option<Box<Target>>,
+    pub routing: Routing,
+}
+
+/// What the operator's SSH configuration adds to a target.
+#[derive(Debug, Clone, Default)]
+pub struct Routing {
+    /// Offers other routes if this target fails.
+    pub fallback: Option<Fallback>,
+    /// The DNS name to which the key is pinned instead of the address. A bastion resolves it itself.
+    pub(crate) hostname: Option<String>,
+    /// The server must present the key that is pinned for this address and port.
+    pub(crate) same_key_as: Option<SocketAddr>,
 }
 
 impl Target {
     /// Address and port.
     pub fn socket(&self) -> SocketAddr {
         SocketAddr::new(self.address, self.port)
+    }
+
+    /// This target and its bastions, from the farthest one on.
+    pub fn chain(&self) -> impl Iterator<Item = &Self> {
+        std::iter::successors(Some(self), |target| target.bastion.as_deref())
+    }
+
+    /// The DNS name, or else the address.
+    pub(crate) fn hostname(&self) -> String {
+        self.routing.hostname.clone().unwrap_or_else(|| self.address.to_string())
+    }
+
+    /// The same with the port, for messages.
+    pub(crate) fn endpoint(&self) -> String {
+        let named = self.routing.hostname.as_ref().map(|name| format!("{name}:{}", self.port));
+        named.unwrap_or_else(|| self.socket().to_string())
     }
 }
 
@@ -40,6 +70,8 @@ pub enum Auth {
     Keys(Vec<Identity>),
     /// A password; also answers a keyboard-interactive question.
     Password(Secret),
+    /// The default key cannot be used, so only the operator's SSH configuration can provide one.
+    Unavailable(Box<Error>),
 }
 
 /// How an account becomes root.

@@ -13,6 +13,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use russh::keys::{Algorithm, HashAlg, PublicKey};
 use wire::Note;
 
+use crate::config::memory::{Remembered, RouteMemory};
 use crate::error::{Error, foreign, not_text};
 use crate::host_key::{HostKey, location};
 use crate::known_hosts::{KeyMatch, KnownHosts};
@@ -21,8 +22,10 @@ use crate::target::Target;
 /// What happens at first contact with a host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OnUnknownKey {
-    /// [`Error::UnknownHostKey`] carries the key, to be shown and pinned by the caller.
+    /// The connection fails with [`Error::UnknownHostKey`].
     Refuse,
+    /// The same, and the caller will show the key that the error carries, and pin it.
+    Ask,
     /// The key is pinned without a question, as automation wants it.
     AcceptNew,
 }
@@ -32,6 +35,7 @@ impl HostKey {
         Self {
             host: target.host.clone(),
             address: target.address,
+            hostname: target.routing.hostname.clone(),
             port: target.port,
             algorithm: key.algorithm().as_str().to_owned(),
             fingerprint: fingerprint(key),
@@ -46,6 +50,7 @@ pub struct Trust {
     path: PathBuf,
     unknown: OnUnknownKey,
     known: Mutex<KnownHosts>,
+    pub(crate) routes: RouteMemory,
 }
 
 impl Trust {
@@ -53,7 +58,7 @@ impl Trust {
     pub fn open(path: impl Into<PathBuf>, unknown: OnUnknownKey) -> Result<Self, Error> {
         let path = path.into();
         let known = Mutex::new(KnownHosts::parse(&read(&path)?));
-        Ok(Self { path, unknown, known })
+        Ok(Self { routes: RouteMemory::beside(&path), path, unknown, known })
     }
 
     /// Lines that cannot be read: they trust nobody, and whoever may be meant by them is refused.
@@ -87,9 +92,19 @@ impl Trust {
         !self.algorithms(target).is_empty()
     }
 
+    /// Whether the target has been reached with the operator's SSH configuration, which pinned the keys on that route.
+    pub fn has_route_for(&self, target: &Target) -> bool {
+        matches!(self.routes.get(target.socket()), Some(Remembered::Alias(_)))
+    }
+
+    pub(crate) fn asks(&self) -> bool {
+        self.unknown == OnUnknownKey::Ask
+    }
+
     /// Copies the keys of a file that only [`Self::pin`] has written. A key never replaces or joins a pinned one.
     pub fn import(&self, path: &Path) -> Result<(), Error> {
         let imported = read(path)?;
+        self.routes.import(&RouteMemory::beside(path));
         self.edit(|text| {
             let known = KnownHosts::parse(text);
             let is_new = |line: &&str| line.split_once(' ').is_some_and(|(at, _)| known.algorithms(at).is_empty());
@@ -107,7 +122,7 @@ impl Trust {
             return Ok(());
         }
         match self.unknown {
-            OnUnknownKey::Refuse => Err(Error::UnknownHostKey(Box::new(offered))),
+            OnUnknownKey::Refuse | OnUnknownKey::Ask => Err(Error::UnknownHostKey(Box::new(offered))),
             OnUnknownKey::AcceptNew => self.pin(&[offered]),
         }
     }
@@ -130,7 +145,11 @@ impl Trust {
     /// The kinds of key to ask a host for first: a server offers one of many, and another kind than the pinned one
     /// would look like a change.
     pub(crate) fn algorithms(&self, target: &Target) -> Vec<Algorithm> {
-        self.lock().algorithms(&location(target.address, target.port))
+        let pinned_at = match target.routing.same_key_as {
+            Some(known) => location(known.ip(), known.port()),
+            None => location(target.hostname(), target.port),
+        };
+        self.lock().algorithms(&pinned_at)
     }
 
     /// Other processes of the operator may pin at the same time: hence the lock, the second reading and the rename.
@@ -206,6 +225,7 @@ mod tests {
             auth: Auth::Password(Secret::new(String::new())),
             sudo: None,
             bastion: None,
+            routing: Default::default(),
         };
         HostKey::new(&target, &PublicKey::from_openssh(openssh).unwrap())
     }

@@ -36,7 +36,14 @@ impl client::Handler for Verifier {
 
     async fn check_server_key(&mut self, offered: &PublicKeyOrCertificate) -> Result<bool, Failure> {
         let offered = HostKey::new(&self.target, &offered.public_key());
-        self.trust.check(offered).map(|()| true).map_err(|error| Failure::Known(Box::new(error)))
+        let checked = match self.target.routing.same_key_as {
+            Some(known) => {
+                let expected = HostKey { address: known.ip(), hostname: None, port: known.port(), ..offered.clone() };
+                self.trust.check(expected).and_then(|()| self.trust.pin(&[offered]))
+            }
+            None => self.trust.check(offered),
+        };
+        checked.map(|()| true).map_err(|error| Failure::Known(Box::new(error)))
     }
 
     async fn auth_banner(&mut self, banner: &str, _: &mut client::Session) -> Result<(), Failure> {

@@ -68,8 +68,15 @@ pub(crate) fn touch(cluster: &Cluster, host: &Host) -> Option<Touch> {
 pub fn redacted(cluster: &Cluster) -> Cluster {
     let mut cluster = cluster.clone();
     for host in &mut cluster.hosts {
-        host.ssh =
-            Ssh { user: String::new(), port: 0, auth: SshAuth::UsualKeys, passphrase: None, sudo: None, bastion: None };
+        host.ssh = Ssh {
+            user: String::new(),
+            port: 0,
+            auth: SshAuth::UsualKeys,
+            passphrase: None,
+            sudo: None,
+            bastion: None,
+            omitted: Default::default(),
+        };
     }
     for service in &mut cluster.services {
         service.account = None;

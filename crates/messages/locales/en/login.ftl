@@ -25,6 +25,20 @@ note-ssh-lost = the SSH connection was lost: { $error }
 note-ssh-closed = connection closed
 note-ssh-silent = the host stopped responding
 note-ssh-nothing-common = no { $kind } algorithm in common; the server offers only { $theirs }
+note-ssh-name-unknown = the name cannot be resolved
+
+note-ssh-config-used = this attempt took { $settings } from the settings for { $alias }, and the rest from the cluster file
+note-ssh-config-tried = also failed with { $settings } from the settings for { $alias }, and the rest from the cluster file: { $error }
+note-ssh-config-unused = also failed without this file, with only the cluster file's settings: { $error }
+note-ssh-config-overridden = { $settings } was not used, because the cluster file takes precedence. To use it, remove `user`, `port` or `keyFile` from `ssh` there
+note-ssh-config-skipped = { $settings } was not tried: it applies to every host, and this host has been reached without it. To use it, name the host in a `Host` line
+note-ssh-config-unusable = the file was ignored: { $error }
+note-ssh-config-no-client = reading it requires the `ssh` command; install the OpenSSH client
+note-ssh-config-writable = any user can modify it; run `chmod 600 { $path }`
+note-ssh-config-timeout = `ssh -G { $alias }` did not finish within { $seconds } s; check the file's `Match exec` commands
+note-ssh-config-proxy-command = ProxyCommand (for { $alias }) is not supported; use ProxyJump, or `ssh.bastion` in the cluster file
+note-ssh-config-jump-loop = ProxyJump loops at { $alias }, or has more than 8 hops; set `ProxyJump none` for the first jump host
+note-ssh-config-other-machine = { $endpoint } is another machine: it does not have the address { $address }. Correct HostName, or use the address in the `Host` line
 
 note-ssh-host-key-unknown = its SSH host key ({ $algorithm }) { $fingerprint } is not known yet; compare it with `ssh-keygen -lf` on the host's console, then confirm it or use --accept-new-host-keys
 note-ssh-host-key-changed = the SSH host key of { $location } has changed: pinned { $pinned }, offered ({ $algorithm }) { $fingerprint }. The host was reinstalled, or this is a man-in-the-middle attack; nothing was sent to it. If you reinstalled it, remove the old key (line { $line }) with `ssh-keygen -f { $file } -R '{ $location }'`, then retry

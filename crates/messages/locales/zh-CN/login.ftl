@@ -25,6 +25,20 @@ note-ssh-lost = SSH 连接中断：{ $error }
 note-ssh-closed = 连接已被关闭
 note-ssh-silent = 主机停止响应
 note-ssh-nothing-common = 没有共同的 { $kind } 算法；服务器只提供 { $theirs }
+note-ssh-name-unknown = 无法解析该名称
+
+note-ssh-config-used = 本次尝试使用了 { $alias } 的设置 { $settings }，其余设置来自集群文件
+note-ssh-config-tried = 使用 { $alias } 的设置 { $settings }（其余设置来自集群文件）同样失败：{ $error }
+note-ssh-config-unused = 不使用此文件、仅使用集群文件的设置同样失败：{ $error }
+note-ssh-config-overridden = 未使用 { $settings }，因为集群文件优先。如需使用，请从集群文件的 `ssh` 中删除 `user`、`port` 或 `keyFile`
+note-ssh-config-skipped = 未尝试 { $settings }：它适用于所有主机，而此主机以前无需它即可连接。如需使用，请在 `Host` 行中写明此主机
+note-ssh-config-unusable = 已忽略此文件：{ $error }
+note-ssh-config-no-client = 读取它需要 `ssh` 命令；请安装 OpenSSH 客户端
+note-ssh-config-writable = 任何用户都可以修改它；请运行 `chmod 600 { $path }`
+note-ssh-config-timeout = `ssh -G { $alias }` 未在 { $seconds } 秒内结束；请检查文件中的 `Match exec` 命令
+note-ssh-config-proxy-command = 不支持 ProxyCommand（{ $alias }）；请改用 ProxyJump，或在集群文件中设置 `ssh.bastion`
+note-ssh-config-jump-loop = ProxyJump 在 { $alias } 处形成循环，或超过 8 跳；请为第一台跳板机设置 `ProxyJump none`
+note-ssh-config-other-machine = { $endpoint } 是另一台机器：它没有地址 { $address }。请更正 HostName，或在 `Host` 行中使用该地址
 
 note-ssh-host-key-unknown = 未知的 SSH 主机密钥（{ $algorithm }）{ $fingerprint }；请在主机控制台上用 `ssh-keygen -lf` 核对，然后确认，或使用 --accept-new-host-keys
 note-ssh-host-key-changed = { $location } 的 SSH 主机密钥已改变：记录的是 { $pinned }，现在给出的是（{ $algorithm }）{ $fingerprint }。可能是主机重装过，也可能存在中间人攻击，因此没有向它发送任何内容。如果确实重装过，请用 `ssh-keygen -f { $file } -R '{ $location }'` 删除旧密钥（第 { $line } 行），再重新连接

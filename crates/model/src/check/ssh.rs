@@ -7,7 +7,7 @@ use crate::codes;
 use crate::problem::Span;
 use crate::raw::{self, Hidden};
 use crate::typed::character;
-use crate::types::{Bastion, SecretSource, Ssh, SshAuth, Sudo};
+use crate::types::{Bastion, OmittedLogin, SecretSource, Ssh, SshAuth, Sudo};
 use crate::yaml::At;
 
 const SSH_PORT: u16 = 22;
@@ -77,6 +77,11 @@ impl Layer {
 
     /// Fills in what no layer said.
     pub(super) fn finish(self) -> Ssh {
+        let omitted = OmittedLogin {
+            user: self.user.is_none(),
+            port: self.port.is_none(),
+            sudo_password: self.sudo.as_ref().and_then(|sudo| sudo.password.clone()),
+        };
         let user = self.user.unwrap_or_else(|| "root".to_owned());
         let (auth, passphrase) = (self.auth.unwrap_or(SshAuth::UsualKeys), self.passphrase);
         let bastion = self.bastion.map(|b| Bastion {
@@ -91,7 +96,7 @@ impl Layer {
             }),
         });
         let sudo = (user != "root").then(|| self.sudo.unwrap_or(Sudo { password: None }));
-        Ssh { port: self.port.unwrap_or(SSH_PORT), user, auth, passphrase, sudo, bastion }
+        Ssh { port: self.port.unwrap_or(SSH_PORT), user, auth, passphrase, sudo, bastion, omitted }
     }
 }
 

@@ -123,12 +123,11 @@ fn pinning_directories(state_directory: &Path, entry: &Target) -> Result<BTreeSe
     let mut found = BTreeSet::new();
     for directory in std::fs::read_dir(state_directory).into_iter().flatten().flatten() {
         let (is_cluster, path) = (!directory.file_name().as_encoded_bytes().starts_with(b"."), directory.path());
-        if is_cluster
-            && path.is_dir()
-            && Trust::open(path.join(KNOWN_HOSTS), OnUnknownKey::Refuse)
-                .map_err(runner::Error::from)?
-                .has_key_for(entry)
-        {
+        if !is_cluster || !path.is_dir() {
+            continue;
+        }
+        let trust = Trust::open(path.join(KNOWN_HOSTS), OnUnknownKey::Refuse).map_err(runner::Error::from)?;
+        if trust.has_key_for(entry) || trust.has_route_for(entry) {
             found.insert(path);
         }
     }

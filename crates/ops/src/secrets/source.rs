@@ -11,29 +11,35 @@ use wire::{Note, code};
 
 use crate::failure::Failure;
 use crate::frontend::{SecretOrigin, SecretPrompt};
-use crate::session::Session;
+use crate::session::{Session, boxed};
 
 /// How often a passphrase may be wrong, as with `ssh`.
 const ATTEMPTS: usize = 3;
 
 /// The hosts with everything that logging in to them needs.
 pub async fn ssh_targets(session: &Session, cluster: &Cluster) -> Result<Vec<Target>, Failure> {
-    let mut keys = Keys::new(session.settings.ssh_agent.clone()).await;
-    let mut login = Login { session, cluster: &cluster.name, hosts: &cluster.hosts, asked: vec![] };
-    Ok(runner::targets::targets(cluster, &session.settings.home, &mut keys, &mut login)?)
+    targets_of(session, &cluster.name, &cluster.hosts).await
 }
 
 /// The same for a host whose cluster is not known yet.
 pub async fn ssh_target(session: &Session, host: &Host) -> Result<Target, Failure> {
-    let mut keys = Keys::new(session.settings.ssh_agent.clone()).await;
-    let mut login = Login { session, cluster: host.name.as_str(), hosts: std::slice::from_ref(host), asked: vec![] };
-    Ok(runner::targets::target(host, &session.settings.home, &mut keys, &mut login)?)
+    let target = targets_of(session, host.name.as_str(), std::slice::from_ref(host)).await?.pop();
+    target.ok_or_else(|| Failure::input(Note::new("host-absent").with("host", &host.name)))
 }
 
-struct Login<'a> {
-    session: &'a Session,
-    cluster: &'a str,
-    hosts: &'a [Host],
+async fn targets_of(session: &Session, cluster: &str, hosts: &[Host]) -> Result<Vec<Target>, Failure> {
+    let (mut keys, home) = (Keys::new(session.settings.ssh_agent.clone()).await, &session.settings.home);
+    let mut login = Login { session: session.clone(), cluster: cluster.into(), hosts: hosts.to_vec(), asked: vec![] };
+    // The action keeps the targets, which keep this session: that would be a cycle.
+    login.session.action = None;
+    let targets = runner::targets::targets(hosts, home, &mut keys, &mut login)?;
+    Ok(boxed(|| runner::ssh_config::attach(targets, hosts, home, keys, Box::new(login))).await?)
+}
+
+struct Login {
+    session: Session,
+    cluster: String,
+    hosts: Vec<Host>,
     asked: Vec<SecretSource>,
 }
 
@@ -46,6 +52,7 @@ fn ssh_keys(hosts: &[Host], source: &SecretSource) -> String {
             ("ssh.passwordFrom", is_password(&ssh.auth)),
             ("ssh.passphraseFrom", ssh.passphrase.as_ref() == Some(source)),
             ("ssh.sudo.passwordFrom", ssh.sudo.as_ref().is_some_and(|sudo| sudo.password.as_ref() == Some(source))),
+            ("ssh.sudo.passwordFrom", ssh.omitted.sudo_password.as_ref() == Some(source)),
             ("ssh.bastion.passwordFrom", bastion.is_some_and(|it| is_password(&it.auth))),
             ("ssh.bastion.passphraseFrom", bastion.is_some_and(|it| it.passphrase.as_ref() == Some(source))),
         ]
@@ -54,12 +61,12 @@ fn ssh_keys(hosts: &[Host], source: &SecretSource) -> String {
     Vec::from_iter(keys).join(", ")
 }
 
-impl Operator for Login<'_> {
+impl Operator for Login {
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
         let repetition = self.asked.iter().filter(|asked| *asked == source).count();
         self.asked.push(source.clone());
-        let key = ssh_keys(self.hosts, source);
-        read_secret(self.session, source, SecretOrigin { cluster: self.cluster, key: &key, repetition })
+        let key = ssh_keys(&self.hosts, source);
+        read_secret(&self.session, source, SecretOrigin { cluster: &self.cluster, key: &key, repetition })
     }
 
     fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note> {

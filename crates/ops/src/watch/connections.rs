@@ -87,9 +87,8 @@ impl Connections {
             }
         };
         let binaries = session.host_binaries(&file.directory).map_err(Unwatched::Failed)?;
-        let is_pinned = |target: &Target| {
-            trust.has_key_for(target) && target.bastion.as_deref().is_none_or(|bastion| trust.has_key_for(bastion))
-        };
+        let is_pinned =
+            |target: &Target| trust.has_route_for(target) || target.chain().all(|hop| trust.has_key_for(hop));
         let name = |target: &Target| HostName(target.host.clone());
         let (pinned, mut unpinned): (Vec<_>, Vec<_>) =
             targets.iter().filter(|target| due.contains(&name(target))).cloned().partition(is_pinned);

@@ -62,11 +62,14 @@ fn login(destination: &str, source: &ConfigSource, texts: &Texts) -> Result<Logi
             .ok_or_else(|| Failure::input(Note::new("config-bad-destination").with("option", option)))
     };
     let (user, socket) = parse(destination, "--ssh")?;
+    let (omits_user, omits_port) = (user.is_none(), socket.port() == 22 && !destination.ends_with(":22"));
     let user = user.unwrap_or("root").to_owned();
     let prompt = |id: &str| SecretSource::Prompt(texts.get(id, &[("user", user.clone())]));
     let key = source.identity.clone().map_or(SshAuth::UsualKeys, SshAuth::KeyFile);
     let bastion = source.bastion.as_deref().map(|text| parse(text, "--bastion")).transpose()?;
+    let sudo_password = source.ask_sudo_password.then(|| prompt("config-sudo-question"));
     let ssh = Ssh {
+        omitted: model::OmittedLogin { user: omits_user, port: omits_port, sudo_password: sudo_password.clone() },
         bastion: bastion.map(|(own_user, socket)| Bastion {
             address: socket.ip().to_string(),
             user: own_user.unwrap_or(&user).to_owned(),
@@ -75,8 +78,7 @@ fn login(destination: &str, source: &ConfigSource, texts: &Texts) -> Result<Logi
             passphrase: None,
         }),
         auth: if source.ask_password { SshAuth::Password(prompt("config-password-question")) } else { key },
-        sudo: (user != "root")
-            .then(|| Sudo { password: source.ask_sudo_password.then(|| prompt("config-sudo-question")) }),
+        sudo: (user != "root").then_some(Sudo { password: sudo_password }),
         port: socket.port(),
         passphrase: None,
         user,

@@ -39,7 +39,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 let kind = std::env::var("TERM").unwrap_or_else(|_| "xterm".to_owned());
                 session
                     .exec_at_terminal(
-                        &command(&file.cluster, target.sudo.as_ref(), name_of_operator, &args.command),
+                        &command(&file.cluster, session.target().sudo.as_ref(), name_of_operator, &args.command),
                         &kind,
                         size(),
                     )

@@ -48,6 +48,7 @@ impl Operator {
             auth: Auth::Keys(keys),
             sudo: None,
             bastion: None,
+            routing: Default::default(),
         };
         let known = lab.dir().join(format!("known_hosts-{}", std::process::id()));
         let trust = Arc::new(Trust::open(known, OnUnknownKey::AcceptNew).unwrap());

@@ -202,6 +202,7 @@ impl Demo {
             .args(words)
             .arg(file)
             .arg("--accept-new-host-keys")
+            .env("HOME", self.directory())
             .env("XDG_STATE_HOME", self.state())
             .env("QUORATE_HOST_BINARIES", self.host_binaries())
             .env("LANG", "C")

@@ -127,7 +127,16 @@ impl Server {
 
     pub fn target(&self, user: &str, auth: Auth, sudo: Option<Sudo>) -> Target {
         let address = IpAddr::V4(Ipv4Addr::LOCALHOST);
-        Target { host: "node1".into(), address, port: self.port, user: user.into(), auth, sudo, bastion: None }
+        Target {
+            host: "node1".into(),
+            address,
+            port: self.port,
+            user: user.into(),
+            auth,
+            sudo,
+            bastion: None,
+            routing: Default::default(),
+        }
     }
 
     pub fn root(&self) -> Target {

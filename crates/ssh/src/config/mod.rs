@@ -1,0 +1,26 @@
+//! The operator's `~/.ssh/config`, as a fallback for hosts that the cluster file's settings do not reach.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `query` | asks OpenSSH which settings apply to a name |
+//! | `settings` | parses its answer, and selects what the cluster file omits |
+//! | `route` | turns those settings into a target with its jump hosts |
+//! | `policy` | decides whether a failure justifies another route |
+//! | `attempt` | tries the routes in order |
+//! | `memory` | records which route worked |
+//! | `addresses` | checks that an alias leads to the right machine |
+
+mod addresses;
+mod attempt;
+pub(crate) mod memory;
+mod policy;
+mod query;
+mod route;
+mod settings;
+#[cfg(test)]
+mod tests;
+
+pub use memory::ROUTES_FILE;
+pub use query::Config;
+pub use route::{Fallback, KeyRequest, Local, MAX_JUMPS};
+pub use settings::Omitted;

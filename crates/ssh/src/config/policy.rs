@@ -1,0 +1,81 @@
+//! Decides what follows from a failed route. No I/O.
+
+use wire::Note;
+
+use super::route::Route;
+use crate::error::{Error, Phase};
+
+#[derive(Clone, Debug)]
+pub(super) struct Failure {
+    pub route: Route,
+    pub error: Error,
+}
+
+/// Whether no SSH server answered, so that another login would make no difference.
+pub(super) fn is_unreached(error: &Error) -> bool {
+    match error {
+        Error::Unreachable { .. } | Error::Handshake { .. } | Error::Timeout { phase: Phase::Connect, .. } => true,
+        Error::Bastion { source, .. } => is_unreached(source),
+        _ => false,
+    }
+}
+
+pub(super) fn is_about_host_key(error: &Error) -> bool {
+    match error {
+        Error::UnknownHostKey(_)
+        | Error::HostKeyChanged { .. }
+        | Error::HostKeyRevoked { .. }
+        | Error::HostKeyUnclear { .. }
+        | Error::KnownHosts { .. } => true,
+        Error::Bastion { source, .. } => is_about_host_key(source),
+        _ => false,
+    }
+}
+
+impl Failure {
+    /// Whether another route may be tried. A suspicious host key is never bypassed.
+    pub(super) fn allows_another(&self) -> bool {
+        match &self.error {
+            error if is_about_host_key(error) => false,
+            error if is_unreached(error) => true,
+            // Cloud images accept root's key, and then only print which account to use.
+            Error::AuthRefused { .. }
+            | Error::NotSigned { .. }
+            | Error::KeyFile { .. }
+            | Error::Shell { .. }
+            | Error::Refused { .. } => true,
+            Error::Lost { reason, .. } => reason.code == "ssh-login-cut",
+            // Every route would have the cluster file's own sudo account and bastion.
+            Error::Sudo { .. } | Error::NotRoot { .. } | Error::Bastion { .. } | Error::Input(_) => {
+                !self.route.is_file()
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether `route` would fail in the same way.
+    pub(super) fn rules_out(&self, route: &Route) -> bool {
+        let (tried, next) = (&self.route.supplied, &route.supplied);
+        tried == next || (is_unreached(&self.error) && tried.has_same_path(next))
+    }
+}
+
+/// The error that decides how the host counts, and notes on all routes.
+///
+/// It is the first one, so a host that is down stays unreachable even if the fallback is refused somewhere. A missing
+/// default key is the exception, because nothing was tried with it.
+pub(super) fn verdict(failures: &[Failure]) -> Option<(Error, Vec<Note>)> {
+    let was_tried = |failure: &Failure| !failure.route.is_file() || !matches!(failure.error, Error::KeyFile { .. });
+    let decisive = failures.iter().position(was_tried).unwrap_or(0);
+    let mut notes = Vec::new();
+    for (index, Failure { route, error }) in failures.iter().enumerate() {
+        let settings = |note: Note| note.with("alias", &route.alias).with("settings", &route.supplied);
+        match (index == decisive, route.is_file()) {
+            (true, true) => {}
+            (true, false) => notes.insert(0, settings(Note::new("ssh-config-used"))),
+            (false, true) => notes.push(Note::new("ssh-config-unused").with_note("error", &error.note())),
+            (false, false) => notes.push(settings(Note::new("ssh-config-tried")).with_note("error", &error.note())),
+        }
+    }
+    Some((failures.get(decisive)?.error.clone(), notes))
+}

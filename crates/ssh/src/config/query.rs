@@ -1,0 +1,148 @@
+//! Evaluates the operator's SSH configuration with `ssh -G`, which prints the settings for a name without connecting.
+//!
+//! Only OpenSSH's parser agrees with the operator's `ssh` in every case. The `russh-config` crate has no `Include`.
+//! `ssh2-config` adds the settings of a `Match` block to the preceding `Host`, and rejects valid values such as
+//! `AddKeysToAgent confirm`.
+
+use std::collections::HashMap;
+use std::ffi::OsStr;
+use std::io::ErrorKind;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use tokio::io::AsyncWriteExt;
+use tokio::process::Command;
+use tokio::sync::{OnceCell, Semaphore};
+use wire::Note;
+use wire::text::printable;
+
+use super::settings::Settings;
+use crate::channel::within;
+use crate::error::foreign;
+
+/// `Match exec` and `CanonicalizeHostname` can block.
+const LIMIT: Duration = Duration::from_secs(20);
+/// A long-running console notices an edited file after this time.
+const CACHED: Duration = Duration::from_secs(60);
+const PARALLEL: usize = 8;
+/// Only patterns such as `Host *` match this name.
+const ANY_HOST: &str = "quorate-any-host.invalid";
+const UNSET: &str = "quorate-unset";
+
+type Answer = Arc<OnceCell<Result<Settings, Note>>>;
+
+/// The operator's SSH configuration. Nothing is read until a host needs it.
+pub struct Config {
+    pub(super) home: PathBuf,
+    pub(super) path: PathBuf,
+    defaults: OnceCell<Result<Settings, Note>>,
+    answers: Mutex<HashMap<String, (Instant, Answer)>>,
+    processes: Semaphore,
+}
+
+impl Config {
+    /// `None` if the operator has no `~/.ssh/config`.
+    pub fn find(home: &Path) -> Option<Self> {
+        let path = home.join(".ssh/config");
+        path.is_file().then(|| Self {
+            home: home.to_owned(),
+            path,
+            defaults: OnceCell::new(),
+            answers: Mutex::default(),
+            processes: Semaphore::new(PARALLEL),
+        })
+    }
+
+    /// The settings for a name that differ from OpenSSH's defaults.
+    pub(super) async fn settings(&self, alias: &str) -> Result<Settings, Note> {
+        let answer = {
+            let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
+            answers.retain(|_, (asked, _)| asked.elapsed() < CACHED);
+            Arc::clone(&answers.entry(alias.to_owned()).or_insert_with(|| (Instant::now(), Answer::default())).1)
+        };
+        answer.get_or_init(|| self.evaluate(alias)).await.clone()
+    }
+
+    /// Whether the configuration says more about this name than about every host.
+    pub(super) async fn is_specific(&self, alias: &str) -> bool {
+        let (Ok(own), Ok(mut common)) = (self.settings(alias).await, self.settings(ANY_HOST).await) else {
+            return false;
+        };
+        common.hostname = common.hostname.map(|name| name.replace(ANY_HOST, alias));
+        own != common
+    }
+
+    /// The account on this machine, which is OpenSSH's default for a jump host.
+    pub(super) async fn local_user(&self) -> Result<String, Note> {
+        Ok(self.defaults().await?.user.unwrap_or_default())
+    }
+
+    async fn defaults(&self) -> Result<Settings, Note> {
+        self.defaults.get_or_init(|| self.run("/dev/null".as_ref(), ANY_HOST, &[])).await.clone()
+    }
+
+    async fn evaluate(&self, alias: &str) -> Result<Settings, Note> {
+        let defaults = self.defaults().await?;
+        let (text, was_converted) = self.read()?;
+        let stdin = OsStr::new("/dev/stdin");
+        let mut settings = if was_converted {
+            self.run(stdin, alias, &text).await?
+        } else {
+            self.run(self.path.as_os_str(), alias, &[]).await?
+        };
+        if settings.identity_files == defaults.identity_files {
+            settings.identity_files.clear();
+        }
+        // The output is the same for `User ann` and for no `User` on Ann's machine. The first value wins.
+        if settings.user == defaults.user {
+            let marked = [text, format!("\nHost *\nUser {UNSET}\n").into_bytes()].concat();
+            if self.run(stdin, alias, &marked).await?.user.as_deref() == Some(UNSET) {
+                settings.user = None;
+            }
+        }
+        Ok(settings)
+    }
+
+    /// The file in a form that OpenSSH accepts, and whether that took a conversion, such as removing a byte order mark.
+    fn read(&self) -> Result<(Vec<u8>, bool), Note> {
+        // It can run commands, and `ssh` skips its own check for a file that is named with -F.
+        if self.path.metadata().map_err(foreign)?.mode() & 0o002 != 0 {
+            return Err(Note::new("ssh-config-writable").with("path", self.path.display()));
+        }
+        let bytes = std::fs::read(&self.path).map_err(foreign)?;
+        // OpenSSH accepts comments in any legacy encoding.
+        let text = textfile::decode(&bytes).map_or_else(|_| bytes.clone(), String::into_bytes);
+        let was_converted = text != bytes;
+        Ok((text, was_converted))
+    }
+
+    async fn run(&self, file: &OsStr, alias: &str, input: &[u8]) -> Result<Settings, Note> {
+        let _permit = self.processes.acquire().await;
+        let mut command = Command::new("ssh");
+        command.args(["-G", "-T", "-F"]).arg(file).args(["--", alias]).env("HOME", &self.home).kill_on_drop(true);
+        let spawned = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+        let mut child = spawned.map_err(|error| match error.kind() {
+            ErrorKind::NotFound => Note::new("ssh-config-no-client"),
+            _ => foreign(error),
+        })?;
+        let stdin = child.stdin.take();
+        let write = async move {
+            if let Some(mut stdin) = stdin {
+                // If `ssh` has exited early, its message explains why.
+                let _ = stdin.write_all(input).await;
+            }
+        };
+        let output = within(LIMIT, async { tokio::join!(write, child.wait_with_output()).1 }).await;
+        let timeout = || Note::new("ssh-config-timeout").with("alias", alias).with("seconds", LIMIT.as_secs());
+        let output = output.ok_or_else(timeout)?.map_err(foreign)?;
+        if output.status.success() {
+            return Ok(Settings::parse(alias, &String::from_utf8_lossy(&output.stdout)));
+        }
+        let said = String::from_utf8_lossy(&output.stderr).replace("/dev/stdin", &self.path.to_string_lossy());
+        let said = said.lines().next().map_or_else(|| output.status.to_string(), str::to_owned);
+        Err(foreign(printable(said.trim())))
+    }
+}

@@ -1,0 +1,268 @@
+//! Finds the routes that the SSH configuration offers for a host, and builds their targets.
+
+use std::net::{IpAddr, Ipv4Addr};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+
+use wire::Note;
+
+use super::attempt::History;
+use super::query::Config;
+use super::settings::{Hop, Omitted, SSH_PORT, Settings, expand};
+use crate::error::{Error, foreign};
+use crate::keys::Identity;
+use crate::target::{Auth, Routing, Sudo, Target};
+
+/// A longer chain of jump hosts is taken for a loop.
+pub const MAX_JUMPS: usize = 8;
+
+/// Those of OpenSSH's default keys whose types are supported.
+const DEFAULT_KEYS: [&str; 3] = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"];
+
+/// The keys to offer to one server, in this order.
+pub struct KeyRequest {
+    pub opened: Vec<Identity>,
+    pub files: Vec<PathBuf>,
+    /// Whether the other keys in ssh-agent follow.
+    pub with_agent: bool,
+    pub may_prompt: bool,
+}
+
+/// What a route needs from the operator's machine. The methods may block.
+pub trait Local: Send + Sync {
+    fn keys(&self, request: KeyRequest) -> Result<Vec<Identity>, Error>;
+
+    /// How an account other than root becomes root on this host.
+    fn sudo(&self, may_prompt: bool) -> Result<Sudo, Error>;
+
+    fn resolve(&self, name: &str) -> Vec<IpAddr>;
+}
+
+/// Lets a target fall back to the operator's SSH configuration. Clones share their state.
+#[derive(Clone)]
+pub struct Fallback {
+    pub(super) config: Arc<Config>,
+    pub(super) omitted: Omitted,
+    /// The host's name, and the address that it has in the cluster.
+    member: (String, IpAddr),
+    local: Arc<dyn Local>,
+    pub(super) history: Arc<Mutex<History>>,
+}
+
+impl std::fmt::Debug for Fallback {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Fallback({})", self.config.path.display())
+    }
+}
+
+/// One way to connect. The default is the cluster file's, to which nothing is supplied.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Route {
+    /// The name that was looked up: the host's address or its name.
+    pub alias: String,
+    pub supplied: Settings,
+}
+
+impl Route {
+    pub(super) fn is_file(&self) -> bool {
+        self.supplied.is_empty()
+    }
+}
+
+/// What the configuration says about one host.
+#[derive(Default)]
+pub(super) struct Offer {
+    /// From blocks that match this host in particular.
+    pub specific: Vec<Route>,
+    /// From blocks that match every host.
+    pub common: Option<Route>,
+    /// Ignored settings and errors in the file, to explain a failed connection.
+    pub remarks: Vec<Note>,
+}
+
+impl Target {
+    /// Fails with the error of an unusable default key, unless the SSH configuration has settings for the host.
+    pub async fn require_key(&self) -> Result<(), Error> {
+        let Auth::Unavailable(error) = &self.auth else { return Ok(()) };
+        let error = Error::clone(error);
+        let Some(fallback) = &self.routing.fallback else { return Err(error) };
+        let Offer { specific, common, remarks } = fallback.offer(self).await;
+        if specific.is_empty() && common.is_none() { Err(fallback.explained(self, error, remarks)) } else { Ok(()) }
+    }
+}
+
+impl Fallback {
+    pub fn new(config: Arc<Config>, omitted: Omitted, member: (String, IpAddr), local: Arc<dyn Local>) -> Self {
+        Self { config, omitted, member, local, history: Arc::default() }
+    }
+
+    pub(super) fn explained(&self, target: &Target, error: Error, notes: Vec<Note>) -> Error {
+        if notes.is_empty() {
+            return error;
+        }
+        Error::Configured { host: target.host.clone(), source: Box::new(error), path: self.config.path.clone(), notes }
+    }
+
+    pub(super) async fn route(&self, target: &Target, alias: &str) -> Option<Route> {
+        let supplied = self.config.settings(alias).await.ok()?.supplied(target, self.omitted);
+        (!supplied.is_empty()).then(|| Route { alias: alias.to_owned(), supplied })
+    }
+
+    /// The address comes first: a name such as `node1` may be the operator's alias for another cluster's host.
+    pub(super) async fn offer(&self, target: &Target) -> Offer {
+        let (mut offer, address) = (Offer::default(), target.address.to_string());
+        for alias in [address.clone(), target.host.clone()] {
+            let settings = match self.config.settings(&alias).await {
+                Ok(settings) => settings,
+                Err(error) => {
+                    offer.remarks.push(Note::new("ssh-config-unusable").with_note("error", &error));
+                    break;
+                }
+            };
+            let is_specific = self.config.is_specific(&alias).await;
+            let overridden = settings.overridden(target, self.omitted);
+            if is_specific && !overridden.is_empty() {
+                offer.remarks.push(Note::new("ssh-config-overridden").with("settings", overridden));
+            }
+            let route = Route { supplied: settings.supplied(target, self.omitted), alias };
+            if route.is_file() {
+                continue;
+            }
+            if is_specific {
+                offer.specific.push(route);
+            } else if route.alias == address {
+                offer.common = Some(route);
+            }
+        }
+        offer.remarks.dedup();
+        offer
+    }
+
+    /// The address that the machine must have, if only its name links it to the cluster's host.
+    pub(super) fn expected_address(&self, target: &Target, route: &Route) -> Option<IpAddr> {
+        let (name, address) = &self.member;
+        let is_redirected = route.supplied.hostname.is_some() && route.alias != target.address.to_string();
+        is_redirected.then_some(if *name == target.host { *address } else { target.address })
+    }
+
+    pub(super) async fn target(&self, file: &Target, route: &Route, may_prompt: bool) -> Result<Target, Error> {
+        let Route { alias, supplied } = route;
+        if supplied.has_proxy_command {
+            return Err(proxy_command(alias));
+        }
+        let mut target = Target { routing: Routing::default(), ..file.clone() };
+        for (hop, settings) in self.hops(supplied.proxy_jump.clone()).await? {
+            let user = match hop.user.or_else(|| settings.user.clone()) {
+                Some(user) => user,
+                None => self.config.local_user().await.map_err(Error::Input)?,
+            };
+            let mut jump = Target {
+                host: hop.alias.clone(),
+                address: Ipv4Addr::UNSPECIFIED.into(),
+                port: hop.port.or(settings.port).unwrap_or(SSH_PORT),
+                user,
+                auth: Auth::Keys(Vec::new()),
+                sudo: None,
+                bastion: target.bastion.take(),
+                routing: Routing::default(),
+            };
+            self.locate(&mut jump, settings.hostname.as_deref().unwrap_or(&hop.alias)).await?;
+            jump.auth = self.keys(&jump, &hop.alias, &settings, &file.auth, may_prompt).await?;
+            target.bastion = Some(Box::new(jump));
+        }
+        if let Some(name) = &supplied.hostname {
+            self.locate(&mut target, name).await?;
+        }
+        target.port = supplied.port.unwrap_or(file.port);
+        if let Some(user) = &supplied.user {
+            target.user.clone_from(user);
+            target.sudo = Some(self.blocking(move |local| local.sudo(may_prompt)).await?);
+        }
+        if self.omitted.key {
+            target.auth = self.keys(&target, alias, supplied, &file.auth, may_prompt).await?;
+        }
+        Ok(target)
+    }
+
+    /// The jump hosts from the nearest one on. As with `ssh`, only the first of a list uses its own `ProxyJump`.
+    pub(super) async fn hops(&self, mut list: Option<String>) -> Result<Vec<(Hop, Settings)>, Error> {
+        let mut chain: Vec<(Hop, Settings)> = Vec::new();
+        while let Some(text) = list {
+            for hop in text.rsplit(',').map(Hop::parse) {
+                if chain.len() == MAX_JUMPS {
+                    return Err(Error::Input(Note::new("ssh-config-jump-loop").with("alias", &hop.alias)));
+                }
+                let settings = self.config.settings(&hop.alias).await.map_err(Error::Input)?;
+                chain.insert(0, (hop, settings));
+            }
+            list = chain.first().and_then(|(_, settings)| settings.proxy_jump.clone());
+        }
+        match chain.first() {
+            Some((hop, settings)) if settings.has_proxy_command => Err(proxy_command(&hop.alias)),
+            _ => Ok(chain),
+        }
+    }
+
+    /// Behind a jump host, the name is resolved there.
+    async fn locate(&self, target: &mut Target, name: &str) -> Result<(), Error> {
+        if let Ok(address) = name.parse() {
+            target.address = address;
+            return Ok(());
+        }
+        target.routing.hostname = Some(name.to_ascii_lowercase());
+        if target.bastion.is_none() {
+            let asked = name.to_owned();
+            let found = self.blocking(move |local| Ok(local.resolve(&asked))).await?;
+            target.address = found.into_iter().min_by_key(IpAddr::is_ipv6).ok_or_else(|| Error::Unreachable {
+                host: target.host.clone(),
+                address: target.endpoint(),
+                reason: Note::new("ssh-name-unknown"),
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Without `IdentityFile`, the cluster file's keys are offered before OpenSSH's default ones. Its password never is.
+    async fn keys(
+        &self,
+        server: &Target,
+        alias: &str,
+        settings: &Settings,
+        of_file: &Auth,
+        may_prompt: bool,
+    ) -> Result<Auth, Error> {
+        let tokens = [
+            ('%', "%".to_owned()),
+            ('d', self.config.home.display().to_string()),
+            ('h', server.hostname()),
+            ('n', alias.to_owned()),
+            ('p', server.port.to_string()),
+            ('r', server.user.clone()),
+            ('u', self.config.local_user().await.map_err(Error::Input)?),
+        ];
+        let is_default = settings.identity_files.is_empty();
+        let files = if is_default { DEFAULT_KEYS.map(str::to_owned).to_vec() } else { settings.identity_files.clone() };
+        let request = KeyRequest {
+            opened: match of_file {
+                Auth::Keys(keys) if is_default && !settings.identities_only => keys.clone(),
+                _ => Vec::new(),
+            },
+            files: files.iter().map(|path| expand(path, &tokens, |name| std::env::var(name).ok()).into()).collect(),
+            with_agent: !settings.identities_only,
+            may_prompt,
+        };
+        self.blocking(move |local| local.keys(request)).await.map(Auth::Keys)
+    }
+
+    async fn blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&dyn Local) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let local = Arc::clone(&self.local);
+        tokio::task::spawn_blocking(move || work(local.as_ref())).await.map_err(|error| Error::Input(foreign(error)))?
+    }
+}
+
+fn proxy_command(alias: &str) -> Error {
+    Error::Input(Note::new("ssh-config-proxy-command").with("alias", alias))
+}

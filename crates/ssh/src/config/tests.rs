@@ -1,0 +1,233 @@
+//! Configuration files as people write them, evaluated by the real `ssh`, and the decisions that follow.
+
+use std::fs;
+use std::net::IpAddr;
+use std::os::unix::fs::PermissionsExt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rstest::rstest;
+use tempfile::TempDir;
+use wire::Note;
+
+use super::addresses::is_listed;
+use super::memory::{Remembered, RouteMemory};
+use super::policy::{Failure, verdict};
+use super::route::Route;
+use super::settings::{Hop, Settings, expand};
+use super::{Config, Fallback, KeyRequest, Local, Omitted};
+use crate::{Auth, Error, Identity, KeyFileReason, Phase, Routing, Sudo, Target, Tried};
+
+const ALL: Omitted = Omitted { user: true, port: true, key: true };
+
+struct NoKeys;
+
+impl Local for NoKeys {
+    fn keys(&self, _: KeyRequest) -> Result<Vec<Identity>, Error> {
+        Ok(Vec::new())
+    }
+
+    fn sudo(&self, _: bool) -> Result<Sudo, Error> {
+        Ok(Sudo::NoPassword)
+    }
+
+    fn resolve(&self, _: &str) -> Vec<IpAddr> {
+        vec!["2001:db8::9".parse().unwrap(), "192.0.2.9".parse().unwrap()]
+    }
+}
+
+fn node1() -> Target {
+    Target {
+        host: "node1".into(),
+        address: "10.0.0.1".parse().unwrap(),
+        port: 22,
+        user: "root".into(),
+        auth: Auth::Keys(Vec::new()),
+        sudo: None,
+        bastion: None,
+        routing: Routing::default(),
+    }
+}
+
+fn fallback(text: impl AsRef<[u8]>, omitted: Omitted) -> (TempDir, Fallback) {
+    let home = tempfile::tempdir().unwrap();
+    fs::create_dir_all(home.path().join(".ssh/conf.d")).unwrap();
+    for (name, text) in [("config", text.as_ref()), ("conf.d/site", b"Host node1\r\n Port 2201\r\n".as_slice())] {
+        let path = home.path().join(".ssh").join(name);
+        fs::write(&path, text).unwrap();
+        fs::set_permissions(path, fs::Permissions::from_mode(0o600)).unwrap();
+    }
+    let config = Arc::new(Config::find(home.path()).unwrap());
+    (home, Fallback::new(config, omitted, ("node1".into(), node1().address), Arc::new(NoKeys)))
+}
+
+#[rstest]
+#[case::empty("", "", "")]
+#[case::unrelated("Host github.com\n User git\n", "", "")]
+#[case::defaults("Host node1\n HostName 10.0.0.1\n User root\n Port 22\n", "", "")]
+#[case::wildcard("Host *\n User ops\n Port 2222\n", "", "User ops, Port 2222")]
+#[case::address("Host 10.0.0.* !10.0.0.9\n ProxyJump gw\n", "ProxyJump gw", "")]
+#[case::first_value("Host node?\n User ops\n User other\n", "User ops", "")]
+#[case::windows("\u{feff}Host=node1\r\n\tuser = \"ops\"\r\n", "User ops", "")]
+#[case::tokens(
+    "Host node1\n HostName %h.example\n IdentityFile \"~/a b\"\n",
+    "HostName node1.example, IdentityFile ~/a b",
+    ""
+)]
+#[case::include("Include conf.d/*\n", "Port 2201", "")]
+#[case::matched(
+    "Host node1\n User ops\nMatch host other\n Port 2\nMatch host node1\n Port 3\n",
+    "User ops, Port 3",
+    ""
+)]
+#[case::proxy_command("Host node1\n ProxyCommand sshpass -p hunter2 nc %h %p\n", "ProxyCommand", "")]
+#[tokio::test]
+async fn a_file_supplies_routes(#[case] text: &str, #[case] specific: &str, #[case] common: &str) {
+    let (_home, fallback) = fallback(text, ALL);
+    let offer = fallback.offer(&node1()).await;
+    let shown = |routes: Vec<Route>| routes.iter().map(|it| it.supplied.to_string()).collect::<Vec<_>>().join("; ");
+    assert_eq!(offer.remarks, []);
+    assert_eq!(shown(offer.specific), specific);
+    assert_eq!(shown(Vec::from_iter(offer.common)), common);
+}
+
+#[tokio::test]
+async fn the_local_account_counts_only_if_the_file_names_it() {
+    let (_home, without) = fallback("Host node1\n Port 2\n", ALL);
+    assert_eq!(without.config.settings("node1").await.unwrap().user, None);
+    let local = without.config.local_user().await.unwrap();
+    let (_home, with) = fallback(format!("Host node1\n User {local}"), ALL);
+    assert_eq!(with.config.settings("node1").await.unwrap().user, Some(local));
+}
+
+#[tokio::test]
+async fn the_cluster_file_takes_precedence() {
+    let text = "Host node1\n User ops\n Port 2\n IdentityFile /k\n ProxyJump gw\n";
+    let (_home, fallback) = fallback(text, Omitted { user: false, port: false, key: false });
+    let offer = fallback.offer(&Target { bastion: Some(Box::new(node1())), ..node1() }).await;
+    assert!(offer.specific.is_empty() && offer.common.is_none());
+    assert_eq!(offer.remarks[0].args["settings"], "User ops, Port 2, IdentityFile /k");
+}
+
+#[tokio::test]
+async fn an_unusable_file_supplies_nothing_and_is_named() {
+    let (_home, broken) = fallback("\u{feff}Host node1\n Prot 2\n", ALL);
+    let offer = broken.offer(&node1()).await;
+    assert!(offer.specific.is_empty());
+    assert!(offer.remarks[0].args["error.text"].contains(".ssh/config: line 2"), "{:?}", offer.remarks);
+
+    let (_home, open) = fallback("User ops\n", ALL);
+    fs::set_permissions(&open.config.path, fs::Permissions::from_mode(0o666)).unwrap();
+    assert_eq!(open.offer(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
+}
+
+#[tokio::test]
+async fn jump_hosts_form_a_chain() {
+    let text = "Host node1\n User ops\n ProxyJump b,v@c:3\nHost b\n ProxyJump a\nHost c\n ProxyJump ignored\n\
+                Host a\n HostName A.example\n Port 2\nHost *\n User u\n";
+    let (_home, fallback) = fallback(text, ALL);
+    let route = fallback.route(&node1(), "node1").await.unwrap();
+    let target = fallback.target(&node1(), &route, false).await.unwrap();
+    assert!(target.sudo.is_some());
+    let chain: Vec<_> = target.chain().map(|hop| format!("{}@{}", hop.user, hop.endpoint())).collect();
+    assert_eq!(chain, ["ops@10.0.0.1:22", "v@c:3", "u@b:22", "u@a.example:2"]);
+    assert_eq!(target.chain().last().unwrap().address.to_string(), "192.0.2.9");
+}
+
+#[rstest]
+#[case("Host a\n ProxyJump b\nHost b\n ProxyJump a\n", "ssh-config-jump-loop")]
+#[case("Host a\n ProxyCommand nc %h %p\n", "ssh-config-proxy-command")]
+#[tokio::test]
+async fn an_impossible_chain_is_refused(#[case] text: &str, #[case] code: &str) {
+    let (_home, fallback) = fallback(text, ALL);
+    assert_eq!(fallback.hops(Some("a".into())).await.unwrap_err().note().code, code);
+}
+
+#[rstest]
+#[case("gw", None, "gw", None)]
+#[case("ssh://a@corp@gw:2", Some("a@corp"), "gw", Some(2))]
+#[case("[10.0.0.1]", None, "10.0.0.1", None)]
+#[case("[fd00::1]", None, "fd00::1", None)]
+#[case("u@[fd00::1]:2", Some("u"), "fd00::1", Some(2))]
+fn a_hop_is_split(#[case] text: &str, #[case] user: Option<&str>, #[case] alias: &str, #[case] port: Option<u16>) {
+    assert_eq!(Hop::parse(text), Hop { user: user.map(str::to_owned), alias: alias.to_owned(), port });
+}
+
+#[test]
+fn tokens_are_expanded_once() {
+    let tokens = [('%', "%".to_owned()), ('d', "/home/%h".to_owned()), ('h', "gw".to_owned())];
+    let variable = |name: &str| (name == "SITE").then(|| "北京".to_owned());
+    assert_eq!(expand("~/${SITE}/%h_%%h_%x${NONE}é", &tokens, variable), "/home/%h/北京/gw_%h_%x${NONE}é");
+}
+
+#[test]
+fn only_local_addresses_count() {
+    let listing = "  |-- 10.0.0.1\n     /32 universe UNICAST\n  |-- 10.0.0.11\n     /32 host LOCAL\n\
+                   fd000000000000000000000000000001 02 40 00 80 eth0\n";
+    for (address, expected) in [("10.0.0.11", true), ("10.0.0.1", false), ("fd00::1", true), ("fd00::2", false)] {
+        assert_eq!(is_listed(listing, address.parse().unwrap()), expected, "{address}");
+    }
+}
+
+#[test]
+fn routes_are_remembered_and_forgotten() {
+    let directory = tempfile::tempdir().unwrap();
+    let open = || RouteMemory::beside(&directory.path().join("cluster/known_hosts"));
+    let (one, two) = ("10.0.0.1:22".parse().unwrap(), "[fd00::2]:22".parse().unwrap());
+    let (first, second) = (open(), open());
+    first.set(one, Some(Remembered::Unproven));
+    assert!(open().relies_on_config(one) && !open().relies_on_config(two));
+    second.set(two, Some(Remembered::Alias("node2".into())));
+    first.set(one, None);
+    assert_eq!((open().get(one), open().get(two)), (None, Some(Remembered::Alias("node2".into()))));
+}
+
+fn timeout(phase: Phase) -> Error {
+    Error::Timeout { host: "node1".into(), address: String::new(), phase, after: Duration::ZERO }
+}
+
+fn refused() -> Error {
+    let (host, user) = ("node1".into(), "root".into());
+    Error::AuthRefused { host, user, tried: Tried::Password, methods_left: Vec::new(), partial: false }
+}
+
+fn at_bastion(error: Error) -> Error {
+    Error::Bastion { host: "node1".into(), bastion: "gw".into(), source: Box::new(error) }
+}
+
+fn route(output: &str) -> Route {
+    Route { alias: "node1".into(), supplied: Settings::parse("node1", output) }
+}
+
+#[rstest]
+#[case(timeout(Phase::Connect), true, true)]
+#[case(timeout(Phase::Upload), false, false)]
+#[case(refused(), true, true)]
+#[case(at_bastion(refused()), false, true)]
+#[case(at_bastion(Error::KnownHosts { path: "k".into(), reason: Note::new("ssh-binary") }), false, false)]
+fn only_some_failures_allow_another_route(#[case] error: Error, #[case] after_file: bool, #[case] after_config: bool) {
+    assert_eq!(Failure { route: Route::default(), error: error.clone() }.allows_another(), after_file);
+    assert_eq!(Failure { route: route("user ops"), error }.allows_another(), after_config);
+}
+
+#[test]
+fn another_login_is_not_tried_on_an_unreachable_host() {
+    let down = Failure { route: Route::default(), error: timeout(Phase::Connect) };
+    assert!(down.rules_out(&route("user ops")) && !down.rules_out(&route("proxyjump gw")));
+    assert!(!Failure { route: Route::default(), error: refused() }.rules_out(&route("user ops")));
+}
+
+#[test]
+fn a_host_that_is_down_stays_unreachable() {
+    let no_key = Error::KeyFile { path: "k".into(), reason: KeyFileReason::Missing };
+    for (of_file, of_config, expected) in [
+        (timeout(Phase::Connect), at_bastion(refused()), vec!["ssh-config-tried"]),
+        (no_key, timeout(Phase::Connect), vec!["ssh-config-used", "ssh-config-unused"]),
+    ] {
+        let failures =
+            [Failure { route: Route::default(), error: of_file }, Failure { route: route("port 2"), error: of_config }];
+        let (error, notes) = verdict(&failures).unwrap();
+        assert!(error.is_absent(), "{error}");
+        assert_eq!(notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(), expected);
+    }
+}
