@@ -6,7 +6,7 @@ CARGO ?= cargo
 # For the tests of the web console.
 BROWSER_PACKAGES := chromium fonts-noto-cjk
 
-.PHONY: protocol help build host-binaries web package docs docs-generate deps demo test suites proof kubernetes bench lint lint-text fuzz kill-walk soak clean-labs
+.PHONY: protocol help build host-binaries web package docs docs-generate deps demo test suites proof kubernetes bench check-macos lint lint-text fuzz kill-walk soak clean-labs
 
 help: ## Show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 15
@@ -82,6 +82,9 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	run bench/replication.py --timing fast; \
 	run bench/safety.py; \
 	if (($${#failed[@]})); then printf 'failed: %s\n' "$${failed[@]}" >&2; exit 1; fi
+
+check-macos: ## Type-check the binary for macOS on Apple silicon
+	scripts/check-macos
 
 lint: lint-text ## Formatting, clippy, unused dependencies, scripts, licences and advisories
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings

@@ -44,11 +44,11 @@ impl Settings {
     pub fn from_environment() -> Self {
         let path = |name| std::env::var_os(name).map(PathBuf::from);
         let user = std::env::var("USER").or_else(|_| std::env::var("LOGNAME")).unwrap_or_else(|_| "root".to_owned());
-        let machine = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+        let machine = rustix::system::uname().nodename().to_string_lossy().into_owned();
         let home = path("HOME").unwrap_or_else(|| "/root".into());
         let state = path("XDG_STATE_HOME").filter(|path| path.is_absolute());
         Self {
-            operator: format!("{user}@{}", machine.trim()),
+            operator: format!("{user}@{machine}"),
             state_directory: state.unwrap_or_else(|| home.join(".local/state")).join("quorate"),
             home,
             ssh_agent: path("SSH_AUTH_SOCK").filter(|socket| !socket.as_os_str().is_empty()),

@@ -1,5 +1,5 @@
 //! The binary. A command parses its arguments (`args`), calls a workflow of the `ops` crate (`commands`), and renders its
-//! events and result (`terminal`, `render`). Hidden commands start the helper and the daemons on hosts.
+//! events and result (`terminal`, `render`). `linux` has the lab, and the hidden commands that run on hosts.
 
 #[macro_use]
 mod output;
@@ -7,6 +7,8 @@ mod output;
 mod args;
 mod commands;
 mod exit;
+#[cfg_attr(not(target_os = "linux"), path = "linux/unavailable.rs")]
+mod linux;
 mod release;
 mod render;
 mod terminal;
@@ -18,17 +20,15 @@ use messages::Texts;
 use ops::Failure;
 use wire::Note;
 
-use crate::args::{BackupWork, Cli, Command};
+use crate::args::{Cli, Command};
 use crate::output::log;
 use crate::terminal::block_on;
 
 fn main() -> ExitCode {
     // keepalived asks once a second on every host: answered before anything else is set up.
     let words = usage::typed(std::env::args_os());
-    if let [_, verdict, name] = words.as_slice()
-        && verdict == "verdict"
-    {
-        return agent::ask(&name.to_string_lossy());
+    if let Some(code) = linux::answer_verdict(&words) {
+        return code;
     }
     // The only provider compiled in; a second installation in the same process is no error.
     let _ = rustls::crypto::ring::default_provider().install_default();
@@ -83,7 +83,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Storage(commands::storage::Work::Restore(_)) => true,
         Command::Handover(args) => args.update_region,
         Command::Kubeconfig(args) => args.changes_cluster(),
-        Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Work::Keep),
+        Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Work::Hook(_)),
         _ => false,
     }
 }
@@ -97,7 +97,6 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Apply(args) => block_on(commands::apply::run(args, texts)),
         Command::Status(args) => block_on(commands::status::run(&args, texts)),
         Command::History(args) => block_on(commands::history::run(&args, texts)),
-        Command::RecordExec { operator, program } => commands::exec::record_here(operator, program),
         Command::Logs(args) => block_on(commands::logs::run(args, texts)),
         Command::Config(action) => block_on(commands::config::run(&action, texts)),
         Command::SupportBundle(args) => block_on(commands::support_bundle::run(args, texts)),
@@ -115,15 +114,6 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
             commands::storage::run(&work, texts)
         }
         Command::Kubeconfig(args) => block_on(commands::kubeconfig::run(&args, texts)),
-        Command::KubeKeeper => {
-            log();
-            host_kubernetes::keep(host::delegated::run);
-            Ok(ExitCode::SUCCESS)
-        }
-        Command::Watchdog => {
-            log();
-            host::watchdog::run()
-        }
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::complete::register(shell),
         Command::Man { directory } => usage::man::write(&directory),
@@ -135,42 +125,11 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Maintenance(args) => block_on(commands::maintenance::run(&args, texts)),
         Command::Handover(args) => block_on(commands::handover::run(&args, texts)),
         Command::Snapshot(args) => block_on(commands::snapshot::run(args.action, texts)),
-        Command::Lab(args) => commands::lab_with_file(args, texts),
-        Command::Helper => Ok(host::helper::serve()),
-        Command::Checksum => {
-            let program = std::fs::read("/proc/self/exe").map(ssh::Program::new);
-            println!("{}", program.map_err(|e| Failure::failed(e.to_string()))?.sha256());
-            Ok(ExitCode::SUCCESS)
-        }
-        Command::UndoFault { id } => Ok(host::faults::undo_here(&id)),
-        Command::Agent { config } => {
-            log();
-            agent::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
-            Ok(ExitCode::SUCCESS)
-        }
-        Command::Backup { work: BackupWork::Take } => Ok(host_backup::take_here()),
-        Command::Backup { work: BackupWork::Files } => {
-            Ok(host_backup::files_here(host_storage::glusterfs::peers::ensure_current))
-        }
-        Command::Backup { work: BackupWork::Snapshots } => Ok(host_backup::snapshots_here()),
-        Command::Backup { work: BackupWork::Ship } => Ok(host_backup::ship_here()),
-        Command::GaleraRecover { config } => {
-            log();
-            agent::recover::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
-            Ok(ExitCode::SUCCESS)
-        }
+        Command::Lab(args) => linux::run_lab(args, texts),
         Command::Watch { file } => {
             log();
             commands::notify::watch(&file, texts)
         }
-        Command::Notify { config } => {
-            log();
-            commands::notify::on_host(&config)
-        }
-        Command::ConsoleServer { config } => {
-            log();
-            web_console::cluster::run(&config).map(|()| ExitCode::SUCCESS)
-        }
-        Command::Verdict { name } => Ok(agent::ask(&name)),
+        Command::OnHost(command) => linux::run_on_host(command),
     }
 }

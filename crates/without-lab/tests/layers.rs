@@ -23,27 +23,28 @@ const LAYERS: &[&[&str]] = &[
 
 /// Every other crate of the workspace runs on the operator's machine.
 fn is_linux_only(name: &str) -> bool {
-    let of_workspace = name.starts_with("host-") || ["agent", "builder", "host", "lab", "quorate"].contains(&name);
-    of_workspace || ["listenfd", "nix", "sd-notify"].contains(&name)
+    let of_workspace = name.starts_with("host-") || ["agent", "host", "lab"].contains(&name);
+    of_workspace || ["listenfd", "sd-notify"].contains(&name)
 }
 
 /// The dependencies of each crate, without those of its tests.
-fn workspace() -> BTreeMap<String, Vec<String>> {
+fn workspace(on_linux: bool) -> BTreeMap<String, Vec<String>> {
     let directories = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/..")).unwrap().map(Result::unwrap);
     let read = |directory: fs::DirEntry| {
         let manifest = fs::read_to_string(directory.path().join("Cargo.toml")).ok()?;
-        Some((directory.file_name().into_string().unwrap(), dependencies(&manifest)))
+        Some((directory.file_name().into_string().unwrap(), dependencies(&manifest, on_linux)))
     };
     let crates: BTreeMap<_, _> = directories.filter_map(read).collect();
     assert!(crates["agent"].iter().any(|name| name == "host"), "the manifests were not understood");
     crates
 }
 
-fn dependencies(manifest: &str) -> Vec<String> {
+fn dependencies(manifest: &str, on_linux: bool) -> Vec<String> {
     let (mut found, mut listing) = (Vec::new(), false);
     for line in manifest.lines().map(str::trim).filter(|line| !line.starts_with('#')) {
         if let Some(table) = line.strip_prefix('[').map(|rest| rest.trim_end_matches(']')) {
-            let table = if table.contains("dev-dependencies") { "" } else { table };
+            let is_unused = !on_linux && table.contains(r#"cfg(target_os = "linux")"#);
+            let table = if is_unused || table.contains("dev-dependencies") { "" } else { table };
             listing = table.ends_with("dependencies");
             found.extend(table.split_once("dependencies.").map(|(_, name)| name.to_owned()));
         } else if listing && let Some((key, _)) = line.split_once('=') {
@@ -56,7 +57,7 @@ fn dependencies(manifest: &str) -> Vec<String> {
 #[test]
 fn crates_depend_only_on_lower_layers() {
     let layer = |name: &str| LAYERS.iter().position(|row| row.contains(&name));
-    for (name, dependencies) in workspace() {
+    for (name, dependencies) in workspace(true) {
         assert!(layer(&name).is_some(), "add {name} to LAYERS");
         for dependency in dependencies {
             // Third-party crates have no layer, which compares lower than any.
@@ -65,11 +66,11 @@ fn crates_depend_only_on_lower_layers() {
     }
 }
 
-/// This holds for every operator-side crate, so it also holds transitively.
+/// This holds for every operator-side crate, so it also holds transitively. `make check-macos` checks their code.
 #[test]
 fn operator_side_crates_depend_on_nothing_that_needs_linux() {
-    for (name, dependencies) in workspace().into_iter().filter(|(name, _)| !is_linux_only(name)) {
+    for (name, dependencies) in workspace(false).into_iter().filter(|(name, _)| !is_linux_only(name)) {
         let forbidden: Vec<_> = dependencies.iter().filter(|dependency| is_linux_only(dependency)).collect();
-        assert!(forbidden.is_empty(), "{name} runs on the operator's machine, but depends on {forbidden:?}");
+        assert!(forbidden.is_empty(), "{name} runs on the operator's machine, so make {forbidden:?} target-specific");
     }
 }

@@ -50,6 +50,9 @@ pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
 }
 
 fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
+    if let Some(key) = order.recipe.key_that_needs_linux().filter(|_| !cfg!(target_os = "linux")) {
+        return Err(Note::new("bundle-needs-linux").with("key", key));
+    }
     let mirrors = Mirror::parse_all(&order.recipe.registry_mirrors)?;
     let output = order.output;
     let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());

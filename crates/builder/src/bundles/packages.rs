@@ -41,6 +41,17 @@ fn failed(said: impl ToString) -> Note {
     Note::new("bundle-apt").with("said", said)
 }
 
+/// This machine's Debian sources, adapted to a release.
+#[cfg(target_os = "linux")]
+fn own_sources(release: Option<&str>) -> Result<String, Note> {
+    release.map_or(Ok(lab::Release::default()), str::parse).and_then(lab::root::debian_sources).map_err(failed)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn own_sources(_: Option<&str>) -> Result<String, Note> {
+    Err(Note::new("bundle-needs-linux").with("key", "packages"))
+}
+
 impl Apt {
     pub fn new(into: &Collector<'_>, wanted: &Packages) -> Result<Self, Note> {
         let directory = std::path::absolute(into.work.join("apt")).map_err(unwritable)?;
@@ -49,10 +60,7 @@ impl Apt {
                 let text = fs::read_to_string(&path).map_err(unreadable(&path))?;
                 (if text.lines().any(|line| line.starts_with("Types:")) { "from.sources" } else { "from.list" }, text)
             }
-            None => {
-                let release = wanted.release.as_deref().map_or(Ok(lab::Release::default()), str::parse);
-                ("from.sources", release.and_then(lab::root::debian_sources).map_err(failed)?)
-            }
+            None => ("from.sources", own_sources(wanted.release.as_deref())?),
         };
         let at = directory.display();
         let settings = format!(

@@ -71,6 +71,7 @@ note-bundle-chart-unlisted = { $versions ->
        *[other] version not found in the repository; available: { $versions }
     }
 note-bundle-chart-keys = a chart's `from` must be the path or URL of a .tgz file, or a repository (https://, oci://) together with `name` and `version`
+note-bundle-needs-linux = a recipe with `{ $key }` needs programs that run only on Linux. Create this bundle on Debian; you can push it from this machine
 note-bundle-apt = apt failed: { $said }
 note-bootstrap-pushing = pushing { $bundle } as generation { $number }
 note-bootstrap-again = { $bundle } is already generation { $number }; sending only missing content

@@ -28,6 +28,7 @@ column-number = NO.
 column-component = COMPONENT
 column-hosts = ON
 
+note-needs-linux = `quorate { $command }` needs Linux. Run it on a Linux machine or in a Linux VM
 note-output-incomplete = cannot write to standard output ({ $error }): the output is incomplete. Free some space, then retry
 note-cluster-taken-back = { $cluster } is not deployed: it was removed by `quorate destroy` from this machine. To redeploy it, run `quorate apply` in a terminal and confirm these host keys, or add --accept-new-host-keys: { $keys }
 next-kubeconfig = Next: `quorate kubeconfig{ $file }` prints a kubeconfig for kubectl; kubectl is already configured on the control plane nodes

@@ -28,6 +28,7 @@ column-number = 编号
 column-component = 组件
 column-hosts = 主机
 
+note-needs-linux = `quorate { $command }` 需要 Linux。请在 Linux 机器或 Linux 虚拟机中运行
 note-output-incomplete = 标准输出没有写完（{ $error }）：现有内容不完整；请释放空间后重新执行
 note-cluster-taken-back = { $cluster } 没有部署：已在本机上用 `quorate destroy` 将其卸载。要重新部署，请在终端运行 `quorate apply` 并核对主机指纹，或加上 --accept-new-host-keys：{ $keys }
 next-kubeconfig = 下一步：`quorate kubeconfig{ $file }` 输出供 kubectl 使用的 kubeconfig；在控制平面节点上可直接使用 kubectl

@@ -8,7 +8,7 @@ mod trust;
 
 use std::collections::BTreeSet;
 use std::io::{self, Read};
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::time::Duration;
@@ -149,10 +149,23 @@ pub fn look_up(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
     if let Ok(address) = host.parse() {
         return Some(vec![address]);
     }
-    let printed = getent(host, limit)?;
-    let addresses = printed.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok());
+    let addresses: Vec<IpAddr> = if cfg!(target_os = "linux") {
+        getent(host, limit)?.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok()).collect()
+    } else {
+        getaddrinfo(host, limit)?
+    };
     let mut seen = BTreeSet::new();
-    Some(addresses.filter(|address: &IpAddr| seen.insert(*address)).take(8).collect())
+    Some(addresses.into_iter().filter(|address| seen.insert(*address)).take(8).collect())
+}
+
+/// For macOS, which has no `getent` and no static binaries.
+fn getaddrinfo(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
+    let (host, (sender, found)) = (host.to_owned(), sync_channel(1));
+    std::thread::spawn(move || {
+        let sockets = (host.as_str(), 0).to_socket_addrs().into_iter().flatten();
+        let _ = sender.send(sockets.map(|socket| socket.ip()).collect::<Vec<_>>());
+    });
+    found.recv_timeout(limit).ok()
 }
 
 #[allow(clippy::disallowed_methods, reason = "the only way to the system's resolver from a static binary")]

@@ -173,7 +173,7 @@ pub enum EnginesAction {
         clusters: Vec<PathBuf>,
         /// Debian release of the packages: bookworm (12) or trixie (13)
         #[arg(long, default_value = "bookworm")]
-        release: lab::Release,
+        release: crate::linux::Release,
         /// The apt sources list to use, such as one for snapshot.debian.org; defaults to this machine's sources
         #[arg(long, value_name = "FILE")]
         sources: Option<PathBuf>,

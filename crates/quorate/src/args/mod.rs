@@ -17,7 +17,7 @@ pub use prove::*;
 
 use crate::commands::db::DbArgs;
 use crate::commands::export::Export;
-use crate::commands::lab::LabArgs;
+use crate::linux::LabArgs;
 
 /// Plans, deploys, tests and operates a highly available cluster from one file
 #[derive(Debug, Parser)]
@@ -101,12 +101,6 @@ pub enum Command {
     Alerts(AlertsArgs),
     /// Create, list or revoke kubeconfigs
     Kubeconfig(crate::commands::kubeconfig::KubeconfigArgs),
-    /// Keep this node's routes and certificates: what its unit runs
-    #[command(hide = true)]
-    KubeKeeper,
-    /// Restart hung proxies and remove stray virtual IPs on this host
-    #[command(hide = true)]
-    Watchdog,
     /// Print configuration for Prometheus, Grafana, a load balancer or Kubernetes
     #[command(subcommand)]
     Export(Export),
@@ -141,51 +135,8 @@ pub enum Command {
         /// Where to; made if it is not there
         directory: PathBuf,
     },
-    /// Serve requests on a host
-    #[command(hide = true)]
-    Helper,
-    /// Print this program's SHA-256, for the host that it was just sent to
-    #[command(hide = true)]
-    Checksum,
-    /// Undo a fault of a drill on this host: what the host's own timer runs
-    #[command(hide = true)]
-    UndoFault { id: String },
-    /// Answer the local verdicts on a host
-    #[command(hide = true)]
-    Agent {
-        #[arg(long)]
-        config: PathBuf,
-    },
-    /// Tell people what has failed
-    #[command(hide = true)]
-    Notify {
-        #[arg(long)]
-        config: PathBuf,
-    },
-    /// Serve the read-only console on a control host
-    #[command(hide = true)]
-    ConsoleServer {
-        #[arg(long)]
-        config: PathBuf,
-    },
-    /// Look after this host's backups: what its timers run
-    #[command(hide = true)]
-    Backup {
-        #[arg(value_enum)]
-        work: BackupWork,
-    },
-    /// Bring the host's Galera member back after a full outage
-    #[command(hide = true)]
-    GaleraRecover {
-        #[arg(long)]
-        config: PathBuf,
-    },
-    /// Add a run of `quorate exec` to this host's history
-    #[command(hide = true)]
-    RecordExec { operator: String, program: String },
-    /// Ask the agent for a verdict
-    #[command(hide = true)]
-    Verdict { name: String },
+    #[command(flatten)]
+    OnHost(crate::linux::HostCommand),
 }
 
 /// Shells that can complete.
@@ -194,19 +145,6 @@ pub enum Shell {
     Bash,
     Zsh,
     Fish,
-}
-
-/// What a host's timers do for its backups.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub enum BackupWork {
-    /// Back the shared files up, if that is due
-    Files,
-    /// Make a backup, if it is this host's turn
-    Take,
-    /// Bring binary logs over
-    Ship,
-    /// Take snapshots of etcd, if they are due
-    Snapshots,
 }
 
 /// Which cluster, and how to get to its hosts.

@@ -51,9 +51,8 @@ pub enum Work {
     Switch(FileArgs),
     /// Switch the bootstrap endpoint back to the primary
     Failback(FileArgs),
-    /// Keep this host equal to the other one: what its unit runs
-    #[command(hide = true)]
-    Keep,
+    #[command(flatten)]
+    Hook(crate::linux::BootstrapHook),
 }
 
 #[derive(Debug, Args)]
@@ -87,11 +86,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             render::registry::survey(&survey, texts);
             survey
         }
-        Work::Keep => {
-            crate::output::log();
-            host_registry::keeper::keep(agent::uploads::serve).map_err(|error| error.note())?;
-            return Ok(ExitCode::SUCCESS);
-        }
+        Work::Hook(hook) => return crate::linux::run_bootstrap_hook(hook),
     };
     Ok(exit::of_registry(&survey))
 }

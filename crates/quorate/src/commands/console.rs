@@ -1,6 +1,6 @@
 //! `quorate console`: the web console on this machine.
 
-use std::io::Write;
+use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Instant;
@@ -92,7 +92,8 @@ fn print_message(Message { text, host, commands, .. }: &Message) -> std::io::Res
 }
 
 fn ignores_hangup() -> bool {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    // Without /proc, as on macOS, `nohup` is recognised by its redirection of the terminal.
+    let Ok(status) = std::fs::read_to_string("/proc/self/status") else { return !std::io::stderr().is_terminal() };
     let mask = status.lines().find_map(|line| u128::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
     // SIGHUP is the lowest bit.
     mask.is_some_and(|mask| mask & 1 == 1)

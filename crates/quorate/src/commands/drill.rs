@@ -7,17 +7,15 @@ use messages::Texts;
 use ops::drill::{DrillOptions, Drilled, Trials};
 use ops::{Failure, files};
 
-use super::lab_faults::LocalLab;
 use crate::args::DrillArgs;
 use crate::terminal::{self, View};
-use crate::{exit, render};
+use crate::{exit, linux, render};
 
 pub async fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     args.html.as_deref().map_or(Ok(()), files::may_hold_page)?;
     let (session, file) = terminal::open(&args.file, View { yes: args.yes, ..View::json(args.json) }, texts)?;
-    let lab = args.lab.as_deref().map(|name| lab::Lab::open(&lab::Site::from_env(), name)).transpose();
     let options = DrillOptions {
-        lab: lab.map_err(|error| Failure::input(error.to_string()))?.map(|lab| Box::new(LocalLab(lab)) as _),
+        lab: args.lab.as_deref().map(linux::open_lab).transpose()?,
         trials: trials(args)?,
         rounds: usize::from(args.rounds),
         expect_loss: args.expect_loss,

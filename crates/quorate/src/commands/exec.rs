@@ -12,7 +12,6 @@ use ssh::{Connector, Exec, Exit, Limits, OnUnknownKey, Sudo, Trust};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
-use wire::history::{Action, Event};
 use wire::{Note, code};
 
 use crate::args::{ExecArgs, FileArgs};
@@ -94,13 +93,6 @@ fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, words:
 fn program_name(words: &[String]) -> &str {
     let first = words.first().and_then(|word| word.split_whitespace().next());
     first.filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || "/._+-".contains(c))).unwrap_or("sh")
-}
-
-/// Runs on the host.
-pub fn record_here(operator: String, program: String) -> Result<ExitCode, Failure> {
-    let action = Action { id: String::new(), operator, address: None, command: program };
-    host_system::history::append(Event::Exec(action)).map_err(|error| Failure::failed(error.to_string()))?;
-    Ok(ExitCode::SUCCESS)
 }
 
 /// What is typed goes there, and what is printed there comes here, until the command has ended; `false` if nobody reads it.

@@ -18,8 +18,6 @@ pub mod history;
 mod hosts;
 pub mod init;
 pub mod kubeconfig;
-pub mod lab;
-mod lab_faults;
 pub mod logs;
 pub mod maintenance;
 pub mod node;
@@ -35,19 +33,3 @@ pub mod support_bundle;
 pub mod survive;
 pub mod upgrade;
 mod uploads;
-
-use std::process::ExitCode;
-
-use messages::Texts;
-use ops::Failure;
-
-use crate::terminal;
-
-/// `quorate lab`, with the cluster file read that it may take its hosts from.
-pub fn lab_with_file(args: lab::LabArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let cluster = match args.file() {
-        Some(path) => Some(terminal::load(path, texts)?.cluster),
-        None => None,
-    };
-    lab::run(args, cluster.as_ref()).map_err(|e| Failure::failed(e.to_string()))
-}

@@ -1,4 +1,4 @@
-//! `quorate watch`, and the notifier that hosts run: both tell people, in the language that the file asks for.
+//! `quorate watch`: sends notifications from this machine, in the cluster file's language.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -10,17 +10,8 @@ use ops::Failure;
 use crate::args::FileArgs;
 use crate::terminal::{self, View};
 
-fn of_messages(cluster: &Cluster) -> Texts {
+pub fn of_messages(cluster: &Cluster) -> Texts {
     Texts::choose(Some(if cluster.notify.as_ref().is_some_and(|notify| notify.chinese) { "zh-CN" } else { "en" }))
-}
-
-pub fn on_host(configuration: &Path) -> Result<ExitCode, Failure> {
-    let failed = |error: notify::Error| Failure::failed(error.to_string());
-    let config = notify::configuration(configuration).map_err(failed)?;
-    let texts = of_messages(&config.cluster);
-    notify::run(&config, configuration, &|note| texts.note(note), host_system::progress::unfinished_run_age)
-        .map_err(failed)?;
-    Ok(ExitCode::SUCCESS)
 }
 
 pub fn watch(file: &Path, texts: &Texts) -> Result<ExitCode, Failure> {

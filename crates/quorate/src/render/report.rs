@@ -1,7 +1,6 @@
 //! How a run ended: what did not get done and why, each reason once, and how the cluster is.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::os::unix::fs::MetadataExt;
 
 use messages::Texts;
 use model::HostName;
@@ -24,8 +23,9 @@ pub struct Told {
 
 /// Whether standard output and standard error are read as one.
 pub fn read_as_one() -> bool {
-    let place = |fd| std::fs::metadata(format!("/proc/self/fd/{fd}")).ok().map(|m| (m.dev(), m.ino(), m.rdev()));
-    place(1).is_some() && place(1) == place(2)
+    let place = |stat: rustix::fs::Stat| (stat.st_dev, stat.st_ino, stat.st_rdev);
+    let output = rustix::fs::fstat(std::io::stdout()).map(place);
+    output.is_ok() && output == rustix::fs::fstat(std::io::stderr()).map(place)
 }
 
 /// The lines about what did not get done.

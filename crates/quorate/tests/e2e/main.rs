@@ -92,6 +92,7 @@ mod service_inputs;
 mod services;
 mod snapshots;
 mod soak;
+mod ssh_config;
 mod stale_bricks;
 mod status;
 mod storage;

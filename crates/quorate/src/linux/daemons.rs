@@ -1,0 +1,141 @@
+//! The hidden commands that start the helper and the daemons on hosts.
+
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use clap::{Subcommand, ValueEnum};
+use ops::Failure;
+use wire::history::{Action, Event};
+
+use crate::commands::notify::of_messages;
+use crate::output::log;
+
+#[derive(Debug, Subcommand)]
+pub enum HostCommand {
+    /// Keep this node's routes and certificates: what its unit runs
+    #[command(hide = true)]
+    KubeKeeper,
+    /// Restart hung proxies and remove stray virtual IPs on this host
+    #[command(hide = true)]
+    Watchdog,
+    /// Serve requests on a host
+    #[command(hide = true)]
+    Helper,
+    /// Print this program's SHA-256, for the host that it was just sent to
+    #[command(hide = true)]
+    Checksum,
+    /// Undo a fault of a drill on this host: what the host's own timer runs
+    #[command(hide = true)]
+    UndoFault { id: String },
+    /// Answer the local verdicts on a host
+    #[command(hide = true)]
+    Agent {
+        #[arg(long)]
+        config: PathBuf,
+    },
+    /// Tell people what has failed
+    #[command(hide = true)]
+    Notify {
+        #[arg(long)]
+        config: PathBuf,
+    },
+    /// Serve the read-only console on a control host
+    #[command(hide = true)]
+    ConsoleServer {
+        #[arg(long)]
+        config: PathBuf,
+    },
+    /// Look after this host's backups: what its timers run
+    #[command(hide = true)]
+    Backup {
+        #[arg(value_enum)]
+        work: BackupWork,
+    },
+    /// Bring the host's Galera member back after a full outage
+    #[command(hide = true)]
+    GaleraRecover {
+        #[arg(long)]
+        config: PathBuf,
+    },
+    /// Add a run of `quorate exec` to this host's history
+    #[command(hide = true)]
+    RecordExec { operator: String, program: String },
+    /// Ask the agent for a verdict
+    #[command(hide = true)]
+    Verdict { name: String },
+}
+
+/// What a host's timers do for its backups.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub enum BackupWork {
+    /// Back the shared files up, if that is due
+    Files,
+    /// Make a backup, if it is this host's turn
+    Take,
+    /// Bring binary logs over
+    Ship,
+    /// Take snapshots of etcd, if they are due
+    Snapshots,
+}
+
+pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
+    match command {
+        HostCommand::KubeKeeper => {
+            log();
+            host_kubernetes::keep(host::delegated::run);
+            Ok(ExitCode::SUCCESS)
+        }
+        HostCommand::Watchdog => {
+            log();
+            host::watchdog::run()
+        }
+        HostCommand::Helper => Ok(host::helper::serve()),
+        HostCommand::Checksum => {
+            let program = std::fs::read("/proc/self/exe").map(ssh::Program::new);
+            println!("{}", program.map_err(|e| Failure::failed(e.to_string()))?.sha256());
+            Ok(ExitCode::SUCCESS)
+        }
+        HostCommand::UndoFault { id } => Ok(host::faults::undo_here(&id)),
+        HostCommand::Agent { config } => {
+            log();
+            agent::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
+            Ok(ExitCode::SUCCESS)
+        }
+        HostCommand::Backup { work: BackupWork::Take } => Ok(host_backup::take_here()),
+        HostCommand::Backup { work: BackupWork::Files } => {
+            Ok(host_backup::files_here(host_storage::glusterfs::peers::ensure_current))
+        }
+        HostCommand::Backup { work: BackupWork::Snapshots } => Ok(host_backup::snapshots_here()),
+        HostCommand::Backup { work: BackupWork::Ship } => Ok(host_backup::ship_here()),
+        HostCommand::GaleraRecover { config } => {
+            log();
+            agent::recover::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
+            Ok(ExitCode::SUCCESS)
+        }
+        HostCommand::Notify { config } => {
+            log();
+            notifier(&config)
+        }
+        HostCommand::ConsoleServer { config } => {
+            log();
+            web_console::cluster::run(&config).map(|()| ExitCode::SUCCESS)
+        }
+        HostCommand::Verdict { name } => Ok(agent::ask(&name)),
+        HostCommand::RecordExec { operator, program } => record_exec(operator, program),
+    }
+}
+
+fn record_exec(operator: String, program: String) -> Result<ExitCode, Failure> {
+    let action = Action { id: String::new(), operator, address: None, command: program };
+    host_system::history::append(Event::Exec(action)).map_err(|error| Failure::failed(error.to_string()))?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn notifier(configuration: &Path) -> Result<ExitCode, Failure> {
+    let failed = |error: notify::Error| Failure::failed(error.to_string());
+    let config = notify::configuration(configuration).map_err(failed)?;
+    let texts = of_messages(&config.cluster);
+    notify::run(&config, configuration, &|note| texts.note(note), host_system::progress::unfinished_run_age)
+        .map_err(failed)?;
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,43 @@
+//! The commands that need Linux: the lab, `engines build`, and everything that runs on hosts.
+//!
+//! No other module may use the Linux-only crates. On other systems, `unavailable.rs` takes the place of this module.
+
+mod daemons;
+mod hooks;
+mod lab;
+mod lab_faults;
+
+use std::ffi::OsString;
+use std::process::ExitCode;
+
+pub use ::lab::Release;
+use messages::Texts;
+use ops::Failure;
+
+pub use self::daemons::{HostCommand, run_on_host};
+pub use self::hooks::{
+    BootstrapHook, ServiceHook, StorageHook, run_bootstrap_hook, run_service_hook, run_storage_hook,
+};
+pub use self::lab::LabArgs;
+use crate::terminal;
+
+/// Answers `quorate verdict NAME` without the argument parser; `None` for any other command line.
+pub fn answer_verdict(words: &[OsString]) -> Option<ExitCode> {
+    let [_, verdict, name] = words else { return None };
+    (verdict == "verdict").then(|| agent::ask(&name.to_string_lossy()))
+}
+
+/// `quorate lab`, with the cluster file read that it may take its hosts from.
+pub fn run_lab(args: LabArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let cluster = match args.file() {
+        Some(path) => Some(terminal::load(path, texts)?.cluster),
+        None => None,
+    };
+    self::lab::run(args, cluster.as_ref()).map_err(|e| Failure::failed(e.to_string()))
+}
+
+/// The lab into which a drill injects its faults.
+pub fn open_lab(name: &str) -> Result<Box<dyn drill::Lab>, Failure> {
+    let opened = ::lab::Lab::open(&::lab::Site::from_env(), name).map_err(|error| Failure::input(error.to_string()))?;
+    Ok(Box::new(lab_faults::LocalLab(opened)))
+}
