@@ -42,6 +42,13 @@ pub struct Recipe {
     pub registry_mirrors: BTreeMap<String, String>,
 }
 
+impl Recipe {
+    /// Kubernetes releases need kubeadm, and packages need apt.
+    pub(super) fn key_that_needs_linux(&self) -> Option<&'static str> {
+        if self.kubernetes.is_empty() { self.packages.as_ref().map(|_| "packages") } else { Some("kubernetes") }
+    }
+}
+
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Kubernetes {

@@ -71,7 +71,7 @@ note-bundle-chart-unlisted = { $versions ->
        *[other] 仓库里没有这个版本，只有 { $versions }
     }
 note-bundle-chart-keys = chart 的 `from` 是 .tgz 文件或它的地址；或是一个仓库（https://、oci://），同时写 `name` 和 `version`
-note-bundle-needs-linux = 含有 `{ $key }` 的配方需要只能在 Linux 上运行的程序。请在 Debian 上创建此离线包，之后可以从本机推送
+note-bundle-needs-linux = 含有 `{ $key }` 的清单需要只能在 Linux 上运行的程序。请在 Debian 上创建此离线包，之后可以从本机推送
 note-bundle-apt = apt 报告：{ $said }
 note-bootstrap-pushing = 正在推送 { $bundle }，内容版本为 { $number }
 note-bootstrap-again = { $bundle } 已是内容版本 { $number }，仅发送缺失的内容
