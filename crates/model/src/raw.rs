@@ -165,12 +165,12 @@ pub(crate) struct Spec {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Ssh {
-    /// Account to log in as.
+    /// Account to log in as. If it is omitted and root fails, `~/.ssh/config` can supply it.
     ///
     /// Default: `root`
     /// Example: `admin`
     pub user: Option<At<String>>,
-    /// TCP port of sshd.
+    /// TCP port of sshd. If it is omitted and port 22 fails, `~/.ssh/config` can supply it.
     ///
     /// Default: `22`
     /// Example: `2222`
