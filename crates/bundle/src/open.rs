@@ -36,6 +36,8 @@ pub struct Bundle {
     pub created_s: i64,
     pub signer: String,
     pub catalogue: Catalogue,
+    /// Those for which it was created, such as `linux/amd64`.
+    pub platforms: Vec<String>,
     /// Blobs that it names and does not carry, for the bundle that it was made from does.
     pub left_out: BTreeSet<Digest>,
     parts: Parts,
@@ -106,12 +108,12 @@ impl Bundle {
             created_s: says(oci::CREATED).parse().map_err(|_| Note::new("bundle-none"))?,
             signer,
             catalogue: Catalogue::default(),
+            platforms: says(oci::PLATFORMS).split(' ').map(str::to_owned).collect(),
             left_out: says(LEFT_OUT).split(' ').filter_map(Digest::from_hex).collect(),
             parts,
             blobs,
         };
-        let platforms: Vec<_> = says(oci::PLATFORMS).split(' ').map(str::to_owned).collect();
-        bundle.catalogue = bundle.catalogue_of(&index, &platforms)?;
+        bundle.catalogue = bundle.catalogue_of(&index, &bundle.platforms)?;
         bundle.catalogue.check()?;
         let is_there = |(digest, size): &(&Digest, &u64)| match bundle.blobs.get(*digest) {
             Some(entry) => entry.size == **size,

@@ -127,7 +127,6 @@ mod tests {
         };
         let image = Image {
             digest: "0123456789abcdef0123".to_owned(),
-            architecture: "amd64".to_owned(),
             packages: BTreeMap::from([("etcd-server".to_owned(), packaged)]),
             ..Image::default()
         };

@@ -20,21 +20,25 @@ const CLOSING: usize = END.len() + 32;
 const LONGEST: u32 = 1 << 20;
 
 /// By ring, which has vector code for processors without SHA instructions.
-struct Sha256(Context);
+pub(crate) struct Sha256(Context);
 
 impl Sha256 {
-    fn of(bytes: &[u8]) -> Self {
+    pub fn of(bytes: &[u8]) -> Self {
         let mut hash = Self(Context::new(&SHA256));
         hash.update(bytes);
         hash
     }
 
-    fn update(&mut self, bytes: &[u8]) {
+    pub fn update(&mut self, bytes: &[u8]) {
         self.0.update(bytes);
     }
 
     fn so_far(&self) -> Vec<u8> {
         self.0.clone().finish().as_ref().to_vec()
+    }
+
+    pub fn hex(&self) -> String {
+        self.so_far().iter().map(|b| format!("{b:02x}")).collect()
     }
 }
 
@@ -73,7 +77,7 @@ impl Carried {
     }
 }
 
-/// Reads an image and refuses what is none, or for another processor.
+/// Reads an image and verifies its digest and signature.
 pub fn open(path: &Path) -> Result<Carried, Error> {
     let refused = |code: &str| Error::Noted(Note::new(code).with("path", path.display()));
     let unreadable = || Error::file("cannot read", path);
@@ -87,10 +91,6 @@ pub fn open(path: &Path) -> Result<Carried, Error> {
     let mut description = vec![0; length as usize];
     file.read_exact(&mut description).map_err(|_| refused("engines-no-image"))?;
     let mut image: Image = serde_json::from_slice(&description).map_err(|_| refused("engines-no-image"))?;
-    if image.architecture != architecture() {
-        let note = Note::new("engines-other-processor").with("path", path.display());
-        return Err(Error::Noted(note.with("has", &image.architecture).with("needs", architecture())));
-    }
     let begun = 8 + u64::from(length);
     let bytes = std::fs::metadata(path).map_err(unreadable())?.len();
     let mut hash = Sha256::of(&[magic, length_bytes].concat());
@@ -110,8 +110,22 @@ pub fn open(path: &Path) -> Result<Carried, Error> {
         return Err(refused("engines-file-damaged"));
     }
     hash.update(&closing);
-    image.digest = hash.so_far().iter().map(|b| format!("{b:02x}")).collect();
+    image.digest = hash.hex();
     Ok(Carried { image, path: path.to_owned(), bytes })
+}
+
+/// Reads the images of one cluster or bundle, which has at most one for each architecture.
+pub fn open_all(paths: &[PathBuf]) -> Result<Vec<Carried>, Error> {
+    let mut files: Vec<Carried> = Vec::new();
+    for path in paths {
+        let file = open(path)?;
+        if let Some(other) = files.iter().find(|other| other.image.architecture == file.image.architecture) {
+            let note = Note::new("engines-same-architecture").with("architecture", file.image.architecture);
+            return Err(Error::Noted(note.with("first", other.path.display()).with("second", path.display())));
+        }
+        files.push(file);
+    }
+    Ok(files)
 }
 
 /// Writes the frame with the description; the archive follows it.
@@ -139,15 +153,6 @@ fn closing_of(before: &Sha256) -> Vec<u8> {
     [&END[..], &before.so_far()].concat()
 }
 
-/// This machine's processor, as Debian calls it: the program runs on the hosts too, so theirs is the same.
-pub fn architecture() -> &'static str {
-    match std::env::consts::ARCH {
-        "x86_64" => "amd64",
-        "aarch64" => "arm64",
-        other => other,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -157,18 +162,17 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("image");
         let code = |path: &Path| open(path).unwrap_err().note().code;
-        let mut image = Image { architecture: "z80".to_owned(), ..Image::default() };
+        let image = Image { architecture: wire::Architecture::Aarch64, ..Image::default() };
         let place = directory.path().join("keys/engines.key");
         let key = Key::at(&place).unwrap();
         let write = |image: &Image| {
             begin(&mut File::create(&path).unwrap(), image).and_then(|()| end(&path, &key)).unwrap();
         };
         write(&image);
-        assert_eq!(code(&path), "engines-other-processor");
-        image.architecture = architecture().to_owned();
-        write(&image);
         let carried = open(&path).unwrap();
+        assert_eq!(carried.image.architecture, image.architecture);
         assert_eq!((carried.image.digest.len(), carried.bytes), (64, std::fs::metadata(&path).unwrap().len()));
+        assert_eq!(open_all(&[path.clone(), path.clone()]).unwrap_err().note().code, "engines-same-architecture");
         let signer = carried.image.signer;
         assert_eq!(signer.as_ref().map(String::len), Some(44));
         let again = Key::at(&place).unwrap();

@@ -16,7 +16,7 @@ use super::{directory, link, put, read, write};
 /// Written last: what is there of it.
 const COMPLETE: &str = "release.json";
 const ANSWER: Duration = Duration::from_secs(15);
-pub(super) const ARCHITECTURE: &str = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
+pub(super) const ARCHITECTURE: &str = wire::Architecture::NATIVE.debian();
 pub(super) const PULL: Duration = Duration::from_secs(900);
 /// The pair's name may be moving just then.
 const ATTEMPTS: usize = 5;

@@ -122,6 +122,7 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
 pub fn extract(
     work: &Path,
     (release, list): (Release, Option<&Path>),
+    debian_architecture: &str,
     packages: &[&str],
     text: &str,
     tree: &Path,
@@ -133,6 +134,8 @@ pub fn extract(
     };
     let customize = script(work, "customize.sh", text)?;
     let mut args = vec!["--variant=extract".to_owned(), format!("--include={}", packages.join(","))];
+    // No program of the tree is run, so another architecture needs no emulator.
+    args.extend([format!("--architectures={debian_architecture}"), "--skip=check/qemu".to_owned()]);
     args.push("--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr".to_owned());
     args.extend(acquire_options().into_iter().map(|o| format!("--aptopt={o}")));
     args.push(format!("--extract-hook={}", customize.display()));
@@ -222,6 +225,7 @@ fn stanza_sources(text: &str, there: Release, wanted: Release) -> String {
         for line in stanza {
             match line.split(':').next() {
                 Some("Suites") => found.push_str(&format!("Suites: {}\n", suites.join(" "))),
+                Some("Architectures") => {}
                 Some("Types") => found.push_str("Types: deb\n"),
                 Some("Components") => found.push_str("Components: main\n"),
                 _ => found.push_str(&format!("{line}\n")),

@@ -62,6 +62,7 @@ pub use notify::{Channel, Email, Hook, MailTls, Notify};
 pub use platform::{Offline, Platform, PlatformKind, bootstrap_ports};
 pub use preset::{Preset, preset, preset_in_chinese};
 pub use problem::{Code, Problem, Problems, Span};
+pub use raw::one_or_more;
 pub use registry::{Bootstrap, BootstrapDns, DnsServer};
 pub use schema::schema;
 pub use service::{

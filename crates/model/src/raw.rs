@@ -28,6 +28,7 @@ pub(crate) use console::Console;
 pub(crate) use control_plane::{Audit, KubeComponent, Oidc};
 pub(crate) use database::*;
 pub(crate) use engines::Engines;
+pub use engines::one_or_more;
 pub(crate) use forms::{Entries, FileEntry, FileValue, OrText, Words};
 pub(crate) use front::{Lvs, Tls};
 pub(crate) use node_sources::{ImageRegistry, Upstream};
@@ -128,8 +129,8 @@ pub(crate) struct Spec {
     /// See: docs/install.md#open-firewall-ports
     #[schemars(with = "Option<Firewall>")]
     pub firewall: Option<At<String>>,
-    /// Source of the engines: `packages`, or the path of an engine image, relative to this file. `{ image: PATH,
-    /// signer: KEY }` accepts only images signed with that key.
+    /// Source of the engines: `packages`, or the path of an engine image, relative to this file. Hosts of several
+    /// architectures need a list with one image for each. `{ image: PATH, signer: KEY }` accepts only images signed with that key.
     ///
     /// Default: the hosts' current source; packages for a new cluster
     /// Example: `quorate-engines.img`

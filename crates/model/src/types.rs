@@ -181,8 +181,8 @@ pub struct Respelled {
 pub enum Engines {
     /// The distribution's packages.
     Packages,
-    /// An image in this file on the operator's machine. `signer`: the key that must have signed it.
-    Image { path: PathBuf, signer: Option<String> },
+    /// Image files on the operator's machine, one for each architecture. `signer`: the key that must have signed them.
+    Image { paths: Vec<PathBuf>, signer: Option<String> },
 }
 
 /// Management of the host firewalls.

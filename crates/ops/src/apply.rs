@@ -60,11 +60,14 @@ pub async fn apply_from_bundle(
     if let Some(warning) = components::kubernetes::unmirrored_registries(&file.cluster, images) {
         session.warn_once(warning);
     }
+    registry::check_architectures(session, &file.cluster, &session.connect(file).await?, &bundle).await?;
     let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };
     first.steps.except.extend(components::after_the_push(&file.cluster).into_iter().map(str::to_owned));
     let first_part = file.cluster.kubernetes.is_some();
     let report = run::run(session, file, &first, Mode { first_part, push_follows: true, ..Mode::default() }).await;
-    let _ = first.engines.map(std::fs::remove_file);
+    for path in &first.engines {
+        let _ = std::fs::remove_file(path);
+    }
     let report = match report? {
         None => return Ok(Outcome::Cancelled),
         Some(report) if !report.complete() => return Ok(Outcome::Applied(Box::new(report))),

@@ -1,59 +1,70 @@
-//! Selects the source of the engines: the hosts' packages or an image.
+//! Selects the source of the engines: the hosts' packages or images.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use engine_image::Carried;
 use model::{Cluster, Engines};
-use planner::preflight::distrusted;
+use planner::preflight::{distrusted, incompatible_images};
 use runner::engines::Source;
 use runner::targets::expand;
 use wire::Note;
+use wire::engines::ImageSet;
 
 use crate::failure::Failure;
 use crate::session::Session;
 
-/// The source of the engines: `option` (an image or `packages`), or else the one that the cluster file at `file` names.
+/// The source of the engines: `option` (images or `packages`), or else the one that the cluster file at `file` names.
 /// Updates `cluster` accordingly. `None`: the hosts keep their present source.
 pub fn source(
     session: &Session,
-    option: Option<&Path>,
+    option: &[PathBuf],
     file: &Path,
     cluster: &mut Cluster,
 ) -> Result<Option<Source>, Failure> {
-    if let Some(word) = option {
-        let packages = word == Path::new("packages");
-        let same = match &cluster.engines {
-            Some(Engines::Packages) => packages,
-            Some(Engines::Image { path, .. }) => path.file_name() == word.file_name(),
-            None => true,
-        };
-        if !same {
-            session.warn_once(Note::new("engines-file-differs").with("path", file.display()));
-        }
-        let image = Engines::Image { path: word.to_owned(), signer: cluster.signer().map(str::to_owned) };
-        cluster.engines = Some(if packages { Engines::Packages } else { image });
-        return if packages { Ok(Some(Source::Packages)) } else { trusted(word, cluster).map(Some) };
-    }
-    let path = match &cluster.engines {
-        None => return Ok(None),
-        Some(Engines::Packages) => return Ok(Some(Source::Packages)),
-        // Both travel together, on a disk that is mounted somewhere else each time.
-        Some(Engines::Image { path, .. }) => {
-            file.parent().unwrap_or(Path::new("")).join(expand(path, &session.settings.home))
-        }
+    // Both travel together, on a disk that is mounted somewhere else each time.
+    let locate = |path: &PathBuf| file.parent().unwrap_or(Path::new("")).join(expand(path, &session.settings.home));
+    let named: Vec<_> = match &cluster.engines {
+        Some(Engines::Image { paths, .. }) => paths.iter().map(locate).collect(),
+        _ => vec![],
     };
-    if path.exists() {
-        return trusted(&path, cluster).map(Some);
+    if option.is_empty() {
+        if named.is_empty() {
+            return Ok(cluster.engines.as_ref().map(|_| Source::Packages));
+        }
+        let (present, absent): (Vec<_>, Vec<_>) = named.into_iter().partition(|path| path.exists());
+        let missing = absent.iter().map(|path| Note::new("engines-elsewhere").with("path", path.display())).collect();
+        return Ok(Some(Source::Images { files: trusted(&present, cluster)?, missing }));
     }
-    Ok(Some(Source::Elsewhere(Note::new("engines-elsewhere").with("path", path.display()))))
+    let packages = matches!(option, [word] if word.as_os_str() == "packages");
+    let files = if packages { vec![] } else { trusted(option, cluster)? };
+    let differs = match &cluster.engines {
+        Some(Engines::Packages) => !packages,
+        Some(Engines::Image { .. }) => packages || files.iter().any(|given| is_overridden(given, &named)),
+        None => false,
+    };
+    if differs {
+        session.warn_once(Note::new("engines-file-differs").with("path", file.display()));
+    }
+    let images = Engines::Image { paths: option.to_vec(), signer: cluster.signer().map(str::to_owned) };
+    cluster.engines = Some(if packages { Engines::Packages } else { images });
+    Ok(Some(if packages { Source::Packages } else { Source::Images { files, missing: vec![] } }))
 }
 
-/// Reads an image that hosts are to have, by the key that the cluster file names.
-fn trusted(path: &Path, cluster: &Cluster) -> Result<Source, Failure> {
-    let carried = open(path)?;
-    match distrusted(None, cluster.signer(), &carried.image) {
+/// Whether the next run could replace this image with one that the cluster file names.
+fn is_overridden(given: &Carried, named: &[PathBuf]) -> bool {
+    let competes =
+        |path: &PathBuf| open(path).ok().is_none_or(|other| other.image.architecture == given.image.architecture);
+    named.iter().all(|path| path.file_name() != given.path.file_name()) && named.iter().any(competes)
+}
+
+/// Reads the images that hosts are to have, and checks them against each other and the key that the cluster file names.
+fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<Carried>, Failure> {
+    let files = engine_image::open_all(paths).map_err(|e| Failure::input(e.note()))?;
+    let untrusted = files.iter().find_map(|file| distrusted(None, cluster.signer(), &file.image));
+    let conflict = || incompatible_images(cluster, &ImageSet::new(files.iter().map(|file| &file.image))?);
+    match untrusted.or_else(conflict) {
         Some(note) => Err(Failure::input(note)),
-        None => Ok(Source::Image(carried)),
+        None => Ok(files),
     }
 }
 

@@ -9,8 +9,8 @@ use model::Cluster;
 use runner::Fleet;
 use runner::registry::{self as pair, Prepared, Step, Survey, Wish};
 use ssh::Limits;
-use wire::Note;
-use wire::registry::{ENGINES, some_of};
+use wire::registry::{engine_image, some_of};
+use wire::{Architecture, Note};
 
 use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
@@ -74,6 +74,9 @@ pub(crate) async fn activate(
     if signer(&cluster) != signer(&file.cluster) {
         return Err(Failure::input(Note::new("bootstrap-not-applied")));
     }
+    if let Wish::Bundle { bundle, .. } = &content {
+        check_architectures(session, &cluster, &fleet, bundle).await?;
+    }
     let prepared = pair::prepare(&cluster, &fleet, content, only).await?;
     match prepared.difference.removed.as_slice() {
         [] => session.emit(Event::Preview(&preview(&prepared))),
@@ -101,6 +104,19 @@ pub(crate) async fn activate(
     }
 }
 
+/// Fails if hosts need content that the bundle has only for another architecture.
+pub(crate) async fn check_architectures(
+    session: &Session,
+    cluster: &Cluster,
+    fleet: &Fleet,
+    bundle: &Bundle,
+) -> Result<(), Failure> {
+    if let Some(warning) = pair::check_architectures(cluster, fleet, bundle).await.map_err(Failure::input)? {
+        session.warn_once(warning);
+    }
+    Ok(())
+}
+
 fn preview(push: &Prepared<'_>) -> Preview {
     let note = if push.is_new { Note::new("bootstrap-pushing") } else { Note::new("bootstrap-again") };
     let note = note.with("number", push.generation.number).with("bundle", &push.generation.content.bundle);
@@ -115,15 +131,17 @@ fn preview(push: &Prepared<'_>) -> Preview {
     preview
 }
 
-/// Copies the bundle's engine image, if it has one, to a file of its own, and verifies it.
-pub(crate) fn extract_engines(
-    bundle: &Bundle,
-    ClusterFile { directory, .. }: &ClusterFile,
-) -> Result<Option<PathBuf>, Failure> {
-    let Some((digest, mut blob)) = bundle.catalogue.files.get(ENGINES).and_then(|d| Some((d, bundle.blob(d)?))) else {
+/// Copies the bundle's engine images to files of their own, and verifies them.
+pub(crate) fn extract_engines(bundle: &Bundle, file: &ClusterFile) -> Result<Vec<PathBuf>, Failure> {
+    let names = Architecture::ALL.map(engine_image).into_iter();
+    names.filter_map(|name| extract(bundle, name, &file.directory).transpose()).collect()
+}
+
+fn extract(bundle: &Bundle, name: &str, directory: &Path) -> Result<Option<PathBuf>, Failure> {
+    let Some((digest, mut blob)) = bundle.catalogue.files.get(name).and_then(|d| Some((d, bundle.blob(d)?))) else {
         return Ok(None);
     };
-    let path = directory.join(ENGINES.rsplit('/').next().unwrap_or_default());
+    let path = directory.join(name.rsplit('/').next().unwrap_or_default());
     let made =
         std::os::unix::fs::DirBuilderExt::mode(std::fs::DirBuilder::new().recursive(true), 0o700).create(directory);
     let copied = made

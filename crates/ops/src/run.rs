@@ -79,8 +79,8 @@ pub struct RunOptions {
     pub from_generation: Option<u64>,
     /// The database member whose data wins after a full outage.
     pub recover_with: Option<HostName>,
-    /// An engine image or `packages`, instead of the file's setting.
-    pub engines: Option<PathBuf>,
+    /// Engine images or `packages`, instead of the file's setting.
+    pub engines: Vec<PathBuf>,
     /// Omit the etcd snapshot before a minor version upgrade of Kubernetes.
     pub no_backup: bool,
     /// Where to pause, for tests that kill the process.
@@ -319,7 +319,7 @@ pub(crate) fn inputs(
         return Err(Failure::input(Note::new("galera-recover-with-unfit").with("host", host)));
     }
     let mut cluster = file.cluster.clone();
-    let engines = engines::source(session, options.engines.as_deref(), &file.path, &mut cluster)?;
+    let engines = engines::source(session, &options.engines, &file.path, &mut cluster)?;
     let keys = mode.encryption_keys.as_ref().map(|keys| (wire::kubernetes::secret(KEYRING), keys.text()));
     Ok(ApplyOptions {
         cluster,

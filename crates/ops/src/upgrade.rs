@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use model::HostName;
 use runner::Report;
-use runner::engines::Source;
 use serde::Serialize;
 use wire::Note;
 use wire::query::{self, Output};
@@ -28,8 +27,8 @@ pub struct UpgradeOptions {
     pub only: Vec<String>,
     /// `None` for all hosts.
     pub hosts: Option<Vec<HostName>>,
-    /// The new engine image.
-    pub engines: Option<PathBuf>,
+    /// The new engine images, one for each architecture.
+    pub engines: Vec<PathBuf>,
     /// Reboot the hosts that run an outdated kernel or library.
     pub reboot: bool,
     /// Omit the safety backup.
@@ -93,21 +92,20 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     let is_excluded = |name: &&HostName| options.hosts.as_ref().is_some_and(|hosts| !hosts.contains(name));
     let excluded: Vec<_> = file.cluster.hosts.iter().map(|host| &host.name).filter(is_excluded).cloned().collect();
     session.require_applied_except_engines(file).await?;
-    let image_named = options.engines.is_some() || matches!(file.cluster.engines, Some(model::Engines::Image { .. }));
+    let image_named = !options.engines.is_empty() || matches!(file.cluster.engines, Some(model::Engines::Image { .. }));
     let Survey { from_image, outdated, unchecked } = survey(session, file, image_named, &excluded).await?;
     if from_image && !image_named && !options.reboot {
         return Err(Failure::input(Note::new("upgrade-of-image")));
     }
     let partial = !(options.only.is_empty() && excluded.is_empty());
-    if image_named && partial && (options.engines.is_some() || !options.reboot) {
+    if image_named && partial && (!options.engines.is_empty() || !options.reboot) {
         return Err(Failure::input(Note::new("upgrade-image-whole")));
     }
-    if image_named
-        && !options.reboot
-        && options.engines.is_none()
-        && let Some(Source::Elsewhere(note)) = engines::source(session, None, &file.path, &mut file.cluster.clone())?
-    {
-        return Err(note.into());
+    if image_named && !options.reboot && options.engines.is_empty() {
+        let source = engines::source(session, &[], &file.path, &mut file.cluster.clone())?;
+        if let Some(note) = runner::engines::missing(source.as_ref()).first() {
+            return Err(note.clone().into());
+        }
     }
     let outdated_hosts: Vec<_> = outdated.iter().map(|(host, _)| host.clone()).collect();
     let reboots = options.reboot && !outdated_hosts.is_empty();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use components::{At, ClusterFacts, Component, installed};
 use model::{Cluster, Host, HostName};
-use wire::engines::Image;
+use wire::engines::ImageSet;
 use wire::{FactQuery, Facts, Resource};
 
 /// A component's part of a host.
@@ -44,13 +44,13 @@ pub enum Supply<'a> {
     Packages,
     /// The same in the newest version that is offered.
     Newest,
-    Image(&'a Image),
+    Image(&'a ImageSet),
 }
 
 impl<'a> Supply<'a> {
-    /// By the image that the cluster remembers.
-    pub fn of(image: Option<&'a Image>) -> Self {
-        image.map_or(Self::Packages, Self::Image)
+    /// By the images that the cluster remembers.
+    pub fn of(images: Option<&'a ImageSet>) -> Self {
+        images.map_or(Self::Packages, Self::Image)
     }
 }
 
@@ -69,7 +69,7 @@ pub fn parts(
             let at = At { cluster, host, facts };
             let packages = component.descriptor().packages;
             let resources = match supply {
-                Supply::Image(image) => installed::desired(component, at, image),
+                Supply::Image(images) => installed::desired(component, at, images.nearest(facts.architecture)),
                 Supply::Newest if packages.iter().any(|package| package.only_for.is_none()) => {
                     installed::newest(component.desired(at))
                 }

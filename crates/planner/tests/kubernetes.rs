@@ -9,7 +9,7 @@ use model::{Cluster, HostName};
 use planner::desired::{Supply, parts, per_host};
 use planner::steps::Comparisons;
 use planner::{ChangeKind, Plan};
-use wire::engines::{Image, Packaged};
+use wire::engines::{Image, ImageSet, Packaged};
 use wire::kubernetes::{self, NodeFacts, Work};
 use wire::{Comparison, Difference, Fact, FactQuery, Facts, Resource};
 
@@ -634,20 +634,20 @@ fn no_node_loses_the_mount_under_its_volumes() {
 }
 
 /// As Debian 12 gives it, for these clusters.
-fn image(clusters: &[Cluster]) -> Image {
+fn image(clusters: &[Cluster]) -> ImageSet {
     let packaged = |name| Packaged {
         version: if name == "containerd" { "1.6.20~ds1" } else { "3.4.23" }.into(),
         ..Packaged::default()
     };
     let packages =
         components::installed::packages_for(clusters).into_iter().map(|it| (it.name.to_owned(), packaged(it.name)));
-    Image { packages: packages.collect(), ..Image::default() }
+    Image { packages: packages.collect(), ..Image::default() }.into()
 }
 
 #[test]
 fn the_runtime_is_installed_unless_the_image_has_it() {
     let cluster = cluster("1.29.4");
-    let installed = |image: &Image| {
+    let installed = |image: &ImageSet| {
         let wanted = per_host(&parts(&cluster, &bare(&cluster), None, Supply::Image(image)));
         wanted[&"node1".into()].iter().filter(|it| matches!(it, Resource::Package { image: None, .. })).count()
     };
@@ -658,7 +658,7 @@ fn the_runtime_is_installed_unless_the_image_has_it() {
 #[test]
 fn an_image_is_refused_that_would_take_from_a_node_what_it_needs() {
     let (plain, own) = (image(&[]), image(&[cluster("1.29.4")]));
-    let refused = |version, image: &Image, facts: Facts| {
+    let refused = |version, image: &ImageSet, facts: Facts| {
         planner::preflight::lacking(&cluster(version), &[("node1".into(), facts)].into(), image)
             .map(|(_, note)| note.code)
     };

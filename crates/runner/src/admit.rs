@@ -66,9 +66,11 @@ pub async fn other_source(
 ) -> Result<BTreeSet<Note>, Error> {
     let cluster = &options.cluster;
     let newest = crate::state::newest(facts);
-    let (image, leaves) = match (&options.engines, newest.map(|state| &state.engines)) {
-        (Some(Source::Packages), Some(Some(image))) => (image, true),
-        (Some(Source::Image(carried)), Some(None)) => (&carried.image, false),
+    let given =
+        wire::engines::ImageSet::new(crate::engines::files(options.engines.as_ref()).iter().map(|it| &it.image));
+    let (images, leaves) = match (&options.engines, &given, newest.map(|state| &state.engines)) {
+        (Some(Source::Packages), _, Some(Some(stored))) => (stored, true),
+        (_, Some(given), Some(None)) => (given, false),
         _ => return Ok(BTreeSet::new()),
     };
     let queries = |host: &model::Host| preflight::offer(cluster, host).into_iter().collect();
@@ -77,7 +79,7 @@ pub async fn other_source(
     let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
     // The packages of a new host have opened no data.
     for (host, facts) in hosts.filter(|(_, facts)| leaves || facts.cluster.is_some()) {
-        let offered = preflight::offered(cluster, host, facts);
+        let (offered, image) = (preflight::offered(cluster, host, facts), images.nearest(facts.architecture));
         let (packaged, imaged) = (|name: &str| offered?.get(name).cloned(), |name: &str| image.version(name));
         let judged = match leaves {
             true => preflight::upgrade(cluster, &imaged, &packaged),
@@ -117,7 +119,10 @@ pub async fn keeps_out(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName])
     let seen = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
     let answers = ask(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
     let view = ClusterFacts { cluster, facts: &observe::told(fleet, answers).facts, recover_with: None };
-    about(hosts, view, &seen, &Selection::default())
+    let mut findings = about(hosts, view, &seen, &Selection::default());
+    let gap = crate::registry::served_gaps(cluster, fleet, &seen.facts, hosts).await.kubernetes;
+    findings.extend(gap.map(|note| Finding { severity: preflight::Severity::Error, host: None, note }));
+    findings
 }
 
 /// What is wrong with new hosts themselves, and not with the groups that are to take them in.
@@ -228,7 +233,7 @@ pub async fn possible(
     if let Some(survivor) = &options.recover_with {
         gone(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
     }
-    let notes = other_source(options, fleet, &fleet_facts.facts).await?.into_iter().collect();
+    let mut notes = Vec::from_iter(other_source(options, fleet, &fleet_facts.facts).await?);
     let newcomers = preflight::newcomers(&options.cluster, &fleet_facts.facts);
     if !newcomers.is_empty() {
         let answers = ask(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
@@ -238,6 +243,10 @@ pub async fn possible(
         if !findings.is_empty() {
             return Err(Error::NotReady(findings));
         }
+        let gaps = crate::registry::served_gaps(&options.cluster, fleet, &fleet_facts.facts, &newcomers).await;
+        gaps.kubernetes.map_or(Ok(()), Err)?;
+        // The new host may have another package source, or need no package.
+        notes.extend(gaps.packages);
     }
     if refusals(&fleet_facts.facts).is_empty() {
         return Ok(notes);

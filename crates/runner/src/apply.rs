@@ -18,7 +18,7 @@ use wire::{ClusterState, Facts, LockRequest, Note, code};
 pub use crate::admit::checked;
 use crate::admit::{ask_ahead, possible, reachable, ready, rollout_warnings};
 use crate::commit::{Intended, commit, intended};
-use crate::engines::{Source, ahead_of, at_hand, bring};
+use crate::engines::{ahead_of, assign, at_hand, bring};
 use crate::execute::{Event, Run, StepOutcome};
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
@@ -96,7 +96,7 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     let mut plan = select(plan, &options.selection);
     plan.remarks.extend(notes);
     announce(options, &mut plan, &fleet_facts);
-    review(options, fleet, &mut plan, &fleet_facts.facts).await?;
+    review(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     validate_transition(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
     Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
@@ -125,18 +125,20 @@ async fn validate_transition(
     Ok(())
 }
 
-/// Checks the selected steps against the hosts and adds warnings. Returns the image copy that must precede the steps.
+/// Checks the selected steps against the hosts and adds warnings. Returns the image copies that must precede the steps.
 pub(crate) async fn review(
     options: &ApplyOptions,
     fleet: &Fleet,
     plan: &mut Plan,
     facts: &BTreeMap<HostName, Facts>,
-) -> Result<Option<ImageCopy>, Error> {
-    let image_copy = at_hand(&fleet.links, plan, options.engines.as_ref(), options.cluster.signer()).await?;
+    state: &ClusterState,
+) -> Result<Vec<ImageCopy>, Error> {
+    let (source, signer) = (options.engines.as_ref(), options.cluster.signer());
+    let image_copies = at_hand(&fleet.links, plan, state.engines.as_ref(), source, signer).await?;
     maintenance::allows(&options.cluster, plan, facts)?;
     let warnings = rollout_warnings(&options.cluster, fleet, plan).await;
-    plan.remarks.extend(image_copy.iter().map(ImageCopy::note).chain(warnings));
-    Ok(image_copy)
+    plan.remarks.extend(image_copies.iter().map(ImageCopy::note).chain(warnings));
+    Ok(image_copies)
 }
 
 /// Says what the selected steps cost while they are carried out.
@@ -204,9 +206,9 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     let known = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
     let refusals = preflight::external_refusals(&options.cluster, &fleet_facts.facts, known == Some(state.generation));
     if new {
-        let links = fleet.links.clone();
+        let assigned = assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref());
         let preflight = ready(&options.cluster, &mut fleet, &fleet_facts, passwords, ahead);
-        ahead_of(links, options.engines.as_ref(), preflight).await?;
+        ahead_of(assigned, preflight).await?;
     } else if !refusals.is_empty() {
         return Err(Error::NotReady(refusals));
     }
@@ -300,7 +302,7 @@ struct Reviewed {
     /// Hosts with steps that the selection left out.
     partly: BTreeSet<HostName>,
     leftovers: BTreeMap<HostName, Vec<String>>,
-    image_copy: Option<ImageCopy>,
+    image_copies: Vec<ImageCopy>,
 }
 
 async fn review_locked(
@@ -320,7 +322,7 @@ async fn review_locked(
     if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
         plan.remarks.extend(tolerance::lost_for_good(&before, &options.cluster));
     }
-    let image_copy = review(options, fleet, &mut plan, &fleet_facts.facts).await?;
+    let image_copies = review(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     validate_transition(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
     if let Some(saved) = &options.saved
@@ -329,7 +331,7 @@ async fn review_locked(
         return Err(Note::new(code::PLAN_OUTDATED).into());
     }
     journal.keep("plan.json", &plan)?;
-    Ok(Reviewed { plan, partly, leftovers, image_copy })
+    Ok(Reviewed { plan, partly, leftovers, image_copies })
 }
 
 async fn run_locked(
@@ -337,7 +339,7 @@ async fn run_locked(
     fleet: &mut Fleet,
     fleet_facts: &mut observe::FleetFacts,
     Locked { state, root, token, keepers, keeper }: Locked,
-    Reviewed { plan, partly, leftovers, image_copy }: Reviewed,
+    Reviewed { plan, partly, leftovers, image_copies }: Reviewed,
     journal: &Arc<Journal>,
     declined: bool,
 ) -> Result<Report, Error> {
@@ -355,11 +357,11 @@ async fn run_locked(
     let between = under_way(&options.cluster, &state, progress).filter(|_| whole_file);
     let unchanged = plan.is_empty();
     if !declined {
-        if let Some(Source::Image(carried)) = options.engines.as_ref().filter(|_| !unchanged) {
-            let begins = || tell(options, vec![Note::new("engines-bringing").with("mib", carried.bytes >> 20)]);
-            bring(&fleet.links, carried, &options.stop, begins).await?;
+        if !unchanged {
+            let begins = |bytes: u64| tell(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
+            bring(&assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()), &options.stop, begins).await?;
         }
-        if let Some(copy) = image_copy {
+        for copy in image_copies {
             copy.run(&options.directory, &options.stop).await?;
         }
         // The file may have changed in a way that no host has to change for.

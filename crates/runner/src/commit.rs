@@ -6,19 +6,18 @@ use std::path::Path;
 use components::authorities;
 use model::{Cluster, HostName};
 use planner::leave::not_ended;
-use planner::preflight::{applied, distrusted, lacking, outdated, upgrade};
+use planner::preflight::applied;
 use time::OffsetDateTime;
 use wire::state::Author;
 use wire::{ClusterState, Facts, Note};
 
-use crate::engines::Source;
 use crate::fleet::Fleet;
 use crate::journal::write_private;
 use crate::moving::names_at_former;
 use crate::options::{ApplyOptions, tell};
 use crate::renew::{Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, is_equivalent, latest, relate};
-use crate::{Error, keyring, observe, outside, secrets};
+use crate::{Error, image_choice, keyring, observe, outside, secrets};
 
 /// What a run is to bring about.
 pub struct Intended {
@@ -120,28 +119,9 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         }
         state.lost.extend(lost);
     }
-    match &options.engines {
-        Some(Source::Image(carried)) => {
-            if let Some(note) = distrusted(state.engines.as_ref(), options.cluster.signer(), &carried.image) {
-                return Err(note.into());
-            }
-            let version = |name: &str| carried.image.version(name);
-            if let Some(before) = &state.engines {
-                notes.extend(upgrade(&options.cluster, &|name| before.version(name), &version)?);
-            }
-            if let Some((host, note)) = facts.iter().find_map(|(host, f)| Some((host, outdated(f, version)?))) {
-                return Err(Error::AtHost { host: host.clone(), note });
-            }
-            state.engines = Some(carried.image.clone());
-        }
-        Some(Source::Packages) => state.engines = None,
-        Some(Source::Elsewhere(note)) if state.engines.is_none() => return Err(note.clone().into()),
-        Some(Source::Elsewhere(note)) => notes.push(Note { code: "engines-kept".to_owned(), ..note.clone() }),
-        None => {}
-    }
-    if let Some((host, note)) = state.engines.as_ref().and_then(|image| lacking(&options.cluster, facts, image)) {
-        return Err(Error::AtHost { host, note });
-    }
+    let stored = state.engines.take();
+    state.engines =
+        image_choice::choose(&options.cluster, facts, stored.as_ref(), options.engines.as_ref(), &mut notes)?;
     keyring::take_over(&options.cluster, &options.directory, &mut state.secrets)?;
     let (new, now) = (root.is_some(), OffsetDateTime::now_utc());
     if !new {

@@ -11,12 +11,14 @@ use planner::Plan;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use wire::{Note, Resource};
+use wire::engines::{Image, ImageSet};
+use wire::{Facts, Note, Resource};
 
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
 use crate::image_upload::{LIMIT, LOOK, Upload};
 use crate::link::Link;
+use crate::observe::FACTS_LIMIT;
 use crate::{Error, call, fleet, status};
 
 /// Where hosts are to have their engines from.
@@ -24,32 +26,69 @@ use crate::{Error, call, fleet, status};
 pub enum Source {
     /// The distribution's packages.
     Packages,
-    Image(Carried),
-    /// An image that the file names and that is not on this machine, with what was wrong: hosts that have it do without.
-    Elsewhere(Note),
+    /// Hosts of an architecture that has no file here keep the cluster's image.
+    Images {
+        /// At most one for each architecture.
+        files: Vec<Carried>,
+        /// An error for each image that the cluster file names and that is not on this machine.
+        missing: Vec<Note>,
+    },
+}
+
+/// The image files on this machine.
+pub fn files(source: Option<&Source>) -> &[Carried] {
+    match source {
+        Some(Source::Images { files, .. }) => files,
+        _ => &[],
+    }
+}
+
+/// The errors for the image files that are not on this machine.
+pub fn missing(source: Option<&Source>) -> &[Note] {
+    match source {
+        Some(Source::Images { missing, .. }) => missing,
+        _ => &[],
+    }
+}
+
+/// The image file for each host that has one on this machine.
+pub(crate) fn assign<'a>(
+    links: &BTreeMap<HostName, Link>,
+    facts: &BTreeMap<HostName, Facts>,
+    source: Option<&'a Source>,
+) -> Vec<(Link, &'a Carried)> {
+    let file_for = |link: &Link| {
+        let architecture = facts.get(&link.host)?.architecture;
+        Some((link.clone(), files(source).iter().find(|file| file.image.architecture == architecture)?))
+    };
+    links.values().filter_map(file_for).collect()
 }
 
 /// What a host keeps in memory at most.
 const AHEAD: u64 = 100 << 20;
 
-/// Sends it to all hosts that lack it at the same time, each from where it was cut off. Any host that cannot take it ends the
-/// run. `tell` is called if there are any.
-pub async fn bring(
-    links: &BTreeMap<HostName, Link>,
-    carried: &Carried,
+/// Sends the files to all hosts that lack them at the same time, each from where it was cut off. Any host that cannot take its
+/// image ends the run. If there are any, `tell` is called with the size of the largest file.
+pub(crate) async fn bring(
+    assigned: &[(Link, &Carried)],
     stop: &CancellationToken,
-    tell: impl FnOnce(),
+    tell: impl FnOnce(u64),
 ) -> Result<(), Error> {
-    let digest = || carried.image.digest.clone();
-    let answers = fleet::ask(links, LIMIT, |_| Some(call::image_held(digest()))).await;
-    if answers.values().all(|answer| matches!(answer, Ok((_, true)))) {
-        return Ok(());
+    let mut queries = Vec::new();
+    for (link, carried) in assigned {
+        queries.push(held_by(link, carried));
     }
-    tell();
-    let mut tasks = JoinSet::new();
-    for link in links.values() {
-        let (link, carried, stop) = (link.clone(), carried.clone(), stop.clone());
-        tasks.spawn(async move { (link.host.clone(), send(&link, &carried, &stop).await) });
+    let answers = join_all(queries).await;
+    let (mut tasks, mut largest) = (JoinSet::new(), None);
+    for ((link, carried), answer) in assigned.iter().zip(answers) {
+        if !matches!(answer, Ok((_, true))) {
+            largest = largest.max(Some(carried.bytes));
+            let (link, carried, stop) = (link.clone(), Carried::clone(carried), stop.clone());
+            tasks.spawn(async move { (link.host.clone(), send(&link, &carried, &stop).await) });
+        }
+    }
+    if let Some(bytes) = largest {
+        tell(bytes);
     }
     while let Some(joined) = tasks.join_next().await {
         if stop.is_cancelled() {
@@ -62,26 +101,37 @@ pub async fn bring(
     Ok(())
 }
 
-/// The copy between hosts that a plan needs, if this machine cannot send the image. Fails if no host can supply it either.
+/// The copies between hosts that a plan needs for the images that this machine cannot send. Fails if no host can supply one.
 pub(crate) async fn at_hand(
     links: &BTreeMap<HostName, Link>,
     plan: &Plan,
+    images: Option<&ImageSet>,
     source: Option<&Source>,
     signer: Option<&str>,
-) -> Result<Option<ImageCopy>, Error> {
-    if matches!(source, Some(Source::Image(_))) {
-        return Ok(None);
-    }
-    let mut wanting = BTreeMap::new();
-    for (step, resource) in plan.steps.iter().flat_map(|step| step.resources.iter().map(move |r| (step, r))) {
-        if let Resource::Package { image: Some(digest), .. } = resource
-            && step.changes.iter().any(|change| change.key == resource.key())
-        {
-            wanting.insert(step.host.clone(), digest.clone());
+) -> Result<Vec<ImageCopy>, Error> {
+    let mut wanting: BTreeMap<&str, Vec<HostName>> = BTreeMap::new();
+    for step in &plan.steps {
+        for resource in &step.resources {
+            if let Resource::Package { image: Some(digest), .. } = resource
+                && step.changes.iter().any(|change| change.key == resource.key())
+            {
+                wanting.entry(digest.as_str()).or_default().push(step.host.clone());
+            }
         }
     }
-    let Some(digest) = wanting.values().next() else { return Ok(None) };
-    ImageCopy::plan(links, &Vec::from_iter(wanting.keys().cloned()), digest, signer).await
+    let mut copies = Vec::new();
+    for image in without_file(images, source) {
+        if let Some(hosts) = wanting.get(image.digest.as_str()) {
+            copies.extend(ImageCopy::plan(links, hosts, image, signer).await?);
+        }
+    }
+    Ok(copies)
+}
+
+/// The images of the architectures for which this machine has no file.
+fn without_file<'a>(images: Option<&'a ImageSet>, source: Option<&Source>) -> Vec<&'a Image> {
+    let has_file = |image: &Image| files(source).iter().any(|file| file.image.architecture == image.architecture);
+    images.into_iter().flat_map(ImageSet::images).filter(|image| !has_file(image)).collect()
 }
 
 /// Gives hosts the engines of this cluster before anything depends on them, or says why they cannot have them.
@@ -92,47 +142,52 @@ pub async fn equip(
     signer: Option<&str>,
     directory: &Path,
 ) -> Result<(), Error> {
+    if matches!(source, Some(Source::Packages)) {
+        return Ok(());
+    }
     let stop = CancellationToken::new();
-    match source {
-        Some(Source::Packages) => Ok(()),
-        Some(Source::Image(carried)) => {
-            let mut links = fleet.links.clone();
-            links.retain(|host, _| hosts.contains(host));
-            bring(&links, carried, &stop, || ()).await
-        }
-        _ => {
-            let Some(image) = status::kept(fleet, LOOK).await.0.and_then(|state| state.engines) else { return Ok(()) };
-            let Some(copy) = ImageCopy::plan(&fleet.links, hosts, &image.digest, signer).await? else { return Ok(()) };
-            copy.run(directory, &stop).await
+    let mut facts = BTreeMap::new();
+    let answers = fleet::ask(&fleet.links, FACTS_LIMIT, |host| hosts.contains(host).then(|| call::facts(vec![]))).await;
+    for (host, answer) in answers {
+        facts.insert(host.clone(), answer.map_err(|note| Error::AtHost { host, note })?);
+    }
+    bring(&assign(&fleet.links, &facts, source), &stop, |_| ()).await?;
+    let stored = status::kept(fleet, LOOK).await.0.and_then(|state| state.engines);
+    for image in without_file(stored.as_ref(), source) {
+        let targets = facts.iter().filter(|(_, facts)| facts.architecture == image.architecture);
+        let targets: Vec<_> = targets.map(|(host, _)| host.clone()).collect();
+        if let Some(copy) = ImageCopy::plan(&fleet.links, &targets, image, signer).await? {
+            copy.run(directory, &stop).await?;
         }
     }
+    Ok(())
 }
 
-/// Uses the time of a preflight, which mostly listens: hosts that have nothing of the image take its beginning into memory, so
-/// that a refusal leaves nothing on them.
-pub async fn ahead_of<T>(
-    links: BTreeMap<HostName, Link>,
-    source: Option<&Source>,
-    preflight: impl Future<Output = T>,
-) -> T {
-    let Some(Source::Image(carried)) = source else { return preflight.await };
+/// Uses the time of a preflight, which mostly listens: hosts that have nothing of their image take its beginning into memory,
+/// so that a refusal leaves nothing on them.
+pub(crate) async fn ahead_of<T>(assigned: Vec<(Link, &Carried)>, preflight: impl Future<Output = T>) -> T {
     let (end, ended) = watch::channel(false);
-    let send = async |link: &Link| -> Result<(), Note> {
-        let mut at = 0;
-        let has_nothing = held_by(link, carried).await? == (0, false);
-        while has_nothing && at < carried.bytes.min(AHEAD) && !*ended.borrow() {
-            (at, _) = Upload::of(carried).send_piece(link, at, true).await?;
-        }
-        Ok(())
-    };
+    let mut uploads = Vec::new();
+    for (link, carried) in &assigned {
+        uploads.push(send_ahead(link, carried, &ended));
+    }
     // What goes wrong here is said when the rest is sent.
     tokio::join!(
         preflight.inspect(|_| {
             end.send_replace(true);
         }),
-        join_all(links.values().map(send))
+        join_all(uploads)
     )
     .0
+}
+
+async fn send_ahead(link: &Link, carried: &Carried, ended: &watch::Receiver<bool>) -> Result<(), Note> {
+    let mut at = 0;
+    let has_nothing = held_by(link, carried).await? == (0, false);
+    while has_nothing && at < carried.bytes.min(AHEAD) && !*ended.borrow() {
+        (at, _) = Upload::of(carried).send_piece(link, at, true).await?;
+    }
+    Ok(())
 }
 
 async fn send(link: &Link, carried: &Carried, stop: &CancellationToken) -> Result<(), Note> {

@@ -108,7 +108,7 @@ async fn observe_with(
 /// The checks of `apply` that concern its inputs: revision, secrets, image, packages, clocks and maintenance.
 async fn plan_ahead(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> Result<Plan, Error> {
     let (mut plan, state) = draft(options, fleet, seen).await?;
-    review(options, fleet, &mut plan, &seen.facts).await?;
+    review(options, fleet, &mut plan, &seen.facts, &state).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     Ok(plan)
 }

@@ -1,8 +1,9 @@
 //! Copies the deployed engine image from one host to others when the operator does not have the image file.
 //!
-//! Hosts keep only the unpacked image, so the signature of the file cannot be checked again. The source is therefore
-//! always a host that stores the cluster state, and is already trusted with the CA key. A cluster file that pins a
-//! signer allows no copy.
+//! Hosts keep only the unpacked image, so the signature of the file cannot be checked again. A copy is checked
+//! against the content digest in the cluster state instead, so any host can be the source: in a mixed cluster, no control
+//! host may have the right architecture. Images of earlier releases have no such digest, and are copied only from a host
+//! that stores the cluster state, and is already trusted with the CA key. A cluster file that pins a signer allows no copy.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -15,7 +16,7 @@ use futures_util::future::try_join_all;
 use model::HostName;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
-use wire::engines::Condition;
+use wire::engines::{Condition, Image};
 
 use crate::image_upload::{LIMIT, LOOK, Upload};
 use crate::link::Link;
@@ -23,6 +24,7 @@ use crate::{Error, call, fleet};
 
 pub(crate) struct ImageCopy {
     digest: String,
+    content_digest: Option<String>,
     source: Link,
     targets: Vec<Link>,
 }
@@ -32,9 +34,10 @@ impl ImageCopy {
     pub async fn plan(
         links: &BTreeMap<HostName, Link>,
         hosts: &[HostName],
-        digest: &str,
+        image: &Image,
         signer: Option<&str>,
     ) -> Result<Option<Self>, Error> {
+        let digest = image.digest.as_str();
         let answers = fleet::ask(links, LOOK, |_| Some(call::image_held(digest.to_owned()))).await;
         let has_image = |host: &HostName| Some(answers.get(host)?.as_ref().ok()?.1);
         let is_target = |link: &&Link| hosts.contains(&link.host) && has_image(&link.host) == Some(false);
@@ -43,13 +46,18 @@ impl ImageCopy {
             return Ok(None);
         }
         let records = fleet::ask(links, LOOK, |host| has_image(host)?.then(call::kept)).await;
-        let keepers = fleet::successes(records).into_iter().filter(|(_, record)| record.state.is_some());
-        let sources = keepers.map(|(host, record)| (record.image != Some(Condition::Verified), host));
+        let holders = fleet::successes(records).into_iter();
+        let eligible = holders.filter(|(_, record)| record.state.is_some() || image.content_digest.is_some());
+        let sources =
+            eligible.map(|(host, record)| ((record.image != Some(Condition::Verified), record.state.is_none()), host));
         match sources.min().and_then(|(_, host)| links.get(&host)) {
             Some(_) if signer.is_some() => {
                 Err(Note::new("engines-copy-unsigned").with("hosts", names(&targets)).into())
             }
-            Some(source) => Ok(Some(Self { digest: digest.to_owned(), source: source.clone(), targets })),
+            Some(source) => {
+                let content_digest = image.content_digest.clone();
+                Ok(Some(Self { digest: digest.to_owned(), content_digest, source: source.clone(), targets }))
+            }
             None => Err(Note::new("engines-missing").with("hosts", names(&targets)).with("digest", digest).into()),
         }
     }
@@ -69,6 +77,7 @@ impl ImageCopy {
 
     async fn relay(&self, path: &Path, stop: &CancellationToken) -> Result<(), Error> {
         let (checksum, size) = self.download(path, stop).await?;
+        self.verify(path).await?;
         let upload = Upload { digest: &self.digest, checksum: &checksum, path, size };
         // An earlier, interrupted transfer may have been of another archive, so it is not resumed.
         let send = async |link: &Link| {
@@ -77,6 +86,16 @@ impl ImageCopy {
         };
         try_join_all(self.targets.iter().map(send)).await?;
         Ok(())
+    }
+
+    async fn verify(&self, path: &Path) -> Result<(), Note> {
+        let Some(expected) = &self.content_digest else { return Ok(()) };
+        let path = path.to_owned();
+        let found = tokio::task::spawn_blocking(move || engine_image::content_digest_of_copy(&path)).await;
+        match found {
+            Ok(Ok(found)) if found == *expected => Ok(()),
+            _ => Err(Note::new("engines-copy-modified").with("host", &self.source.host)),
+        }
     }
 
     /// Returns the checksum and the size of the archive.

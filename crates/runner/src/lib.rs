@@ -20,6 +20,7 @@ pub mod forecast;
 mod greetings;
 mod here;
 pub mod history;
+mod image_choice;
 mod image_copy;
 mod image_upload;
 pub mod journal;

@@ -8,7 +8,7 @@ use planner::health::{ClusterReports, Health, State, health_from, probes};
 use planner::leave::not_ended;
 use planner::moving::{not_left, probes_of_former};
 use planner::owed::{UNDER_WAY, owed};
-use wire::engines::{Condition, Image};
+use wire::engines::{Condition, Image, ImageSet};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code};
@@ -89,7 +89,7 @@ pub async fn status_with_reports(
     let moving = state.as_ref().and_then(|state| under_way(cluster, state, progress.values()));
     let before =
         state.as_ref().and_then(|state| not_left(state.previous.as_deref(), state.generation, progress.values()));
-    let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(of_image);
+    let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(describe).unwrap_or_default();
     let rotating = state.as_ref().and_then(renew::owed);
     let leaving = state
         .as_ref()
@@ -156,6 +156,15 @@ fn late(answers: &Probed) -> BTreeSet<HostName> {
         seen.iter().flat_map(|(_, reports)| reports.iter()).filter(|r| r.ok).map(|r| r.component.as_str()).collect();
     let late = |r: &ProbeReport| !r.ok && r.took_ms >= LATE_MS && well.contains(r.component.as_str());
     seen.into_iter().filter(|(_, reports)| reports.iter().any(late)).map(|(host, _)| host.clone()).collect()
+}
+
+/// One remark for each image. Only a mixed cluster names the architectures.
+fn describe(images: &ImageSet) -> Vec<Note> {
+    let is_mixed = images.images().count() > 1;
+    let qualified = |image: &Image| {
+        Note::new("status-engines-of").with("architecture", image.architecture).with_note("image", &of_image(image))
+    };
+    images.images().map(|image| if is_mixed { qualified(image) } else { of_image(image) }).collect()
 }
 
 /// Which image the engines run in, and what they are.

@@ -7,9 +7,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
+use crate::Architecture;
 use crate::note::Note;
+
+mod set;
+
+pub use set::ImageSet;
 
 /// Where images are unpacked, each under its own name.
 pub const ENGINES: &str = "/opt/quorate/engines";
@@ -76,8 +81,8 @@ impl HostLinks {
 
 /// Makes the loader prefer the image's libraries. Hiding the cache is not enough: `ldconfig` replaces the file, which
 /// removes the mount over it.
-pub fn library_path() -> String {
-    format!("Environment=LD_LIBRARY_PATH=/usr/lib/{}-linux-gnu", std::env::consts::ARCH)
+pub fn library_path(architecture: Architecture) -> String {
+    format!("Environment=LD_LIBRARY_PATH=/usr/lib/{architecture}-linux-gnu")
 }
 
 /// How much larger an image is when it is unpacked, with some room left.
@@ -93,12 +98,22 @@ pub struct Image {
     /// The public key that has signed it. Empty inside the image itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signer: Option<String>,
-    /// As Debian calls it, such as `amd64`.
-    pub architecture: String,
+    /// SHA-256 of the files in it, against which a copy from a host is checked. Missing inside the image itself, and in
+    /// images of earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub content_digest: Option<String>,
+    #[serde(serialize_with = "debian_name")]
+    pub architecture: Architecture,
     pub packages: BTreeMap<String, Packaged>,
     /// Those of its packages that are in [`OF_SERVICES`].
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub of_services: BTreeSet<String>,
+}
+
+/// Earlier releases compare the architecture with Debian's name for their own.
+#[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn debian_name<S: Serializer>(architecture: &Architecture, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(architecture.debian())
 }
 
 /// How a host has an image.
@@ -164,6 +179,11 @@ pub struct First {
     pub run: Vec<String>,
 }
 
+/// The default file name of an image that is built for an explicit architecture.
+pub fn file_name(architecture: Architecture) -> String {
+    format!("quorate-engines-{architecture}.img")
+}
+
 /// Where a host has the image with this digest.
 pub fn directory(digest: &str) -> PathBuf {
     Path::new(ENGINES).join(digest.get(..16).unwrap_or(digest))
@@ -177,7 +197,7 @@ pub fn no_room(size: u64, free: u64) -> Option<Note> {
 }
 
 /// What makes a unit run in the image with this digest, as settings of its section `[Service]`.
-pub fn settings(digest: &str) -> Vec<String> {
+pub fn settings(digest: &str, architecture: Architecture) -> Vec<String> {
     let bound: Vec<_> = BOUND.iter().map(|path| format!("-{path}")).collect();
     let settings = [
         format!("RootDirectory={}", directory(digest).display()),
@@ -188,7 +208,7 @@ pub fn settings(digest: &str) -> Vec<String> {
         // Bound even if no link points there yet: the operator may change zone or resolver without an `apply`.
         "BindReadOnlyPaths=-/usr/share/zoneinfo -/run/systemd/resolve -/run/resolvconf -/run/NetworkManager".to_owned(),
         format!("InaccessiblePaths=-+{}", LOADER_FILES.join(" -+")),
-        library_path(),
+        library_path(architecture),
         "Environment=PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin".to_owned(),
     ];
     settings.into_iter().chain(OWN_RUN.map(str::to_owned)).collect()

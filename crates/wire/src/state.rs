@@ -25,7 +25,7 @@ pub struct ClusterState {
     pub secrets: ClusterSecrets,
     /// Where the hosts have their engines from; `None`: from the distribution's packages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub engines: Option<crate::engines::Image>,
+    pub engines: Option<crate::engines::ImageSet>,
     /// Hosts of the file that were taken out of the cluster since: another file may do without them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<String>,

@@ -10,7 +10,7 @@ use bundle::parts::Parts;
 use bundle::{Bundle, LEFT_OUT, Signature, unreadable};
 use engine_image::Key;
 use net::oci::{self, Descriptor, Manifest};
-use wire::{Note, code};
+use wire::{Architecture, Note, code};
 
 use crate::bundles::client::Client;
 use crate::bundles::collector::Collector;
@@ -89,7 +89,7 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path, mirrors: BTreeMap<String, Mi
     let mut others = fs::read_dir(work).map_err(unwritable)?.flatten().map(|entry| entry.path()).filter(other);
     others.try_for_each(fs::remove_file).map_err(unwritable)?;
     let writer = Writer::resume(Parts::new(&work.join(&name), order.part_size)).map_err(unwritable)?;
-    let own = format!("linux/{}", engine_image::architecture());
+    let own = format!("linux/{}", Architecture::NATIVE.debian());
     let mut into = Collector {
         order,
         client: Client::new(order.warns),
@@ -118,7 +118,7 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
     let begin = |what: &str| begins(&shown(what));
     let lists =
         [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
-    if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_none() {
+    if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_empty() {
         (into.order.warns)(Note::new("bundle-of-nothing"));
     }
     let mut wanted = recipe.images.clone();
@@ -160,10 +160,10 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
         begin(&file.from);
         failed.of(&file.from, files::add(into, file))?;
     }
-    if let Some(image) = &recipe.engines {
-        let what = image.display().to_string();
+    if !recipe.engines.is_empty() {
+        let what = recipe.engines.join(", ");
         begin(&what);
-        failed.of(&what, files::engines(into, image))?;
+        failed.of(&what, files::engines(into, &recipe.engines))?;
     }
     let mut listed = Vec::new();
     let mut wanted = recipe.packages.clone().unwrap_or_default();
@@ -175,17 +175,30 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
                 .map(|name| (*name).to_owned()),
         );
     }
-    if !wanted.names.is_empty() {
-        let what = wire::registry::some_of(&wanted.names);
+    for architecture in host_architectures(&into.platforms).into_iter().filter(|_| !wanted.names.is_empty()) {
+        let what = format!("{} ({architecture})", wire::registry::some_of(&wanted.names));
         begin(&what);
-        let fetched = of_debian(into, &wanted, failed);
+        let fetched = of_debian(into, &wanted, architecture, failed);
         listed.extend(failed.of(&what, fetched)?.into_iter().flatten());
     }
     packages::repository(into, &listed)
 }
 
-fn of_debian(into: &mut Collector<'_>, wanted: &Packages, failed: &mut Failed) -> Result<Vec<Listed>, Note> {
-    let apt = Apt::new(into, wanted)?;
+/// Those of the platforms on which Quorate runs, or else this machine's.
+fn host_architectures(platforms: &[String]) -> BTreeSet<Architecture> {
+    let named =
+        platforms.iter().filter_map(|platform| platform.strip_prefix("linux/")?.split('/').next()?.parse().ok());
+    let named: BTreeSet<Architecture> = named.collect();
+    if named.is_empty() { [Architecture::NATIVE].into() } else { named }
+}
+
+fn of_debian(
+    into: &mut Collector<'_>,
+    wanted: &Packages,
+    architecture: Architecture,
+    failed: &mut Failed,
+) -> Result<Vec<Listed>, Note> {
+    let apt = Apt::new(into, wanted, architecture)?;
     let mut exact = BTreeSet::new();
     match apt.closure(&wanted.names) {
         Ok(all) => exact.extend(all),

@@ -7,7 +7,7 @@ use std::path::Path;
 use bundle::unreadable;
 use percent_encoding::percent_decode_str;
 use wire::Note;
-use wire::registry::{Digest, ENGINES, FILES};
+use wire::registry::{Digest, FILES};
 
 use crate::bundles::collector::Collector;
 use crate::bundles::download::{is_url, shown};
@@ -77,8 +77,11 @@ fn local(
     Ok(())
 }
 
-pub fn engines(into: &mut Collector<'_>, from: &Path) -> Result<(), Note> {
-    let path = into.here(from);
-    let digest = Digest::from_hex(&engine_image::open(&path).map_err(|error| error.note())?.image.digest);
-    into.local(&path, digest.as_ref()).and_then(|blob| into.name_file(ENGINES.to_owned(), blob))
+pub fn engines(into: &mut Collector<'_>, from: &[String]) -> Result<(), Note> {
+    let paths: Vec<_> = from.iter().map(|path| into.here(path)).collect();
+    for file in engine_image::open_all(&paths).map_err(|error| error.note())? {
+        let blob = into.local(&file.path, Digest::from_hex(&file.image.digest).as_ref())?;
+        into.name_file(wire::registry::engine_image(file.image.architecture).to_owned(), blob)?;
+    }
+    Ok(())
 }

@@ -47,7 +47,7 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
     }
     let listed = ask(
         into,
-        &format!("{from}/{}", program(&version, engine_image::architecture(), "kubeadm")),
+        &format!("{from}/{}", program(&version, wire::Architecture::NATIVE.debian(), "kubeadm")),
         &version,
         repository,
     )?;

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use bundle::unreadable;
-use wire::Note;
 use wire::registry::{Digest, PACKAGES};
+use wire::{Architecture, Note};
 
 use crate::bundles::collector::Collector;
 use crate::bundles::recipe::Packages;
@@ -53,8 +53,9 @@ fn own_sources(_: Option<&str>) -> Result<String, Note> {
 }
 
 impl Apt {
-    pub fn new(into: &Collector<'_>, wanted: &Packages) -> Result<Self, Note> {
-        let directory = std::path::absolute(into.work.join("apt")).map_err(unwritable)?;
+    pub fn new(into: &Collector<'_>, wanted: &Packages, architecture: Architecture) -> Result<Self, Note> {
+        let architecture = architecture.debian();
+        let directory = std::path::absolute(into.work.join(format!("apt-{architecture}"))).map_err(unwritable)?;
         let (name, sources) = match wanted.sources.as_ref().map(|path| into.here(path)) {
             Some(path) => {
                 let text = fs::read_to_string(&path).map_err(unreadable(&path))?;
@@ -69,7 +70,7 @@ impl Apt {
              Dir::Cache::pkgcache \"pkgcache.bin\"; Dir::Etc::sourcelist \"{at}/{name}\"; Dir::Etc::sourceparts \"{at}/none\";\n\
              Dir::Etc::preferences \"{at}/status\"; Dir::Etc::preferencesparts \"{at}/none\"; Debug::NoLocking \"true\";\n\
              Acquire::Languages \"none\"; Acquire::GzipIndexes \"false\"; Acquire::Retries \"3\"; APT::Install-Recommends \"false\";\n\
-             APT::Update::Error-Mode \"any\";\n"
+             APT::Update::Error-Mode \"any\"; APT::Architecture \"{architecture}\"; APT::Architectures:: \"{architecture}\";\n"
         );
         let folders =
             ["lists/partial", "archives/partial", "none"].map(|folder| fs::create_dir_all(directory.join(folder)));
@@ -157,7 +158,10 @@ impl Apt {
 
 /// Every bundle has one, also without packages: the hosts' apt asks for it.
 pub fn repository(into: &mut Collector<'_>, packages: &[Listed]) -> Result<(), Note> {
-    let list = packages.iter().fold(String::new(), |list, listed| list + &listed.0 + "\n\n");
+    // A package for all architectures is listed once.
+    let mut seen = BTreeSet::new();
+    let unique = packages.iter().filter(|listed| seen.insert(listed.field("Filename").to_owned()));
+    let list = unique.fold(String::new(), |list, listed| list + &listed.0 + "\n\n");
     let (digest, size) = into.bytes(list.as_bytes())?;
     // apt would refuse an earlier date, and with it the way back to the generation before.
     let mut release = format!("Origin: Quorate\nLabel: Quorate\nDate: {}\nSHA256:\n", signer::RELEASE_DATE);

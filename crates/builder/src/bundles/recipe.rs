@@ -13,7 +13,7 @@ use serde::{Deserialize, Deserializer};
 pub struct Recipe {
     /// What `status` calls the bundle, such as `site 2026-12`.
     pub name: String,
-    /// Of images that are made for several; this machine's where there is none.
+    /// For container images, Kubernetes and packages; this machine's if there is none.
     #[serde(default)]
     pub platforms: Vec<String>,
     /// In registries.
@@ -30,8 +30,9 @@ pub struct Recipe {
     /// Releases of Kubernetes, each with its programs and images, and the packages that nodes need.
     #[serde(default)]
     pub kubernetes: Vec<Kubernetes>,
-    /// An image of `quorate engines build`.
-    pub engines: Option<PathBuf>,
+    /// Images of `quorate engines build`, one for each architecture.
+    #[serde(default, deserialize_with = "engine_images")]
+    pub engines: Vec<String>,
     /// Certificates of authorities beside this machine's.
     pub authorities: Option<PathBuf>,
     /// Registries that speak no TLS.
@@ -111,6 +112,15 @@ pub struct Packages {
     pub release: Option<String>,
     /// An apt source list, in place of this machine's own.
     pub sources: Option<PathBuf>,
+}
+
+/// A key without a value counts as absent.
+fn engine_images<'de, D: Deserializer<'de>>(value: D) -> Result<Vec<String>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(transparent)]
+    struct Paths(#[serde(deserialize_with = "model::one_or_more")] Vec<String>);
+
+    Ok(Option::<Paths>::deserialize(value)?.map(|Paths(paths)| paths).unwrap_or_default())
 }
 
 /// A list in which `a` stands for `{ from: a }`. Unlike an untagged enum, it keeps the errors of the keys.

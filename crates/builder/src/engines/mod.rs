@@ -5,17 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{ChildStdout, Command, Stdio};
 
 use components::installed;
-use engine_image::{Carried, Error, Key, architecture, begin, end, open};
+use engine_image::{Carried, Error, Key, begin, content_digest, end, open};
 use lab::Release;
 use model::Cluster;
-use wire::Note;
 use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, OF_SERVICES, Packaged};
+use wire::{Architecture, Note};
 
 /// What the hooks in a service's unit call.
 const BESIDE_SERVICES: [&str; 2] = ["coreutils", "dash"];
+/// The tree with the programs that the scripts run, next to the others.
+const TOOLS: &str = "tools";
 /// Beyond this it gets slower and hardly smaller.
 const LEVEL: i32 = 12;
 /// An image with more bytes is worth some minutes at a higher level.
@@ -27,6 +29,7 @@ const WINDOW_LOG: u32 = 26;
 /// What an image is made of, and who signs it.
 pub struct Recipe<'a> {
     pub release: Release,
+    pub architecture: Architecture,
     /// An apt source list, in place of this machine's own.
     pub sources: Option<&'a Path>,
     pub key: &'a Key,
@@ -38,6 +41,9 @@ pub struct Recipe<'a> {
 pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
     if output.exists() {
         return Err(Error::Noted(Note::new("engines-exists").with("path", output.display())));
+    }
+    if !rustix::process::geteuid().is_root() {
+        return Err(Error::Noted(Note::new("engines-needs-root")));
     }
     let name = output.file_name().unwrap_or_default().to_string_lossy();
     let beside = output.with_file_name(format!(".{name}.quorate-building"));
@@ -55,9 +61,11 @@ pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
 fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error> {
     let tree = beside.join("tree");
     let packages = installed::packages_for(recipe.clusters);
-    let names: Vec<&str> =
-        packages.iter().map(|p| p.name).chain(installed::BESIDE.iter().copied()).chain(["patchelf"]).collect();
+    let names: Vec<&str> = packages.iter().map(|p| p.name).chain(installed::BESIDE.iter().copied()).collect();
     let script: String = packages.iter().map(|p| p.fit).chain([include_str!("prune.sh")]).collect();
+    if packages.iter().any(|package| !package.fit.is_empty()) {
+        extract(&Recipe { architecture: Architecture::NATIVE, ..*recipe }, &["patchelf"], "", &beside.join(TOOLS))?;
+    }
     let mut versions = extract(recipe, &names, &script, &tree)?;
     let of_services: BTreeSet<String> = recipe.clusters.iter().flat_map(components::service_packages).collect();
     if !of_services.is_empty() {
@@ -76,8 +84,8 @@ fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error>
         let version = version(package.name);
         (package.name.to_owned(), Packaged { version, units: units.collect(), setup: package.setup() })
     };
-    let image = Image {
-        architecture: architecture().to_owned(),
+    let mut image = Image {
+        architecture: recipe.architecture,
         packages: of_services.iter().map(of_service).chain(packages.iter().map(package)).collect(),
         of_services,
         ..Image::default()
@@ -100,6 +108,7 @@ fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error>
         let to = tree.join("usr/share/quorate/etc").join(name);
         fs::write(&to, text).map_err(Error::file("cannot write", &to))?;
     }
+    image.content_digest = Some(archive(&tree, |tar| content_digest(tar)).map_err(Error::file("cannot read", &tree))?);
     let file = pack(beside, &tree, &image, recipe.key, LEVEL)?;
     let is_large = fs::metadata(&file).is_ok_and(|file| file.len() > LARGE);
     if is_large { pack(beside, &tree, &image, recipe.key, LEVEL_OF_LARGE) } else { Ok(file) }
@@ -118,8 +127,10 @@ fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> R
 fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
     let work = tree.with_extension("work");
     fs::create_dir(&work).map_err(Error::file("cannot create the directory", &work))?;
-    let script = format!("{}ON_HOSTS={CURRENT}/usr\n{script}", include_str!("tree.sh"));
-    lab::root::extract(&work, (recipe.release, recipe.sources), names, &script, tree)
+    let architecture = recipe.architecture;
+    let variables = format!("ON_HOSTS={CURRENT}/usr ARCHITECTURE={architecture} TOOLS=$1/../{TOOLS}/usr");
+    let script = format!("#!/bin/sh\n{variables}\n{}{script}", include_str!("tree.sh"));
+    lab::root::extract(&work, (recipe.release, recipe.sources), architecture.debian(), names, &script, tree)
         .map_err(|error| explained(error, recipe.release))?;
     let path = tree.join(CONTENTS);
     let text = fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?;
@@ -139,12 +150,21 @@ fn explained(error: lab::Error, release: Release) -> Error {
     )
 }
 
-/// The same tree gives the same file: names in order, one time, one owner.
 fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> Result<std::path::PathBuf, Error> {
     let path = beside.join("image");
     let failed = || Error::file("cannot write", &path);
     let mut file = BufWriter::new(File::create(&path).map_err(failed())?);
     begin(&mut file, image).map_err(failed())?;
+    let mut packed = zstd::Encoder::new(file, level).map_err(failed())?;
+    packed.long_distance_matching(true).and_then(|()| packed.window_log(WINDOW_LOG)).map_err(failed())?;
+    archive(tree, |tar| io::copy(tar, &mut packed)).map_err(failed())?;
+    packed.finish().and_then(|mut file| file.flush()).map_err(failed())?;
+    end(&path, key).map_err(failed())?;
+    Ok(path)
+}
+
+/// Passes a tar archive of the tree to `read`. The same tree gives the same bytes: names in order, one time, one owner.
+fn archive<T>(tree: &Path, read: impl FnOnce(&mut ChildStdout) -> io::Result<T>) -> io::Result<T> {
     let mut tar = Command::new("tar")
         .args(["--create", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"])
         // Whatever the umask of whoever builds it.
@@ -152,18 +172,13 @@ fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> Res
         .arg(tree)
         .arg("usr")
         .stdout(Stdio::piped())
-        .spawn()
-        .map_err(failed())?;
-    let mut packed = zstd::Encoder::new(file, level).map_err(failed())?;
-    packed.long_distance_matching(true).and_then(|()| packed.window_log(WINDOW_LOG)).map_err(failed())?;
-    if let Some(mut archive) = tar.stdout.take() {
-        io::copy(&mut archive, &mut packed).map_err(failed())?;
-    }
-    let whole = tar.wait().is_ok_and(|status| status.success());
-    packed.finish().and_then(|mut file| file.flush()).map_err(failed())?;
-    if !whole {
-        return Err(failed()(io::Error::other("tar failed")));
-    }
-    end(&path, key).map_err(failed())?;
-    Ok(path)
+        .spawn()?;
+    let result = tar.stdout.take().map(|mut output| -> io::Result<T> {
+        let value = read(&mut output)?;
+        // Padding follows the last entry.
+        io::copy(&mut output, &mut io::sink())?;
+        Ok(value)
+    });
+    let succeeded = tar.wait()?.success();
+    result.transpose()?.filter(|_| succeeded).ok_or_else(|| io::Error::other("tar failed"))
 }

@@ -7,8 +7,8 @@ ln -sf which.debianutils "$root/usr/bin/which"
 rm -rf include src games share/apport share/bash-completion share/bug share/common-licenses.d share/dict share/gcc \
   share/gdb share/groff share/i18n share/menu share/mysql/mysql-test \
   share/perl share/perl5 share/pixmaps share/polkit-1 share/python3 share/vim share/zsh lib/apt lib/dpkg \
-  lib/udev lib/x86_64-linux-gnu/gconv lib/x86_64-linux-gnu/perl lib/x86_64-linux-gnu/perl-base lib/python3 lib/sysusers.d \
-  lib/tmpfiles.d bin/perl* bin/patchelf share/snmp/mib2c-data share/*/errmsg-utf8.txt
+  lib/udev "$LIBRARIES"/gconv "$LIBRARIES"/perl "$LIBRARIES"/perl-base lib/python3 lib/sysusers.d \
+  lib/tmpfiles.d bin/perl* share/snmp/mib2c-data share/*/errmsg-utf8.txt
 # What GlusterFS brings for glusterd and its scripts, which do not run.
 rm -rf bin/py* lib/python3.* share/glusterfs libexec/glusterfs/python sbin/xfs_* sbin/*.xfs sbin/*.ext[234] sbin/e2* \
   sbin/debugfs sbin/tune2fs sbin/resize2fs lib/*/libsqlite3.* lib/*/glusterfs/*/xlator/mgmt

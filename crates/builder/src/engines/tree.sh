@@ -1,18 +1,25 @@
-#!/bin/sh
 # The beginning of every script that works on a tree of extracted Debian packages ($1). What follows runs in its /usr, which
-# is all that an image keeps, and may use what is defined here. ON_HOSTS is where hosts have that directory.
+# is all that an image keeps, and may use what is defined here. Before it come ON_HOSTS, which is where hosts have that
+# directory, the tree's ARCHITECTURE, and TOOLS, which is the /usr of a tree with patchelf for this machine.
 set -eu
 root=$1
 cd "$root/usr"
-LIBRARIES=lib/$(uname -m)-linux-gnu
+LIBRARIES=lib/$ARCHITECTURE-linux-gnu
 
-# Makes programs load the image's libraries in a host's own root. With the tree's patchelf, so that the machine does not count.
+# From the same release as the tree, so that the machine does not count. It edits programs of any architecture.
+patchelf() {
+  own=$TOOLS/lib/$(uname -m)-linux-gnu
+  "$own"/ld-linux-* --library-path "$own" "$TOOLS/bin/patchelf" "$@"
+}
+
+# Makes programs load the image's libraries in a host's own root.
 relink() {
   loader=$(echo "$LIBRARIES"/ld-linux-*)
   for program; do
     # In the other order, or at once, patchelf 0.18 breaks programs that Go has linked.
-    "$loader" --library-path "$LIBRARIES" bin/patchelf --force-rpath --set-rpath "$ON_HOSTS/$LIBRARIES" "$program"
-    "$loader" --library-path "$LIBRARIES" bin/patchelf --set-interpreter "$ON_HOSTS/$loader" "$program"
+    patchelf --force-rpath --set-rpath "$ON_HOSTS/$LIBRARIES" "$program"
+    patchelf --set-interpreter "$ON_HOSTS/$loader" "$program"
+    [ "$ARCHITECTURE" = "$(uname -m)" ] || continue
     "$loader" --inhibit-rpath '' --library-path "$LIBRARIES" "$program" -v < /dev/null > /dev/null 2>&1 || [ $? -lt 126 ] ||
       { echo "$program does not start after patchelf" >&2; exit 1; }
   done

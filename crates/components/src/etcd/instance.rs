@@ -9,7 +9,7 @@ use model::{Cluster, Host};
 use wire::facts::EtcdMember;
 use wire::kubernetes::ETCD_CERTIFICATES;
 use wire::query::{self, Query};
-use wire::{EtcdChange, Note, Resource, UnitFacts};
+use wire::{Architecture, EtcdChange, Note, Resource, UnitFacts};
 
 use crate::component::{MembershipPlan, Package, Start};
 use crate::shared::agent_config::Access;
@@ -26,6 +26,11 @@ pub(crate) const PACKAGES: &[Package] = &[
     },
     Package { programs: &["etcdctl", "etcdutl"], ..Package::plain(CLIENT) },
 ];
+
+/// The value of `ETCD_UNSUPPORTED_ARCH`, if etcd 3.4 needs one. Only the server and the proxy check it, not etcdctl.
+pub(crate) fn unsupported_arch(architecture: Architecture) -> Option<&'static str> {
+    (architecture == Architecture::Aarch64).then(|| architecture.debian())
+}
 
 pub(super) const UNIT: &str = "etcd.service";
 pub(super) const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";

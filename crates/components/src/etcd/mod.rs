@@ -110,6 +110,7 @@ impl Component for EtcdCluster {
                         name => at.host.name.as_str(), address => at.host.address.to_string(),
                         token => at.cluster.name.as_str(), members => members.join(","),
                         data_dir => self.etcd.data_dir(at.cluster), certificates => self.etcd.certificates(),
+                        unsupported_arch => instance::unsupported_arch(at.facts.architecture),
                         client_port, peer_port, health => self.etcd.health(at.cluster).map(|address| address.to_string()),
                     },
                 ),

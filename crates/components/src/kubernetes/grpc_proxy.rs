@@ -51,7 +51,9 @@ impl Component for GrpcProxy {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let restart = || touch(UNIT, UnitEffect::Restart);
         let [listen, members] = [WORKERS_ETCD, ETCD_BEHIND_PROXY].map(|address| address.to_string());
-        let unit = render(include_str!("grpc-proxy.service.j2"), context! { listen, members, folder => FOLDER });
+        let unsupported_arch = instance::unsupported_arch(at.facts.architecture);
+        let values = context! { listen, members, unsupported_arch, folder => FOLDER };
+        let unit = render(include_str!("grpc-proxy.service.j2"), values);
         let mut resources =
             DESCRIPTOR.packages.iter().map(|package| Resource::package(package.name)).collect::<Vec<_>>();
         resources.extend([

@@ -1,6 +1,7 @@
 //! The bootstrap pair: on each of two equal hosts a registry and nginx serve one generation of images, charts, files and
 //! packages, and a keeper sees that it is the newest and whole. What they serve comes by `quorate bootstrap push`, not by a plan.
 
+mod architectures;
 pub(crate) mod containerd;
 pub(crate) mod dns;
 pub(crate) mod pair;
@@ -22,6 +23,7 @@ use crate::shared::{Catalog, ids, probe};
 use pair::takes_uploads;
 
 pub use crate::shared::ids::{BOOTSTRAP as ID, SOURCES};
+pub use architectures::{ArchitectureGaps, architecture_gaps};
 pub use pair::{folder, service};
 pub use sources::{Sources, by_name};
 

@@ -45,7 +45,7 @@ pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks, packag
             package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
         packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
         inside.extend(take(&name, image, packages));
-        inside.extend(of_units(&package, &packaged.units, &image.digest, links));
+        inside.extend(of_units(&package, &packaged.units, image, links));
     }
     // A component may have asked for a unit's directory itself.
     let mut once: Vec<Resource> = Vec::new();
@@ -105,7 +105,7 @@ pub(crate) fn bind_usr(resources: &mut Vec<Resource>, at: At<'_>, root: &Path, u
     let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
     lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
     if is_packaged {
-        lines.extend([library_path(), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
+        lines.extend([library_path(at.facts.architecture), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
     }
     let directory = format!("/etc/systemd/system/{unit}.d");
     let file = files::plain_file(&format!("{directory}/quorate-host-files.conf"), lines.join("\n") + "\n", vec![]);
@@ -128,10 +128,11 @@ fn deferred_settings(unit: &str) -> Vec<String> {
 fn of_units(
     package: &Package,
     units: &BTreeMap<String, Option<String>>,
-    digest: &str,
+    image: &Image,
     links: &HostLinks,
 ) -> Vec<Resource> {
-    let in_image = [wire::engines::settings(digest), links.settings(digest)].concat().join("\n");
+    let digest = image.digest.as_str();
+    let in_image = [wire::engines::settings(digest, image.architecture), links.settings(digest)].concat().join("\n");
     let file = |path: String, content: String, unit: &str| {
         deferred_file(
             &path,

@@ -27,7 +27,7 @@ use md5::{Digest, Md5};
 use wire::engines::{
     CURRENT, Condition, DECLARED, DESCRIPTION, ENGINES, Image, PROGRAMS, Packaged, SETTINGS, Setup, directory, settings,
 };
-use wire::{Difference, Note};
+use wire::{Architecture, Difference, Note};
 
 use crate::difference::{change, differs};
 use crate::resources::unit;
@@ -223,7 +223,8 @@ fn first_data(setup: &Setup, digest: &str) -> Result<(), Error> {
 
 /// Runs a program as units do in an image.
 fn run_in(digest: &str, program: &[String]) -> Result<(), Error> {
-    let settings: Vec<String> = settings(digest).into_iter().map(|s| format!("--property={s}")).collect();
+    let settings: Vec<String> =
+        settings(digest, Architecture::NATIVE).into_iter().map(|s| format!("--property={s}")).collect();
     // The start of a oneshot is waited for without D-Bus, which `--wait` needs.
     let mut run = vec!["--collect", "--service-type=oneshot", "--property=BindPaths=-/tmp"];
     run.extend(settings.iter().map(String::as_str));
@@ -310,7 +311,7 @@ fn clear(engines: &Path) -> Result<(), Error> {
 /// What a transient unit needs to run a program of an engine; nothing on a host with packages.
 pub fn properties() -> Vec<String> {
     let digest = fs::read_link(CURRENT).ok().and_then(|root| Some(root.file_name()?.to_str()?.to_owned()));
-    digest.iter().flat_map(|digest| settings(digest)).map(|s| format!("--property={s}")).collect()
+    digest.iter().flat_map(|digest| settings(digest, Architecture::NATIVE)).map(|s| format!("--property={s}")).collect()
 }
 
 #[cfg(test)]

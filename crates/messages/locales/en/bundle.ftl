@@ -28,6 +28,11 @@ note-bundle-image-name = invalid image reference. Use the `docker pull` format, 
 note-bundle-manifest = unsupported manifest format: expected OCI or Docker schema 2 ({ $error })
 note-bundle-foreign = a manifest refers to the external URL { $url }, which an air-gapped site cannot use
 note-bundle-no-platform = it is built for { $has }, not for { $platforms }. Check `platforms` in the recipe
+note-bundle-lacks-architecture = the bundle has { $content ->
+        [kubernetes] Kubernetes binaries
+        [packages] Debian packages
+       *[images] container images
+    } for { $has }, but none for the { $needs } architecture of { $hosts }. Create and push a bundle for both: `quorate bundle create --arch { $has } --arch { $needs }`
 note-bundle-no-layout = it is not an uncompressed OCI image layout. Create one with `docker save` (version 25 or later), or convert an older archive with `skopeo copy docker-archive:OLD oci-archive:NEW`
 note-bundle-which-image = `as` must match one of the images in the archive: { $names }
 note-bundle-download = download failed: { $error }

@@ -28,6 +28,11 @@ note-bundle-image-name = 镜像引用无效。请按 `docker pull` 的写法，�
 note-bundle-manifest = 不支持的 manifest 格式：应为 OCI 或 Docker schema 2（{ $error }）
 note-bundle-foreign = manifest 引用了外部 URL { $url }，离线环境无法使用
 note-bundle-no-platform = 它只有 { $has } 的版本，没有 { $platforms } 的。请检查清单中的 `platforms`
+note-bundle-lacks-architecture = 离线包中的{ $content ->
+        [kubernetes] {" "}Kubernetes 二进制文件
+        [packages] {" "}Debian 软件包
+       *[images] 容器镜像
+    }只适用于 { $has }，不适用于 { $hosts }（{ $needs } 架构）。请创建并推送包含两种架构的离线包：`quorate bundle create --arch { $has } --arch { $needs }`
 note-bundle-no-layout = 它不是 OCI 镜像布局，或被压缩过。`docker save` 从第 25 版起输出这种格式；更早的归档可用 `skopeo copy docker-archive:旧文件 oci-archive:新文件` 转换
 note-bundle-which-image = `as` 没有指向其中任何一个镜像；其中有 { $names }
 note-bundle-download = 下载失败：{ $error }

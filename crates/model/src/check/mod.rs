@@ -255,10 +255,10 @@ fn header(api_version: &At<String>, kind: &At<String>, found: &mut Findings) {
 }
 
 fn engines(at: &At<raw::Engines>, found: &mut Findings) -> Engines {
-    match at.value.from.trim() {
-        "packages" => Engines::Packages,
-        path => Engines::Image {
-            path: paths::here(&At { value: path.to_owned(), span: at.span }, found),
+    match at.value.from.as_slice() {
+        [word] if word.trim() == "packages" => Engines::Packages,
+        images => Engines::Image {
+            paths: images.iter().map(|path| paths::here(&At { value: path.clone(), span: at.span }, found)).collect(),
             signer: at.value.signer.as_ref().map(|key| key.trim().to_owned()),
         },
     }

@@ -1,24 +1,24 @@
-//! Where hosts have their engines from: one word, the path of an image, or a mapping with it.
+//! Where hosts have their engines from: one word, the paths of images, or a mapping with them.
 
 use std::borrow::Cow;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
-use serde::de::{MapAccess, Visitor, value::MapAccessDeserializer};
+use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
+use serde::de::{Error, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
-use crate::yaml::At;
-
-/// `packages`, or the path of an image; and the key that must have signed it.
+/// `packages`, or the paths of images; and the key that must have signed them.
 #[derive(Debug)]
 pub(crate) struct Engines {
-    pub from: String,
+    pub from: Vec<String>,
     pub signer: Option<String>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Image {
-    image: At<String>,
+    #[serde(deserialize_with = "one_or_more")]
+    image: Vec<String>,
     signer: Option<String>,
 }
 
@@ -38,12 +38,40 @@ impl<'de> Visitor<'de> for EnginesVisitor {
     }
 
     fn visit_str<E>(self, text: &str) -> Result<Engines, E> {
-        Ok(Engines { from: text.to_owned(), signer: None })
+        Ok(Engines { from: vec![text.to_owned()], signer: None })
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<Engines, A::Error> {
+        Ok(Engines { from: PathsVisitor.visit_seq(list)?, signer: None })
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Engines, A::Error> {
         let Image { image, signer } = Image::deserialize(MapAccessDeserializer::new(map))?;
-        Ok(Engines { from: image.value, signer })
+        Ok(Engines { from: image, signer })
+    }
+}
+
+/// Reads one path, or a list of them that is not empty.
+pub fn one_or_more<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    deserializer.deserialize_any(PathsVisitor)
+}
+
+struct PathsVisitor;
+
+impl<'de> Visitor<'de> for PathsVisitor {
+    type Value = Vec<String>;
+
+    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("a string with the path of an image")
+    }
+
+    fn visit_str<E>(self, path: &str) -> Result<Self::Value, E> {
+        Ok(vec![path.to_owned()])
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<Self::Value, A::Error> {
+        let paths = Vec::<String>::deserialize(SeqAccessDeserializer::new(list))?;
+        if paths.is_empty() { Err(A::Error::invalid_length(0, &self)) } else { Ok(paths) }
     }
 }
 
@@ -56,10 +84,15 @@ impl JsonSchema for Engines {
         json_schema!({
             "anyOf": [
                 { "type": "string" },
+                { "type": "array", "items": { "type": "string" }, "minItems": 1 },
                 {
                     "type": "object",
                     "properties": {
-                        "image": { "type": "string", "description": "Path of an image built by `quorate engines build`." },
+                        "image": {
+                            "type": ["string", "array"],
+                            "items": { "type": "string" },
+                            "description": "Path of an image built by `quorate engines build`, or a list with one for each architecture.",
+                        },
                         "signer": { "type": "string", "description": "Public key that the image must be signed with, as printed by `quorate engines show`." },
                     },
                     "required": ["image"],

@@ -133,7 +133,7 @@ pub async fn replace(
         session.report(Level::Notice, Note::new("node-successor-reached").with("host", name).with("address", address));
     }
     let request = RemovalRequest { session, saved: file, next, options };
-    check_new_hosts(&request, std::slice::from_ref(name), request.options.run.engines.is_some()).await?;
+    check_new_hosts(&request, std::slice::from_ref(name), !request.options.run.engines.is_empty()).await?;
     boxed(|| remove_named(request, hosts)).await
 }
 
@@ -218,7 +218,7 @@ async fn check_new_hosts(
     let RemovalRequest { session, next, options, .. } = request;
     let mut cluster = next.cluster.clone();
     if resolve_engines {
-        engines::source(session, options.run.engines.as_deref(), &next.path, &mut cluster)?;
+        engines::source(session, &options.run.engines, &next.path, &mut cluster)?;
     }
     let mut fleet = session.connect(next).await?;
     if let Some(host) = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| cluster.host(host))

@@ -74,7 +74,7 @@ async fn copy_image(removal: &Removal<'_>) -> Result<(), Failure> {
     if new.is_empty() {
         return Ok(());
     }
-    let source = engines::source(session, options.run.engines.as_deref(), &next.path, &mut next.cluster.clone())?;
+    let source = engines::source(session, &options.run.engines, &next.path, &mut next.cluster.clone())?;
     let mut fleet = session.connect(next).await?;
     Ok(runner::engines::equip(&mut fleet, &new, source.as_ref(), next.cluster.signer(), &next.directory).await?)
 }

@@ -130,13 +130,18 @@ pub(super) fn add_facts(
             facts.get(&installed_version()).and_then(|output| output.as_ref().ok()?.split_whitespace().last());
         let of_host = json!({
             "quorate": quorate, "os": facts.os, "osVersion": facts.os_version, "kernel": facts.kernel,
+            "architecture": facts.architecture,
             "packages": facts.get(&packages(cluster, host)),
         });
         versions.insert(name, of_host);
     }
-    let image = states.values().max_by_key(|state| state.version()).and_then(|state| state.engines.as_ref());
+    let images = states.values().max_by_key(|state| state.version()).and_then(|state| state.engines.as_ref());
+    let digests =
+        images.into_iter().flat_map(wire::engines::ImageSet::images).map(|it| (it.architecture.name(), &it.digest));
+    let digests: Vec<_> = digests.collect();
     let versions = json!({
-        "quorate": env!("CARGO_PKG_VERSION"), "engineImage": image.map(|image| &image.digest), "hosts": versions,
+        "quorate": env!("CARGO_PKG_VERSION"), "engineImage": digests.first().map(|(_, digest)| digest), "hosts": versions,
+        "engineImages": digests.iter().copied().collect::<BTreeMap<_, _>>(),
     });
     archive.add_json("versions.json", &versions);
 }

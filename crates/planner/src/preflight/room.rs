@@ -6,7 +6,7 @@ use std::path::Path;
 use model::HostName;
 use wire::engines::{DESCRIPTION, ENGINES, directory, no_room};
 use wire::query::{self, Query};
-use wire::{Disk, FactQuery, Facts};
+use wire::{Architecture, Disk, FactQuery, Facts};
 
 use super::{Finding, Severity};
 
@@ -15,6 +15,7 @@ use super::{Finding, Severity};
 pub struct Room<'a> {
     pub digest: &'a str,
     pub bytes: u64,
+    pub architecture: Architecture,
 }
 
 impl Room<'_> {
@@ -24,7 +25,8 @@ impl Room<'_> {
     }
 
     pub fn findings(self, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
-        let lacking = facts.iter().filter(|(_, f)| f.get(&self.held()) != Some(&true));
+        let lacking =
+            facts.iter().filter(|(_, f)| f.architecture == self.architecture && f.get(&self.held()) != Some(&true));
         let finding = |(host, facts): (&HostName, &Facts)| {
             let free = disks().find_map(|query| facts.get(&query)?.as_ref()).map(|disk| disk.free);
             Some(Finding { severity: Severity::Error, host: Some(host.clone()), note: no_room(self.bytes, free?)? })
@@ -50,7 +52,7 @@ mod tests {
 
     #[test]
     fn the_disk_counts_that_the_image_would_lie_on() {
-        let room = Room { digest: "0123", bytes: 60 << 20 };
+        let room = Room { digest: "0123", bytes: 60 << 20, architecture: Architecture::X86_64 };
         let disk = |path: &str, mib: u64| {
             (FactQuery::Disk(path.into()).key(), Fact::Disk(Some(Disk { free: mib << 20, ..Disk::default() })))
         };

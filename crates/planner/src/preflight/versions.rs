@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use components::{At, Deployable, Engine, installed};
 use model::{Cluster, Engines, Host, HostName};
-use wire::engines::Image;
+use wire::engines::ImageSet;
 use wire::query::{self, Query, Versions};
 use wire::{FactQuery, Facts, Note, Resource};
 
@@ -41,10 +41,11 @@ pub fn of_image(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 
 /// A host for which an image will not do: it lacks a package that should be in every image, or one that the host has from
 /// the image before, or a component refuses it.
-pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Image) -> Option<(HostName, Note)> {
-    let whole = installed::packages_for(&[]).iter().all(|package| image.has(package.name));
+pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Option<(HostName, Note)> {
+    let whole = installed::packages_for(&[]).iter().all(|package| images.images().all(|image| image.has(package.name)));
     cluster.hosts.iter().find_map(|host| {
         let at = At { cluster, host, facts: facts.get(&host.name)? };
+        let image = images.nearest(at.facts.architecture);
         let lacks = |resource| match resource {
             Resource::Package { name, image: from, .. } if !image.has(&name) => {
                 let expected = from.is_some() || installed::is_taken(&name, &at.facts.owned);
@@ -64,16 +65,17 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Ima
 }
 
 /// What a run with this image would be refused for, as far as that shows without a plan.
-pub fn unsupplied(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, image: &Image) -> Vec<Finding> {
+pub fn unsupplied(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Vec<Finding> {
     let of_host = |host: &Host| {
         let at = At { cluster, host, facts: facts.get(&host.name).filter(|facts| installs_nothing(facts))? };
+        let image = images.nearest(at.facts.architecture);
         let mut wanted = components::on(cluster, host).flat_map(|c| installed::desired(c, at, image));
         wanted.find_map(|resource| match resource {
             Resource::Package { name, image: None, .. } => Some((host.name.clone(), not_in_image(&name))),
             _ => None,
         })
     };
-    let refused = lacking(cluster, facts, image)
+    let refused = lacking(cluster, facts, images)
         .map_or_else(|| cluster.hosts.iter().filter_map(of_host).collect(), |one| vec![one]);
     refused.into_iter().map(error).collect()
 }

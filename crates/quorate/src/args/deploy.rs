@@ -50,7 +50,7 @@ pub struct CheckArgs {
     pub hosts: bool,
     /// Check against this engine image, or `packages`, as for `apply`
     #[arg(long, value_name = "IMAGE|packages")]
-    pub engines: Option<PathBuf>,
+    pub engines: Vec<PathBuf>,
     /// Print JSON
     #[arg(long)]
     pub json: bool,
@@ -88,9 +88,10 @@ pub struct PlanArgs {
     /// Show every change, with a diff for every file
     #[arg(long, short = 'v')]
     pub details: bool,
-    /// Use this engine image, or `packages` for distribution packages; by default, hosts keep their current source
+    /// Use this engine image, or `packages` for distribution packages; by default, hosts keep their current source.
+    /// Repeat it for hosts of several architectures
     #[arg(long, value_name = "IMAGE|packages")]
-    pub engines: Option<PathBuf>,
+    pub engines: Vec<PathBuf>,
     /// Recover from this host's data after a full Galera outage or loss of etcd quorum. Discards writes held only by
     /// missing members: use only if they are permanently lost
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
@@ -131,9 +132,10 @@ pub struct ApplyArgs {
     /// missing members: use only if they are permanently lost
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub recover_with: Option<String>,
-    /// Use this engine image, or `packages` for distribution packages; by default, hosts keep their current source
+    /// Use this engine image, or `packages` for distribution packages; by default, hosts keep their current source.
+    /// Repeat it for hosts of several architectures
     #[arg(long, value_name = "IMAGE|packages")]
-    pub engines: Option<PathBuf>,
+    pub engines: Vec<PathBuf>,
     /// Use this bundle's engine image, if it has one, then push the bundle to the bootstrap pair
     #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["engines", "plan", "json", "only", "except", "numbers"])]
     pub from: Option<PathBuf>,
@@ -164,9 +166,12 @@ pub struct EnginesArgs {
 pub enum EnginesAction {
     /// Build the image from Debian packages; requires a package source
     Build {
-        /// Output file; never overwritten
-        #[arg(long, short, value_name = "IMAGE", default_value = "quorate-engines.img")]
-        output: PathBuf,
+        /// Output file; never overwritten. Defaults to quorate-engines.img, or with --arch to quorate-engines-ARCH.img
+        #[arg(long, short, value_name = "IMAGE")]
+        output: Option<PathBuf>,
+        /// Architecture of the hosts: x86_64 or aarch64; defaults to this machine's
+        #[arg(long, value_name = "ARCH")]
+        arch: Option<wire::Architecture>,
         /// Include the extra packages that this cluster file needs: Kubernetes runtime, BIND, nfs-ganesha and service
         /// packages; may be repeated
         #[arg(long = "for", id = "for", value_name = "CLUSTER.YAML")]

@@ -121,7 +121,7 @@ pub enum NodeAction {
         successor: String,
         /// Engine image for the new host, if the cluster file does not specify one
         #[arg(long, value_name = "IMAGE")]
-        engines: Option<std::path::PathBuf>,
+        engines: Vec<std::path::PathBuf>,
         #[command(flatten)]
         going: GoingArgs,
     },
@@ -152,9 +152,9 @@ pub struct UpgradeArgs {
     /// Upgrade and reboot only these hosts, such as node1,node2
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub hosts: Option<Listed>,
-    /// Upgrade to this engine image instead of the one in the cluster file
+    /// Upgrade to this engine image instead of the one in the cluster file; repeat it for each architecture
     #[arg(long, value_name = "IMAGE")]
-    pub engines: Option<std::path::PathBuf>,
+    pub engines: Vec<std::path::PathBuf>,
     /// Reboot hosts that have a pending kernel or C library update
     #[arg(long)]
     pub reboot: bool,

@@ -10,7 +10,7 @@ use engine_image::Key;
 use messages::{Texts, clock};
 use ops::{Failure, InvalidFile, Reason, files};
 use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
-use wire::{Note, code};
+use wire::{Architecture, Note, code};
 
 use crate::render::backup::size;
 use crate::render::{self, DIM, GOOD};
@@ -25,6 +25,9 @@ pub enum Work {
         /// Output file; never overwritten
         #[arg(long, short, value_name = "BUNDLE", default_value = "bundle.tar")]
         output: PathBuf,
+        /// Architecture of the hosts, x86_64 or aarch64, instead of the recipe's `platforms`; may be repeated
+        #[arg(long, value_name = "ARCH")]
+        arch: Vec<Architecture>,
         /// Create an incremental bundle that omits the content of this base bundle
         #[arg(long, value_name = "BUNDLE")]
         from: Option<PathBuf>,
@@ -81,11 +84,11 @@ fn open(path: &Path, signer: Option<&str>) -> Result<Bundle, Failure> {
 
 pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
     match work {
-        Work::Create { recipe, output, from, part_size, key } => {
+        Work::Create { recipe, output, arch, from, part_size, key } => {
             let former = from.as_deref().map(|path| open(path, None)).transpose()?;
             let key =
                 key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("bundle.key"));
-            let made = create(recipe, (output, *part_size), former.as_ref(), &key, texts)?;
+            let made = create(recipe, arch, (output, *part_size), former.as_ref(), &key, texts)?;
             made.files().iter().for_each(|path| println!("{}", path.display()));
             summary(&made, texts);
             show_signer(&made, "bundle-signer", texts);
@@ -124,6 +127,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
 
 fn create(
     path: &Path,
+    architectures: &[Architecture],
     (output, part_size): (&Path, Option<u64>),
     former: Option<&Bundle>,
     key_file: &Path,
@@ -131,7 +135,7 @@ fn create(
 ) -> Result<Bundle, Failure> {
     let text = files::recipe(path)?;
     let doubts = model::without_value(&text);
-    let recipe: Recipe = model::read(&text).map_err(|problems| {
+    let mut recipe: Recipe = model::read(&text).map_err(|problems| {
         Failure::input(Reason::InvalidFile(Box::new(InvalidFile {
             path: path.to_owned(),
             text,
@@ -139,6 +143,9 @@ fn create(
             edited: false,
         })))
     })?;
+    if !architectures.is_empty() {
+        recipe.platforms = architectures.iter().map(ToString::to_string).collect();
+    }
     render::file::show_warnings(&report::warnings::doubts(&doubts, texts), texts);
     let (home, is_new) = (ops::Settings::from_environment().home, !key_file.exists());
     if is_new && former.is_some() {
@@ -211,10 +218,10 @@ fn show_signer(bundle: &Bundle, message: &str, texts: &Texts) {
 }
 
 fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
-    let Bundle { name, created_s, signer, catalogue, left_out, .. } = bundle;
+    let Bundle { name, created_s, signer, catalogue, platforms, left_out, .. } = bundle;
     if json {
         let all = serde_json::json!({
-            "name": name, "createdS": created_s, "signer": signer,
+            "name": name, "createdS": created_s, "signer": signer, "platforms": platforms,
             "images": catalogue.images, "files": catalogue.files, "sizes": catalogue.sizes, "leftOut": left_out,
         });
         return render::json(&all);

@@ -9,7 +9,7 @@ use ops::secrets::{LocalSecrets, check_kubernetes_files, read_local};
 use ops::sources::LocalSources;
 use ops::{ClusterFile, Failure, Session};
 use planner::preflight::{self, Room, Severity};
-use runner::engines::Source;
+use runner::engines::{self, Source};
 
 use crate::args::CheckArgs;
 use crate::terminal::{self, View};
@@ -28,19 +28,19 @@ pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, mut file) = terminal::open(&args.file, View::json(args.json), texts)?;
     // An image that the file names is read as well; where it is somewhere else, hosts may have it all the same.
-    let source = ops::engines::source(&session, args.engines.as_deref(), &file.path, &mut file.cluster)?;
+    let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
     if args.hosts {
         return terminal::block_on(check_hosts(args, &session, file, source, uploads, texts));
     }
-    if let Some(Source::Elsewhere(note)) = &source {
+    for note in engines::missing(source.as_ref()) {
         render::warning(note, texts);
     }
-    let image = if let Some(Source::Image(carried)) = &source { Some(&carried.image) } else { None };
     let (refused, mut foreseen) = foreseen(&session, &file.cluster, texts);
     foreseen.extend(uploads.missing().map(|note| texts.note(&note)));
+    let files = engines::files(source.as_ref()).iter();
     let left_out =
-        image.map(|image| components::installed::left_out(&file.cluster, image)).filter(|names| !names.is_empty());
+        files.map(|it| components::installed::left_out(&file.cluster, &it.image)).find(|names| !names.is_empty());
     foreseen.extend(left_out.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
     if args.json {
         let mut right = serde_json::json!({ "cluster": file.cluster.name, "hosts": file.cluster.hosts.len() });
@@ -68,8 +68,10 @@ async fn check_hosts(
     uploads: LocalSources,
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
-    let carried = if let Some(Source::Image(carried)) = &source { Some(carried) } else { None };
-    let room = carried.map(|carried| Room { digest: &carried.image.digest, bytes: carried.bytes });
+    let files = engines::files(source.as_ref());
+    let rooms =
+        files.iter().map(|it| Room { digest: &it.image.digest, bytes: it.bytes, architecture: it.image.architecture });
+    let rooms: Vec<_> = rooms.collect();
     let secrets = LocalSecrets::read(session, &file.cluster)?;
     let mut fleet = session.connect(&file).await?;
     let passwords = secrets.complete(&mut fleet).await?;
@@ -77,24 +79,27 @@ async fn check_hosts(
     if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
     {
         // The cluster remembers its image, so its hosts are not judged by their packages.
-        file.cluster.engines = Some(model::Engines::Image { path: Default::default(), signer: None });
+        file.cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
     }
     let cluster = &file.cluster;
-    let besides = |_: &_| room.into_iter().flat_map(Room::queries).collect();
+    let besides = |_: &_| rooms.iter().copied().flat_map(Room::queries).collect();
     let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, besides).await;
     let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
-    if let Some(Source::Elsewhere(note)) = &source {
+    for note in engines::missing(source.as_ref()) {
         let held = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
         let severity = if held { Severity::Info } else { Severity::Error };
         findings.push(preflight::Finding { severity, host: None, note: note.clone() });
     }
-    findings.extend(room.into_iter().flat_map(|room| room.findings(&facts)));
+    findings.extend(rooms.iter().flat_map(|room| room.findings(&facts)));
     let state = runner::state::newest(&facts);
     runner::remember_if_current(&file.directory, &file.text, state);
     let remembered =
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
-    let image = carried.map(|carried| &carried.image).or(remembered);
-    findings.extend(image.into_iter().flat_map(|image| preflight::unsupplied(cluster, &facts, image)));
+    let given: Vec<_> = files.iter().map(|it| &it.image).collect();
+    match preflight::select_images(cluster, &facts, remembered, &given) {
+        Ok(images) => findings.extend(images.iter().flat_map(|images| preflight::unsupplied(cluster, &facts, images))),
+        Err(note) => findings.push(preflight::Finding { severity: Severity::Error, host: None, note }),
+    }
     findings.sort_by_key(|f| f.severity);
     let worst = findings.iter().map(|f| f.severity).min();
     if args.json {

@@ -7,14 +7,17 @@ use builder::engines::Recipe;
 use engine_image::{Carried, Key};
 use messages::Texts;
 use ops::Failure;
-use wire::Note;
+use wire::{Architecture, Note};
 
 use crate::args::{EnginesAction, EnginesArgs};
 use crate::{render, terminal};
 
 pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match &args.action {
-        EnginesAction::Build { output, clusters, release, sources, key } => {
+        EnginesAction::Build { output, arch, clusters, release, sources, key } => {
+            let default_name = || arch.map_or_else(|| "quorate-engines.img".to_owned(), wire::engines::file_name);
+            let output = &output.clone().unwrap_or_else(|| default_name().into());
+            let architecture = arch.unwrap_or(Architecture::NATIVE);
             let read = |path: &PathBuf| terminal::load(path, texts).map(|file| file.cluster);
             let clusters = clusters.iter().map(read).collect::<Result<Vec<_>, _>>()?;
             let failed = |e: engine_image::Error| Failure::failed(e.note());
@@ -26,7 +29,8 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 render::warning(&Note::new("engines-new-key").with("path", key_file.display()), texts);
             }
             eprintln!("{}", texts.plain("engines-building"));
-            let recipe = Recipe { release: *release, sources: sources.as_deref(), key: &key, clusters: &clusters };
+            let recipe =
+                Recipe { release: *release, architecture, sources: sources.as_deref(), key: &key, clusters: &clusters };
             let made = builder::engines::build(output, &recipe).map_err(failed)?;
             show(&made, texts);
             render::next::step("next-engines", output, texts);
@@ -54,6 +58,7 @@ fn show(carried: &Carried, texts: &Texts) {
     }
     let arguments = [
         ("path", carried.path.display().to_string()),
+        ("architecture", carried.image.architecture.to_string()),
         ("mib", (carried.bytes >> 20).to_string()),
         ("digest", carried.image.digest.clone()),
         ("signer", carried.image.signer.clone().unwrap_or_default()),

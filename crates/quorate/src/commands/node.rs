@@ -23,7 +23,7 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             let hosts = hosts::names(&args.hosts.0, &args.going.file.file)?;
             let (session, file) = terminal::open(&args.going.file, View::yes(args.going.yes), texts)?;
             return Ok(exit::of_removal(
-                &ops::node::remove(&session, &file, &hosts, options(&args.going, None)).await?,
+                &ops::node::remove(&session, &file, &hosts, options(&args.going, vec![])).await?,
             ));
         }
         NodeAction::Replace { host, successor, engines, going } => {
@@ -63,7 +63,7 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn options(args: &GoingArgs, engines: Option<PathBuf>) -> RemoveOptions {
+fn options(args: &GoingArgs, engines: Vec<PathBuf>) -> RemoveOptions {
     let GoingArgs { lost, delete_data, keep_authorities, from_generation, yes, .. } = *args;
     let run = RunOptions { from_generation, engines, ..RunOptions::default() };
     RemoveOptions { lost, delete_data, keep_authorities, unattended: yes, run }

@@ -36,7 +36,7 @@ pub fn image(directory: &Path, content: &[u8]) {
     };
     let text = |kind, value: Value| blob(kind, value.to_string().as_bytes());
     fs::write(directory.join("content"), content).unwrap();
-    let (plain, architecture) = (hash::of(&packed(directory, "content", "-c")), engine_image::architecture());
+    let (plain, architecture) = (hash::of(&packed(directory, "content", "-c")), wire::Architecture::NATIVE.debian());
     let layer = blob("layer.v1.tar+gzip", &packed(directory, "content", "-cz"));
     fs::remove_file(directory.join("content")).unwrap();
     let config =

@@ -1,11 +1,14 @@
 //! The bootstrap pair from the operator's machine: looking at it, pushing to it, and switching its name.
 
+mod architectures;
 mod decide;
 mod hosts;
 mod push;
 mod survey;
 mod switch;
 
+pub use architectures::check_architectures;
+pub(crate) use architectures::served_gaps;
 pub use decide::Wish;
 pub use hosts::{member, pair, uploads};
 pub use push::{Prepared, Step, carry_out, prepare};

@@ -134,7 +134,7 @@ async fn on_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     }
 }
 
-async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {
+pub(super) async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {
     for link in cluster.pair().iter().filter_map(|host| fleet.links.get(&host.name)) {
         if let Ok(catalogue) = ask(link, call::registry_catalogue(generation.content.catalogue.clone()), LOOK).await {
             return Some(catalogue);

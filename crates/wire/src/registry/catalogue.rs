@@ -4,14 +4,21 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use crate::Architecture;
 use crate::note::Note;
 
 /// Below which paths the kinds of files are served.
 pub const FILES: &str = "files/";
 pub const CHARTS: &str = "charts/";
 pub const PACKAGES: &str = "debian/";
-/// The path of the image with all engines.
-pub const ENGINES: &str = "engines/quorate-engines.img";
+
+/// The path of the engine image for an architecture.
+pub const fn engine_image(architecture: Architecture) -> &'static str {
+    match architecture {
+        Architecture::X86_64 => "engines/quorate-engines.img",
+        Architecture::Aarch64 => "engines/quorate-engines-aarch64.img",
+    }
+}
 
 /// A SHA-256, written as the OCI does: `sha256:` and 64 digits.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -122,7 +129,8 @@ impl Catalogue {
             (repository, None) => is_repository(repository) && **name == format!("{repository}@{}", image.manifest),
         };
         let file = |path: &&String| {
-            let known = [FILES, CHARTS, PACKAGES].iter().any(|kind| path.starts_with(kind)) || *path == ENGINES;
+            let known = [FILES, CHARTS, PACKAGES].iter().any(|kind| path.starts_with(kind))
+                || Architecture::ALL.map(engine_image).contains(&path.as_str());
             known && is_path(path) && !path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]))
         };
         let wrong = self.images.iter().find(|entry| !image(entry)).map(|(name, _)| name);

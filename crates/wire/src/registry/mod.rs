@@ -10,7 +10,7 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
-pub use catalogue::{CHARTS, Catalogue, Digest, ENGINES, FILES, Image, PACKAGES, is_path, is_repository, is_tag};
+pub use catalogue::{CHARTS, Catalogue, Digest, FILES, Image, PACKAGES, engine_image, is_path, is_repository, is_tag};
 pub use uploads::{Upload, Uploaded, Uploads};
 
 use crate::note::Note;

@@ -1,0 +1,87 @@
+//! Finds the hosts for whose architecture a bundle has no content.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use model::{Cluster, HostName};
+use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES, some_of};
+use wire::{Architecture, Note};
+
+/// For each kind of content, the error if a bundle has it only for other architectures than a host's.
+#[derive(Debug, Default)]
+pub struct ArchitectureGaps {
+    pub kubernetes: Option<Note>,
+    pub packages: Option<Note>,
+    pub images: Option<Note>,
+}
+
+/// `platforms` are those for which the bundle's container images were fetched, such as `linux/arm64`; empty if unknown.
+pub fn architecture_gaps(
+    cluster: &Cluster,
+    catalogue: &Catalogue,
+    platforms: &[String],
+    hosts: &BTreeMap<HostName, Architecture>,
+) -> ArchitectureGaps {
+    let has_file = |prefix: &str, part: String| {
+        catalogue.files.keys().any(|path| path.strip_prefix(prefix).is_some_and(|rest| rest.contains(&part)))
+    };
+    let from_pair = cluster.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.programs.is_none());
+    let nodes: BTreeSet<_> = cluster.nodes().into_iter().filter(|_| from_pair).map(|host| &host.name).collect();
+    let releases = format!("{FILES}{}/", wire::kubernetes::FOLDER);
+    let has_images = !platforms.is_empty() && catalogue.images.keys().any(|name| !name.starts_with(CHARTS));
+    let is_fetched = |name: &str| platforms.iter().any(|platform| platform.split('/').nth(1) == Some(name));
+    ArchitectureGaps {
+        kubernetes: gap("kubernetes", hosts.iter().filter(|(host, _)| nodes.contains(host)), |name| {
+            has_file(&releases, format!("/bin/linux/{name}/"))
+        }),
+        packages: gap("packages", hosts.iter(), |name| has_file(PACKAGES, format!("_{name}.deb"))),
+        images: gap("images", hosts.iter(), |name| has_images && is_fetched(name)),
+    }
+}
+
+/// `has` tells whether the bundle has the content for an architecture, by Debian's name.
+fn gap<'h>(
+    content: &str,
+    hosts: impl Iterator<Item = (&'h HostName, &'h Architecture)>,
+    has: impl Fn(&str) -> bool,
+) -> Option<Note> {
+    let present: Vec<_> = Architecture::ALL.into_iter().filter(|it| has(it.debian())).collect();
+    let lacking: Vec<_> = hosts.filter(|(_, architecture)| !present.contains(architecture)).collect();
+    let (other, (_, needed)) = present.first().zip(lacking.first())?;
+    let names: Vec<_> = lacking.iter().map(|(host, _)| host.to_string()).collect();
+    let note = Note::new("bundle-lacks-architecture").with("content", content).with("hosts", some_of(&names));
+    Some(note.with("needs", needed).with("has", other))
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::registry::{Digest, Image};
+
+    use super::*;
+
+    #[test]
+    fn only_content_that_depends_on_the_architecture_can_be_missing() {
+        let cluster = model::parse(model::preset(model::Preset::Kubernetes)).unwrap();
+        let hosts = [("node1".into(), Architecture::X86_64), ("node2".into(), Architecture::Aarch64)].into();
+        let gaps = |files: &[&str], image: &str, platforms: &[&str]| {
+            let digest = Digest::new([0; 32]);
+            let manifest = Image { manifest: digest.clone(), platforms: vec![], layers: vec![] };
+            let catalogue = Catalogue {
+                files: files.iter().map(|path| ((*path).to_owned(), digest.clone())).collect(),
+                images: [(image.to_owned(), manifest)].into(),
+                ..Catalogue::default()
+            };
+            let platforms: Vec<_> = platforms.iter().map(ToString::to_string).collect();
+            let ArchitectureGaps { kubernetes, packages, images } =
+                architecture_gaps(&cluster, &catalogue, &platforms, &hosts);
+            let summary = |note: Note| format!("{} {}", note.args["content"], note.args["hosts"]);
+            [kubernetes, packages, images].into_iter().flatten().map(summary).collect::<Vec<_>>().join("; ")
+        };
+        let (chart, x86) = ("charts/web:1", ["linux/amd64"]);
+        let debs = ["debian/pool/a_1_amd64.deb", "debian/pool/a_1_arm64.deb"];
+        assert_eq!(gaps(&["files/a.iso", "debian/pool/a_1_all.deb"], chart, &x86), "");
+        assert_eq!(gaps(&debs, "web:1", &["linux/amd64", "linux/arm64/v8"]), "");
+        assert_eq!(gaps(&debs[..1], "web:1", &[]), "packages node2");
+        assert_eq!(gaps(&debs[1..], "web:1", &x86), "packages node1; images node2");
+        assert_eq!(gaps(&["files/kubernetes/v1.34.3/bin/linux/amd64/kubelet"], chart, &x86), "kubernetes node2");
+    }
+}
