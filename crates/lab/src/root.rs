@@ -122,7 +122,7 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
 pub fn extract(
     work: &Path,
     (release, list): (Release, Option<&Path>),
-    debian_architecture: &str,
+    architecture: crate::Architecture,
     packages: &[&str],
     text: &str,
     tree: &Path,
@@ -135,7 +135,7 @@ pub fn extract(
     let customize = script(work, "customize.sh", text)?;
     let mut args = vec!["--variant=extract".to_owned(), format!("--include={}", packages.join(","))];
     // No program of the tree is run, so another architecture needs no emulator.
-    args.extend([format!("--architectures={debian_architecture}"), "--skip=check/qemu".to_owned()]);
+    args.extend([format!("--architectures={}", architecture.debian()), "--skip=check/qemu".to_owned()]);
     args.push("--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr".to_owned());
     args.extend(acquire_options().into_iter().map(|o| format!("--aptopt={o}")));
     args.push(format!("--extract-hook={}", customize.display()));

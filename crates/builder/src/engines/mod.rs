@@ -130,7 +130,7 @@ fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Re
     let architecture = recipe.architecture;
     let variables = format!("ON_HOSTS={CURRENT}/usr ARCHITECTURE={architecture} TOOLS=$1/../{TOOLS}/usr");
     let script = format!("#!/bin/sh\n{variables}\n{}{script}", include_str!("tree.sh"));
-    lab::root::extract(&work, (recipe.release, recipe.sources), architecture.debian(), names, &script, tree)
+    lab::root::extract(&work, (recipe.release, recipe.sources), architecture, names, &script, tree)
         .map_err(|error| explained(error, recipe.release))?;
     let path = tree.join(CONTENTS);
     let text = fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?;

@@ -95,3 +95,16 @@ fn a_long_list_of_known_keys_is_not_cut_short() {
     let known = &problems.0[0].args["expected"];
     assert!(!known.contains('…') && known.split(", ").any(|key| key == "version"), "{known}");
 }
+
+#[test]
+fn engine_images() {
+    let with = |engines: &str| BASE.replace("  database:", &format!("  engines: {engines}\n  database:"));
+    for (engines, count) in [("a", 1), ("[a, b]", 2), ("{ image: a }", 1), ("{ image: [a, b], signer: key }", 2)] {
+        let parsed = model::parse(&with(engines)).unwrap().engines;
+        assert!(matches!(&parsed, Some(model::Engines::Image { paths, .. }) if paths.len() == count), "{parsed:?}");
+    }
+    for (engines, code) in [("[]", "wrong-type"), ("{ image: [] }", "wrong-type"), ("[a, 'https://b']", "path-url")] {
+        let found = findings(&with(engines));
+        assert!(matches!(&found[..], [only] if only.contains(code)), "{engines}: {found:?}");
+    }
+}

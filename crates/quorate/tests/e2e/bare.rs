@@ -1,5 +1,6 @@
 //! Hosts with systemd and sshd alone: the engines come in one image, and work as those of packages do.
 
+mod architectures;
 mod emulated;
 mod examples;
 mod further;
@@ -52,6 +53,10 @@ fn built(name: &str, options: &[&str], files: &[&str]) -> PathBuf {
 
 pub fn image() -> PathBuf {
     image_of("bookworm")
+}
+
+fn arm_image() -> PathBuf {
+    built("aarch64", &["--arch", "aarch64"], &[])
 }
 
 /// On another Debian than the image's, with another C library.

@@ -1,5 +1,7 @@
 //! A bare host with a kernel of its own has the image under dm-verity.
 
+mod mixed;
+
 use std::time::Duration;
 
 use lab::Options;

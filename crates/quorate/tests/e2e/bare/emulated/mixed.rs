@@ -1,0 +1,109 @@
+//! An emulated aarch64 host in a cluster with two x86-64 hosts.
+
+use std::fs;
+use std::time::Duration;
+
+use crate::bare::{arm_image, image, sql};
+use crate::bootstrap::says;
+use crate::messages::{Says, msg};
+use crate::support::{Demo, ETCDCTL, eventually};
+
+const CLUSTER: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: mixed }
+spec:
+  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway, database] }
+    - { name: node2, address: 10.88.0.12, roles: [control, gateway, database] }
+    - { name: node3, address: 10.88.0.13, roles: [control, database] }
+  endpoints:
+    - { name: platform, vip: 10.88.0.100 }
+    - { name: database, vip: 10.88.0.101 }
+  database:
+    replication: {}
+    schemas: [{ name: platform }]
+";
+const ARM: &str = "node4";
+const LIMIT: Duration = Duration::from_secs(300);
+/// Its values would show a difference in the signedness of `char` or in floating point.
+const TABLE: &str =
+    "CREATE TABLE platform.t (id INT PRIMARY KEY, n TINYINT, d DOUBLE, s VARCHAR(9) CHARSET utf8mb4, KEY (s))";
+
+fn insert(demo: &Demo, host: &str, id: u32) {
+    sql(demo, host, &format!("INSERT INTO platform.t VALUES ({id}, -128, 0.1e0 + 0.2e0, UNHEX('E9AB98'))"));
+}
+
+fn wait_for_rows(demo: &Demo, host: &str, schema: &str, count: u32) {
+    let expected: String = (1..=count).map(|id| format!("{id}\t-128\t0.30000000000000004\tE9AB98\n")).collect();
+    let query = format!("SELECT id, n, d, HEX(s) FROM {schema}.t ORDER BY id");
+    eventually(&format!("{host} has {count} rows in {schema}"), LIMIT, || sql(demo, host, &query) == expected);
+}
+
+fn wait_until_healthy(demo: &Demo) {
+    eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
+}
+
+/// etcd needs an odd number of members, so the ARM host takes the place of a third x86-64 host.
+fn join(demo: &Demo) {
+    demo.run(&["apply", "--yes", "--engines", image().to_str().unwrap()]).expect(0);
+    let writable = ["node1", "node2", "node3"].into_iter().find(|host| sql(demo, host, "SELECT @@read_only") == "0\n");
+    sql(demo, writable.unwrap(), TABLE);
+    insert(demo, writable.unwrap(), 1);
+
+    let successor = format!("{ARM}={}", demo.address(ARM));
+    let replace = ["node", "replace", "node3", &successor, "--keep-authorities", "--yes"];
+    says(demo.run(&replace), 1, msg!("note-engines-no-architecture", hosts = ARM, architecture = "aarch64"));
+    demo.sh("node3", "systemctl is-active etcd mariadb");
+    demo.sh(ARM, "test $(uname -m) = aarch64 && test ! -e /etc/quorate && test ! -e /opt/quorate");
+
+    demo.run(&[&replace[..], &["--engines", arm_image().to_str().unwrap()]].concat()).expect(0);
+    wait_until_healthy(demo);
+    wait_for_rows(demo, ARM, "platform", 1);
+    assert_eq!(sql(demo, ARM, "SELECT @@version_compile_machine"), "aarch64\n");
+    let members = demo.sh(ARM, &format!("PATH=/opt/quorate/bin:$PATH {ETCDCTL} member list"));
+    assert_eq!(members.matches(", started, ").count(), 3, "{members}");
+    assert!(members.contains(ARM), "{members}");
+}
+
+#[test]
+fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
+    let demo = Demo::with_arm_host("e2e-mixed", CLUSTER, 4, ARM);
+    join(&demo);
+
+    // From here on, the operator has neither the image files nor the first operator's state.
+    fs::remove_dir_all(demo.state()).unwrap();
+    demo.nothing_to_do();
+    let status = demo.status().stdout;
+    for architecture in ["x86_64", "aarch64"] {
+        assert!(status.says(msg!("note-status-engines-of", architecture = architecture)), "{status}");
+    }
+    demo.sh(ARM, "mkdir /mnt/backup");
+    demo.add_backups("schemas:", "backup: { to: { directory: { path: /mnt/backup, host: node4 } } }\n    schemas:");
+    demo.apply().expect(0);
+    wait_until_healthy(&demo);
+
+    demo.run(&["db", "switchover", "--to", ARM]).expect(0);
+    assert_eq!(sql(&demo, ARM, "SELECT @@read_only"), "0\n");
+    insert(&demo, ARM, 2);
+    wait_for_rows(&demo, "node1", "platform", 2);
+    demo.run(&["db", "backup"]).expect(0);
+
+    wait_until_healthy(&demo);
+    demo.run(&["db", "switchover", "--to", "node1"]).expect(0);
+    demo.run(&["db", "restore", "latest", "--schema", "platform", "--as", "restored", "--yes"]).expect(0);
+    assert_eq!(sql(&demo, "node1", "SELECT CONCAT(@@version_compile_machine, @@read_only + 0)"), "x86_640\n");
+    wait_for_rows(&demo, "node1", "restored", 2);
+    wait_for_rows(&demo, ARM, "restored", 2);
+}
+
+#[test]
+fn an_arm_host_joins_galera_by_state_transfer() {
+    let demo = Demo::with_arm_host("e2e-mixed-galera", &CLUSTER.replace("replication: {}", "galera: {}"), 4, ARM);
+    join(&demo);
+    insert(&demo, ARM, 2);
+    wait_for_rows(&demo, "node1", "platform", 2);
+    demo.nothing_to_do();
+}
