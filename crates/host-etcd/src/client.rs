@@ -105,6 +105,12 @@ impl Client {
         self.ask::<Value>("/v3/cluster/member/add", &body, Again::Never, deadline).map(drop)
     }
 
+    /// Changes the address at which the other members reach a member.
+    pub fn update_member(&self, member: &str, peer_url: &str, deadline: Instant) -> Result<(), Trouble> {
+        let body = json!({ "ID": member, "peerURLs": [peer_url] });
+        self.ask::<Value>("/v3/cluster/member/update", &body, Again::Never, deadline).map(drop)
+    }
+
     /// Gives a member its vote; refused as long as it lacks what the others have.
     pub fn promote(&self, member: &str, deadline: Instant) -> Result<(), Trouble> {
         self.ask::<Value>("/v3/cluster/member/promote", &json!({ "ID": member }), Again::Never, deadline).map(drop)

@@ -11,6 +11,8 @@ pub mod integrity;
 mod membership;
 mod probe;
 mod purge;
+mod redirect;
+mod relocation;
 pub mod snapshot;
 mod trouble;
 mod txn;

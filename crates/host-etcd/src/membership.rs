@@ -14,6 +14,7 @@ use host_system::{Error, network};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
+use super::relocation::{rename_host, start_redirected, update_peers};
 use super::snapshot::{restore, set_aside, take_up};
 use super::{Access, Client, Trouble};
 
@@ -79,6 +80,13 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
         EtcdChange::Open => Ok(()),
         EtcdChange::AcceptDamaged => remove_if_present(&data.join(components::ETCD_DAMAGE_MARKER)),
         EtcdChange::Disconnect { address, peer_port } => network::close_connections_from(*address, *peer_port),
+        EtcdChange::StartRedirected { moved, peers, flag } => {
+            start_redirected(access, (unit, name, flag), moved, peers)
+        }
+        EtcdChange::UpdatePeers { moved } => repeat(name, PATIENCE, || update_peers(&client, moved)),
+        EtcdChange::RenameHost { former, prefixes, fields } => {
+            repeat(name, PATIENCE, || rename_host(&client, (former, name), prefixes, fields))
+        }
         EtcdChange::Leave { peer_url } => repeat(name, PATIENCE, || {
             let members = client.members(soon())?;
             let leaves = |m: &&EtcdMember| {
@@ -107,12 +115,12 @@ fn addressed(member: &EtcdMember) -> Vec<String> {
     member.peer_urls.iter().map(|url| format!("{name}={url}")).collect()
 }
 
-fn soon() -> Instant {
+pub(crate) fn soon() -> Instant {
     Instant::now() + ANSWER
 }
 
 /// Asks until it is done or the patience is over.
-fn repeat<T>(name: &str, patience: Duration, attempt: impl Fn() -> Result<T, Trouble>) -> Result<T, Error> {
+pub(crate) fn repeat<T>(name: &str, patience: Duration, attempt: impl Fn() -> Result<T, Trouble>) -> Result<T, Error> {
     let since = Instant::now();
     loop {
         match attempt() {
@@ -123,6 +131,6 @@ fn repeat<T>(name: &str, patience: Duration, attempt: impl Fn() -> Result<T, Tro
     }
 }
 
-fn refused(name: &str, trouble: &Trouble) -> Error {
+pub(crate) fn refused(name: &str, trouble: &Trouble) -> Error {
     Error::Noted(Note::new("etcd-members-unchanged").with("member", name).with("error", trouble))
 }

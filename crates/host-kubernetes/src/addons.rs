@@ -181,7 +181,8 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     let api = api::any_master().map_err(Error::Noted)?;
     let marked = || patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)));
     let made = serde_json::to_string(addons).unwrap_or_default();
-    if patiently(LIMIT, || api.written(RECORD))?.as_ref() == Some(&made) {
+    let before = patiently(LIMIT, || api.written(RECORD))?;
+    if before.as_ref() == Some(&made) {
         return marked().map(|()| spread_dns(&api, ready));
     }
     // An older kubeadm would put older add-ons in the place of newer ones.
@@ -198,6 +199,7 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     };
     patiently(LIMIT, || admins(&api))?;
     phase(&["addon", "kube-proxy"])?;
+    patiently(LIMIT, || super::relocation::restart_proxies(&api, before.as_deref(), addons))?;
     marked()?;
     let pods = || {
         if let Some(from) = &addons.manifest {

@@ -28,6 +28,7 @@ mod probe;
 mod probe_pods;
 mod quota;
 mod release;
+mod relocation;
 mod reset;
 mod restart;
 mod rollout;
@@ -92,6 +93,7 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::RestartPods => restart::outdated(),
         Work::Unenrol { .. } => node::unenrol(),
         Work::Halt { .. } => reset::halt(),
+        Work::Readdress { master, .. } => relocation::readdress(master.as_ref()),
         Work::Leave { node } => drain::forget(node),
     }
 }

@@ -271,6 +271,14 @@ fn prepare(master: &Master, write_key: &WriteKey) -> Result<Written, Error> {
     })
 }
 
+/// Replaces the configuration of a stopped control plane. The former one is no fallback: its address is gone.
+pub(super) fn replace_stopped(master: &Master) -> Result<(), Error> {
+    let _alone = alone()?;
+    let Some(before) = Written::load() else { return Ok(()) };
+    let write_key = before.write_key.map_or(WriteKey::Plaintext, WriteKey::Named);
+    write(&record(), &Written { has_run: true, fallback: None, ..prepare(master, &write_key)? })
+}
+
 pub(super) fn bring_about(master: &Master, write_key: &WriteKey) -> Result<(), Error> {
     let _alone = alone()?;
     let written = prepare(master, write_key)?;

@@ -69,17 +69,22 @@ fn kill_tasks(selected: impl Fn(&str) -> bool) -> Result<(), Error> {
     })
 }
 
+/// Kills all containers, once the kubelet has stopped.
+pub(super) fn stop_pods() -> Result<(), Error> {
+    // The shim of containerd 2 exits only if a pod's sandbox ends last.
+    let containers =
+        ctr::best_effort(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#]);
+    kill_tasks(|id| containers.contains(id))?;
+    kill_tasks(|_| true)
+}
+
 /// Once the kubelet has stopped.
 pub fn reset() -> Result<(), Error> {
     // It would take the certificates that go for ones that have ended, and make the control plane again.
     if host_system::systemd::unit(KEEPER).exists {
         systemctl("stop", KEEPER)?;
     }
-    // The shim of containerd 2 exits only if a pod's sandbox ends last.
-    let containers =
-        ctr::best_effort(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#]);
-    kill_tasks(|id| containers.contains(id))?;
-    kill_tasks(|_| true)?;
+    stop_pods()?;
     // Only containerd 2 keeps these records. The first line is a heading.
     for id in ctr::best_effort(&["sandboxes", "list"]).lines().skip(1).filter_map(|line| line.split_whitespace().next())
     {

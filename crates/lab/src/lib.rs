@@ -45,6 +45,7 @@ pub mod nested;
 mod network;
 pub mod options;
 mod profile;
+mod readdress;
 pub mod ready;
 mod release;
 pub mod root;

@@ -236,7 +236,7 @@ fn needs_snapshot(cluster: &Cluster, plan: &Plan) -> bool {
     announcements.into_iter().any(upgrades) && !components::backup_masters(cluster).is_empty()
 }
 
-async fn forward(session: Session, mut events: UnboundedReceiver<runner::Event>, rotation_follows: bool) {
+pub(crate) async fn forward(session: Session, mut events: UnboundedReceiver<runner::Event>, rotation_follows: bool) {
     while let Some(event) = events.recv().await {
         match event {
             runner::Event::Noted { note } if rotation_follows && note.code == code::AUTHORITY_OWED => {}

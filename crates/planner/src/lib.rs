@@ -21,6 +21,7 @@ pub mod plan;
 pub mod preflight;
 mod reached;
 pub mod regression;
+pub mod relocation;
 mod remarks;
 pub mod restart;
 pub mod select;

@@ -40,6 +40,7 @@ fn state(file: &str) -> ClusterState {
         left: vec![],
         leaving: vec![],
         lost: vec![],
+        moves: vec![],
         token: None,
     }
 }

@@ -90,6 +90,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
                 left: vec![],
                 leaving: vec![],
                 lost: vec![],
+                moves: vec![],
                 token: None,
             };
             (state, Some(root))
@@ -110,6 +111,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     // What had left the file before is of no account for this one.
     state.left.clear();
     state.leaving.clear();
+    crate::relocate::forget_replaced(&mut state, &options.cluster, facts);
     if options.recover_with.is_some() {
         let lost = planner::preflight::left(&options.cluster, facts).into_iter().map(|host| host.name.to_string());
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();

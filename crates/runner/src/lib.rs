@@ -39,6 +39,7 @@ pub mod platform;
 mod progress;
 pub mod redact;
 pub mod registry;
+pub mod relocate;
 pub mod remove;
 pub mod renew;
 pub mod secrets;

@@ -224,7 +224,12 @@ async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(),
 }
 
 /// The primary of a replicated database hands over before its host goes.
-async fn hand_over(removal: &Removal<'_>, fleet: &Fleet, host: &HostName, tell: impl Fn(Note)) -> Result<(), Error> {
+pub(crate) async fn hand_over(
+    removal: &Removal<'_>,
+    fleet: &Fleet,
+    host: &HostName,
+    tell: impl Fn(Note),
+) -> Result<(), Error> {
     let maintained = maintenance_list::peek(fleet).await;
     let (told, _) = database::statuses(removal.before, fleet).await;
     let heir = Replicas::new(removal.before, &told).with_maintenance(&maintained).heir(host, removal.hosts)?;

@@ -129,6 +129,7 @@ mod tests {
             left: vec![],
             leaving: vec![],
             lost: vec![],
+            moves: vec![],
             token: None,
         }
     }

@@ -105,10 +105,14 @@ pub async fn status_with_reports(
             let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
             let replacing: Vec<_> = replacing.collect();
             // Their advice is a plain `apply`, which ends no replacement, be it of a host or of the authorities.
-            let plain = replacing.is_empty() && renew::Phase::of(&state.secrets) == renew::Phase::Settled;
+            let plain = replacing.is_empty()
+                && state.moves.is_empty()
+                && renew::Phase::of(&state.secrets) == renew::Phase::Settled;
             lacks.retain(|note| plain || note.code == UNDER_WAY);
             lacks.extend(of_images(Condition::Unusable, Note::new("status-engines-unusable")));
             lacks.extend(of_images(Condition::Replaced, Note::new("status-engines-replaced")));
+            let moved = wire::relocation::names(&state.moves);
+            lacks.extend((!moved.is_empty()).then(|| Note::new("relocation-incomplete").with("hosts", moved)));
             let key_rotation = renew::incomplete_key_rotation(cluster, &state.secrets);
             let left = (!state.left.is_empty())
                 .then(|| Note::new(code::REMOVE_THEN_APPLY).with("hosts", state.left.join(", ")));

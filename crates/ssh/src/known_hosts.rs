@@ -10,6 +10,8 @@ use hmac::{Hmac, Mac};
 use russh::keys::{Algorithm, PublicKey};
 use sha1::Sha1;
 
+use crate::host_key::HostKey;
+
 /// The entries of one file, in its order.
 #[derive(Debug, Default)]
 pub(crate) struct KnownHosts(Vec<Entry>);
@@ -93,6 +95,23 @@ impl KnownHosts {
         self.pinned(location).map(|(_, key)| key.algorithm()).collect()
     }
 
+    /// The locations and keys of the lines whose comment is this host name, as Quorate writes them.
+    pub(crate) fn labelled(&self, host: &str) -> impl Iterator<Item = (&str, &PublicKey)> {
+        self.0.iter().filter(|entry| entry.marker == Marker::None).filter_map(move |entry| {
+            let [location, _, _, label] = fields(&entry.text)?;
+            label.eq_ignore_ascii_case(host).then_some((location, entry.key.as_ref()?))
+        })
+    }
+
+    /// Whether this key is pinned for the same host name at another address.
+    pub(crate) fn has_moved(&self, offered: &HostKey) -> bool {
+        let address = offered.address.to_string();
+        self.labelled(&offered.host).any(|(location, key)| {
+            key.key_data() == offered.key.key_data()
+                && location.trim_start_matches('[').split(']').next() != Some(address.as_str())
+        })
+    }
+
     /// The lines that cannot be read, whomever they speak of.
     pub(crate) fn unreadable(&self) -> impl Iterator<Item = usize> {
         self.0.iter().filter(|e| e.is_unreadable()).map(|e| e.line)
@@ -161,6 +180,23 @@ impl Names {
             }
         }
     }
+}
+
+/// The location, the key type, the key and the comment.
+fn fields(line: &str) -> Option<[&str; 4]> {
+    line.split_whitespace().collect::<Vec<_>>().try_into().ok()
+}
+
+/// See [`crate::Trust::follow`]. Nothing changes until a key is pinned at the new location.
+pub(crate) fn follow(text: &str, location: &str, former_name: &str, name: &str) -> String {
+    let keys: Vec<_> = text.lines().filter_map(fields).filter(|line| line[0] == location).map(|line| line[2]).collect();
+    let followed = |line: &str| match fields(line) {
+        Some([at, kind, key, label]) if label == former_name && keys.contains(&key) => {
+            (at == location).then(|| format!("{at} {kind} {key} {name}\n"))
+        }
+        _ => Some(format!("{line}\n")),
+    };
+    text.lines().filter_map(followed).collect()
 }
 
 const BLANK: [char; 2] = [' ', '\t'];

@@ -135,3 +135,31 @@ proptest! {
         prop_assert_eq!(fits(&pattern, &text), plain(pattern.as_bytes(), text.as_bytes()));
     }
 }
+
+#[rstest]
+#[case::same_key_at_another_address("10.0.0.1", A, "node1", true)]
+#[case::another_key("10.0.0.1", B, "node1", false)]
+#[case::a_clone_with_another_name("10.0.0.1", A, "node2", false)]
+#[case::only_another_port("[10.0.0.2]:2222", A, "node1", false)]
+fn a_pin_proves_that_a_host_has_moved(#[case] at: &str, #[case] pin: &str, #[case] label: &str, #[case] moved: bool) {
+    let (host, address) = ("node1".to_owned(), "10.0.0.2".parse().unwrap());
+    let offered = HostKey {
+        host,
+        hostname: None,
+        address,
+        port: 22,
+        algorithm: String::new(),
+        fingerprint: String::new(),
+        key: key(A),
+    };
+    assert_eq!(KnownHosts::parse(&format!("{at} {pin} {label}\n")).has_moved(&offered), moved);
+}
+
+#[test]
+fn a_pin_follows_its_host_and_others_stay() {
+    let (former, other) = (format!("10.0.0.1 {A} node1\n"), format!("# note\n10.0.0.3 {B} node3\n"));
+    let unproven = format!("{former}{other}");
+    assert_eq!(follow(&unproven, "10.0.0.2", "node1", "db1"), unproven);
+    let both = format!("{former}{other}10.0.0.2 {A} node1\n");
+    assert_eq!(follow(&both, "10.0.0.2", "node1", "db1"), format!("{other}10.0.0.2 {A} db1\n"));
+}

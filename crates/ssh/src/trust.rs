@@ -101,6 +101,19 @@ impl Trust {
         self.unknown == OnUnknownKey::Ask
     }
 
+    /// Whether a key is pinned under this host name, at any address.
+    pub fn knows_host(&self, host: &str) -> bool {
+        self.lock().labelled(host).next().is_some()
+    }
+
+    /// After a host has got another name or address: relabels its pin, and removes the pins of its key at other addresses.
+    pub fn follow(&self, target: &Target, former_name: &str) -> Result<(), Error> {
+        self.edit(|text| {
+            *text = crate::known_hosts::follow(text, &location(target.address, target.port), former_name, &target.host);
+            Ok(())
+        })
+    }
+
     /// Copies the keys of a file that only [`Self::pin`] has written. A key never replaces or joins a pinned one.
     pub fn import(&self, path: &Path) -> Result<(), Error> {
         let imported = read(path)?;
@@ -120,6 +133,10 @@ impl Trust {
     pub(crate) fn check(&self, offered: HostKey) -> Result<(), Error> {
         if self.is_known(&self.lock(), &offered)? {
             return Ok(());
+        }
+        // The same host presents the same key at another address: the machine has moved.
+        if self.lock().has_moved(&offered) {
+            return self.pin(&[offered]);
         }
         match self.unknown {
             OnUnknownKey::Refuse | OnUnknownKey::Ask => Err(Error::UnknownHostKey(Box::new(offered))),

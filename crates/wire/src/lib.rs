@@ -29,6 +29,7 @@ pub mod probe;
 pub mod query;
 pub mod reach;
 pub mod registry;
+pub mod relocation;
 pub mod resource;
 mod secrets;
 pub mod service;

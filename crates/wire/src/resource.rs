@@ -340,6 +340,14 @@ pub enum EtcdChange {
     Leave { peer_url: String },
     /// This host closes the connections from a lost member's address to its own peer port.
     Disconnect { address: std::net::IpAddr, peer_port: u16 },
+    /// This host's stopped member starts with a proxy that leads from each former peer address in `moved` to the new one,
+    /// and to the other `peers`. The proxy ends with the helper. `flag` is the environment file of one start.
+    StartRedirected { moved: Vec<(SocketAddr, SocketAddr)>, peers: Vec<SocketAddr>, flag: PathBuf },
+    /// Members with a former peer address get the new one.
+    UpdatePeers { moved: Vec<(SocketAddr, SocketAddr)> },
+    /// Replaces a host's former name by `member` in the keys that consist of one of the `prefixes` and the name, and in
+    /// JSON values. `fields` lists those by key and JSON pointer.
+    RenameHost { former: String, prefixes: Vec<String>, fields: Vec<(String, String)> },
 }
 
 /// A certificate on its way to a host.
@@ -445,6 +453,9 @@ impl Resource {
                 EtcdChange::SetAside { .. } => format!("etcdSetAside:{member}"),
                 EtcdChange::Leave { .. } => format!("etcdLeave:{member}"),
                 EtcdChange::Disconnect { .. } => format!("etcdDisconnect:{member}"),
+                EtcdChange::StartRedirected { .. } => format!("etcdRedirectedStart:{member}"),
+                EtcdChange::UpdatePeers { .. } => format!("etcdPeerUrls:{member}"),
+                EtcdChange::RenameHost { .. } => format!("etcdHostKeys:{member}"),
             },
             Self::Kubernetes(work) => work.key(),
             Self::SecretFile { path, .. } => format!("file:{}", path.display()),

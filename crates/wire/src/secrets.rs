@@ -63,6 +63,7 @@ impl Resource {
                 | Work::NoStorageClass { name: _ }
                 | Work::Unenrol { node: _ }
                 | Work::Halt { node: _ }
+                | Work::Readdress { node: _, master: _ }
                 | Work::AwaitControlPlane
                 | Work::ForgetAuthorities
                 | Work::TellPods

@@ -35,6 +35,9 @@ pub struct ClusterState {
     /// Hosts that were removed and are still trusted, until the replacement of the authorities has begun.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<String>,
+    /// Hosts of the file that have not yet been prepared for their new name or address.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub moves: Vec<crate::relocation::HostMove>,
     /// Fencing token of the run that stored this copy. Secrets change within a generation, so the generation alone cannot
     /// distinguish a stale copy, such as one on a host restored from a snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]

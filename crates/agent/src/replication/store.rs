@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 const PREFIX: &str = wire::database::replication::KEYS;
 const LEADER: &str = "quorate/database/leader";
-const RECORD: &str = "quorate/database/record";
-const HOSTS: &str = "quorate/database/hosts/";
+const RECORD: &str = wire::database::replication::RECORD_KEY;
+const HOSTS: &str = wire::database::replication::REPORT_KEYS;
 
 /// For a change: longer than an election of etcd's own leader usually takes.
 const CHANGE: Duration = Duration::from_millis(1500);

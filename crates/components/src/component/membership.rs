@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use model::{Cluster, Host, HostName};
+use wire::relocation::HostMove;
 use wire::{Note, Probe, Resource};
 
 use super::facts::ClusterFacts;
 use super::markers;
+use super::relocation::Relocation;
 
 /// Decisions about members that depend on the facts of all hosts.
 pub trait Membership: markers::Membership {
@@ -37,6 +39,12 @@ pub trait Membership: markers::Membership {
     /// A probe that must fail before a member counts as lost, if a live one could corrupt its replacement's data.
     fn liveness_probe(&self, cluster: &Cluster, lost: &Host) -> Option<Probe> {
         None
+    }
+
+    /// How the engine's own records follow hosts that get another name or address, or why they cannot now. `view` has the
+    /// new cluster file.
+    fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
+        Ok(Relocation::default())
     }
 
     /// How to restore a snapshot, if the component has snapshots.

@@ -8,7 +8,7 @@
 //! | [`Descriptor`] | constants: identifier, rollout policy, data, order, packages, metrics | everything below |
 //! | [`Component`] | hosts, facts to collect, desired resources, ports, secrets | plan, apply, drift, destroy, firewalls |
 //! | [`Preflight`] | additional checks, and changes that are refused | `check`, `handover`, plan validation |
-//! | [`Membership`] | how members bootstrap, join, leave and are restored | recovery, host replacement, snapshots |
+//! | [`Membership`] | how members bootstrap, join, leave, move and are restored | recovery, host replacement, snapshots |
 //! | [`Disruption`] | the impact of restarts and address changes | the guard, maintenance, plan warnings |
 //! | [`FailureModel`] | when a capability works, and how members fail | failure tolerance, the guard, alerts, drills |
 //! | [`Monitoring`] | probes, health checks and alert rules | `status`, step completion, the agent, alerts |
@@ -67,6 +67,7 @@ mod membership;
 mod monitoring;
 pub(crate) mod package;
 mod preflight;
+mod relocation;
 mod rule;
 mod survey;
 
@@ -85,6 +86,7 @@ pub use membership::{COPY_LIMIT, HostWork, Membership, MembershipPlan, Snapshots
 pub use monitoring::{AlertRule, Gauge, HealthCheck, Metric, Monitoring, Reports};
 pub use package::Package;
 pub use preflight::{Finding, Preflight, Severity};
+pub use relocation::Relocation;
 pub use rule::{Capability, Losses, Rule, quorum, succession};
 pub use survey::{Survey, SurveyReports, SurveyResult};
 

@@ -3,6 +3,7 @@
 use model::{Cluster, Host};
 use serde::{Deserialize, Serialize};
 use wire::engines::Image;
+use wire::relocation::HostMove;
 use wire::{FactQuery, Note};
 
 use super::facts::At;
@@ -32,6 +33,11 @@ pub trait Preflight: markers::Preflight {
 
     /// Why a host cannot use this engine image.
     fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+        None
+    }
+
+    /// Why hosts cannot get these names or addresses. For a move, it replaces [`Self::change_refusal`].
+    fn relocation_refusal(&self, before: &Cluster, after: &Cluster, moves: &[HostMove]) -> Option<Note> {
         None
     }
 

@@ -6,6 +6,7 @@ mod group;
 pub(crate) mod instance;
 pub(crate) mod integrity;
 mod membership;
+pub(crate) mod relocation;
 mod version;
 
 use std::net::{Ipv4Addr, SocketAddr};
@@ -14,6 +15,7 @@ use minijinja::context;
 use model::places::{ETCD_DATA, KUBE_ETCD_DATA};
 use model::{Cluster, Host, HostName, Owner};
 use wire::engines::Image;
+use wire::relocation::HostMove;
 use wire::resource::Certificate;
 use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
@@ -229,6 +231,10 @@ impl Membership for EtcdCluster {
         let leaves = members.iter().find(|h| h.name == *leaving);
         let change = leaves.map(|host| EtcdChange::Leave { peer_url: self.etcd.peer_url(cluster, host) });
         change.map(|change| self.etcd.member(member, through, change)).into_iter().collect()
+    }
+
+    fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
+        relocation::plan(self.etcd, view, moves, |at| self.desired(at))
     }
 
     fn snapshots(&self) -> Option<Snapshots> {

@@ -10,11 +10,12 @@ use wire::kubernetes::{
     CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
 use wire::registry::some_of;
+use wire::relocation::HostMove;
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{self, BALANCER};
 use super::nodes::{act, among, pki_file_in, roles, seen};
-use super::{image, joining, kubelet_certificates, kubelet_settings, labels, runtime};
+use super::{image, joining, kubelet_certificates, kubelet_settings, labels, relocation, runtime};
 use crate::component::*;
 use crate::shared::ids::{self, KUBELET as ID};
 use crate::shared::{directory, images, probe, render, running, touch};
@@ -131,12 +132,20 @@ impl Preflight for Kubelet {
         swaps.then(finding).into_iter().collect()
     }
 
+    fn relocation_refusal(&self, before: &Cluster, after: &Cluster, moves: &[HostMove]) -> Option<Note> {
+        relocation::refusal(before, after, moves)
+    }
+
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         kubelet_settings::change_refusal(before, after)
     }
 }
 
 impl Membership for Kubelet {
+    fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
+        Ok(relocation::plan(view, moves))
+    }
+
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let mut membership = MembershipPlan::default();
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };

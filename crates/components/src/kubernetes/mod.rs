@@ -24,6 +24,7 @@ pub(crate) mod masters;
 mod nodes;
 mod pod_network;
 mod registries;
+mod relocation;
 pub(crate) mod runtime;
 mod skew;
 pub(crate) mod upgrade_path;

@@ -1,19 +1,22 @@
 //! The fence at each brick: it refuses a host that may still run a service whose lease it has lost.
 
+use failover::singleton::Key;
 use minijinja::context;
 use model::{Cluster, Host, HostName};
 use wire::query::{self, Query};
+use wire::relocation::HostMove;
 use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::site;
 use crate::component::*;
+use crate::etcd::relocation::rename_in_keys;
 use crate::shared::ids::{self, FENCE as ID};
 use crate::shared::{packages, placement, plain_file, render};
 
 pub struct Fence;
-declare_component!(Fence, DESCRIPTOR, [Monitoring]);
+declare_component!(Fence, DESCRIPTOR, [Membership, Monitoring]);
 
 fn nft() -> Query<bool> {
     query::exists("/usr/sbin/nft")
@@ -50,6 +53,20 @@ impl Component for Fence {
             Resource::Unit { name: FENCE_UNIT.to_owned(), enabled: true, active: true },
         ];
         package.into_iter().chain(own).collect()
+    }
+}
+
+impl Membership for Fence {
+    fn plan(&self, _view: ClusterFacts<'_>) -> MembershipPlan {
+        MembershipPlan::default()
+    }
+
+    /// Only a host itself removes its `runs` key. Under a former name, the bricks would refuse its address for good.
+    fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
+        let singletons = view.cluster.services.iter().filter(|service| service.runs_once());
+        let prefixes: Vec<_> =
+            singletons.flat_map(|service| [Key::Runs(""), Key::Fenced("")].map(|key| key.of(&service.name))).collect();
+        Ok(Relocation { update: rename_in_keys(view, moves, &prefixes, &[]), ..Relocation::default() })
     }
 }
 

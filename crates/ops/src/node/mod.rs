@@ -4,6 +4,7 @@
 mod fence;
 mod forecast;
 mod preview;
+mod relocation;
 mod removal;
 mod request;
 
@@ -14,6 +15,7 @@ use planner::leave::{NOT_ENDED, NOT_IN_FILE, added, dropped};
 use wire::Note;
 
 pub use self::fence::fence;
+pub use self::relocation::{RelocateOptions, readdress, rename};
 pub use self::removal::Removed;
 pub use self::request::RemoveOptions;
 use self::request::{Removal, RemovalRequest};

@@ -26,6 +26,11 @@ fn newest<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<&'f wire::Cluste
 
 pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, selection: &Selection) {
     let applied = applied(check.facts.values());
+    // A recovery may give the names of lost hosts to other machines.
+    let state = newest(check.facts.values()).filter(|state| recover_with.is_none() || !state.moves.is_empty());
+    if let Some(note) = state.and_then(|state| super::moved::needs_relocation(check, state, applied.as_ref())) {
+        return check.over_all(Severity::Error, note);
+    }
     if let Some(note) = unchangeable(check, applied.as_ref()) {
         // The hosts were asked as the new file has it, so what else they seem to say is not true.
         return check.over_all(Severity::Error, note);

@@ -151,6 +151,9 @@ impl World {
             | EtcdChange::Open
             | EtcdChange::Disarm
             | EtcdChange::Disconnect { .. }
+            | EtcdChange::StartRedirected { .. }
+            | EtcdChange::UpdatePeers { .. }
+            | EtcdChange::RenameHost { .. }
             | EtcdChange::AcceptDamaged
             | EtcdChange::Restore { .. }
             | EtcdChange::SetAside { .. } => {}

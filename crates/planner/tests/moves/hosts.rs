@@ -219,6 +219,7 @@ fn kept(file: &str, left: &[String]) -> ClusterState {
         left,
         leaving,
         lost: vec![],
+        moves: vec![],
         token: None,
     }
 }

@@ -53,6 +53,10 @@ pub enum NodeAction {
         #[command(flatten)]
         file: FileArgs,
     },
+    /// Move the cluster to the host addresses in the file, keeping all data
+    Readdress(crate::commands::relocate::ReaddressArgs),
+    /// Rename a host, keeping its data
+    Rename(crate::commands::relocate::RenameArgs),
     /// List the hosts and their active roles
     List {
         /// Print JSON

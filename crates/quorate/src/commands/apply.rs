@@ -79,7 +79,7 @@ fn describe_console(file: &ClusterFile, texts: &Texts) {
     }
 }
 
-fn hold(text: &str) -> Result<HoldAt, Failure> {
+pub(super) fn hold(text: &str) -> Result<HoldAt, Failure> {
     let (step, point) = text.rsplit_once(':').unwrap_or((text, ""));
     let point = match point {
         "operator" => HoldPoint::Operator,

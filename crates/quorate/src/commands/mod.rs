@@ -23,6 +23,7 @@ pub mod maintenance;
 pub mod node;
 pub mod notify;
 pub mod plan;
+pub mod relocate;
 pub mod schema;
 pub mod secret;
 pub mod service;

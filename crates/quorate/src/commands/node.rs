@@ -18,6 +18,8 @@ use crate::{exit, render};
 pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
         NodeAction::Add { hosts, roles, file } => return add(&hosts.0, &roles.0, &file, texts).await,
+        NodeAction::Readdress(args) => return super::relocate::readdress(args, texts).await,
+        NodeAction::Rename(args) => return super::relocate::rename(args, texts).await,
         NodeAction::Clean(args) => return destroy::clean(&args, texts).await,
         NodeAction::Remove(args) => {
             let hosts = hosts::names(&args.hosts.0, &args.going.file.file)?;

@@ -102,6 +102,17 @@ enum Action {
         #[arg(value_name = "HOST[,HOST…]", requires = "side")]
         from: Option<String>,
     },
+    /// Give one host another address, or move all hosts to another subnet
+    Move {
+        /// The host; without it, all hosts move
+        #[arg(requires = "address")]
+        host: Option<String>,
+        /// Its new address in the lab's subnet
+        address: Option<std::net::Ipv4Addr>,
+        /// The new subnet of all hosts; defaults to an unused one
+        #[arg(long, conflicts_with = "host")]
+        subnet: Option<Ipv4Net>,
+    },
     /// Undo a fault when its time has come: runs beside the lab for a program that may die
     #[command(hide = true)]
     Supervise,
@@ -175,6 +186,14 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         Action::Heal { side: None, .. } => open()?.heal()?,
         Action::Heal { side: Some(side), from } => {
             cuts(side, from.as_deref()).iter().try_for_each(|cut| open()?.heal_cut(cut))?;
+        }
+        Action::Move { host, address, subnet } => {
+            let mut lab = open()?;
+            match host.as_ref().zip(*address) {
+                Some((host, address)) => lab.readdress(host, address)?,
+                None => lab.move_subnet(*subnet)?,
+            }
+            print_status(&lab, false)?;
         }
         Action::Supervise => lab::supervise(&site)?,
         Action::Status { json } => print_status(&open()?, *json)?,

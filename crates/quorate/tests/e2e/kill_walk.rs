@@ -22,6 +22,7 @@ pub enum Point {
     BeforeResult,
 }
 
+const APPLY: [&str; 3] = ["apply", "--yes", "--json"];
 const POINTS: [Point; 3] = [Point::Operator, Point::BeforeAction, Point::BeforeResult];
 
 impl Point {
@@ -57,9 +58,13 @@ fn host_of(step: &str) -> &str {
 
 /// Starts an apply and waits until it stands still at this point of this step.
 pub fn stand_still(demo: &Demo, step: &str, point: Point) -> Child {
+    pause_command(demo, &APPLY, step, point)
+}
+
+fn pause_command(demo: &Demo, words: &[&str], step: &str, point: Point) -> Child {
     let begun = Instant::now();
     loop {
-        let mut child = demo.spawn(&["apply", "--yes", "--json", "--hold-at", &format!("{step}:{}", point.word())]);
+        let mut child = demo.spawn(&[words, &["--hold-at", &format!("{step}:{}", point.word())]].concat());
         let mark = format!("-{} {step}\n", child.id());
         let mut over = false;
         eventually(&format!("{step} stands still at {point:?}"), STEP_LIMIT, || {
@@ -94,7 +99,12 @@ pub fn kill_helper(demo: &Demo, host: &str) {
 
 /// Kills the operator's program, and where the helper has begun the helper too, between intent and result of a step.
 pub fn kill_at(demo: &Demo, step: &str, point: Point) {
-    let mut operator = stand_still(demo, step, point);
+    kill_command_at(demo, &APPLY, step, point);
+}
+
+/// The same for another command that executes steps.
+pub fn kill_command_at(demo: &Demo, words: &[&str], step: &str, point: Point) {
+    let mut operator = pause_command(demo, words, step, point);
     let pid = operator.id();
     operator.kill().unwrap();
     operator.wait().unwrap();

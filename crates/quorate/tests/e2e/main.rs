@@ -81,6 +81,7 @@ mod power;
 mod profiles;
 mod proxy;
 mod rancher;
+mod readdress;
 mod released;
 mod replication;
 mod restart;

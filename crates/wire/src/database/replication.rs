@@ -22,6 +22,9 @@ pub const GATE: &str = "quorate_database";
 
 /// Under which all keys of the agents stand in etcd.
 pub const KEYS: &str = "quorate/database/";
+/// The key of the record that names the primary, and the prefix of the hosts' reports.
+pub const RECORD_KEY: &str = "quorate/database/record";
+pub const REPORT_KEYS: &str = "quorate/database/hosts/";
 
 /// The trouble of a replica that has a replication filter, and of one that had.
 pub const FILTERED: &str = "replication-filtered";

@@ -87,6 +87,9 @@ pub enum Work {
     Unenrol { node: String },
     /// The kubelet and Kubernetes' own pods end, until the next run: what they have seen of its etcd will be untrue.
     Halt { node: String },
+    /// The node stops all pods, and drops its certificates and its bridge. A control plane node records `master`, which
+    /// the next run starts.
+    Readdress { node: String, master: Option<Master> },
     /// Through a master: a node is drained and forgotten.
     Leave { node: String },
 }
@@ -117,6 +120,7 @@ impl Work {
             Self::RestartPods => "kubernetesOutdatedPods:all".to_owned(),
             Self::Unenrol { node } => format!("kubeletCertificateEnd:{node}"),
             Self::Halt { node } => format!("kubernetesHalt:{node}"),
+            Self::Readdress { node, .. } => format!("kubernetesNodeAddress:{node}"),
             Self::Leave { node } => format!("kubernetesLeave:{node}"),
         }
     }

@@ -13,14 +13,16 @@ use std::path::Path;
 use failover::Settings;
 use minijinja::context;
 use model::{Cluster, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
-use wire::database::replication::{ROLE_FILE, Status};
+use wire::database::replication::{RECORD_KEY, REPORT_KEYS, ROLE_FILE, Status};
 use wire::reach::Choice;
+use wire::relocation::HostMove;
 use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
 use super::tables::Tables;
 use super::{mode, settings, time_zone};
 use crate::component::*;
+use crate::etcd::relocation::rename_in_keys;
 use crate::shared::addresses::candidates;
 use crate::shared::credentials::etcd_access;
 use crate::shared::ids::{self, ENDPOINT, REPLICATION as ID};
@@ -165,6 +167,13 @@ impl Membership for Replication {
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
         matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::FOUND_FLAG))
+    }
+
+    /// A host's report holds its lineage, without which it would copy all data again. Only the record's primary may resume.
+    fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
+        let prefixes = Vec::from_iter(mode::is_replicated(view.cluster).then(|| REPORT_KEYS.to_owned()));
+        let primary = (RECORD_KEY.to_owned(), "/primary/host".to_owned());
+        Ok(Relocation { update: rename_in_keys(view, moves, &prefixes, &[primary]), ..Relocation::default() })
     }
 
     fn has_stale_state(&self, view: ClusterFacts<'_>) -> Option<bool> {

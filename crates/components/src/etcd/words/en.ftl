@@ -1,5 +1,5 @@
-note-etcd-member-renamed = cannot rename the etcd member at { $address } from { $was } to { $host }: renaming is not supported. Restore the old name in the cluster file
-note-etcd-member-moved = cannot move etcd member { $host } from { $was } to { $address }: address changes are not supported. Restore the old address in the cluster file and on the host
+note-etcd-member-renamed = the etcd member at { $address } is named { $was }, not { $host }. Restore the old name in the cluster file, or rename the host with `quorate node rename`
+note-etcd-member-moved = etcd member { $host } is registered at { $was }, not at { $address }. Restore the old address in the cluster file, or move the host with `quorate node readdress`
 component-etcd = etcd
 note-etcd-full = etcd at { $address } has reached its 4 GiB quota (NOSPACE alarm) and rejects all writes, so coordination is down. Delete unneeded keys, compact, defragment and disarm the alarm: see “etcd is full” in docs/troubleshooting.md
 note-etcd-damaged = this etcd member was stopped because its data is damaged or was rolled back ({ $evidence }). While a majority of the members is running, run `quorate apply` to replace its data

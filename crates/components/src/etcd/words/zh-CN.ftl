@@ -1,5 +1,5 @@
-note-etcd-member-renamed = 无法将 { $address } 上的 etcd 成员从 { $was } 重命名为 { $host }：不支持重命名。请在集群文件中恢复原名称
-note-etcd-member-moved = 无法将 etcd 成员 { $host } 从 { $was } 迁移到 { $address }：不支持更改地址。请在集群文件和主机上恢复原地址
+note-etcd-member-renamed = { $address } 上的 etcd 成员名为 { $was }，而不是 { $host }。请在集群文件中恢复原名称，或用 `quorate node rename` 重命名该主机
+note-etcd-member-moved = etcd 成员 { $host } 登记的地址是 { $was }，而不是 { $address }。请在集群文件中恢复原地址，或用 `quorate node readdress` 迁移该主机
 component-etcd = etcd
 note-etcd-full = { $address } 的 etcd 拒绝所有写入：数据库已达到 4 GiB 配额（告警 NOSPACE），依赖 etcd 协调的功能都无法工作；请按 docs/zh-CN/troubleshooting.md 中“etcd 写满时”删除占满空间的键、压缩、整理碎片并解除告警
 note-etcd-damaged = 此 etcd 成员的数据已损坏或被回滚（{ $evidence }），因此已被停止。请在多数成员运行时执行 `quorate apply` 替换它的数据

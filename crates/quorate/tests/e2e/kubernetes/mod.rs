@@ -3,6 +3,7 @@
 mod emulated;
 mod life;
 mod production;
+mod readdress;
 mod released;
 mod site;
 mod upstream;

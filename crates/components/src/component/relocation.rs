@@ -1,0 +1,39 @@
+//! The steps that a component needs when hosts get another name or address.
+
+use model::Host;
+use wire::Note;
+use wire::relocation::HostMove;
+
+use super::facts::{At, ClusterFacts};
+use super::membership::HostWork;
+
+/// The result of [`Membership::relocation`](super::Membership::relocation).
+///
+/// The planner stops the units of every moved host and writes its new files, and an ordinary run starts them again. That
+/// is enough for a component whose files contain all its names and addresses. These phases are for those stored in an
+/// engine's data. Each phase ends on all hosts before the next begins, and must be safe to repeat.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Relocation {
+    /// On a moved host, before the component's units stop there.
+    pub before_stop: Vec<HostWork>,
+    /// With the new files in place: restores a quorum that can update its records. Hosts work in parallel.
+    pub reconnect: Vec<HostWork>,
+    /// Updates the records. Hosts work one at a time.
+    pub update: Vec<HostWork>,
+    /// Undoes the temporary settings of `reconnect`.
+    pub finish: Vec<HostWork>,
+    /// Shown to the operator before the move begins.
+    pub remarks: Vec<Note>,
+}
+
+impl<'a> ClusterFacts<'a> {
+    /// Those of these hosts that move, are reachable and still have the cluster's files.
+    pub fn moved(&self, hosts: &[&'a Host], moves: &'a [HostMove]) -> Vec<(At<'a>, &'a HostMove)> {
+        let moved = |&host: &&'a Host| {
+            let change = moves.iter().find(|change| change.name == host.name.as_str())?;
+            let facts = self.facts.get(&host.name).filter(|facts| facts.cluster.is_some())?;
+            Some((At { cluster: self.cluster, host, facts }, change))
+        };
+        hosts.iter().filter_map(moved).collect()
+    }
+}

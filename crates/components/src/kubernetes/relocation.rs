@@ -1,0 +1,41 @@
+//! Gives Kubernetes nodes other addresses. Their names cannot change.
+
+use model::Cluster;
+use wire::kubernetes::Work;
+use wire::relocation::{HostMove, names};
+use wire::{Note, query};
+
+use super::nodes::{act, roles};
+use super::{configuration, failover, kubelet_certificates};
+use crate::component::{ClusterFacts, Relocation};
+
+/// A Node object's name is immutable, and pods and local volumes are bound to it. So are the ranges of pods and Services.
+pub(super) fn refusal(before: &Cluster, after: &Cluster, moves: &[HostMove]) -> Option<Note> {
+    let (was, wanted) = (before.kubernetes.as_ref()?, after.kubernetes.as_ref()?);
+    let is_node = |host: &&HostMove| before.nodes().iter().any(|node| node.name.as_str() == host.former_name);
+    if let Some(host) = moves.iter().filter(is_node).find(|host| host.is_renamed()) {
+        return Some(Note::new("kubernetes-renamed").with("was", &host.former_name));
+    }
+    let ranges = [("podNetwork", was.pods, wanted.pods), ("serviceNetwork", was.services, wanted.services)];
+    let (key, was, _) = ranges.into_iter().find(|(_, was, wanted)| was != wanted)?;
+    Some(Note::new("kubernetes-fixed").with("key", key).with("was", was))
+}
+
+pub(super) fn plan(view: ClusterFacts<'_>, moves: &[HostMove]) -> Relocation {
+    let mut relocation = Relocation::default();
+    let Some(kubernetes) = &view.cluster.kubernetes else { return relocation };
+    let (verifies, timing) = (kubelet_certificates::are_verified(view), failover::timing(view, kubernetes));
+    let mut nodes = view.moved(&view.cluster.nodes(), moves);
+    nodes.retain(|(at, _)| at.fact(&query::kubernetes()).is_some_and(|has| has.kubelet.is_some()));
+    for (at, _) in &nodes {
+        let master =
+            roles(view.cluster, at.host).master.then(|| configuration::master(*at, kubernetes, verifies, timing));
+        let work = Work::Readdress { node: at.host.name.to_string(), master };
+        relocation.before_stop.push((at.host.name.clone(), vec![act(work)]));
+    }
+    if !nodes.is_empty() {
+        let hosts = names(nodes.iter().map(|(_, host)| *host));
+        relocation.remarks.push(Note::new("relocation-kubernetes").with("hosts", hosts));
+    }
+    relocation
+}

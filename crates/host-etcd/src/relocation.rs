@@ -1,0 +1,104 @@
+//! Updates what etcd stores about hosts that have another name or address. Every operation is safe to repeat.
+
+use std::net::SocketAddr;
+use std::path::Path;
+use std::time::Duration;
+
+use host_system::resources::file;
+use host_system::{Error, command};
+use serde_json::Value;
+
+use super::membership::{refused, repeat, soon};
+use super::{Access, Change, Client, Compare, Entry, Swap, Trouble, Txn, redirect};
+
+/// For a member to replay its log and find a quorum.
+const START: Duration = Duration::from_secs(300);
+
+/// Starts the member behind a proxy, and waits until it is part of a quorum under its name.
+pub(crate) fn start_redirected(
+    access: &Access,
+    (unit, name, flag): (&str, &str, &Path),
+    moved: &[(SocketAddr, SocketAddr)],
+    peers: &[SocketAddr],
+) -> Result<(), Error> {
+    let client = Client::new(access).map_err(|trouble| refused(name, &trouble))?;
+    let routes = peers.iter().map(|peer| (*peer, *peer)).chain(moved.iter().copied()).collect();
+    let proxy = redirect::start(routes).map_err(|error| refused(name, &Trouble::Unsent(error.to_string())))?;
+    // etcd's JSON gateway connects to the member's own client port.
+    let direct: Vec<_> = access.endpoints.iter().map(SocketAddr::to_string).collect();
+    let environment = format!("HTTPS_PROXY=http://{proxy}\nNO_PROXY={}\n", direct.join(","));
+    file::write_flag(flag, &environment)?;
+    command::succeed("systemctl", &["start", "--no-block", unit], command::SHORT)?;
+    repeat(name, START, || {
+        let published = client.members(soon()).and_then(|members| {
+            let unnamed = || Trouble::Silent("the member has not published its name yet".to_owned());
+            members.iter().any(|member| member.name == name).then_some(()).ok_or_else(unnamed)
+        });
+        if published.is_err() && !flag.exists() {
+            // A start that timed out has consumed the flag, and systemd tries again.
+            let _ = file::write_flag(flag, &environment);
+        }
+        published
+    })
+}
+
+/// Succeeds when the answering member lists none of the former peer addresses.
+pub(crate) fn update_peers(client: &Client, moved: &[(SocketAddr, SocketAddr)]) -> Result<(), Trouble> {
+    for member in client.members(soon())? {
+        let is_its = |(former, _): &&(SocketAddr, SocketAddr)| member.peer_urls.contains(&format!("https://{former}"));
+        if let Some((_, address)) = moved.iter().find(is_its) {
+            client.update_member(&member.id, &format!("https://{address}"), soon())?;
+        }
+    }
+    Ok(())
+}
+
+/// See [`wire::EtcdChange::RenameHost`].
+pub(crate) fn rename_host(
+    client: &Client,
+    (former, name): (&str, &str),
+    prefixes: &[String],
+    fields: &[(String, String)],
+) -> Result<(), Trouble> {
+    let read = |key: &str| -> Result<Option<Entry>, Trouble> {
+        Ok(client.range(key, soon())?.entries.into_iter().find(|entry| entry.key == key))
+    };
+    let mut txn = Txn::default();
+    for prefix in prefixes {
+        let Some(Entry { key, value, mod_revision, .. }) = read(&format!("{prefix}{former}"))? else { continue };
+        txn.compares.push(Compare::Modified { key: key.clone(), revision: mod_revision });
+        txn.changes
+            .extend([Change::Delete { key }, Change::Put { key: format!("{prefix}{name}"), value, lease: None }]);
+    }
+    for (key, pointer) in fields {
+        let Some(entry) = read(key)? else { continue };
+        let Some(value) = with_name(&entry.value, pointer, (former, name)) else { continue };
+        txn.compares.push(Compare::Modified { key: entry.key.clone(), revision: entry.mod_revision });
+        txn.changes.push(Change::Put { key: entry.key, value, lease: None });
+    }
+    if txn.changes.is_empty() || matches!(client.txn(&txn, soon())?, Swap::Done(_)) {
+        return Ok(());
+    }
+    Err(Trouble::Silent("the host's keys changed during the update".to_owned()))
+}
+
+/// `None` unless the JSON document has the former name at this pointer.
+fn with_name(document: &[u8], pointer: &str, (former, name): (&str, &str)) -> Option<Vec<u8>> {
+    let mut document: Value = serde_json::from_slice(document).ok()?;
+    *document.pointer_mut(pointer).filter(|field| field.as_str() == Some(former))? = name.into();
+    serde_json::to_vec(&document).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_field_with_the_former_name_changes() {
+        let record = br#"{"epoch":7,"primary":{"data":"node1","host":"node1"}}"#;
+        let renamed = with_name(record, "/primary/host", ("node1", "db1")).unwrap();
+        assert_eq!(renamed, br#"{"epoch":7,"primary":{"data":"node1","host":"db1"}}"#);
+        assert_eq!(with_name(record, "/primary/host", ("node2", "db2")), None);
+        assert_eq!(with_name(record, "/other", ("node1", "db1")), None);
+    }
+}

@@ -1,0 +1,177 @@
+//! Gives deployed hosts other names or addresses. The operator configures the machines' interfaces.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use model::HostName;
+use runner::relocate::{self, Relocation, Request};
+use runner::{Report, StepOutcome};
+use ssh::{Limits, OnUnknownKey, Trust};
+use tokio::sync::mpsc::unbounded_channel;
+use wire::relocation::{HostMove, names};
+use wire::{Note, code};
+
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::{Failure, Reason};
+use crate::frontend::{Event, Phase};
+use crate::preview::{Level, Preview};
+use crate::run::{self, Approval, Mode, RunOptions};
+use crate::secrets;
+use crate::session::{Session, Settings, UnknownHostKeys, boxed};
+
+#[derive(Clone, Debug, Default)]
+pub struct RelocateOptions {
+    /// Hosts that are skipped if they are unreachable or blank.
+    pub without: Vec<HostName>,
+    /// Stop hosts that still serve, even if that causes an outage.
+    pub force: bool,
+    pub run: RunOptions,
+}
+
+/// Brings the cluster to the names and addresses in the file, or completes an interrupted move.
+pub async fn readdress(session: &Session, file: &ClusterFile, options: &RelocateOptions) -> Result<Report, Failure> {
+    boxed(|| relocate(session, file, file, options)).await
+}
+
+/// Renames a host in the cluster and in the file.
+pub async fn rename(
+    session: &Session,
+    file: &ClusterFile,
+    (host, name): (&HostName, &HostName),
+    options: &RelocateOptions,
+) -> Result<Report, Failure> {
+    let next = match (file.cluster.host(host), file.cluster.host(name)) {
+        (Some(_), Some(_)) => return Err(Failure::input(Note::new("node-there-already").with("host", name))),
+        (Some(present), None) => {
+            // The name is written into the file as it is. The file's validation explains the remaining rules.
+            super::NewHost::parse(&format!("{name}={}", present.address))
+                .map_err(|_| Failure::input(Note::new("relocation-bad-name").with("name", name.0.escape_debug())))?;
+            file.edited(model::edit::with_successor(&file.text, host.as_str(), name.as_str(), present.address))?
+        }
+        // An interrupted attempt has edited the file.
+        (None, Some(_)) => file.clone(),
+        (None, None) => file.require_hosts(std::slice::from_ref(host)).map(|()| file.clone())?,
+    };
+    boxed(|| relocate(session, file, &next, options)).await
+}
+
+async fn relocate(
+    session: &Session,
+    saved: &ClusterFile,
+    next: &ClusterFile,
+    options: &RelocateOptions,
+) -> Result<Report, Failure> {
+    next.require_hosts(&options.without)?;
+    boxed(|| verify_host_keys(session, next)).await?;
+    let has_moved = session.phase(Phase::Run, boxed(|| prepare_hosts(session, saved, next, options))).await?;
+    let approval = if has_moved { Approval::ShowOnly } else { Approval::Ask };
+    let note = if has_moved { Note::new("relocation-starting") } else { Note::new("relocation-recorded") };
+    session.report(Level::Paragraph, note);
+
+    let start = RunOptions { from_generation: None, ..options.run.clone() };
+    let pending = |cancelled| Failure::incomplete(cancelled, Note::new("relocation-not-started"));
+    match boxed(|| run::run(session, next, &start, Mode { approval, ..Mode::default() })).await {
+        Ok(report) => report.ok_or_else(|| pending(true)),
+        Err(why) if has_moved => Err(pending(false).after(why)),
+        Err(why) => Err(why),
+    }
+}
+
+/// The phase that holds the run lock. Returns `false` if there was no host to prepare.
+async fn prepare_hosts(
+    session: &Session,
+    saved: &ClusterFile,
+    next: &ClusterFile,
+    options: &RelocateOptions,
+) -> Result<bool, Failure> {
+    let save = || if next.text == saved.text { Ok(()) } else { saved.replace_with(session, next, "nothing") };
+    let (mut inputs, fleet) = run::connect(session, next, &options.run, &Mode::default()).await?;
+    let (sender, receiver) = unbounded_channel();
+    inputs.events = sender;
+    let forwarding = tokio::spawn(run::forward(session.clone(), receiver, false));
+    let request = Request { base: (&saved.cluster, &saved.text), without: &options.without, force: options.force };
+    let prepared = boxed(|| relocate::prepare(inputs, fleet, request)).await.map_err(|error| saved.failure(error))?;
+    let Some(relocation) = prepared else { return save().map(|()| false) };
+
+    let approved = session.confirm_workflow(&preview(next, &relocation)).await;
+    if let Err(why) = approved.and_then(|()| save()).and_then(|()| update_pins(next, relocation.moves())) {
+        relocation.decline().await;
+        return Err(why);
+    }
+    session.emit(Event::Executing(relocation.plan()));
+    let phase = Phase::Execute { steps: relocation.plan().steps.len() };
+    let executed = async {
+        let open = boxed(|| relocation.execute()).await;
+        let _ = tokio::time::timeout(Duration::from_secs(1), forwarding).await;
+        open
+    };
+    let open = session.phase(phase, executed).await?;
+    if open.is_empty() {
+        return Ok(true);
+    }
+    let interrupted = Failure::incomplete(session.is_cancelled(), Note::new("relocation-interrupted"));
+    let cause = open.into_iter().find_map(|(step, outcome)| match outcome {
+        StepOutcome::Failed(note) => Some(Reason::Host(step.split('/').nth(1)?.into(), note)),
+        StepOutcome::Blocked(note) if note.code != code::RUN_STOPPED => Some(Reason::Note(note)),
+        _ => None,
+    });
+    Err(match cause {
+        Some(cause) => interrupted.after(Failure::failed(cause)),
+        None => interrupted,
+    })
+}
+
+fn preview(next: &ClusterFile, relocation: &Relocation) -> Preview {
+    let mut preview = Preview::default();
+    for host in relocation.moves() {
+        let note = if host.is_renamed() {
+            Note::new("relocation-rename").with("former", &host.former_name)
+        } else {
+            Note::new("relocation-readdress").with("former", host.former_address).with("address", host.address)
+        };
+        preview.add(Level::Info, note.with("host", &host.name));
+    }
+    preview.add_plan(&next.cluster, relocation.plan().clone());
+    preview.add(Level::Paragraph, Note::new("relocation-then-apply"));
+    let postponed = relocation.postponed();
+    preview.add_cautions(
+        (!postponed.is_empty()).then(|| Note::new("relocation-postponed").with("hosts", names(&postponed))),
+    );
+    preview.add_cautions(next.cluster.platform.map(|_| Note::new("relocation-platform")));
+    preview
+}
+
+fn pins(file: &ClusterFile) -> Result<Trust, Failure> {
+    Ok(Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse).map_err(runner::Error::from)?)
+}
+
+/// A host that this machine knows must present the same key at its new address, whatever the policy for unknown keys.
+async fn verify_host_keys(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+    let targets = secrets::ssh_targets(session, &file.cluster).await?;
+    let trust = pins(file)?;
+    let targets = file.targets.get_or_init(|| targets).iter();
+    let moved: Vec<_> = targets.filter(|it| trust.knows_host(&it.host) && !trust.has_key_for(it)).cloned().collect();
+    if moved.is_empty() {
+        return Ok(());
+    }
+    let mut strict = session.clone();
+    strict.settings = Arc::new(Settings { unknown_host_keys: UnknownHostKeys::Refuse, ..(*session.settings).clone() });
+    let cluster = &file.cluster.name;
+    let connected = strict.connect_targets(&moved, &file.directory, cluster, Required::AllHosts, Limits::default());
+    let Err(why) = connected.await else { return Ok(()) };
+    let Some(keys) = why.note().and_then(|note| note.args.get("keys")).cloned() else { return Err(why) };
+    let path = file.directory.join("known_hosts");
+    Err(Failure::failed(Note::new("relocation-other-key").with("keys", keys).with("path", path.display())))
+}
+
+/// Labels the pins with the new names, and frees the former addresses for other machines.
+fn update_pins(file: &ClusterFile, moves: &[HostMove]) -> Result<(), Failure> {
+    let trust = pins(file)?;
+    for target in file.targets.get().into_iter().flatten() {
+        if let Some(host) = moves.iter().find(|host| host.name == target.host) {
+            trust.follow(target, &host.former_name).map_err(runner::Error::from)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,38 @@
+//! Kubernetes keeps its objects when its machines move to another subnet.
+
+use lab::Release;
+
+use super::site::{LIMIT, PACKAGED};
+use crate::readdress::move_machines;
+use crate::support::{Demo, eventually};
+
+const NODES: [&str; 2] = ["node1", "node2"];
+
+#[test]
+fn a_cluster_keeps_its_objects_in_another_subnet() {
+    let is_kept = |line: &&str| !["node3", "node4", "node5"].iter().any(|host| line.contains(host));
+    let file: String = PACKAGED.split_inclusive('\n').filter(is_kept).collect();
+    let file = file.replace("10.88.0.12, roles: [control]", "10.88.0.12, roles: [compute]");
+    let mut demo = Demo::with_kubernetes("e2e-kube-readdress", (&file, "node1"), 2, &["1.29.4"], Release::Bookworm);
+    demo.start_pods();
+    demo.kubectl("node1", "create secret generic kept --from-literal=key=value");
+    let objects = |demo: &Demo| {
+        demo.kubectl("node1", "get node/node1 node/node2 deployment/web secret/kept -o jsonpath='{..uid} {..data}'")
+    };
+    let before = objects(&demo);
+
+    // The worker also gets another host number, from which its pod subnet is derived.
+    let former = move_machines(&mut demo);
+    let [was, is] = [12, 22].map(|number| format!("{}{number}", demo.prefix()));
+    demo.lab.readdress("node2", is.parse().unwrap()).unwrap();
+    demo.edit(&was, &is);
+    demo.settles(&["node", "readdress", "--yes"]);
+
+    assert_eq!(objects(&demo), before);
+    demo.pods_answer("node1", &NODES);
+    demo.api_answer()().unwrap();
+    demo.nothing_to_do();
+    eventually("no object has a former address", LIMIT, || {
+        !demo.kubectl("node1", "get nodes,endpoints,configmaps,pods -A -o yaml").contains(&former)
+    });
+}
