@@ -13,8 +13,8 @@ use crate::shared::Catalog;
 use crate::singleton::fence;
 use crate::storage::{bricks, mounts, nfs_server};
 use crate::{
-    agent, console, firewall, gateway, identity, kernel, leftovers, lvs, names, notify, outside, registry, service,
-    time, vip, watchdog,
+    agent, console, firewall, gateway, identity, kernel, leftovers, lvs, names, notify, outside, registry, selinux,
+    service, time, vip, watchdog,
 };
 
 pub(crate) const CATALOG: Catalog = Catalog(all);
@@ -63,6 +63,7 @@ const OWN: &[&dyn Component] = &[
     &grpc_proxy::GrpcProxy,
     &watchdog::Watchdog,
     &console::Console(CATALOG),
+    &selinux::Selinux,
 ];
 
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();

@@ -36,6 +36,7 @@ mod platform;
 mod reach;
 pub mod registry;
 mod requirement;
+mod selinux;
 mod service;
 mod shared;
 mod singleton;

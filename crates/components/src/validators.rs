@@ -43,6 +43,7 @@ pub enum Acceptance {
 /// Stands for the unit that a changed file defines or extends.
 pub const UNIT_NAME: &str = "@UNIT@";
 const UNITS: &str = "/etc/systemd/system/";
+const RHEL_NFTABLES: &str = "/etc/sysconfig/nftables.conf";
 
 type Words = &'static [&'static str];
 
@@ -123,6 +124,7 @@ pub const ALL: &[Validator] = &[
         )
     },
     of_host(&["/etc/nftables.conf"], &["nft", "--check", "--file", "/etc/nftables.conf"], Acceptance::ExitStatus),
+    of_host(&[RHEL_NFTABLES], &["nft", "--check", "--file", RHEL_NFTABLES], Acceptance::ExitStatus),
     of_host(&["/etc/apt/apt.conf.d/"], &["apt-config", "dump"], Acceptance::NoNewErrors(&["E: "])),
     // Unknown keys are ignored at run time, and programs may be in the engine image or come with a later step.
     of_host(
@@ -151,7 +153,9 @@ pub fn of_file(path: &Path) -> Option<&'static Validator> {
 
 /// Whether any validator checks this resource.
 pub fn is_validated(resource: &Resource) -> bool {
-    kubeadm_input(resource).is_some() || resource.files().iter().any(|path| of_file(path).is_some())
+    matches!(resource, Resource::Openings { .. })
+        || kubeadm_input(resource).is_some()
+        || resource.files().iter().any(|path| of_file(path).is_some())
 }
 
 /// The validator that [reloads](Validator::reloads) names this unit in.

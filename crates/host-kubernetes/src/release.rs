@@ -142,6 +142,7 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
         let from = format!("{from}/{}", program(version, ARCHITECTURE, name));
         again(|| download(&from, &here.join(name))).map_err(unfetched(&from))?;
     }
+    host_system::selinux::relabel(Path::new(RELEASES))?;
     let listed = command::succeed(&kubeadm(version), &lists_images(version, repository), command::SHORT)?.stdout;
     super::images::pull_all(&images(&listed, repository, *master))?;
     if *master {

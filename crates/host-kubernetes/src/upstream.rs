@@ -50,6 +50,7 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
         again(|| command::succeed(&staging.join(program).to_string_lossy(), &["--version"], command::SHORT))
             .map_err(|error| failed(&error))?;
     }
+    host_system::selinux::relabel(Path::new(RELEASES))?;
     remove_directory(Path::new(&target))?;
     let renamed = fs::rename(staging, &target).and_then(|()| File::open(RELEASES)?.sync_all());
     renamed.map_err(Error::file("cannot create", &target))

@@ -27,6 +27,7 @@ pub mod procfs;
 pub mod progress;
 pub mod reboot;
 pub mod resources;
+pub mod selinux;
 pub mod shared_mount;
 pub mod signed;
 pub mod store;

@@ -300,6 +300,7 @@ pub fn replace_with(
             .map_err(Error::file("cannot write", &temporary))?;
         file.write_all(bytes).map_err(Error::file("cannot write", &temporary))?;
         file.set_permissions(fs::Permissions::from_mode(mode)).map_err(Error::file("cannot protect", &temporary))?;
+        crate::selinux::copy_label(path, &file);
         finish(&file)?;
         file.sync_all().map_err(Error::file("cannot sync", &temporary))?;
         fs::rename(&temporary, path).map_err(Error::file("cannot replace", path))

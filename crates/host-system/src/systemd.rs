@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::time::Duration;
 
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use wire::UnitFacts;
 
 use crate::command;
@@ -23,6 +24,14 @@ pub fn starting_for(name: &str) -> Duration {
 pub fn told_to_stop(name: &str) -> bool {
     let jobs = command::run("systemctl", &["list-jobs", "--no-legend", "--full", "--", name], command::SHORT);
     jobs.is_ok_and(|jobs| jobs.stdout.lines().any(|job| job.split_whitespace().nth(2) == Some("stop")))
+}
+
+/// For a daemon with `WatchdogSec=`. systemd 239 ignores `WatchdogSignal=SIGKILL` and sends SIGABRT, so the restart would
+/// wait for a core dump, which also contains keys. The kernel ignores a limit of 0 if dumps go to a program, but not one of 1.
+pub fn disable_core_dumps() {
+    let limit = Rlimit { current: Some(1), ..getrlimit(Resource::Core) };
+    // This fails only if the hard limit is 0, with which no dump is stored either.
+    let _ = setrlimit(Resource::Core, limit);
 }
 
 /// Changes with each start of a unit; `None` while it is stopped.

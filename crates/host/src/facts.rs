@@ -40,7 +40,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         disk_free_mib: disk_free_mib("/var/lib"),
         clock_ms: clock::now_ms(),
         interfaces: interfaces(),
-        selinux: selinux(),
+        selinux: host_system::selinux::mode().to_owned(),
         recorder_checksum: host_system::history::recorder_checksum(),
         listening: if of_ports { listening() } else { vec![] },
         architecture: wire::Architecture::NATIVE,
@@ -76,14 +76,6 @@ fn first_process() -> String {
 
 fn disk_free_mib(path: &str) -> u64 {
     rustix::fs::statvfs(path).map_or(0, |s| s.f_bavail.saturating_mul(s.f_frsize) >> 20)
-}
-
-fn selinux() -> String {
-    match text("/sys/fs/selinux/enforce").as_str() {
-        "1" => "enforcing".to_owned(),
-        "0" => "permissive".to_owned(),
-        _ => String::new(),
-    }
 }
 
 fn listening() -> Vec<Listening> {

@@ -50,6 +50,7 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Printed { run, input } => Fact::Printed(printed(run, input.as_deref())),
         FactQuery::ServerSettings { path, content } => Fact::ServerSettings(mariadb::settings::refused(path, content)),
         FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::neighbours::in_the_way(*from_image)),
+        FactQuery::InheritedOptions => Fact::Obstacle(mariadb::inherited::options()),
         FactQuery::ServiceCheck { name, check, published } => {
             Fact::Obstacle(host_service::refuses(name, check, published))
         }

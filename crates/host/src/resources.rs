@@ -16,7 +16,7 @@ use host_system::resources::{
 };
 use host_system::store::{Before, Store, hex};
 use host_system::validate::Candidate;
-use host_system::{Error, firewall, image, systemd};
+use host_system::{Error, firewall, image, selinux, systemd};
 use secret::Secret;
 use sha2::{Digest, Sha256};
 use wire::{Comparison, Difference, Resource};
@@ -39,6 +39,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Upload(copy) => upload::observe(store, copy),
         Resource::Block { path, marker, content } => block::observe(path, marker, content),
         Resource::Openings { openings } => firewall::observe(store, openings),
+        Resource::SelinuxLabels => selinux::observe(),
         Resource::Sysctl { key, value } => kernel::observe(key, value),
         Resource::Certificate(certificate) => certificate::observe(certificate),
         Resource::Program { .. } => program::observe(),
@@ -210,6 +211,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::Upload(copy) => upload::apply(store, cluster, copy),
         Resource::Block { path, marker, content } => block::apply(store, cluster, path, marker, content),
         Resource::Openings { openings } => firewall::apply(store, cluster, openings),
+        Resource::SelinuxLabels => selinux::apply(store, cluster),
         Resource::Sysctl { key, value } => kernel::apply(store, cluster, key, value),
         Resource::Certificate(certificate) => certificate::apply(store, cluster, certificate),
         Resource::Program { .. } => program::apply(store, cluster),

@@ -43,6 +43,11 @@ impl Validation {
 
 /// Checks all files of a step without applying it.
 pub fn step(resources: &[Resource]) -> Result<Vec<Note>, Error> {
+    for resource in resources {
+        if let Resource::Openings { openings } = resource {
+            host_system::firewall::ensure_manageable(openings)?;
+        }
+    }
     let mut validation = Validation::new(resources);
     Ok(resources.iter().map(|resource| validation.check(resource)).collect::<Result<Vec<_>, _>>()?.concat())
 }

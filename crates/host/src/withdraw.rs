@@ -44,7 +44,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     for entry in agent.into_iter().chain(units.into_iter().rev()).chain(rest.into_iter().rev()) {
         if take_back(store, &entry)? {
             removed.push(entry.key.clone())
-        } else if !moves(&entry.key) {
+        } else if !moves(&entry.key) && !is_absent_unit(&entry.key) {
             kept.push(entry.key.clone())
         }
         store.disown(&entry.key)?;
@@ -73,6 +73,11 @@ fn moves(key: &str) -> bool {
     key.starts_with("address:")
 }
 
+/// A unit that had to be stopped, such as another time service, need not exist.
+fn is_absent_unit(key: &str) -> bool {
+    key.strip_prefix("unit:").is_some_and(|name| !host_system::systemd::unit(name).exists)
+}
+
 /// Takes back one thing that no file asks for any more; whether anything went.
 pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
     let entry = store.manifest()?.and_then(|m| m.entries.into_iter().find(|e| e.key == key));
@@ -93,6 +98,8 @@ pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
 fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
     let Some((kind, name)) = entry.key.split_once(':') else { return Ok(false) };
     match (kind, &entry.before) {
+        // Also if they were found: only an earlier cluster can have left them.
+        ("selinux", _) => host_system::selinux::remove(),
         (_, Before::Present) => Ok(false),
         ("unit", Before::Unit { enabled, active }) => {
             let now = host_system::systemd::unit(name);
@@ -146,7 +153,8 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             // Somebody else keeps something there.
             Err(_) => Ok(false),
         },
-        ("directory", Before::Directory { mode, owner, group }) => {
+        ("owner", _) if !Path::new(name).exists() => Ok(false),
+        ("directory" | "owner", Before::Directory { mode, owner, group }) => {
             host_system::resources::set_attributes(Path::new(name), owner, group, *mode)?;
             Ok(true)
         }

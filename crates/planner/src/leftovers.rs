@@ -14,8 +14,18 @@ use crate::plan::{ChangeKind, PlannedChange, Stage, Step};
 
 /// Kinds of things that stay: data, what others may have come to use, and the openings of a firewall, without which nobody
 /// would get in.
-const STAYING: [&str; 9] =
-    ["containerImage:", "schema:", "account:", "table:", "user:", "package:", "gate:", "address:", "openings:"];
+const STAYING: [&str; 10] = [
+    "containerImage:",
+    "schema:",
+    "account:",
+    "table:",
+    "user:",
+    "package:",
+    "gate:",
+    "address:",
+    "openings:",
+    "owner:",
+];
 /// Where units are described: what lies there goes with them.
 const UNITS: &str = "/etc/systemd/system/";
 /// Seconds: stopping units.

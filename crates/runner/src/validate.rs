@@ -41,6 +41,7 @@ pub async fn plan(
     let answers = ask(links, LIMIT, |host| Some(call::validate(steps.get(host)?.clone()))).await;
     for (host, answer) in answers {
         match answer {
+            Err(note) if note.code == wire::code::FIREWALL_UNMANAGED => return Err(Error::AtHost { host, note }),
             Err(note) if note.is_rejected_config() => {
                 let note = crate::redact::scrub(explain_certificate(cluster, secrets, note), cluster, secrets, &[]);
                 return Err(Error::AtHost { host, note });

@@ -43,8 +43,7 @@ pub use session::Session;
 pub use target::{Auth, Limits, Routing, Sudo, Target};
 pub use trust::{OnUnknownKey, Trust};
 
-/// Where helpers live on a host: owned by root and writable by nobody else.
-pub const HELPER_DIR: &str = "/var/lib/quorate/bin";
+pub use wire::HELPER_DIR;
 
 /// The modification time that marks a verified helper, in seconds since 1970.
 pub const HELPER_MTIME: u64 = 1_000_000_000;

@@ -30,6 +30,7 @@ pub const CONFIG_REJECTED: &str = "config-rejected";
 pub const DATABASE_NOT_STARTED: &str = "database-not-started";
 pub const DB_DOES_NOT_FOLLOW: &str = "db-does-not-follow";
 pub const DB_NO_SYNCHRONOUS: &str = "db-no-synchronous";
+pub const FIREWALL_UNMANAGED: &str = "firewall-unmanaged";
 pub const DB_SUCCESSOR_RESTS: &str = "db-successor-rests";
 pub const DISK_FULL: &str = "disk-full";
 pub const DRILL_ENDED_EARLY: &str = "drill-ended-early";

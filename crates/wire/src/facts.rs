@@ -152,6 +152,8 @@ pub enum FactQuery {
     OtherServer {
         from_image: bool,
     },
+    /// The options that the database server would inherit from option files that are not the cluster's.
+    InheritedOptions,
     /// Whether a server that passes its present check would fail this one, or does not listen there.
     ServiceCheck {
         name: String,
@@ -216,6 +218,7 @@ impl FactQuery {
             Self::ServerSettings { .. } => "serverSettings".to_owned(),
             Self::ServiceCheck { name, .. } => format!("serviceCheck:{name}"),
             Self::OtherServer { .. } => "otherServer".to_owned(),
+            Self::InheritedOptions => "inheritedOptions".to_owned(),
             Self::Kernel { oldest: (major, minor), modules } => format!("kernel:{major}.{minor}:{}", modules.join(",")),
             Self::External { server, .. } => format!("external:{}", server.place()),
         }

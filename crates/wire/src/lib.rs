@@ -70,6 +70,8 @@ pub const PROTOCOL: u32 = 1;
 
 /// Where everything lives that Quorate keeps on a host. Root only.
 pub const STATE_DIR: &str = "/var/lib/quorate";
+/// Where helpers live on a host: owned by root and writable by nobody else.
+pub const HELPER_DIR: &str = "/var/lib/quorate/bin";
 /// The program that units on a host run; a copy of the helper that last configured the host.
 pub const PROGRAM: &str = "/usr/local/lib/quorate/quorate";
 /// Configuration and certificates that Quorate's own units read.

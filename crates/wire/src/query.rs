@@ -96,6 +96,7 @@ queries! {
     time_zone(): TimeZone => TimeZone(database::time_zone::ZoneFacts);
     server_settings(path: PathBuf, content: String): ServerSettings { path, content } => ServerSettings(Option<Note>);
     other_server(from_image: bool): OtherServer { from_image } => Obstacle(Option<Note>);
+    inherited_options(): InheritedOptions => Obstacle(Option<Note>);
     external(server: ExternalServer, schemas: Vec<String>):
         External { server, schemas } => External(Result<Box<ExternalFacts>, ExternalTrouble>);
 

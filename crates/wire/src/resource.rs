@@ -125,6 +125,8 @@ pub enum Resource {
     Openings {
         openings: Vec<Opening>,
     },
+    /// Persistent SELinux labels for the files that systemd must execute or read.
+    SelinuxLabels,
     /// The program itself, for units to run: [`crate::PROGRAM`], a copy of the running helper.
     Program {
         touches: Vec<Touch>,
@@ -431,6 +433,7 @@ impl Resource {
             Self::Sysctl { key, .. } => format!("sysctl:{key}"),
             Self::Certificate(c) => format!("certificate:{}", c.dir.join(&c.name).display()),
             Self::Openings { .. } => "openings:firewall".to_owned(),
+            Self::SelinuxLabels => "selinux:labels".to_owned(),
             Self::Program { .. } => format!("program:{}", crate::PROGRAM),
             Self::Unit { name, .. } | Self::Piloted { unit: name, .. } => format!("unit:{name}"),
             Self::Flag { path, .. } => format!("flag:{}", path.display()),

@@ -107,6 +107,7 @@ impl Resource {
             | Self::EtcdMember { member: _, through: _, change: _, of_kubernetes: _ }
             | Self::SqlSchema { name: _, charset: _, collation: _, held: _ }
             | Self::Openings { openings: _ }
+            | Self::SelinuxLabels
             | Self::SqlWriterTable => false,
         }
     }

@@ -145,6 +145,7 @@ impl Driver {
 
     /// Runs the protocol, for ever.
     pub fn run(&mut self, inputs: &Receiver<Input>) {
+        host_system::systemd::disable_core_dumps();
         let _ = sd_notify::notify(&[NotifyState::Ready]);
         loop {
             match inputs.recv_timeout(TICK) {

@@ -11,7 +11,7 @@ use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, UnitEffect};
 
 use super::{accounts, mode};
 use crate::backup::placement;
-use crate::component::{At, Caller, Engine, HealthCheck, Package, Port, UpgradePath};
+use crate::component::{At, Caller, Engine, Finding, HealthCheck, Package, Port, Severity, UpgradePath};
 use crate::shared::{addresses, credentials, packages, plain_file, probe, render, touch};
 
 pub use crate::shared::credentials::AGENT_ACCOUNT;
@@ -88,6 +88,12 @@ pub(crate) const MAX_CONNECTIONS: u32 = 151;
 /// Whether a host has room for the server beside others.
 pub(crate) fn neighbours(cluster: &Cluster) -> FactQuery {
     FactQuery::OtherServer { from_image: matches!(cluster.engines, Some(Engines::Image { .. })) }
+}
+
+/// The warning for an answer to [`FactQuery::InheritedOptions`].
+pub(crate) fn inherited_options(at: At<'_>) -> Option<Finding> {
+    let note = at.fact(&wire::query::inherited_options())?.clone()?;
+    Some(Finding { severity: Severity::Warning, note, of_cluster: false })
 }
 
 /// The choice of the member that is written.

@@ -40,7 +40,7 @@ pub(super) fn name(server: &str) -> String {
 }
 
 /// The command that runs a server's container, up to its image.
-pub(super) fn command(name: &str, run: &Run, runtime: Runtime, volumes: &[String]) -> Vec<String> {
+pub(super) fn command(at: At<'_>, name: &str, run: &Run, runtime: Runtime, volumes: &[String]) -> Vec<String> {
     let start = match runtime {
         // In the unit's own control group: systemd limits, freezes and ends it like any other.
         Runtime::Podman => {
@@ -66,6 +66,10 @@ pub(super) fn command(name: &str, run: &Run, runtime: Runtime, volumes: &[String
     words.extend(run.entrypoint.iter().map(|program| format!("--entrypoint={program}")));
     words.extend(run.user.iter().map(|user| format!("--user={user}")));
     words.extend(volumes.iter().map(|volume| format!("--volume={volume}")));
-    words.extend(run.file_paths().map(|path| format!("--volume={}:{path}:ro", on_host(name, run, path).display())));
+    // SELinux lets a container read only files that are labelled for containers. Volumes are the operator's to label.
+    let options = if matches!(at.facts.selinux.as_str(), "enforcing" | "permissive") { "ro,z" } else { "ro" };
+    words.extend(
+        run.file_paths().map(|path| format!("--volume={}:{path}:{options}", on_host(name, run, path).display())),
+    );
     words
 }

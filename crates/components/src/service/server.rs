@@ -65,7 +65,7 @@ fn server(at: At<'_>, of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
         if let Program::Export { clients } = &run.program {
             resources.extend(ganesha::files(of.cluster, of.host, service, clients, restart));
         }
-        resources.extend(units(of, run, unit, restart));
+        resources.extend(units(at, of, run, unit, restart));
     }
     resources.push(plain_file(&spec_file(name).to_string_lossy(), agent_config::text(&spec), restart.to_vec()));
     resources
@@ -142,19 +142,19 @@ fn word(text: &str) -> String {
     format!("\"{}\"", text.chars().map(escape).collect::<String>())
 }
 
-fn command(of: Values<'_>, run: &Run) -> Vec<String> {
+fn command(at: At<'_>, of: Values<'_>, run: &Run) -> Vec<String> {
     let texts = |words: &[model::Template]| words.iter().map(|word| of.text(word)).collect();
     match &run.program {
         Program::Unit(_) => vec![],
         Program::Command(words) => texts(words),
         Program::Export { .. } => ganesha::command(of.cluster, of.host, of.service),
         Program::Image { reference, args, volumes, runtime, .. } => {
-            [container::command(&of.name(), run, *runtime, volumes), vec![reference.clone()], texts(args)].concat()
+            [container::command(at, &of.name(), run, *runtime, volumes), vec![reference.clone()], texts(args)].concat()
         }
     }
 }
 
-fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resource> {
+fn units(at: At<'_>, of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resource> {
     let (service, name) = (of.service, of.name());
     let drain = format!("quorate-drain-{name}.service");
     let (kind, volumes) = match &run.program {
@@ -168,7 +168,7 @@ fn units(of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resour
     let values = context! {
         name => name.as_str(), service => service.name.as_str(), container => container::name(&name), kind, unit, drain => drain.as_str(), volumes, published, program => wire::PROGRAM,
         agent => units::AGENT, environment => environment_files(&name).to_vec(), memory => run.memory_mib,
-        command => command(of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
+        command => command(at, of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
         privileged_port => service.ports.iter().any(|port| of.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
         names => of.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),

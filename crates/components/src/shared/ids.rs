@@ -4,6 +4,7 @@ pub const NAMES: &str = "names";
 pub const KERNEL: &str = "kernel";
 pub const IDENTITY: &str = "identity";
 pub const FIREWALL: &str = "firewall";
+pub const SELINUX: &str = "selinux";
 pub const TIME: &str = "time";
 pub const AGENT: &str = "agent";
 pub const NOTIFY: &str = "notify";

@@ -27,9 +27,9 @@ const KEY: &str = "time/key";
 /// Of a source that follows no server. Servers from this stratum on are ignored, and sites often give their own one 10.
 const ORPHAN: u8 = 13;
 const STRATUM_METRIC: &str = "quorate_clock_stratum";
-/// Time services that a distribution starts by itself.
+/// Time services that Debian starts by itself.
 const USUAL: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
-/// Further ones, which somebody has chosen. They end when ours starts.
+/// Those of other distributions, and those that an administrator may have chosen.
 const OTHERS: [&str; 5] = ["chronyd.service", "ntp.service", "ntpd.service", "ntpsec.service", "openntpd.service"];
 /// Packages that apt would remove for chrony.
 const RIVALS: [&str; 4] = ["systemd-timesyncd", "ntpsec", "ntp", "openntpd"];
@@ -141,7 +141,12 @@ impl Component for Time {
                 restart(),
             ),
         ];
-        resources.extend(USUAL.map(|unit| Resource::Unit { name: unit.to_owned(), enabled: false, active: false }));
+        // Each is stopped explicitly, so that `destroy` knows which one to start again.
+        resources.extend(replaced().map(|unit| Resource::Unit {
+            name: unit.to_owned(),
+            enabled: false,
+            active: false,
+        }));
         resources.push(Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true });
         resources
     }

@@ -7,6 +7,7 @@ pub mod connections;
 pub mod external;
 pub mod external_probe;
 mod files;
+pub mod inherited;
 mod initialize;
 mod login;
 pub mod neighbours;

@@ -31,6 +31,7 @@ struct Driver<'a> {
 /// # Errors
 /// When its files cannot be read or written.
 pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> Result<(), Error> {
+    host_system::systemd::disable_core_dumps();
     let link = Link::new(SITE.into())?;
     let before = State::read(service).and_then(|state| state.term);
     let keeper = Keeper::new(&link.site.host, stop, before, clock::now());

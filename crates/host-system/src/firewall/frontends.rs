@@ -63,13 +63,19 @@ impl Frontend {
             Self::Firewalld => {
                 let zone = place.zone.as_ref().map(|z| format!(" --zone={z}")).unwrap_or_default();
                 let rules = rich_rules(openings);
-                let permanent = rules.iter().map(|r| format!("firewall-cmd --permanent{zone} --add-rich-rule='{r}'"));
-                permanent.chain(policies::lines(openings, place)).chain(["firewall-cmd --reload".to_owned()]).collect()
+                let rules =
+                    rules.iter().flat_map(|rule| now_and_permanently(&format!("{zone} --add-rich-rule='{rule}'")));
+                policies::lines(openings, place).into_iter().chain(rules).collect()
             }
             Self::Iptables => iptables(openings),
             Self::Docker => docker::rules(openings).iter().map(|rule| format!("iptables {rule}")).collect(),
         }
     }
+}
+
+/// Changes both configurations of firewalld. A reload would drop VRRP and health checks for long enough to move a virtual IP.
+pub fn now_and_permanently(arguments: &str) -> [String; 2] {
+    ["", " --permanent"].map(|scope| format!("firewall-cmd{scope} {}", arguments.trim_start()))
 }
 
 /// Where openings must stand.
@@ -85,6 +91,9 @@ pub struct Place {
     /// firewalld is older than 0.9, which introduced policies.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_policies: bool,
+    /// Quorate's policies that firewalld already has.
+    #[serde(skip)]
+    pub loaded_policies: BTreeSet<String>,
 }
 
 impl Place {

@@ -1,23 +1,22 @@
 //! Opening a host's firewall so that it lasts, where the cluster file asks for it, and shutting it again.
 //!
 //! The operator's own rules stay as they are. ufw and firewalld keep what they are told. nftables loads
-//! `/etc/nftables.conf` as one transaction, so the openings stand at that file's end: whoever loads it again, by the unit or by
+//! one file as one transaction, so the openings stand at that file's end: whoever loads it again, by the unit or by
 //! hand, loads them too, and there is no moment without them.
 
 use std::fs;
-use std::path::Path;
+use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
-use wire::{Difference, Note, Opening};
+use wire::{Difference, Note, Opening, code};
 
 use super::frontends::{self, Frontend, MARK, Place};
-use super::{Shut, docker, look, policies};
+use super::{Shut, docker, look, nftables_file, policies};
 use crate::Error;
 use crate::command::{self, SHORT};
 use crate::resources::{holds_block, put_block, remove_block, with_block};
 use crate::store::{Before, Store};
 
-const RULES: &str = "/etc/nftables.conf";
 const MARKER: &str = "openings";
 const KEY: &str = "openings:firewall";
 const RECORD: &str = "openings.json";
@@ -30,6 +29,15 @@ struct Opened {
     frontend: Frontend,
     openings: Vec<Opening>,
     place: Place,
+    /// The file with the rules of nftables, unless it is the default one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    file: Option<PathBuf>,
+}
+
+impl Opened {
+    fn rules_file(&self) -> PathBuf {
+        self.file.clone().unwrap_or_else(nftables_file::default_path)
+    }
 }
 
 /// Whether it can be opened so that it lasts: not where nobody knows what loads the rules.
@@ -37,10 +45,12 @@ pub(super) fn possible(shut: &Shut) -> bool {
     match shut.frontend {
         Frontend::Ufw | Frontend::Firewalld | Frontend::Docker => true,
         Frontend::Iptables => false,
-        Frontend::Nftables => fs::read_to_string(RULES).is_ok_and(|rules| {
-            let mut lines = rules.lines().map(str::trim_start).filter(|l| !l.starts_with('#'));
-            lines.any(|l| l.contains("hook input") || l.contains("hook forward") || l.starts_with("include"))
-        }),
+        Frontend::Nftables => {
+            nftables_file::path().and_then(|file| fs::read_to_string(file).ok()).is_some_and(|rules| {
+                let mut lines = rules.lines().map(str::trim_start).filter(|l| !l.starts_with('#'));
+                lines.any(|l| l.contains("hook input") || l.contains("hook forward") || l.starts_with("include"))
+            })
+        }
     }
 }
 
@@ -52,7 +62,7 @@ fn blocking(openings: &[Opening]) -> Option<Shut> {
 pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error> {
     let opened: Option<Opened> = store.read(RECORD)?;
     let shut = blocking(openings);
-    let lasts = |o: &Opened| o.frontend != Frontend::Nftables || holds_block(Path::new(RULES), MARKER, &block(o));
+    let lasts = |o: &Opened| o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), MARKER, &block(o));
     Ok(match (opened, shut) {
         (None, None) => Difference::None,
         (Some(opened), None) if opened.openings == openings && lasts(&opened) => Difference::None,
@@ -65,12 +75,16 @@ pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error>
     })
 }
 
+/// Fails if required traffic is blocked by a firewall to which no persistent rule can be added.
+pub fn ensure_manageable(openings: &[Opening]) -> Result<(), Error> {
+    let unmanageable = blocking(openings).filter(|shut| !possible(shut));
+    unmanageable.map_or(Ok(()), |shut| Err(refused(code::FIREWALL_UNMANAGED, &shut)))
+}
+
 /// Opens all of them: which of them the operator has opened himself, and may shut again, is not known.
 pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), Error> {
+    ensure_manageable(openings)?;
     let mut shut = blocking(openings);
-    if let Some(shut) = shut.as_ref().filter(|s| !possible(s)) {
-        return Err(refused("firewall-unmanaged", shut));
-    }
     store.own(cluster, KEY, || Ok(Before::Nothing))?;
     // Docker often runs alongside another firewall, which is the one on record.
     if docker::open(openings)? {
@@ -89,7 +103,9 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
     place.chains.extend(same.into_iter().flat_map(|b| b.place.chains.clone()));
     place.forward_chains.extend(same.into_iter().flat_map(|b| b.place.forward_chains.clone()));
     place.lacks_policies = frontend == Frontend::Firewalld && policies::are_missing(openings);
-    let opened = Opened { frontend, openings: openings.to_vec(), place };
+    let file = if frontend == Frontend::Nftables { nftables_file::path() } else { None };
+    let file = file.or_else(|| same.map(Opened::rules_file)).filter(|file| *file != nftables_file::default_path());
+    let opened = Opened { frontend, openings: openings.to_vec(), place, file };
     // Before the first change: what is on record and not there is taken back without harm.
     store.write(RECORD, &opened)?;
     match frontend {
@@ -134,9 +150,12 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
     match before.frontend {
         // The rules of a frontend that goes on were replaced as a whole.
         Frontend::Nftables if now.is_none() => {
-            remove_block(Path::new(RULES), MARKER)?;
+            remove_block(&before.rules_file(), MARKER)?;
             let deletions = marked(&before.place);
             if deletions.is_empty() { Ok(()) } else { nft(&deletions) }
+        }
+        Frontend::Nftables if now.is_some_and(|now| now.file != before.file) => {
+            remove_block(&before.rules_file(), MARKER)
         }
         Frontend::Ufw => {
             let wanted = now.map(|n| frontends::ufw(&n.openings)).unwrap_or_default();
@@ -174,12 +193,12 @@ fn block(opened: &Opened) -> String {
 }
 
 fn open_nftables(opened: &Opened) -> Result<(), Error> {
-    let rules = Path::new(RULES);
+    let rules = &opened.rules_file();
     crate::validate::file(rules, with_block(rules, MARKER, &block(opened))?)?;
     put_block(rules, MARKER, &block(opened))?;
     // A file that does not load would leave the host without a firewall after its next start. So it is checked
     // in place too, for hosts on which the candidate could not be staged.
-    if let Err(error) = command::succeed("nft", &["--check", "--file", RULES], SHORT) {
+    if let Err(error) = command::succeed("nft", &["--check", "--file", &rules.to_string_lossy()], SHORT) {
         remove_block(rules, MARKER)?;
         return Err(error);
     }

@@ -9,6 +9,7 @@ mod frontends;
 mod iptables;
 mod manage;
 mod nft;
+mod nftables_file;
 mod outsiders;
 mod pod_rules;
 mod pods;
@@ -22,7 +23,7 @@ use net::probes::ProbeResult;
 use wire::facts::Interface;
 use wire::{HOSTS_ONLY, Note, Opening, Refusal, Traffic};
 
-pub use manage::{apply, observe, take_back};
+pub use manage::{apply, ensure_manageable, observe, take_back};
 
 use crate::command::{self, SHORT};
 use frontends::{Frontend, Place};
@@ -92,6 +93,7 @@ fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> 
             asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty())
         });
         shut.place.lacks_policies = policies::are_missing(openings);
+        shut.place.loaded_policies = policies::loaded(openings, &shut.place);
     }
     shut
 }

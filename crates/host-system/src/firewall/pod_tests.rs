@@ -116,8 +116,11 @@ fn the_commands_allow_pods_and_nodes_but_no_other_source() {
     ] {
         assert!(lines(frontend, &place).contains(expected), "{}", lines(frontend, &place));
     }
+    assert!(lines(Frontend::Firewalld, &place).contains("--reload"));
+    let loaded_policies = ["quorate-pods", "quorate-pods-in"].map(str::to_owned).into();
+    assert!(!lines(Frontend::Firewalld, &Place { loaded_policies, ..place.clone() }).contains("--reload"));
     assert_eq!(
         lines(Frontend::Firewalld, &Place { lacks_policies: true, ..place }),
-        "firewall-cmd --permanent --zone=trusted --add-source='PODS'\nfirewall-cmd --reload"
+        "firewall-cmd --zone=trusted --add-source='PODS'\nfirewall-cmd --permanent --zone=trusted --add-source='PODS'"
     );
 }

@@ -3,9 +3,11 @@
 //! Since firewalld 1.0, a trusted source zone does not allow connections from other nodes to pods, so policies are used.
 //! Releases before 0.9 have no policies, but their trusted zone covers both directions.
 
+use std::collections::BTreeSet;
+
 use wire::{Opening, Traffic};
 
-use super::frontends::Place;
+use super::frontends::{Place, now_and_permanently};
 use super::pod_rules;
 use crate::Error;
 use crate::command::{self, SHORT};
@@ -74,19 +76,35 @@ pub fn are_missing(openings: &[Opening]) -> bool {
         && command::run("firewall-cmd", &["--get-policies"], SHORT).is_ok_and(is_unknown_option)
 }
 
-/// The commands for an operator, without the final reload.
+/// The commands for an operator. They reload firewalld only to activate a new policy, which nothing else does.
 pub fn lines(openings: &[Opening], place: &Place) -> Vec<String> {
+    let all = settings(openings, place);
     let mut lines = Vec::new();
-    for settings in settings(openings, place) {
-        let scope = settings.scope();
-        if let Some((name, egress)) = settings.policy {
-            lines.push(format!("--new-policy={name}"));
-            lines.push(format!("{scope} --add-ingress-zone=ANY"));
-            lines.push(format!("{scope} --add-egress-zone={egress}"));
+    for (name, egress) in all.iter().filter_map(|settings| settings.policy) {
+        if !place.loaded_policies.contains(name) {
+            lines.push(format!("firewall-cmd --permanent --new-policy={name}"));
+            lines.push(format!("firewall-cmd --permanent --policy={name} --add-ingress-zone=ANY"));
+            lines.push(format!("firewall-cmd --permanent --policy={name} --add-egress-zone={egress}"));
         }
-        lines.extend(settings.values.iter().map(|value| format!("{scope} {}='{value}'", settings.option("add"))));
     }
-    lines.iter().map(|line| format!("firewall-cmd --permanent {line}")).collect()
+    if !lines.is_empty() {
+        lines.push("firewall-cmd --reload".to_owned());
+    }
+    for settings in &all {
+        let addition = |value| format!("{} {}='{value}'", settings.scope(), settings.option("add"));
+        lines.extend(settings.values.iter().flat_map(|value| now_and_permanently(&addition(value))));
+    }
+    lines
+}
+
+/// Those of the policies for these openings that are both active and permanent.
+pub fn loaded(openings: &[Opening], place: &Place) -> BTreeSet<String> {
+    let policies = settings(openings, place).into_iter().filter_map(|settings| settings.policy);
+    policies.filter(|policy| is_active(*policy) && exists(policy.0)).map(|(name, _)| name.to_owned()).collect()
+}
+
+fn is_active((name, egress): Policy) -> bool {
+    firewall_cmd(&[&format!("--policy={name}"), &format!("--query-egress-zone={egress}")]).is_ok()
 }
 
 pub fn open(openings: &[Opening], place: &Place) -> Result<(), Error> {
@@ -99,7 +117,7 @@ pub fn open(openings: &[Opening], place: &Place) -> Result<(), Error> {
         }
         firewall_cmd(&["--permanent", &scope, "--add-ingress-zone=ANY"])?;
         firewall_cmd(&["--permanent", &scope, &format!("--add-egress-zone={egress}")])?;
-        is_loaded &= firewall_cmd(&[&scope, &format!("--query-egress-zone={egress}")]).is_ok();
+        is_loaded &= is_active((name, egress));
     }
     // A reload discards the operator's runtime-only rules, but nothing else activates a new policy.
     if !is_loaded {

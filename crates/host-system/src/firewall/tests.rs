@@ -146,11 +146,12 @@ fn the_lines_open_what_is_refused() {
     );
     let firewalld = lines(Frontend::Firewalld);
     assert_eq!(
-        firewalld[0],
+        firewalld[1],
         "firewall-cmd --permanent --zone=internal --add-rich-rule='rule family=\"ipv4\" source address=\"10.0.0.1\" \
          port port=\"2379\" protocol=\"tcp\" accept'"
     );
-    assert_eq!(firewalld.last().unwrap(), "firewall-cmd --reload");
+    assert_eq!(firewalld[0], firewalld[1].replace(" --permanent", ""));
+    assert!(firewalld.iter().all(|line| !line.contains("--reload")));
     assert_eq!(
         lines(Frontend::Iptables)[0],
         "iptables -I INPUT -s 10.0.0.1,10.0.0.2 -p tcp -m multiport --dports 2379,2380 -j ACCEPT"

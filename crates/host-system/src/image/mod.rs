@@ -14,7 +14,7 @@ mod export;
 pub mod links;
 mod programs;
 mod receive;
-mod verity;
+pub(crate) mod verity;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -134,6 +134,7 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     };
     let turn = one();
     store.own(cluster, &format!("package:{package}"), || Ok(Before::Nothing))?;
+    record_owners(store, cluster, &packaged.setup)?;
     let before = store.read::<BTreeMap<String, String>>(TAKEN)?.and_then(|taken| taken.get(package).cloned());
     set_up(&root, &packaged.setup, before.map(|digest| directory(&digest)).as_deref())?;
     drop(turn);
@@ -147,6 +148,21 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
     taken.insert(package.to_owned(), digest.to_owned());
     store.write(TAKEN, &taken)
+}
+
+/// Records the directories that the package takes from another service account, so that `destroy` returns them. On RHEL,
+/// for example, `/var/lib/chrony` belongs to `chrony`, not to `_chrony`.
+fn record_owners(store: &Store, cluster: &str, setup: &Setup) -> Result<(), Error> {
+    for line in setup.directories.lines() {
+        let ["d", path, _, new_owner, ..] = line.split(' ').collect::<Vec<_>>()[..] else { continue };
+        let Ok(metadata) = fs::metadata(path) else { continue };
+        let (owner, group) = crate::resources::owner_of(&metadata);
+        if path.starts_with("/var/lib/") && owner != new_owner && owner != "root" {
+            let mode = metadata.permissions().mode() & 0o7777;
+            store.own(cluster, &format!("owner:{path}"), || Ok(Before::Directory { mode, owner, group }))?;
+        }
+    }
+    Ok(())
 }
 
 /// Whether a package's programs are out of an image.

@@ -13,7 +13,7 @@ use wire::engines::{BOUND, Condition, ENGINES, directory, no_room};
 
 use super::{FIRST, INTO_USR, TAKEN, condition, discard, flush, images, open, run_in, verity};
 use crate::store::Store;
-use crate::{Error, command};
+use crate::{Error, command, selinux};
 
 /// How much is unpacked between two flushes: a database on the same disk flushes every commit behind it.
 const STRIDE: u64 = 8 << 20;
@@ -116,7 +116,7 @@ fn take(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek)
         unpack(file, &beside, gently).map_err(Error::file("cannot unpack to", &beside))?;
         let _ = fs::remove_file(part(digest));
         super::links::prepare(&beside).map_err(Error::file("cannot create mount points in", &beside))?;
-        label(&beside);
+        selinux::relabel(&beside)?;
         put_in_place(digest, &beside, gently)
     };
     let made = make();
@@ -211,14 +211,6 @@ fn within(root: &Path, name: &Path) -> io::Result<PathBuf> {
         return Ok(path);
     }
     Err(io::Error::other(format!("{} lies outside the image", name.display())))
-}
-
-/// Where SELinux decides, programs get the labels that the host's own policy has for those of /opt.
-fn label(root: &Path) {
-    if Path::new("/sys/fs/selinux/enforce").exists() {
-        // Without the tool there is no policy that would ask for labels.
-        let _ = command::run("restorecon", &["-R", &root.display().to_string()], FIRST);
-    }
 }
 
 fn in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {

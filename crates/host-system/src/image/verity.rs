@@ -5,6 +5,7 @@
 //! mounted once, where other hosts have those files: `RootImage=` would cover neither the clients nor the engines that run in
 //! the host's root. It is ext4 because hardening guides switch squashfs off, also on hosts that are in use.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -12,10 +13,10 @@ use std::path::{Path, PathBuf};
 use wire::engines::{Condition, ENGINES};
 
 use super::programs::loaded;
-use super::{FIRST, flush, open};
+use super::{BY_NAME, FIRST, flush, images, open};
 use crate::command::{self, SHORT};
 use crate::resources::unit;
-use crate::{Error, mounts, store};
+use crate::{Error, mounts, selinux, store};
 
 /// The extension of the directory beside an image's root, which has the filesystem and its hashes.
 pub(super) const FILES: &str = "verity";
@@ -138,10 +139,36 @@ pub(super) fn mount(unpacked: &Path, root: &Path, free: u64, gently: bool) -> Re
         hash = hash,
         usr = usr,
     );
+    let text = if selinux::mode().is_empty() { text } else { for_selinux(&text) };
     let name = unit_of(root);
     store::replace(&unit_file(&name), text.as_bytes(), 0o644)?;
     command::succeed("systemctl", &["enable", "--now", &name], FIRST)?;
     flush(Path::new(unit::DIRECTORY)).map_err(Error::file("cannot sync", unit::DIRECTORY)).map(|()| true)
+}
+
+/// Adapts the unit of an image to a host with an SELinux policy, which may be enforced now or later.
+///
+/// Through `env`, veritysetup runs as a third-party service, and not in systemd's own domain. It must not wait for udev,
+/// whose `dmsetup` may be denied the semaphore by which it would answer. A filesystem that was created while SELinux was
+/// disabled has no labels, and being read-only it never gets any.
+fn for_selinux(unit: &str) -> String {
+    let adapt = |line: &str| match line.split_once('/') {
+        Some((key, command)) if key.starts_with("Exec") && line.contains("veritysetup") && !line.contains(BY_NAME) => {
+            format!("{key}{BY_NAME} DM_DISABLE_UDEV=1 /{command}\n")
+        }
+        _ => line.replace(" -o ro,nodev ", " -o ro,nodev,defcontext=system_u:object_r:bin_t:s0 ") + "\n",
+    };
+    unit.lines().map(adapt).collect()
+}
+
+/// The units that were written before the host had an SELinux policy, each with its adapted text.
+pub(crate) fn unadapted_units() -> Vec<(PathBuf, String)> {
+    let files: BTreeSet<_> = images(Path::new(ENGINES)).iter().map(|root| unit_file(&unit_of(root))).collect();
+    let adapted = |file: PathBuf| {
+        let text = fs::read_to_string(&file).ok()?;
+        Some((file, for_selinux(&text))).filter(|(_, adapted)| *adapted != text)
+    };
+    files.into_iter().filter_map(adapted).collect()
 }
 
 /// Takes back whatever [`mount`] has done. What runs from it goes on, and the device goes with its last user.
@@ -157,4 +184,23 @@ pub(super) fn remove(root: &Path) -> Result<(), Error> {
         fs::remove_dir_all(&files).map_err(Error::file("cannot remove", &files))?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_unit_is_adapted_to_selinux_once() {
+        let unit = include_str!("verity.service")
+            .replace("{opener}", OPENERS[0])
+            .replace("{closer}", "/opt/ld.so --argv0 veritysetup /opt/veritysetup");
+        let adapted = for_selinux(&unit);
+        assert!(
+            adapted.contains("\nExecStart=/usr/bin/env DM_DISABLE_UDEV=1 /usr/lib/systemd/systemd-veritysetup attach")
+        );
+        assert!(adapted.contains("\nExecStop=-/usr/bin/env DM_DISABLE_UDEV=1 /opt/ld.so --argv0"));
+        assert!(adapted.contains(",defcontext="));
+        assert_eq!(for_selinux(&adapted), adapted);
+    }
 }

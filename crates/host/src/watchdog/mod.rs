@@ -43,6 +43,7 @@ struct Watchdog {
 }
 
 pub fn run() -> ! {
+    systemd::disable_core_dumps();
     let store = Store::new(wire::STATE_DIR);
     let mut watchdog = Watchdog { store, detectors: BTreeMap::new(), copies: BTreeMap::new(), interface: None };
     let mut logged = None;

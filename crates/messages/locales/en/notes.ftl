@@ -27,7 +27,6 @@ note-preflight-port-taken = port { $port } is in use by { $process }, so the com
 note-preflight-engine-runs = an unmanaged { $process } is already running on port { $ports }: applying will take it over and replace its configuration. Move any data you need elsewhere first
 note-preflight-foreign-data = the database server has existing data ({ $schemas }) that joining the cluster would destroy. Export the schemas with mariadb-dump and drop them first
 note-preflight-no-interface = the configured address { $address } is not assigned to any interface (found: { $found }), so services cannot listen on it. Fix the cluster file, or add the address to the host
-note-preflight-selinux = SELinux is enforcing, which is untested with Quorate: check `ausearch -m avc` after applying. Label Quorate's binaries as executables:
 note-preflight-other-cluster = this host belongs to cluster { $cluster }, and applying would remove it from that cluster. Check its address, or run `quorate destroy` with that cluster's file
 note-preflight-external-unreachable = the database { $database } is unreachable from this host ({ $error }), so the platform cannot run here. Check the name, port, network and firewalls
 note-preflight-external-denied = the database { $database } denied access to `{ $user }` ({ $error }). Check user and passwordFrom in the cluster file

@@ -27,7 +27,6 @@ note-preflight-port-taken = 端口 { $port } 已被 { $process } 占用：需要
 note-preflight-engine-runs = { $process } 已在端口 { $ports } 上运行，且不是 Quorate 部署的：执行 apply 会接管它并替换其配置；如有需要保留的数据，请先迁走
 note-preflight-foreign-data = 数据库服务器已有数据（{ $schemas }）：加入集群会清除这些数据；请先导出（mariadb-dump）并从服务器删除
 note-preflight-no-interface = 没有网卡配置集群文件中的主机地址 { $address }（现有：{ $found }）：组件无法在该地址上监听；请更正文件，或给主机加上该地址
-note-preflight-selinux = SELinux 处于 enforcing 模式，Quorate 未在此模式下测试：请在 apply 之后查看 `ausearch -m avc`。请为 Quorate 的二进制文件设置可执行文件标签：
 note-preflight-other-cluster = 该主机属于集群 { $cluster }：执行 apply 会使其脱离该集群；请用那个集群的文件执行 `quorate destroy`，或更正这里的地址
 note-preflight-external-unreachable = 从本机无法连接数据库 { $database }（{ $error }）：本机上的平台将无法工作；请检查名称、端口以及中间的网络和防火墙
 note-preflight-external-denied = 数据库 { $database } 不允许 `{ $user }` 登录（{ $error }）：用户名或密码错误；请更正集群文件中的 user 和 passwordFrom

@@ -102,9 +102,6 @@ fn system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
         let note = Note::new(code).with("os", &facts.os).with("version", &facts.os_version);
         check.on(Severity::Warning, host, note);
     }
-    if facts.selinux == "enforcing" {
-        check.on(Severity::Warning, host, super::image::selinux());
-    }
 }
 
 fn keeps_data(cluster: &Cluster, host: &Host) -> bool {

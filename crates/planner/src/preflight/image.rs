@@ -50,18 +50,8 @@ fn noexec(table: &str) -> Option<Note> {
 
 fn fapolicyd() -> Note {
     let allow =
-        format!("printf 'allow perm=any all : dir=%s/\\n' {ENGINES} {} {}", wire::engines::PROGRAMS, programs());
+        format!("printf 'allow perm=any all : dir=%s/\\n' {ENGINES} {} {}", wire::engines::PROGRAMS, wire::HELPER_DIR);
     Note::new("preflight-fapolicyd").with("lines", format!("{allow} > {FAPOLICYD_RULES}\nfagenrules --load"))
-}
-
-/// An image is labelled when it is unpacked. Quorate's own program would count as a library, and be confined like systemd.
-pub(super) fn selinux() -> Note {
-    let lines = format!("semanage fcontext -a -t bin_t '{0}(/.*)?'\nmkdir -p {0} && restorecon -R {0}", programs());
-    Note::new("preflight-selinux").with("lines", lines)
-}
-
-fn programs() -> &'static str {
-    wire::PROGRAM.rsplit_once('/').map_or(wire::PROGRAM, |(directory, _)| directory)
 }
 
 #[cfg(test)]

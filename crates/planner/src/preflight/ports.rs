@@ -119,8 +119,9 @@ fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
         return;
     }
     // Without each other's word no group comes about; without clients there is nobody to see that it has.
-    let severity = if refusal.parts_hosts() { Severity::Error } else { Severity::Warning };
     let asked = check.cluster.firewall == model::Firewall::Managed;
+    let step_would_fail = asked && refusal.refused.iter().any(|opening| !opening.optional);
+    let severity = if refusal.parts_hosts() || step_would_fail { Severity::Error } else { Severity::Warning };
     let finding = match refusal.plugin_traffic() {
         _ if asked => note("preflight-firewall-unmanaged"),
         Some(traffic) => note("preflight-firewall-plugin").with("traffic", traffic),

@@ -399,6 +399,13 @@ fn a_firewall_that_quorate_may_open_is_no_obstacle() {
     refusal.manageable = false;
     let found = || preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect::<Vec<_>>();
     assert_eq!(found(), ["Error node1 preflight-firewall-unmanaged by=nftables lines=open it what=2379"]);
+
+    // Also if only clients are blocked: the step that opens the firewall would fail.
+    refuse(&mut facts, "node1", &[80], &[]);
+    let Some(Fact::Firewall(Some(refusal))) = at(&mut facts, "node1").answers.get_mut("firewall") else { panic!() };
+    refusal.manageable = false;
+    let found: Vec<_> = preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect();
+    assert_eq!(found, ["Error node1 preflight-firewall-unmanaged by=nftables lines=open it what=80"]);
 }
 
 #[test]
@@ -555,5 +562,4 @@ fn tables_that_galera_does_not_copy_are_named_once() {
     assert_eq!(said, [(true, "preflight-tables-not-copied tables=shop.a, shop.b".to_owned())]);
 }
 
-const SELINUX: &str = "Warning node1 preflight-selinux lines=semanage fcontext -a -t bin_t '/usr/local/lib/quorate(/.*)?'\n\
-                       mkdir -p /usr/local/lib/quorate && restorecon -R /usr/local/lib/quorate";
+const SELINUX: &str = "Warning node1 preflight-selinux";

@@ -150,11 +150,11 @@ impl Component for Galera {
 
 impl Preflight for Galera {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![NOT_COPIED.query().into()]
+        vec![NOT_COPIED.query().into(), FactQuery::InheritedOptions]
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        NOT_COPIED.finding(at).into_iter().collect()
+        NOT_COPIED.finding(at).into_iter().chain(server::inherited_options(at)).collect()
     }
 
     fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {

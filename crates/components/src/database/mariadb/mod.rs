@@ -85,6 +85,14 @@ impl Component for Mariadb {
 }
 
 impl Preflight for Mariadb {
+    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![FactQuery::InheritedOptions]
+    }
+
+    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+        server::inherited_options(at).into_iter().collect()
+    }
+
     /// For Galera and replication too: their data are this server's.
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);

@@ -144,11 +144,11 @@ impl Component for Replication {
 
 impl Preflight for Replication {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![EMPTIED.query().into()]
+        vec![EMPTIED.query().into(), FactQuery::InheritedOptions]
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        EMPTIED.finding(at).into_iter().collect()
+        EMPTIED.finding(at).into_iter().chain(server::inherited_options(at)).collect()
     }
 
     fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {

@@ -10,6 +10,8 @@ note-database-zone-changes = { $host } 上数据库的时区将从 { $from } 改
 note-database-zone-kept = 数据库使用时区 { $zone }，而 { $host } 的时区是 { $other }。请在 `database` 下设置 `timeZone: { $zone }` 予以确认，或写其他时区予以更改
 note-database-zones-differ = 数据库成员的时区不一致：{ $zones }。故障切换后 NOW() 会偏移。请在 `database` 下设置 `timeZone` 并运行 `quorate apply`
 note-preflight-options-foreign = 主机上的配置文件属于另一个数据库服务器（{ $options }）：本集群的服务器会读到它们，并覆盖这类目录中的数据。请删除这些行，或让那个服务器使用自己的配置文件（`--defaults-file=FILE`）、服务单元、套接字和端口（不能是 3306 或 3307）。若想让本集群的服务器使用另一块磁盘，请把它挂载到 /var/lib/mysql
+note-preflight-options-inherited = 数据库服务器会从不受 Quorate 管理的文件中继承选项（{ $options }）。除非 Quorate 也设置了同一选项，否则它们会生效。请删除这些选项，或将其移到 `database.settings`，使所有成员保持一致
+note-preflight-options-inherited-log = 数据库服务器会从不受 Quorate 管理的文件中继承选项（{ $options }）。由于设置了 log_error，`journalctl -u mariadb` 和 `quorate logs` 中不会有它的日志。请删除这些选项，或将其移到 `database.settings`，使所有成员保持一致
 note-preflight-options-unread = { $file } 没有包含 { $directory }，数据库服务器启动时读不到它的设置。请把该文件移走：`apply` 会安装 MariaDB 的默认文件
 note-preflight-packages-displaced = 安装 MariaDB 会卸载这些软件包：{ $packages }。请自行卸载，或保留它们并改用引擎镜像（`quorate engines build`、`apply --engines`）
 db-single = 单机数据库，没有复制和故障切换
