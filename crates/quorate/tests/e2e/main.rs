@@ -86,6 +86,7 @@ mod released;
 mod replication;
 mod restart;
 mod returning;
+mod rhel;
 mod rolling;
 mod room;
 mod secrets;
