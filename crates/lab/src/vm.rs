@@ -41,7 +41,9 @@ const MAKE_DISK: &str = r#"
 set -eu
 mount -t overlay overlay -o "$1" "$2"
 if [ -e "$2/etc/selinux/config" ]; then
+  mount -t proc proc "$2/proc"
   chroot "$2" setfiles -F -m /etc/selinux/default/contexts/files/file_contexts /etc /home /root /usr/lib/modules
+  umount "$2/proc"
   chcon system_u:object_r:root_t:s0 "$2"
 fi
 exec mke2fs -q -F -t ext4 -i 131072 -J size=64 -d "$2" "$3" 32G

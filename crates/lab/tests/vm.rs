@@ -36,9 +36,10 @@ fn selinux_is_enforced_from_boot_and_denials_are_logged() {
     lab.kill("node1").unwrap();
     lab.start("node1").unwrap();
     assert_eq!(sh(&lab, state), "Enforcing\ninit_t\n");
-    // The policy confines ip, which must not read a user's file.
-    let denied = "echo link > /root/batch; systemd-run --wait --quiet ip -batch /root/batch || echo denied; \
-                  for _ in $(seq 60); do journalctl -b -o cat | grep -q 'denied.*comm=\"ip\".*\"root\"' && echo logged && break; sleep 1; done";
+    // The policy confines ip, which must not read a database's file.
+    let denied = "echo link > /etc/batch; chcon -t mysqld_db_t /etc/batch; \
+                  systemd-run --wait --quiet ip -batch /etc/batch || echo denied; \
+                  for _ in $(seq 60); do journalctl -b -o cat | grep -q 'denied.*mysqld_db_t' && echo logged && break; sleep 1; done";
     assert_eq!(sh(&lab, denied), "denied\nlogged\n");
 }
 

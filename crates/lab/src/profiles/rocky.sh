@@ -52,6 +52,8 @@ write /usr/lib/sysctl.d/50-redhat.conf <<'END'
 net.ipv4.conf.default.rp_filter = 1
 net.ipv4.conf.*.rp_filter = 1
 -net.ipv4.conf.all.rp_filter
+# With MPTCP, NetworkManager would relax the filter.
+-net.mptcp.enabled = 0
 END
 
 # chronyd never sets the clock (-x), because a container shares this machine's.

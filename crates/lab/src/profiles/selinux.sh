@@ -5,4 +5,7 @@ install_packages selinux-policy-default selinux-utils policycoreutils policycore
 
 sed -i 's/^SELINUX=.*/SELINUX=enforcing/' "$root/etc/selinux/config"
 rm -f "$root/.autorelabel"
-chroot "$root" setfiles -F -m /etc/selinux/default/contexts/files/file_contexts /
+# setfiles needs /proc, so it cannot label that mount point.
+chcon -h system_u:object_r:root_t:s0 "$root/proc"
+mount -t proc proc "$root/proc"
+chroot "$root" setfiles -F -m -e /proc /etc/selinux/default/contexts/files/file_contexts /

@@ -39,7 +39,8 @@ umount "$root/proc"
 sed -i 's/^ENABLED=.*/ENABLED=yes/' "$root/etc/ufw/ufw.conf"
 systemctl --root="$root" --quiet enable ufw.service
 
-# The file that netplan generates for a static address.
+# Like the file that netplan generates for a static address. systemd-networkd 252 fails the link if it finds its address
+# with another broadcast address, and the lab sets none.
 hand_over_network systemd-networkd.service <<'SCRIPT'
 #!/bin/sh
 mkdir -p /run/systemd/network
@@ -49,7 +50,11 @@ Name=host0
 
 [Network]
 LinkLocalAddressing=ipv6
+IPv6AcceptRA=no
+
+[Address]
 Address=$ADDRESS
+Broadcast=no
 
 [Route]
 Destination=0.0.0.0/0
