@@ -293,13 +293,13 @@ problem-ipv6-member = { $engine } cannot use the IPv6 address { $address } of { 
     .reason = Quorate configures etcd and Galera peers with IPv4 addresses only.
     .hint = Give these hosts IPv4 addresses. Virtual IPs, and hosts without etcd or Galera, can use IPv6.
 
-problem-compute-too-few = There is { $count } compute host; a highly available cluster needs 2 to 100.
+problem-compute-too-few = There is { $count } compute host; a highly available cluster needs at least 2.
     .reason = With three or more etcd members, workloads are expected to survive a host failure, which requires a second compute host.
     .hint = Assign the compute role to a second host, or use a single control host, which tolerates no failures.
 
-problem-compute-too-many = There are { $count } compute hosts; a cluster may have at most 100.
-    .reason = Larger clusters are neither tested nor supported by the platforms that run on them.
-    .hint = Split the hosts over two clusters.
+problem-compute-too-many = There are { $count } compute hosts; Rainbond 5.1 supports at most 100.
+    .reason = Its installation guide sets this limit for a highly available cluster.
+    .hint = Split the hosts over two clusters, or use a later version of Rainbond.
 
 ## The database
 

@@ -293,13 +293,13 @@ problem-ipv6-member = { $host } 的地址是 IPv6（{ $address }），{ $engine 
     .reason = Quorate 仅使用 IPv4 地址配置 etcd 和 Galera 的成员间通信。
     .hint = 请为主机使用 IPv4 地址。虚拟 IP 以及没有 etcd 和 Galera 的主机仍可使用 IPv6 地址。
 
-problem-compute-too-few = 计算主机有 { $count } 台；高可用集群需要 2 到 100 台。
+problem-compute-too-few = 计算主机有 { $count } 台；高可用集群至少需要 2 台。
     .reason = 有三个或更多 etcd 成员时，工作负载应能容忍一台主机故障；但只有一台计算主机时，它们无法迁移到别处。
     .hint = 请增加一台计算主机，给另一台主机 compute 角色，或只保留一台 control 主机（不容忍任何故障）。
 
-problem-compute-too-many = 计算主机有 { $count } 台；一个集群最多 100 台。
-    .reason = 更大的集群没有经过测试，运行其上的平台也不支持。
-    .hint = 请把主机分到两个集群。
+problem-compute-too-many = 计算主机有 { $count } 台；Rainbond 5.1 最多支持 100 台。
+    .reason = 这是其安装指南对高可用集群规定的上限。
+    .hint = 请把主机分到两个集群，或使用更高版本的 Rainbond。
 
 ## 数据库
 

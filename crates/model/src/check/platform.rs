@@ -35,6 +35,9 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
         let finding = codes::PLATFORM_DATABASE_ALONE.at(word.span);
         found.add(finding.arg("kind", kind.word()).arg("version", "5.1"));
     }
+    if platform.by_grctl() {
+        super::quorum::rainbond_5_1(hosts, found);
+    }
     Some(platform)
 }
 

@@ -16,8 +16,8 @@ use crate::{codes, raw};
 /// Every member answers every write; beyond nine, more members only make etcd slower (etcd's own FAQ).
 const MAX_ETCD: usize = 9;
 const MIN_COMPUTE: usize = 2;
-/// What the source systems are built and tested for.
-const MAX_COMPUTE: usize = 100;
+/// The limit in Rainbond 5.1's installation guide.
+const MAX_COMPUTE_RAINBOND_5_1: usize = 100;
 
 pub(super) fn check(
     raw: &At<Vec<raw::Host>>,
@@ -78,16 +78,23 @@ fn etcd(place: Span, members: &[&Checked<'_>], found: &mut Findings) {
     }
 }
 
+fn compute_hosts<'h, 'a>(hosts: &'h [Checked<'a>]) -> Vec<&'h Checked<'a>> {
+    hosts.iter().filter(|h| h.roles.contains(&Role::Compute)).collect()
+}
+
 fn compute(hosts: &[Checked<'_>], found: &mut Findings) {
-    let compute: Vec<_> = hosts.iter().filter(|h| h.roles.contains(&Role::Compute)).collect();
-    match (compute.len(), compute.last()) {
-        (count, Some(last)) if count < MIN_COMPUTE => {
-            found.add(codes::COMPUTE_FEW.at(last.raw.roles.span).arg("count", count));
-        }
-        (count, Some(last)) if count > MAX_COMPUTE => {
-            found.add(codes::COMPUTE_MANY.at(last.raw.roles.span).arg("count", count));
-        }
-        _ => {}
+    let compute = compute_hosts(hosts);
+    if let Some(last) = compute.last().filter(|_| compute.len() < MIN_COMPUTE) {
+        found.add(codes::COMPUTE_FEW.at(last.raw.roles.span).arg("count", compute.len()));
+    }
+}
+
+/// Applies Rainbond 5.1's limit, which like the minimum belongs to its highly available layout.
+pub(super) fn rainbond_5_1(hosts: &[Checked<'_>], found: &mut Findings) {
+    let compute = compute_hosts(hosts);
+    let too_many = compute.len() > MAX_COMPUTE_RAINBOND_5_1 && etcd_members(hosts).len() >= 3;
+    if let Some(last) = compute.last().filter(|_| too_many) {
+        found.add(codes::COMPUTE_MANY.at(last.raw.roles.span).arg("count", compute.len()));
     }
 }
 

@@ -31,11 +31,14 @@ fn quorums() {
     case(&[("  endpoints:", &format!("{}  endpoints:", hosts(11, "etcd")))], &["21:49 etcd-too-many members=11"]);
     case(&[("  endpoints:", &format!("{}  endpoints:", hosts(1, "compute")))], &["11:48 compute-too-few count=1"]);
     case(&[("  endpoints:", &format!("{}  endpoints:", hosts(2, "compute")))], &[]);
-    case(&[("  endpoints:", &format!("{}  endpoints:", hosts(100, "compute")))], &[]);
-    case(
-        &[("  endpoints:", &format!("{}  endpoints:", hosts(101, "compute")))],
-        &["111:50 compute-too-many count=101"],
-    );
+    for (compute, platform, expected) in [
+        (101, "", &[][..]),
+        (101, "  platform: { kind: rainbond, version: 5.17 }\n", &[]),
+        (100, "  platform: { kind: rainbond, version: 5.1 }\n", &[]),
+        (101, "  platform: { kind: rainbond, version: 5.1 }\n", &["111:50 compute-too-many count=101"]),
+    ] {
+        case(&[("  endpoints:", &format!("{}{platform}  endpoints:", hosts(compute, "compute")))], expected);
+    }
     // A plan with one member of etcd claims nothing for workloads.
     let single = [
         (NODE3, ""),
