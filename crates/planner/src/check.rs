@@ -1,6 +1,6 @@
 //! The checker of plans: what must be true of every plan, whatever made it. A plan that fails is never carried out.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use wire::{Probe, Resource};
 
@@ -25,9 +25,10 @@ pub enum Flaw {
 pub fn check(plan: &Plan) -> Vec<Flaw> {
     let mut flaws = Vec::new();
     let mut seen: BTreeSet<&str> = BTreeSet::new();
+    let by_id: BTreeMap<&str, &Step> = plan.steps.iter().map(|step| (step.id.as_str(), step)).collect();
     for step in &plan.steps {
         for needs in &step.needs {
-            let known = plan.step(needs).is_some();
+            let known = by_id.contains_key(needs.as_str());
             if known && !seen.contains(needs.as_str()) {
                 flaws.push(Flaw::Order { step: step.id.clone(), needs: needs.clone() });
             }
@@ -39,37 +40,34 @@ pub fn check(plan: &Plan) -> Vec<Flaw> {
             flaws.push(Flaw::Secret(step.id.clone()));
         }
     }
-    flaws.extend(together(plan));
+    flaws.extend(together(plan, &by_id));
     flaws.extend(initial_members(plan));
     flaws
 }
 
-/// Disturbing steps of one component must form a chain.
-fn together(plan: &Plan) -> Vec<Flaw> {
+/// Disturbing steps of one component must form a chain: each waits for the one before it.
+fn together(plan: &Plan, by_id: &BTreeMap<&str, &Step>) -> Vec<Flaw> {
     let mut flaws = Vec::new();
-    let disturbing: Vec<_> = plan.steps.iter().filter(|s| s.disturbs && s.stage == Stage::Run).collect();
-    for (position, later) in disturbing.iter().enumerate() {
-        for earlier in disturbing.iter().take(position).filter(|e| e.component == later.component) {
-            if !reaches(plan, &later.id, &earlier.id) {
-                flaws.push(Flaw::TwoAtOnce(earlier.id.clone(), later.id.clone()));
-            }
+    let mut latest: BTreeMap<&str, &Step> = BTreeMap::new();
+    for later in plan.steps.iter().filter(|s| s.disturbs && s.stage == Stage::Run) {
+        if let Some(earlier) = latest.insert(&later.component, later)
+            && !waits_for(by_id, later, &earlier.id)
+        {
+            flaws.push(Flaw::TwoAtOnce(earlier.id.clone(), later.id.clone()));
         }
     }
     flaws
 }
 
-fn reaches(plan: &Plan, from: &str, to: &str) -> bool {
-    let mut open = vec![from];
+fn waits_for(by_id: &BTreeMap<&str, &Step>, step: &Step, earlier: &str) -> bool {
+    let mut open = vec![step];
     let mut seen = BTreeSet::new();
-    while let Some(id) = open.pop() {
-        if id == to {
+    while let Some(step) = open.pop() {
+        if step.needs.iter().any(|need| need == earlier) {
             return true;
         }
-        if seen.insert(id)
-            && let Some(step) = plan.step(id)
-        {
-            open.extend(step.needs.iter().map(String::as_str));
-        }
+        let unseen = step.needs.iter().map(String::as_str).filter(|need| seen.insert(*need));
+        open.extend(unseen.filter_map(|need| by_id.get(need).copied()));
     }
     false
 }

@@ -24,13 +24,9 @@ pub const PACKAGE_MANAGER: &str = "/usr/bin/apt-get";
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = vec![FactQuery::Exists(PACKAGE_MANAGER.into())];
     queries.extend(crate::preflight::of_image(cluster, host));
-    for component in components::all() {
-        if component.hosts(cluster).iter().any(|h| h.name == host.name) {
-            for query in component.queries(cluster, host) {
-                if !queries.contains(&query) {
-                    queries.push(query);
-                }
-            }
+    for query in components::on(cluster, host).flat_map(|component| component.queries(cluster, host)) {
+        if !queries.contains(&query) {
+            queries.push(query);
         }
     }
     queries
@@ -61,7 +57,11 @@ pub fn parts(
     recover_with: Option<&HostName>,
     supply: Supply<'_>,
 ) -> Vec<Part> {
-    let view = ClusterFacts { cluster, facts, recover_with };
+    components::memoized(cluster, || parts_of(ClusterFacts { cluster, facts, recover_with }, supply))
+}
+
+fn parts_of(view: ClusterFacts<'_>, supply: Supply<'_>) -> Vec<Part> {
+    let ClusterFacts { cluster, facts, .. } = view;
     let mut parts = Vec::new();
     for component in components::all().iter().copied() {
         for host in component.hosts(cluster) {

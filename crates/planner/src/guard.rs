@@ -115,8 +115,13 @@ fn has_backend(seen: ClusterReports<'_>, requirement: &Requirement, all: &[Requi
 
 /// The hosts whose probes [`guard`] and [`doubts`] go by when these components restart on a host.
 pub fn hosts_to_probe(cluster: &Cluster, disturbed: &[&str], host: &HostName) -> BTreeSet<HostName> {
+    witnesses(cluster, disturbed).into_iter().chain([host.clone()]).collect()
+}
+
+/// The part of [`hosts_to_probe`] that is the same for every host of a rolling restart.
+pub fn witnesses(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<HostName> {
     let at_stake = |leaf: &str| disturbed.iter().any(|component| is_part(leaf, component));
-    let mut hosts = BTreeSet::from([host.clone()]);
+    let mut hosts = BTreeSet::new();
     for (_, rule) in components::capabilities(cluster) {
         let leaves = rule.leaves();
         if leaves.iter().any(|(leaf, _)| at_stake(leaf)) {
@@ -125,7 +130,8 @@ pub fn hosts_to_probe(cluster: &Cluster, disturbed: &[&str], host: &HostName) ->
     }
     let of_member = |probe: &Probe| at_stake(&probe.component) && data_unit(&probe.component).is_some();
     let tells = |probe: &Probe| of_member(probe) || probe.kind.tells_of_others();
-    hosts.extend(cluster.hosts.iter().filter(|h| probes(cluster, h).iter().any(tells)).map(|h| h.name.clone()));
+    let telling = cluster.hosts.iter().filter(|h| probes(cluster, h).iter().any(tells));
+    components::memoized(cluster, || hosts.extend(telling.map(|h| h.name.clone())));
     hosts
 }
 

@@ -301,6 +301,10 @@ pub fn health(seen: ClusterReports<'_>) -> Health {
 
 /// The same, with what the operator's machine saw where clients come.
 pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
+    components::memoized(seen.cluster, || assess(seen, here))
+}
+
+fn assess(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
     // Of what rests on no host of the cluster nothing was seen, unless somebody looks at it from here.
     let watched = components::watched_outside(seen.cluster);
     let seen_of = |rule: &Rule| {
@@ -339,7 +343,7 @@ pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
         })
         .collect::<Vec<_>>();
     remarks.extend(components::all().iter().flat_map(|c| c.monitoring().remarks(seen.cluster, seen.reports)));
-    let hosts: Vec<_> = seen.cluster.hosts.iter().map(|host| host_health(seen, host, &components)).collect();
+    let hosts = hosts_health(seen, &components);
     let worst = capabilities.iter().map(|c| c.state).max().unwrap_or(State::Healthy);
     let any_wrong = hosts.iter().any(|h| h.state != State::Healthy);
     let state = if worst == State::Healthy && any_wrong { State::Degraded } else { worst };
@@ -455,14 +459,23 @@ fn notes_of(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Vec<(
         .collect()
 }
 
-fn host_health(seen: ClusterReports<'_>, host: &model::Host, components: &[ComponentHealth]) -> HostHealth {
+fn hosts_health(seen: ClusterReports<'_>, components: &[ComponentHealth]) -> Vec<HostHealth> {
+    let mut notes: BTreeMap<&HostName, Vec<Note>> = BTreeMap::new();
+    let mut failing = BTreeSet::new();
+    for c in components {
+        c.notes.iter().for_each(|(host, note)| notes.entry(host).or_default().push(note.clone()));
+        let members = components::hosts_of(seen.cluster, &c.component).into_iter().map(|host| &host.name);
+        failing.extend(members.filter(|host| !seen.up(&c.component, host)));
+    }
+    let of = |host: &model::Host| {
+        host_health(seen, host, notes.get(&host.name).cloned().unwrap_or_default(), failing.contains(&host.name))
+    };
+    seen.cluster.hosts.iter().map(of).collect()
+}
+
+fn host_health(seen: ClusterReports<'_>, host: &model::Host, of_components: Vec<Note>, failing: bool) -> HostHealth {
     let reached = seen.reports.contains_key(&host.name);
-    let mut notes: Vec<Note> = seen.absent.get(&host.name).cloned().into_iter().collect();
-    notes.extend(components.iter().flat_map(|c| &c.notes).filter(|(h, _)| *h == host.name).map(|(_, n)| n.clone()));
-    let failing = components.iter().any(|c| {
-        let runs_here = components::hosts_of(seen.cluster, &c.component).iter().any(|h| h.name == host.name);
-        runs_here && !seen.up(&c.component, &host.name)
-    });
+    let notes: Vec<Note> = seen.absent.get(&host.name).cloned().into_iter().chain(of_components).collect();
     let state = match (reached, failing || !notes.is_empty()) {
         (false, _) => State::Lost,
         (true, true) => State::Degraded,

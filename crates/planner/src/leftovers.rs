@@ -34,9 +34,12 @@ const LIMIT: u64 = 180;
 /// What the manifests hold that no part asks for, as resource keys in the order in which they were made.
 pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<String>> {
     let mut leftovers = BTreeMap::new();
+    let mut by_host: BTreeMap<&HostName, Vec<&Part>> = BTreeMap::new();
+    parts.iter().for_each(|part| by_host.entry(&part.host).or_default().push(part));
     for (host, facts) in facts {
-        let wanted: Vec<&Resource> = parts.iter().filter(|p| p.host == *host).flat_map(|p| &p.resources).collect();
-        let in_use = parts.iter().filter(|p| p.host == *host).flat_map(|p| p.component.in_use(facts));
+        let parts = by_host.remove(host).unwrap_or_default();
+        let wanted: Vec<&Resource> = parts.iter().flat_map(|p| &p.resources).collect();
+        let in_use = parts.iter().flat_map(|p| p.component.in_use(facts));
         let keys: Vec<String> = wanted.iter().map(|r| r.key()).chain(in_use).collect();
         // A host that is to have packages again keeps what the image needs until it has them.
         let from_image = wanted.iter().any(|r| matches!(r, Resource::Package { image: Some(_), .. }));

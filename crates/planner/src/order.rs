@@ -23,6 +23,11 @@ pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership
 fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
     let all: Vec<(String, String, HostName, Stage, bool)> =
         steps.iter().map(|s| (s.id.clone(), s.component.clone(), s.host.clone(), s.stage, s.disturbs)).collect();
+    let (mut by_host, mut by_component) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
+    for entry in &all {
+        by_host.entry(&entry.2).or_default().push(entry);
+        by_component.entry(entry.1.as_str()).or_default().push(entry);
+    }
     let turns = turns(steps, memberships);
     let later: Vec<_> = components::all().iter().map(|c| c.id()).filter(|id| follows_leftovers(id)).collect();
     for step in steps {
@@ -49,7 +54,17 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
             true => after.contains(&other),
             false => installs && names_source(other),
         };
-        for (id, other, host, stage, _) in &all {
+        // The components whose steps on other hosts the rules below can select. Trying all pairs would be quadratic.
+        let remote: Vec<&str> = match step.stage {
+            Stage::Configure | Stage::Once => vec![],
+            Stage::Run if step.component == LEFTOVERS || when_ready.is_some() => by_component.keys().copied().collect(),
+            Stage::Run => {
+                let together = (step.rolls_back() && step.disturbs) || !starts_after.is_empty() || initial_member;
+                after_everywhere.iter().copied().chain(together.then_some(step.component.as_str())).collect()
+            }
+        };
+        let remote = remote.into_iter().filter_map(|id| by_component.get(id));
+        for (id, other, host, stage, _) in by_host.get(&step.host).into_iter().chain(remote).flatten().copied() {
             let same_host = *host == step.host;
             let wanted = match step.stage {
                 Stage::Configure => {
@@ -103,6 +118,9 @@ fn starts_server(step: &Step) -> bool {
 /// New servers must not wait for the restart of an existing one: the guard allows that restart only once they serve. The
 /// first new server takes its place, so that one server still starts alone and migrates the schema.
 fn start_new_servers_first(steps: &mut [Step]) {
+    if !steps.iter().any(starts_server) {
+        return;
+    }
     for restart in 0..steps.len() {
         if !steps[restart].disturbs {
             continue;
@@ -188,11 +206,27 @@ fn configure_notifiers_first(steps: &mut [Step]) {
     }
 }
 
+/// For each step, the positions of the steps that need it.
+fn followers(steps: &[Step]) -> Vec<Vec<usize>> {
+    let positions: BTreeMap<&str, usize> = steps.iter().enumerate().map(|(at, step)| (step.id.as_str(), at)).collect();
+    let mut followers = vec![Vec::new(); steps.len()];
+    for (at, step) in steps.iter().enumerate() {
+        for need in step.needs.iter().filter_map(|need| positions.get(need.as_str())) {
+            followers[*need].push(at);
+        }
+    }
+    followers
+}
+
 /// These steps, and all that come after one of them.
 fn with_followers(steps: &[Step], these: impl Fn(&Step) -> bool) -> BTreeSet<String> {
-    let mut all: BTreeSet<_> = steps.iter().filter(|s| these(s)).map(|s| s.id.clone()).collect();
-    while let Some(next) = steps.iter().find(|s| !all.contains(&s.id) && s.needs.iter().any(|n| all.contains(n))) {
-        all.insert(next.id.clone());
+    let followers = followers(steps);
+    let mut open: Vec<usize> = (0..steps.len()).filter(|at| these(&steps[*at])).collect();
+    let mut all = BTreeSet::new();
+    while let Some(at) = open.pop() {
+        if all.insert(steps[at].id.clone()) {
+            open.extend(&followers[at]);
+        }
     }
     all
 }
@@ -252,14 +286,22 @@ pub(crate) fn restarted_first<'a>(step: &'a Step, membership: &'a MembershipPlan
 }
 
 /// An order in which every step follows those that it needs; otherwise as it was.
-pub(crate) fn sorted(mut open: Vec<Step>) -> Vec<Step> {
-    let mut done: Vec<Step> = Vec::with_capacity(open.len());
-    while !open.is_empty() {
-        let ready = open
-            .iter()
-            .position(|s| s.needs.iter().all(|n| done.iter().any(|d| d.id == *n) || !open.iter().any(|o| o.id == *n)));
-        // A cycle cannot arise from the rules above; if one did, the checker of plans refuses the plan.
-        done.push(open.remove(ready.unwrap_or(0)));
+pub(crate) fn sorted(steps: Vec<Step>) -> Vec<Step> {
+    let followers = followers(&steps);
+    let mut unmet = vec![0_usize; steps.len()];
+    followers.iter().flatten().for_each(|at| unmet[*at] += 1);
+    let mut ready: BTreeSet<usize> = (0..steps.len()).filter(|at| unmet[*at] == 0).collect();
+    let mut open: BTreeMap<usize, Step> = steps.into_iter().enumerate().collect();
+    let mut done = Vec::with_capacity(open.len());
+    // A cycle cannot arise from the rules above; if one did, the checker of plans refuses the plan.
+    while let Some(at) = ready.pop_first().or_else(|| open.keys().next().copied()) {
+        done.extend(open.remove(&at));
+        for follower in &followers[at] {
+            unmet[*follower] -= 1;
+            if unmet[*follower] == 0 && open.contains_key(follower) {
+                ready.insert(*follower);
+            }
+        }
     }
     done
 }

@@ -101,21 +101,23 @@ pub fn preflight(
     for (host, note) in unreachable {
         check.findings.push(Finding { severity: Severity::Error, host: Some(host.clone()), note: note.clone() });
     }
-    alone::check(&mut check);
-    backup::check(&mut check);
-    versions::check(&mut check);
-    whole::check(&mut check, None, &Selection::default());
-    disks::check(&mut check);
-    build_disks::check(&mut check);
-    of_components(&mut check);
-    ports::check(&mut check);
-    together::identities(&mut check);
-    clocks::check(&mut check, operator_clock);
-    external::check(&mut check);
-    vips::addresses(&mut check);
-    vips::vrids(&mut check);
+    components::memoized(cluster, || {
+        alone::check(&mut check);
+        backup::check(&mut check);
+        versions::check(&mut check);
+        whole::check(&mut check, None, &Selection::default());
+        disks::check(&mut check);
+        build_disks::check(&mut check);
+        of_components(&mut check);
+        ports::check(&mut check);
+        together::identities(&mut check);
+        clocks::check(&mut check, operator_clock);
+        external::check(&mut check);
+        vips::addresses(&mut check);
+        vips::vrids(&mut check);
+    });
     let place = |f: &Finding| f.host.as_ref().map(|name| cluster.hosts.iter().position(|h| h.name == *name));
-    check.findings.sort_by_key(|f| (f.severity, place(f)));
+    check.findings.sort_by_cached_key(|f| (f.severity, place(f)));
     check.findings
 }
 
@@ -168,7 +170,7 @@ pub fn refusals(
     selection: &Selection,
 ) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
-    whole::check(&mut check, recover_with, selection);
+    components::memoized(cluster, || whole::check(&mut check, recover_with, selection));
     check.findings
 }
 
@@ -185,7 +187,7 @@ pub fn of_new(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
             .extend((!ports::new_ones(cluster, host, applied).is_empty()).then(|| ports::query(cluster, host).into()));
         (!queries.is_empty()).then(|| (host.name.clone(), queries))
     };
-    cluster.hosts.iter().filter_map(of).collect()
+    components::memoized(cluster, || cluster.hosts.iter().filter_map(of).collect())
 }
 
 /// What the hosts were last told to be, and before that.

@@ -33,6 +33,10 @@ pub struct Comparisons<'a> {
 
 /// Plans what brings the reached hosts to the file.
 pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
+    components::memoized(cluster, || plan_steps(cluster, seen))
+}
+
+fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     let parts = parts(cluster, seen.facts, seen.recover_with, seen.supply);
     let mut steps: Vec<Step> = Vec::new();
     let mut memberships: BTreeMap<&str, MembershipPlan> = BTreeMap::new();
@@ -313,10 +317,13 @@ fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>)
 
 /// Where clients are connected through something that takes up another configuration.
 fn connections_cut(part: &Part, steps: &[Step]) -> Option<Note> {
+    if !part.component.descriptor().drops_connections {
+        return None;
+    }
     let restarts =
         |step: &&Step| step.changes.iter().any(|c| matches!(c.kind, ChangeKind::Reload | ChangeKind::Restart));
     let of = |step: &&Step| step.component == part.component.id() && step.host == part.host && !part.once;
-    let step = steps.iter().filter(of).find(restarts).filter(|_| part.component.descriptor().drops_connections)?;
+    let step = steps.iter().filter(of).find(restarts)?;
     Some(Note::new("plan-connections-cut").with("host", &step.host).with("step", &step.id))
 }
 

@@ -68,9 +68,25 @@ impl Formula {
         self.nodes[0].holding > 0
     }
 
-    /// Whether losing the host changes any leaf.
-    pub fn depends_on(&self, host: usize) -> bool {
-        !self.leaves[host].is_empty()
+    /// The hosts whose loss can contribute to a failure while at most `limit` are lost.
+    ///
+    /// A node with more spare children than `limit` hosts have leaves below it keeps holding, and so shields these
+    /// leaves. This removes the workers from "any of a thousand workers".
+    pub fn candidates(&self, limit: usize) -> Vec<usize> {
+        let path = |leaf: &usize| std::iter::successors(Some(*leaf), |node| self.nodes[*node].parent);
+        let mut most_leaves = vec![0_usize; self.nodes.len()];
+        for leaves in &self.leaves {
+            let mut below: BTreeMap<usize, usize> = BTreeMap::new();
+            leaves.iter().flat_map(path).for_each(|node| *below.entry(node).or_default() += 1);
+            for (node, count) in below {
+                most_leaves[node] = most_leaves[node].max(count);
+            }
+        }
+        let can_fail = |node: usize| {
+            let spare = self.nodes[node].holding.checked_sub(self.nodes[node].needs);
+            spare.is_some_and(|spare| spare < most_leaves[node].saturating_mul(limit))
+        };
+        (0..self.leaves.len()).filter(|host| self.leaves[*host].iter().any(|leaf| path(leaf).all(can_fail))).collect()
     }
 
     /// All leaves of the host stop holding.

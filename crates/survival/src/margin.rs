@@ -25,7 +25,7 @@ pub struct Margin {
 /// The margin of a rule where `up` says which leaves hold now. A host that is lost takes all its leaves with it.
 ///
 /// Tries every set of up to `limit` hosts out of `hosts`, smaller sets first, so the answer is exact. Time grows with
-/// the hosts of the rule to the power of `limit`; a hundred hosts and a limit of 3 take a few milliseconds.
+/// the hosts that can matter to the power of `limit`; large groups of hosts that replace each other are not among them.
 pub fn margin(
     rule: &Rule,
     hosts: &[HostName],
@@ -37,8 +37,7 @@ pub fn margin(
     if !formula.holds() {
         return Margin { works: false, survives: Some(0), smallest: Vec::new() };
     }
-    // Whoever has nothing to lose belongs to no smallest set.
-    let candidates: Vec<usize> = (0..hosts.len()).filter(|h| formula.depends_on(*h)).collect();
+    let candidates = formula.candidates(limit);
     for size in 1..=limit.min(candidates.len()) {
         let mut fatal = Vec::new();
         search(&mut formula, &candidates, size, &mut Vec::new(), &mut fatal);

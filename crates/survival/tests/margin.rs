@@ -161,3 +161,14 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_thousand_hosts_that_replace_each_other_are_not_searched() {
+    let h: Vec<HostName> = (1..=1000).map(|n| HostName(format!("n{n}"))).collect();
+    let workers =
+        Rule::Any(h[3..].iter().map(|host| Rule::All(vec![Rule::up("a", host), Rule::up("b", host)])).collect());
+    assert_eq!(margin(&workers, &h, Losses::AtOnce, &all_up, 4).survives, None);
+    let rule = Rule::All(vec![workers, Rule::Any(up("control", &h[..3]))]);
+    let found = margin(&rule, &h, Losses::AtOnce, &all_up, 4);
+    assert_eq!((found.survives, found.smallest), (Some(2), vec![h[..3].to_vec()]));
+}

@@ -21,7 +21,7 @@ use crate::shared::agent_config::{self, Config};
 use crate::shared::credentials::{self, AGENT_CERTIFICATES, agent_certificate};
 use crate::shared::ids::{self, AGENT as ID, ENDPOINT};
 use crate::shared::units::AGENT as UNIT;
-use crate::shared::{Catalog, directory, placement, plain_file, probe, render, services};
+use crate::shared::{Catalog, directory, memo, placement, plain_file, probe, render, services};
 use crate::{notify, watchdog};
 
 pub struct Agent(pub Catalog);
@@ -179,8 +179,7 @@ impl Monitoring for Agent {
 
 /// The agent's configuration: the very probes that `status` uses, each under the verdict that rests on it.
 fn configuration(catalog: Catalog, at: At<'_>) -> String {
-    let here = |c: &&&dyn Component| c.hosts(at.cluster).iter().any(|h| h.name == at.host.name);
-    let components: Vec<_> = catalog.all().iter().filter(here).collect();
+    let components: Vec<_> = catalog.on(at.cluster, at.host).collect();
     let mut probes: BTreeMap<Option<HealthCheck>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.monitoring().agent_probes(at.cluster, at.host)) {
         // Whether others reach this host is found out by the agent itself, what is in the database takes root to see,
@@ -204,8 +203,10 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
     // What another host has is a verdict here too: the answer is that this host has none.
     let watched =
         |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.monitoring().agent_probes(at.cluster, host));
-    let elsewhere: Vec<_> = catalog.all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect();
-    let asked: BTreeSet<HealthCheck> = elsewhere.into_iter().chain(probes.keys().copied()).flatten().collect();
+    let elsewhere = memo::get(at.cluster, "agent.verdicts", || {
+        catalog.all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect::<Vec<_>>()
+    });
+    let asked: BTreeSet<HealthCheck> = elsewhere.iter().chain(probes.keys()).copied().flatten().collect();
     let mut of = |verdict| probes.remove(&verdict).unwrap_or_default();
     let metric = |id: &str, m: &Metric| agent_config::Metric {
         component: id.to_owned(),

@@ -16,16 +16,15 @@ declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// What must get through to a host, or through it.
 pub fn openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
-    let here = catalog.all().iter().filter(|it| it.hosts(cluster).iter().any(|other| other.name == host.name));
+    let here = catalog.on(cluster, host);
     port_openings(catalog, cluster, host).into_iter().chain(here.flat_map(|it| it.routed_traffic(cluster))).collect()
 }
 
 fn port_openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let mut ports: BTreeMap<Caller, BTreeSet<u16>> = BTreeMap::new();
     let (mut udp, mut vrrp) = (BTreeSet::new(), false);
-    for component in catalog.all() {
-        let here = |hosts: Vec<&Host>| hosts.iter().any(|h| h.name == host.name);
-        if !here(component.hosts(cluster)) || component.deployable(cluster, host) == Deployable::Later {
+    for component in catalog.on(cluster, host) {
+        if component.deployable(cluster, host) == Deployable::Later {
             continue;
         }
         for port in component.ports(cluster, host) {

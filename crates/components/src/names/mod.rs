@@ -7,13 +7,21 @@ use wire::{Probe, ProbeKind, Resource};
 use crate::component::*;
 use crate::shared::addresses::{HOSTS_FILE, named};
 use crate::shared::ids::NAMES as ID;
-use crate::shared::render;
+use crate::shared::{memo, render};
 
 pub struct Names;
 declare_component!(Names, DESCRIPTOR, [Disruption, Monitoring]);
 
 fn full_name(cluster: &Cluster, host: &Host) -> String {
     format!("{}.{}", host.name, cluster.name)
+}
+
+/// The lines in `/etc/hosts`, which are the same on all hosts.
+fn block(cluster: &Cluster) -> String {
+    let hosts: Vec<_> =
+        cluster.hosts.iter().map(|h| format!("{} {} {}", h.address, full_name(cluster, h), h.name)).collect();
+    let endpoints: Vec<_> = named(cluster).map(|(address, names)| format!("{address} {}", names.join(" "))).collect();
+    render(include_str!("hosts.j2"), context! { hosts, endpoints })
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -27,15 +35,8 @@ impl Component for Names {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let hosts: Vec<_> =
-            at.cluster.hosts.iter().map(|h| format!("{} {} {}", h.address, full_name(at.cluster, h), h.name)).collect();
-        let endpoints: Vec<_> =
-            named(at.cluster).map(|(address, names)| format!("{address} {}", names.join(" "))).collect();
-        vec![Resource::Block {
-            path: HOSTS_FILE.into(),
-            marker: at.cluster.name.clone(),
-            content: render(include_str!("hosts.j2"), context! { hosts, endpoints }),
-        }]
+        let content = memo::get(at.cluster, "names.block", || block(at.cluster));
+        vec![Resource::Block { path: HOSTS_FILE.into(), marker: at.cluster.name.clone(), content: content.to_string() }]
     }
 }
 

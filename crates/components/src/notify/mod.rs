@@ -10,7 +10,7 @@ use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::*;
 use crate::shared::ids::NOTIFY as ID;
-use crate::shared::{agent_config, directory, own_unit, plain_file, probe, render, secret_resource};
+use crate::shared::{agent_config, directory, memo, own_unit, plain_file, probe, render, secret_resource};
 
 pub struct Notify;
 declare_component!(Notify, DESCRIPTOR, [Monitoring]);
@@ -59,7 +59,7 @@ pub fn secret_file(name: &str) -> PathBuf {
 
 /// What must take up a new program on a host.
 pub(crate) fn touch(cluster: &Cluster, host: &Host) -> Option<Touch> {
-    let here = notifiers(cluster).iter().any(|(notifier, _)| notifier.name == host.name);
+    let here = memo::runs_on(&Notify, cluster, host);
     here.then(|| Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
 }
 

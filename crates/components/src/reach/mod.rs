@@ -12,9 +12,9 @@ use wire::{AGENT_PORT, Probe, ProbeKind};
 
 use crate::component::Capability;
 use crate::gateway::{page, placement, proxy};
-use crate::shared::Catalog;
 use crate::shared::agent_config::{Place, Reach, Witness};
 use crate::shared::ids::ENDPOINT;
+use crate::shared::{Catalog, memo};
 
 /// So many agents tell each other what they reach, where there are no more candidates: a word each second to every host
 /// of a large cluster would cost more than it tells.
@@ -99,9 +99,12 @@ fn witnesses(cluster: &Cluster, choices: &[Choice]) -> Vec<HostName> {
 
 /// What the agent of a host is told of it; `None` where it takes no part.
 pub(crate) fn of_agent(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Reach> {
+    let witnesses = memo::get(cluster, "reach.witnesses", || witnesses(cluster, &choices(catalog, cluster)));
+    if !witnesses.contains(&host.name) {
+        return None;
+    }
     let (choices, published) = (choices(catalog, cluster), published(catalog, cluster));
-    let witnesses = witnesses(cluster, &choices);
-    if !witnesses.contains(&host.name) || (choices.is_empty() && published.is_empty()) {
+    if choices.is_empty() && published.is_empty() {
         return None;
     }
     let witness = |h: &HostName| {

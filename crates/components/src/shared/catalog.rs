@@ -2,6 +2,7 @@
 
 use model::{Capability, Cluster, Endpoint, Host};
 
+use super::memo::runs_on;
 use crate::component::Component;
 
 /// The list of components, which hands this to those that need it, such as the agent and the firewall.
@@ -15,7 +16,7 @@ impl Catalog {
 
     /// The components that run on a host.
     pub fn on<'a>(self, cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'static dyn Component> + 'a {
-        self.all().iter().copied().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name))
+        self.all().iter().copied().filter(|c| runs_on(*c, cluster, host))
     }
 
     /// The database accounts of all components.

@@ -9,6 +9,7 @@ pub(crate) mod files;
 pub(crate) mod forwarding;
 pub(crate) mod ids;
 pub(crate) mod images;
+pub(crate) mod memo;
 pub(crate) mod packages;
 pub(crate) mod placement;
 mod probes;

@@ -14,6 +14,7 @@ use crate::database::balancer;
 use crate::gateway::{page, placement, proxy};
 use crate::registry::pair;
 use crate::shared::ids::WATCHDOG as ID;
+use crate::shared::memo::runs_on;
 use crate::shared::placement::named_hosts;
 use crate::shared::{agent_config, own_unit, plain_file, render, units};
 use crate::{kubernetes, vip};
@@ -30,14 +31,14 @@ fn endpoint_vips(cluster: &Cluster) -> impl Iterator<Item = &Vip> {
 /// `None` if the host needs no watchdog.
 pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
     let here = |hosts: Vec<&Host>| hosts.iter().any(|other| other.name == host.name);
-    if !here(Watchdog.hosts(cluster)) {
+    if !runs_on(&Watchdog, cluster, host) {
         return None;
     }
     let port = |port: u16| Wakeup::Tcp(SocketAddr::new(host.address, port));
     let has_page = placement::has_page(cluster, host);
     let units = [
         (vip::UNIT, here(vip::hosts(cluster)).then_some(Wakeup::Timer)),
-        (units::BALANCER, here(balancer::Balancer.hosts(cluster)).then(|| Wakeup::Unix(balancer::SOCKET.into()))),
+        (units::BALANCER, runs_on(&balancer::Balancer, cluster, host).then(|| Wakeup::Unix(balancer::SOCKET.into()))),
         (units::GATEWAY, (here(placement::hosts(cluster)) && !has_page).then(|| Wakeup::Unix(proxy::SOCKET.into()))),
         (page::UNIT, page::ports(cluster).first().copied().filter(|_| has_page).map(port)),
         (units::BOOTSTRAP, pair::service(cluster).filter(|_| here(cluster.pair())).map(|it| port(it.port))),

@@ -66,7 +66,8 @@ pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostN
         }
         Some((host.name.clone(), reports))
     };
-    let reports: BTreeMap<_, Vec<_>> = cluster.hosts.iter().filter_map(complete).collect();
+    let reports: BTreeMap<_, Vec<_>> =
+        components::memoized(cluster, || cluster.hosts.iter().filter_map(complete).collect());
     // With LVS, only some hosts can probe an endpoint. Losing them is no outage.
     let all = || reports.values().flatten().chain(evidence.as_client);
     let ports = components::published(cluster).into_iter().map(|port| port.probe);

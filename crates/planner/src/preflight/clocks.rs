@@ -1,12 +1,12 @@
 //! Clocks: those of the hosts must agree with each other, and with that of the machine that dates the certificates.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, Host, HostName};
 use wire::Note;
 
 use super::{Check, Finding, Severity};
-use crate::plan::{Plan, Stage};
+use crate::plan::{Plan, Stage, Step};
 
 /// How far two hosts' clocks may be apart, in ms: etcd warns from one second on, and what happened first on which
 /// host can no longer be told.
@@ -68,10 +68,11 @@ fn wrong(host: &HostName, ahead: i64) -> Option<Finding> {
 
 /// The hosts that would not take what this plan has signed for them.
 pub fn unsignable(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
+    let sets_clock = |step: &&Step| step.component == components::TIME && step.stage == Stage::Run;
+    let set: BTreeSet<_> = plan.steps.iter().filter(sets_clock).map(|step| &step.host).collect();
+    let signed: BTreeSet<_> = plan.steps.iter().filter(|step| step.signs()).map(|step| &step.host).collect();
     let of = |host: &Host| {
-        let steps = || plan.steps.iter().filter(|step| step.host == host.name);
-        let sets = steps().any(|step| step.component == components::TIME && step.stage == Stage::Run);
-        let judged = steps().any(|step| step.signs()) && !(sets && follows(cluster, host));
+        let judged = signed.contains(&host.name) && !(set.contains(&host.name) && follows(cluster, host));
         wrong(&host.name, *ahead.get(&host.name).filter(|_| judged)?)
     };
     cluster.hosts.iter().filter_map(of).collect()

@@ -45,12 +45,10 @@ pub(super) fn newly_taken(check: &mut Check<'_>) {
 /// The ports that the host's components listen on → the processes that may be found there.
 fn needed(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str>> {
     let mut ports: BTreeMap<u16, BTreeSet<&'static str>> = BTreeMap::new();
-    for component in components::all() {
-        if component.hosts(cluster).iter().any(|h| h.name == host.name) {
-            for port in component.ports(cluster, host) {
-                if let Port::Tcp(port, _) = port {
-                    ports.entry(port).or_default().extend(component.descriptor().processes);
-                }
+    for component in components::on(cluster, host) {
+        for port in component.ports(cluster, host) {
+            if let Port::Tcp(port, _) = port {
+                ports.entry(port).or_default().extend(component.descriptor().processes);
             }
         }
     }

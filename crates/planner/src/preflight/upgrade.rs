@@ -42,7 +42,7 @@ pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result
 
 /// What must be known of data that are on a host already.
 pub fn noted(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    let here = components::all().iter().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name));
+    let here = components::on(cluster, host);
     let files: BTreeSet<_> = here.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
     files.into_iter().map(|file| FactQuery::File(file.into())).collect()
 }

@@ -15,7 +15,7 @@ use crate::plan::Plan;
 
 /// The engines that Quorate deploys to a host.
 fn engines(cluster: &Cluster, host: &Host) -> Vec<Engine> {
-    let here = components::all().iter().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name));
+    let here = components::on(cluster, host);
     here.filter(|c| c.deployable(cluster, host) == Deployable::Now).filter_map(|c| c.descriptor().engine).collect()
 }
 

@@ -94,9 +94,10 @@ impl Site {
     }
 
     /// What brings the hosts of a cluster towards this one, and why the cluster's file is refused.
-    fn plan(&mut self, cluster: &Cluster, towards: &Cluster) -> (Plan, Vec<String>) {
+    pub fn plan(&mut self, cluster: &Cluster, towards: &Cluster) -> (Plan, Vec<String>) {
         let reached = cluster.hosts.iter().filter(|h| !self.world.machines[&h.name].off);
-        let facts: BTreeMap<_, _> = reached.map(|h| (h.name.clone(), self.facts(cluster, h))).collect();
+        let facts: BTreeMap<_, _> =
+            components::memoized(cluster, || reached.map(|h| (h.name.clone(), self.facts(cluster, h))).collect());
         let absent = cluster.hosts.iter().filter(|h| !facts.contains_key(&h.name));
         let absent = absent.map(|h| (h.name.clone(), wire::Note::new("ssh-timeout"))).collect();
         let refused = refusals(cluster, &facts, None, &Selection::default());

@@ -84,7 +84,10 @@ impl Site {
     }
 
     pub fn effect(&mut self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Refused {
-        self.on_database(host, resource)?;
+        // Every tick visits all simulated servers, so compute hosts get none.
+        if !host.as_str().starts_with(crate::large::COMPUTE) {
+            self.on_database(host, resource)?;
+        }
         match resource {
             Resource::TakeBack { key } => drop(self.world.machines.get_mut(host).unwrap().made.remove(key)),
             Resource::Flag { path, content } if path.ends_with("etcd-bootstrap.env") => {

@@ -10,6 +10,7 @@ mod etcd;
 mod galera;
 mod guard;
 mod hosts;
+mod large;
 mod replicated;
 
 use carry::{Site, Strike};
