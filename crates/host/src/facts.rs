@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::fs;
+use std::time::Instant;
 
 use host_database::mariadb::neighbours;
 use host_system::addresses::interfaces;
@@ -15,6 +16,7 @@ use crate::queries;
 
 /// Gathers the facts; the queries run at the same time.
 pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
+    let begun = Instant::now();
     let answers = queries::answer_all(wanted);
     // The kernel goes through its whole table of connections for that, and this through every process' files.
     let of_ports = wanted.iter().any(|query| matches!(query, FactQuery::Firewall(_)));
@@ -38,6 +40,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         kernel: text("/proc/sys/kernel/osrelease"),
         memory_mib: memory_mib(),
         disk_free_mib: disk_free_mib("/var/lib"),
+        worked_ms: i64::try_from(begun.elapsed().as_millis()).unwrap_or(0),
         clock_ms: clock::now_ms(),
         interfaces: interfaces(),
         selinux: host_system::selinux::mode().to_owned(),

@@ -11,13 +11,15 @@ use crate::connect::Required;
 use crate::failure::Failure;
 use crate::session::Session;
 
-/// A dead host must not delay the answer about the others: a host on the same network connects in milliseconds.
+/// A dead host must not delay the answer about the others, but a distant or slow host must not be taken for dead.
 pub const LIMITS: Limits = Limits {
-    connect: Duration::from_millis(1000),
-    // A host that has accepted the connection is running, however long its sshd and its PAM take.
+    // Allows for one lost SYN, which is repeated after a second, and a round trip between continents.
+    connect: Duration::from_millis(1300),
+    // The kernel of a frozen host still accepts connections.
     exchange: Duration::from_secs(4),
-    login: Duration::from_secs(5),
-    start: Duration::from_secs(5),
+    // After the key exchange, the host is known to run. sshd, PAM and sudo may each wait for DNS or a directory server.
+    login: Duration::from_secs(15),
+    start: Duration::from_secs(15),
     keepalive: Duration::from_secs(5),
     keepalive_max: 2,
 };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
-use planner::guard::{doubts, guard, hosts_to_probe, while_waiting, will_end};
+use planner::guard::{doubts, guard, while_waiting, will_end, witnesses};
 use planner::health::{ClusterReports, probes};
 use planner::{Plan, Step};
 use time::OffsetDateTime;
@@ -18,7 +18,7 @@ use wire::state::ClusterSecrets;
 use wire::transfer::Transfer;
 use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Resource, code};
 
-use crate::fleet::{ask, partition};
+use crate::fleet::{ask, ask_hosts, partition};
 use crate::journal::Journal;
 use crate::link::Link;
 use crate::lock::Renewer;
@@ -37,6 +37,9 @@ const WAIT_PAUSE: Duration = Duration::from_secs(3);
 const NORMAL_START: Duration = Duration::from_secs(20);
 /// What the helper needs beyond a step's own limit to say that the limit was reached.
 const GRACE: Duration = Duration::from_secs(5);
+
+/// The hosts that the guard probes, by the components that a step disturbs. Finding them visits every host.
+type Witnesses = BTreeMap<String, BTreeSet<HostName>>;
 
 /// How a step ended.
 #[derive(Clone, Debug, PartialEq, serde::Serialize)]
@@ -159,7 +162,7 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         senders.insert(step.id.clone(), sender);
         receivers.insert(step.id.clone(), receiver);
     }
-    let turn = Arc::new(Mutex::new(()));
+    let turn = Arc::new(Mutex::new(Witnesses::new()));
     let identities = Arc::new(Identities::default());
     let mut tasks = JoinSet::new();
     for step in &plan.steps {
@@ -213,7 +216,7 @@ async fn after_needs(
     run: &Run,
     step: &Step,
     needs: Vec<(String, watch::Receiver<Option<StepOutcome>>)>,
-    turn: &Mutex<()>,
+    turn: &Mutex<Witnesses>,
     identities: &Identities,
 ) -> StepOutcome {
     for (id, mut receiver) in needs {
@@ -235,9 +238,9 @@ async fn after_needs(
         None => return StepOutcome::Blocked(Note::new(code::RUN_STOPPED)),
     }
     // One disturbance at a time in the whole cluster: the guard's answer holds only while nothing else goes down.
-    let _turn = if step.disturbs { Some(turn.lock().await) } else { None };
-    if step.disturbs
-        && let Err(note) = wait_for_guard(run, step).await
+    let mut turn = if step.disturbs { Some(turn.lock().await) } else { None };
+    if let Some(known) = &mut turn
+        && let Err(note) = wait_for_guard(run, step, known).await
     {
         return StepOutcome::Blocked(note);
     }
@@ -251,11 +254,12 @@ async fn after_needs(
 }
 
 /// Asks the guard with fresh probes until it agrees or patience ends.
-async fn wait_for_guard(run: &Run, step: &Step) -> Result<(), Note> {
+async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result<(), Note> {
     let deadline = Instant::now() + GUARD_PATIENCE;
     let (mut said, mut doubted) = (None, None);
     let disturbed = step.disturbed(&run.cluster);
-    let asked = hosts_to_probe(&run.cluster, &disturbed, &step.host);
+    let mut asked = known.entry(disturbed.join(" ")).or_insert_with(|| witnesses(&run.cluster, &disturbed)).clone();
+    asked.insert(step.host.clone());
     let mut progress = Reporter::new(Some(&step.id), |event| run.tell(event));
     loop {
         if run.stop.is_cancelled() {
@@ -291,9 +295,8 @@ async fn probe(
     run: &Run,
     hosts: &BTreeSet<HostName>,
 ) -> (BTreeMap<HostName, Vec<ProbeReport>>, BTreeMap<HostName, Note>) {
-    let answers = ask(&run.links, Duration::from_secs(4), |name| {
-        let host = run.cluster.host(name).filter(|_| hosts.contains(name))?;
-        Some(call::probe(probes(&run.cluster, host)))
+    let answers = ask_hosts(&run.cluster, &run.links, Duration::from_secs(4), |host| {
+        hosts.contains(&host.name).then(|| call::probe(probes(&run.cluster, host)))
     })
     .await;
     let mut absent = run.absent.clone();

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use model::HostName;
+use model::{Cluster, Host, HostName};
 use ssh::{Connector, HELPER_DIR, HostBinaries, HostKey, Limits, Session, Target, Trust};
 use tokio::task::JoinSet;
 use wire::{Note, code};
 
-use crate::Error;
 use crate::call::Call;
 use crate::link::Link;
+use crate::{Error, allowance};
 
 /// The result of a call on each host that was asked.
 pub type Replies<R> = BTreeMap<HostName, Result<R, Note>>;
@@ -44,7 +44,8 @@ pub enum Connected {
 ///
 /// A host that cannot be reached is absent and no error.
 pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, binaries: &HostBinaries) -> Connected {
-    let connector = Arc::new(Connector::new(trust, limits));
+    net::descriptors::raise_limit();
+    let connector = Arc::new(Connector::new(trust, allowance::for_connections(limits, targets.len())));
     let mut tasks = JoinSet::new();
     // The binaries are hashed while the hosts are connected.
     let loading = binaries.clone();
@@ -161,10 +162,27 @@ pub async fn ask<R: Send + 'static>(
     limit: Duration,
     call: impl Fn(&HostName) -> Option<Call<R>>,
 ) -> Replies<R> {
+    let calls = links.iter().filter_map(|(host, link)| Some((link.clone(), call(host)?))).collect();
+    send_all(calls, limit).await
+}
+
+/// Like [`ask`], for calls that derive from the component definitions. Hosts that are not in `cluster` are not asked.
+pub async fn ask_hosts<R: Send + 'static>(
+    cluster: &Cluster,
+    links: &BTreeMap<HostName, Link>,
+    limit: Duration,
+    call: impl Fn(&Host) -> Option<Call<R>>,
+) -> Replies<R> {
+    let calls = components::memoized(cluster, || {
+        cluster.hosts.iter().filter_map(|host| Some((links.get(&host.name)?.clone(), call(host)?))).collect()
+    });
+    send_all(calls, limit).await
+}
+
+async fn send_all<R: Send + 'static>(calls: Vec<(Link, Call<R>)>, limit: Duration) -> Replies<R> {
+    let limit = limit.saturating_add(allowance::for_round(calls.len()));
     let mut tasks = JoinSet::new();
-    for (host, link) in links {
-        let Some(call) = call(host) else { continue };
-        let link = link.clone();
+    for (link, call) in calls {
         tasks.spawn(async move { (link.host.clone(), link.call(call, limit).await) });
     }
     let mut answers = BTreeMap::new();

@@ -5,6 +5,7 @@
 //! about doing them on hosts that may go away at any moment.
 
 mod admit;
+mod allowance;
 pub mod apply;
 pub mod backup;
 pub mod call;
@@ -45,6 +46,7 @@ pub mod renew;
 pub mod secrets;
 pub mod service;
 mod settle;
+mod skew;
 pub mod snapshot;
 pub mod ssh_config;
 pub mod state;

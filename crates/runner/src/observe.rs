@@ -10,8 +10,9 @@ use planner::steps::{Comparisons, plan};
 use time::OffsetDateTime;
 use wire::{ClusterState, Comparison, FactQuery, Facts, LockGrant, LockRequest, Note};
 
-use crate::fleet::{Fleet, Replies, ask};
+use crate::fleet::{Fleet, Replies, ask_hosts};
 use crate::link::Link;
+use crate::skew::{self, Offset};
 use crate::{Error, call, secrets};
 
 /// A host that has not answered by then is treated as lost.
@@ -22,7 +23,7 @@ pub const FACTS_LIMIT: Duration = Duration::from_secs(30);
 /// What one pass over all hosts saw.
 pub struct FleetFacts {
     pub facts: BTreeMap<HostName, Facts>,
-    /// Clock of each host minus ours, in milliseconds, taken at the middle of the exchange.
+    /// Clock of each host minus ours, in milliseconds.
     pub skew_ms: BTreeMap<HostName, i64>,
 }
 
@@ -39,10 +40,7 @@ pub async fn facts(
 
 /// What hosts answer to one question for facts.
 pub struct Answers {
-    replies: Replies<Facts>,
-    /// This machine's clock at the middle of the exchange, in milliseconds since 1970. Looks may take a second, so it is only
-    /// a bound.
-    middle: i64,
+    replies: Replies<(Facts, Offset)>,
 }
 
 /// Asks these hosts for their facts, and for what `more` adds.
@@ -53,21 +51,24 @@ pub async fn ask_facts(
     more: impl Fn(&model::Host) -> Vec<FactQuery>,
 ) -> Answers {
     let (sent, clock) = (Instant::now(), now_ms());
-    let replies = ask(links, limit, |name| {
-        let host = cluster.host(name)?;
+    let replies = ask_hosts(cluster, links, limit, |host| {
         let mut queries = planner::desired::queries(cluster, host);
         queries.extend(more(host));
-        Some(call::facts(queries))
+        Some(call::facts(queries).and_then(move |facts| {
+            let received = clock.saturating_add(i64::try_from(sent.elapsed().as_millis()).unwrap_or(i64::MAX));
+            let offset = Offset::new(clock, facts.worked_ms, facts.clock_ms, received);
+            Some((facts, offset))
+        }))
     })
     .await;
-    Answers { replies, middle: clock + i64::try_from(sent.elapsed().as_millis() / 2).unwrap_or(0) }
+    Answers { replies }
 }
 
 /// Takes the answers in; a host that gave none is absent.
-pub fn told(fleet: &mut Fleet, Answers { replies, middle }: Answers) -> FleetFacts {
-    let facts = fleet.require(replies);
-    let skew_ms = facts.iter().map(|(host, facts)| (host.clone(), facts.clock_ms - middle)).collect();
-    FleetFacts { facts, skew_ms }
+pub fn told(fleet: &mut Fleet, Answers { replies }: Answers) -> FleetFacts {
+    let replies = fleet.require(replies).into_iter();
+    let (facts, offsets) = replies.map(|(host, (facts, offset))| ((host.clone(), facts), (host, offset))).unzip();
+    FleetFacts { facts, skew_ms: skew::estimate(&offsets) }
 }
 
 /// Milliseconds since 1970 by this machine's clock.
@@ -84,8 +85,7 @@ pub async fn compare(
     (recover_with, supply): (Option<&HostName>, Supply<'_>),
     lock: Option<&(dyn Fn(&HostName) -> LockRequest + Sync)>,
 ) -> (Plan, BTreeMap<HostName, LockGrant>) {
-    let parts = planner::desired::parts(cluster, facts, recover_with, supply);
-    let wanted = planner::desired::per_host(&parts);
+    let wanted = planner::desired::per_host(&planner::desired::parts(cluster, facts, recover_with, supply));
     let answers = fleet
         .ask_all(LIMIT, |host| {
             let resources = wanted.get(host).map(Vec::as_slice).unwrap_or_default();
@@ -93,6 +93,7 @@ pub async fn compare(
             Some(call::observe(filled, lock.map(|l| l(host))))
         })
         .await;
+    drop(wanted);
     let mut observed: BTreeMap<HostName, Vec<Comparison>> = BTreeMap::new();
     let mut grants = BTreeMap::new();
     for (host, (seen, lock)) in fleet.require(answers) {

@@ -135,6 +135,7 @@ fn former(between: &Cluster) -> String {
 pub fn selected(full: Plan, selection: &Selection) -> (Plan, BTreeSet<HostName>) {
     let all: Vec<_> = full.steps.iter().map(|s| (s.id.clone(), s.host.clone())).collect();
     let plan = select(full, selection);
-    let partly = all.into_iter().filter(|(id, _)| plan.step(id).is_none()).map(|(_, host)| host).collect();
+    let kept: BTreeSet<&String> = plan.steps.iter().map(|step| &step.id).collect();
+    let partly = all.into_iter().filter(|(id, _)| !kept.contains(id)).map(|(_, host)| host).collect();
     (plan, partly)
 }

@@ -29,13 +29,14 @@ pub struct Noted {
 impl Noted {
     /// Before the first step of a pass. A host that cannot note it is lost, or its steps will say what is wrong.
     pub async fn begin(&self, links: &BTreeMap<HostName, Link>, plan: &Plan) {
-        let steps = |host: &HostName| plan.steps.iter().filter(|s| s.host == *host).map(|s| s.id.clone()).collect();
+        let mut steps: BTreeMap<&HostName, Vec<String>> = BTreeMap::new();
+        plan.steps.iter().for_each(|step| steps.entry(&step.host).or_default().push(step.id.clone()));
         let begun = |host: &HostName| Begun {
             run: self.run.clone(),
             holder: self.holder.clone(),
             generation: self.generation,
             at_ms: self.at_ms,
-            steps: steps(host),
+            steps: steps.get(host).cloned().unwrap_or_default(),
             under_way: false,
         };
         let told = |host: &HostName| {
@@ -58,6 +59,18 @@ impl Noted {
     }
 }
 
+/// The components of the steps that are not done, by host.
+fn undone(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str, Vec<&str>> {
+    let mut undone: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (id, _) in outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })) {
+        let mut parts = id.split('/');
+        if let (Some(component), Some(host)) = (parts.next(), parts.next()) {
+            undone.entry(host).or_default().push(component);
+        }
+    }
+    undone
+}
+
 /// The hosts that know who holds which address by this file, while something else of it is still to be done there: a host
 /// that comes back must hear of it all the same.
 pub fn addressed(
@@ -68,14 +81,11 @@ pub fn addressed(
 ) -> BTreeSet<HostName> {
     // What decides who holds which address on a host.
     let places = |id: &str| components::by_id(id).is_some_and(|c| c.disruption().vip_roles(cluster).assigns);
-    let undone = |host: &HostName, all: bool| {
-        outcomes.iter().any(|(id, outcome)| {
-            let mut parts = id.split('/');
-            let (component, on) = (parts.next().unwrap_or_default(), parts.next());
-            (all || places(component)) && on == Some(host.as_str()) && !matches!(outcome, StepOutcome::Done { .. })
-        })
+    let undone = undone(outcomes);
+    let knows = |host: &&HostName| {
+        undone.get(host.as_str()).is_some_and(|components| !components.iter().copied().any(places))
+            && !partly.contains(*host)
     };
-    let knows = |host: &&HostName| undone(host, true) && !undone(host, false) && !partly.contains(*host);
     facts.keys().filter(knows).cloned().collect()
 }
 
@@ -87,14 +97,15 @@ pub fn ends(
     partly: &BTreeSet<HostName>,
     generation: u64,
 ) -> BTreeMap<HostName, Option<u64>> {
-    let undone = |host: &HostName| {
-        let here = |id: &str| id.split('/').nth(1) == Some(host.as_str());
-        outcomes.iter().any(|(id, o)| here(id) && !matches!(o, StepOutcome::Done { .. }))
-    };
+    let undone = undone(outcomes);
     let whole = Progress { generation: Some(generation), begun: None };
     let news = |facts: &Facts| !outcomes.is_empty() || facts.progress != whole;
     let end = |host: &HostName| (host.clone(), (!partly.contains(host)).then_some(generation));
-    facts.iter().filter(|(host, facts)| !undone(host) && news(facts)).map(|(host, _)| end(host)).collect()
+    facts
+        .iter()
+        .filter(|(host, facts)| !undone.contains_key(host.as_str()) && news(facts))
+        .map(|(host, _)| end(host))
+        .collect()
 }
 
 /// Takes the hosts out of `ends` that had no step and keep no lock: they hear of the generation with the last look.

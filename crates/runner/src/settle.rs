@@ -5,16 +5,16 @@ use std::time::{Duration, Instant};
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use model::{Cluster, HostName};
+use model::{Cluster, Host, HostName};
 use planner::health::{Health, leads};
 use wire::{Note, ProbeReport, code};
 
-use crate::call;
-use crate::fleet::{Fleet, Replies, ask};
+use crate::fleet::{Fleet, Replies, ask_hosts};
 use crate::lock::release;
 use crate::options::{ApplyOptions, tell};
 use crate::status::Probing;
 use crate::transfers::{self, Reporter};
+use crate::{allowance, call};
 
 /// After this it is said what is waited for.
 const SETTLE_QUIETLY: Duration = Duration::from_secs(2);
@@ -66,14 +66,15 @@ pub async fn settle(
     let look = |finish: bool, first: bool, mut known: Answers| {
         let (links, probing, untouched) = (&links, &probing, &untouched);
         async move {
-            let request = |name: &HostName| {
-                let probes = probing.probes(name).filter(|_| !known.contains_key(name))?;
-                let generation = untouched.get(name).copied().filter(|_| first);
+            let request = |host: &Host| {
+                let probes = (!known.contains_key(&host.name)).then(|| probing.probes(host))?;
+                let generation = untouched.get(&host.name).copied().filter(|_| first);
                 let releases = finish || generation.is_some();
                 let call = if releases { call::finish(probes, token, generation) } else { call::probe(probes) };
                 Some(call.and_then(move |reports| Some((reports, releases))))
             };
-            let (answers, here) = tokio::join!(ask(links, Duration::from_secs(10), request), probing.clients_here());
+            let asked = ask_hosts(probing.cluster, links, Duration::from_secs(10), request);
+            let (answers, here) = tokio::join!(asked, probing.clients_here());
             known.extend(answers);
             (known, here)
         }
@@ -81,10 +82,12 @@ pub async fn settle(
     let mut looks = FuturesUnordered::from_iter([look(unchanged, true, Answers::new())]);
     // `None` until the untouched hosts have answered.
     let mut calm = untouched.is_empty().then(Answers::new);
+    // A round over many hosts is slow by itself, and overlapping rounds would make it slower.
+    let most_looks = if allowance::for_round(links.len()).is_zero() { LOOKS } else { 1 };
     let mut first_round_trips = BTreeMap::new();
     let mut progress = Reporter::new(None, |event| drop(options.events.send(event)));
     loop {
-        let eager = looks.len() < LOOKS && begun.elapsed() < EAGER && (released || !unchanged) && calm.is_some();
+        let eager = looks.len() < most_looks && begun.elapsed() < EAGER && (released || !unchanged) && calm.is_some();
         let next = tokio::select! {
             Some(seen) = looks.next() => Some(seen),
             () = tokio::time::sleep(NEXT_LOOK), if eager => None,

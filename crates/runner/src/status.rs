@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use model::{Cluster, HostName};
+use model::{Cluster, Host, HostName};
 use planner::health::{ClusterReports, Health, State, health_from, probes};
 use planner::leave::not_ended;
 use planner::moving::{not_left, probes_of_former};
@@ -13,7 +13,7 @@ use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code};
 
-use crate::fleet::{Fleet, Replies, partition, successes};
+use crate::fleet::{Fleet, Replies, ask_hosts, partition, successes};
 pub use crate::greetings::Round;
 use crate::maintenance_list::remarks;
 use crate::moving::under_way;
@@ -190,11 +190,22 @@ pub(crate) struct Probing<'a> {
 }
 
 impl Probing<'_> {
-    /// What a host is asked; `None` for one that is not in the file.
-    pub fn probes(&self, host: &HostName) -> Option<Vec<Probe>> {
-        let host = self.cluster.host(host)?;
+    /// What a host is asked.
+    pub fn probes(&self, host: &Host) -> Vec<Probe> {
         let former = self.moving.map(|between| probes_of_former(between, host)).unwrap_or_default();
-        Some(probes(self.cluster, host).into_iter().chain(former).collect())
+        probes(self.cluster, host).into_iter().chain(former).collect()
+    }
+
+    /// Runs the probes on every host, except those that `skipping` makes unnecessary.
+    async fn ask(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&Round>) -> Probed {
+        let request = |host: &Host| {
+            let mut probes = self.probes(host);
+            probes.retain(|probe| !skipping.is_some_and(|round| round.skips(&probe.name)));
+            Some(call::probe(probes))
+        };
+        let answers = ask_hosts(self.cluster, &fleet.links, limit, request).await;
+        fleet.miss(&answers);
+        answers
     }
 
     /// What clients would find from this machine.
@@ -204,8 +215,7 @@ impl Probing<'_> {
 
     /// One round of probes, on the hosts and from this machine at the same time.
     async fn look(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
-        let ask = fleet.ask_all(limit, |name| Some(call::probe(self.probes(name)?)));
-        tokio::join!(ask, self.clients_here())
+        tokio::join!(self.ask(fleet, limit, None), self.clients_here())
     }
 
     /// The same, without the probes that the latest round makes unnecessary.
@@ -216,10 +226,8 @@ impl Probing<'_> {
         limit: Duration,
     ) -> (Probed, Vec<ProbeReport>) {
         if let Some(round) = latest.as_ref().filter(|round| round.is_reusable()) {
-            let others = |name: &HostName| {
-                Some(call::probe(self.probes(name)?.into_iter().filter(|probe| !round.skips(&probe.name)).collect()))
-            };
-            if let Some(completed) = round.complete(fleet.ask_all(limit, others).await) {
+            let others = self.ask(fleet, limit, Some(round)).await;
+            if let Some(completed) = round.complete(others) {
                 return completed;
             }
         }

@@ -14,7 +14,10 @@ use crate::host_key::HostKey;
 
 /// The entries of one file, in its order.
 #[derive(Debug, Default)]
-pub(crate) struct KnownHosts(Vec<Entry>);
+pub(crate) struct KnownHosts {
+    entries: Vec<Entry>,
+    text: String,
+}
 
 #[derive(Debug)]
 struct Entry {
@@ -60,13 +63,25 @@ pub(crate) enum KeyMatch<'a> {
 
 impl KnownHosts {
     pub(crate) fn parse(text: &str) -> Self {
-        Self(text.lines().enumerate().filter_map(|(at, line)| Entry::parse(at + 1, line)).collect())
+        let mut known = Self::default();
+        known.update(text);
+        known
+    }
+
+    /// Follows a change of the file. Each new host appends a line, and parsing all keys each time would be quadratic.
+    pub(crate) fn update(&mut self, text: &str) {
+        if !(self.text.ends_with('\n') && text.starts_with(&self.text)) {
+            *self = Self::default();
+        }
+        let new = text.lines().enumerate().skip(self.text.lines().count());
+        self.entries.extend(new.filter_map(|(at, line)| Entry::parse(at + 1, line)));
+        text.clone_into(&mut self.text);
     }
 
     /// `location` is the address, or `[address]:port` where the port is not 22.
     pub(crate) fn judge(&self, location: &str, offered: &PublicKey) -> KeyMatch<'_> {
         let same = |key: &PublicKey| key.key_data() == offered.key_data();
-        for entry in self.0.iter().filter(|e| matches!(e.marker, Marker::Revoked | Marker::Unknown)) {
+        for entry in self.entries.iter().filter(|e| matches!(e.marker, Marker::Revoked | Marker::Unknown)) {
             match &entry.key {
                 Some(key) if entry.marker == Marker::Revoked => {
                     let revoked = same(key) && entry.names.matches(location) != Some(false);
@@ -86,7 +101,7 @@ impl KnownHosts {
             return KeyMatch::Changed(pinned);
         }
         let unreadable =
-            self.0.iter().find(|e| e.marker == Marker::None && e.is_unreadable() && e.may_speak_of(location));
+            self.entries.iter().find(|e| e.marker == Marker::None && e.is_unreadable() && e.may_speak_of(location));
         unreadable.map_or(KeyMatch::New, |entry| KeyMatch::Unreadable(entry.line))
     }
 
@@ -114,11 +129,11 @@ impl KnownHosts {
 
     /// The lines that cannot be read, whomever they speak of.
     pub(crate) fn unreadable(&self) -> impl Iterator<Item = usize> {
-        self.0.iter().filter(|e| e.is_unreadable()).map(|e| e.line)
+        self.entries.iter().filter(|e| e.is_unreadable()).map(|e| e.line)
     }
 
     fn pinned(&self, location: &str) -> impl Iterator<Item = (usize, &PublicKey)> {
-        let own = self.0.iter().filter(|e| e.marker == Marker::None);
+        let own = self.entries.iter().filter(|e| e.marker == Marker::None);
         own.filter(move |e| e.names.matches(location) == Some(true)).filter_map(|e| Some((e.line, e.key.as_ref()?)))
     }
 }

@@ -106,7 +106,7 @@ impl Default for Limits {
             connect: Duration::from_secs(5),
             // A host that has accepted the connection is up, and skipping it would leave a change incomplete.
             exchange: Duration::from_secs(15),
-            login: Duration::from_secs(10),
+            login: Duration::from_secs(20),
             start: Duration::from_secs(20),
             keepalive: Duration::from_secs(5),
             keepalive_max: 3,

@@ -70,7 +70,8 @@ impl Trust {
     /// Pins keys that the operator has confirmed.
     pub fn pin(&self, keys: &[HostKey]) -> Result<(), Error> {
         self.edit(|text| {
-            let known = KnownHosts::parse(text);
+            let mut known = self.lock();
+            known.update(text);
             for key in keys {
                 // Somebody else may have pinned another one meanwhile.
                 if self.is_known(&known, key)? {
@@ -193,7 +194,7 @@ impl Trust {
             file.write_all(text.as_bytes()).and_then(|()| file.sync_all()).map_err(failed)?;
             fs::rename(&next, &self.path).map_err(failed)?;
         }
-        *self.lock() = KnownHosts::parse(&text);
+        self.lock().update(&text);
         Ok(())
     }
 

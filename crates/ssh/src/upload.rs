@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
+use tokio::sync::Semaphore;
 use wire::Note;
 
 use crate::bootstrap::{self, Ready, diagnose, find_line, prompts, tail};
@@ -26,6 +27,9 @@ const NEAR: Duration = Duration::from_millis(20);
 
 /// How much is sent between two looks at the clock.
 const STRIDE: usize = 1024 * 1024;
+
+/// Uploads share this machine's link. Hundreds at once would each be too slow to send a [`STRIDE`] within the time limit.
+static UPLOADS: Semaphore = Semaphore::const_new(16);
 
 impl Session {
     /// Puts the binary for the host's architecture into `dir` unless it is there, and starts it as root with the argument
@@ -107,6 +111,7 @@ impl Starting<'_> {
 
     /// Returns how many bytes went over the wire.
     async fn upload(&mut self, program: &Program, dir: &str) -> Result<u64, Error> {
+        let _turn = UPLOADS.acquire().await;
         let near = self.session.round_trip().is_some_and(|time| time < NEAR);
         let (how, body) = if near { ("plain", program.bytes().clone()) } else { ("gzip", program.gzip().await) };
         tracing::debug!(host = self.target.host, how, bytes = body.len(), "uploading the helper");

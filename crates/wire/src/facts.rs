@@ -34,6 +34,9 @@ pub struct Facts {
     pub disk_free_mib: u64,
     /// Milliseconds since 1970 by the host's clock.
     pub clock_ms: i64,
+    /// How long the host had worked on the request when it read that clock, in milliseconds.
+    #[serde(default)]
+    pub worked_ms: i64,
     pub interfaces: Vec<Interface>,
     /// `enforcing`, `permissive`, `disabled` or empty where there is none.
     pub selinux: String,

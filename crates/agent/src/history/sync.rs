@@ -28,7 +28,8 @@ pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketA
             let connected = |peer: &&super::shared::Peer| peer.connection == Some(Connection::Established);
             let Some(theirs) = shared.lock().peers.get(name).filter(connected).map(|peer| peer.log) else { continue };
             let compared = (store.digest(), theirs);
-            if compared.0 == theirs || *whole == Some(compared) {
+            // Most agents of a large cluster have no events, and each visit costs a TLS handshake.
+            if theirs.count == 0 || compared.0 == theirs || *whole == Some(compared) {
                 continue;
             }
             let transfer = async {

@@ -1,0 +1,16 @@
+//! The limit of open files, for processes that keep a connection to every host.
+
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+
+/// The most that macOS grants.
+const WANTED: u64 = 10_240;
+
+/// Raises this process's soft limit, which is usually 1,024 on Linux and 256 on macOS.
+pub fn raise_limit() {
+    let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
+    let wanted = maximum.map_or(WANTED, |maximum| maximum.min(WANTED));
+    if current.is_some_and(|current| current < wanted) {
+        // If this fails, a connection that exceeds the limit reports the cause.
+        let _ = setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), maximum });
+    }
+}

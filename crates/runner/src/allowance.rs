@@ -1,0 +1,46 @@
+//! Extra time for rounds over many hosts.
+//!
+//! All connections share this machine's processors and its link, and the hosts may share a hypervisor. The last reply of
+//! a large round is therefore late although its host is well. Small clusters keep their limits, so a lost host is
+//! reported as soon as possible.
+
+use std::time::Duration;
+
+use ssh::Limits;
+
+const HOSTS_PER_SECOND: usize = 25;
+const MOST: Duration = Duration::from_secs(20);
+/// Covers one more retransmission of an ARP request or SYN that a burst has lost. A lost host always costs this time.
+const MOST_TO_CONNECT: Duration = Duration::from_secs(2);
+
+/// The time to add to the limit of a request that is sent to this many hosts at once.
+pub(crate) fn for_round(hosts: usize) -> Duration {
+    Duration::from_secs((hosts / HOSTS_PER_SECOND) as u64).min(MOST)
+}
+
+/// The limits for connecting to this many hosts at once.
+pub(crate) fn for_connections(limits: Limits, hosts: usize) -> Limits {
+    let extra = for_round(hosts);
+    Limits {
+        connect: limits.connect + extra.min(MOST_TO_CONNECT),
+        exchange: limits.exchange + extra,
+        login: limits.login + extra,
+        start: limits.start + extra,
+        ..limits
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn limits_grow_with_the_hosts_up_to_a_bound() {
+        let base = Limits::default();
+        for (hosts, connect, exchange) in [(3, 0, 0), (24, 0, 0), (25, 1, 1), (200, 2, 8), (10_000, 2, 20)] {
+            let limits = for_connections(base, hosts);
+            assert_eq!(limits.connect, base.connect + Duration::from_secs(connect), "{hosts}");
+            assert_eq!(limits.exchange, base.exchange + Duration::from_secs(exchange), "{hosts}");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! Estimates the hosts' clock offsets without mistaking a slow reply for a wrong clock. No I/O.
+
+use std::collections::BTreeMap;
+
+use model::HostName;
+
+/// The bounds of a host's clock minus this machine's, in milliseconds.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Offset {
+    least: i64,
+    most: i64,
+}
+
+impl Offset {
+    /// The host read `clock` after it had worked on the request for `worked`, and before its reply was `received`.
+    pub(crate) fn new(sent: i64, worked: i64, clock: i64, received: i64) -> Self {
+        let least = clock.saturating_sub(received);
+        Self { least, most: clock.saturating_sub(sent).saturating_sub(worked).max(least) }
+    }
+}
+
+/// One offset for each host. They lie as close together as their bounds allow, so every difference is real.
+pub(crate) fn estimate(offsets: &BTreeMap<HostName, Offset>) -> BTreeMap<HostName, i64> {
+    let mut bounds: Vec<i64> = offsets.values().flat_map(|offset| [offset.least, offset.most]).collect();
+    bounds.sort_unstable();
+    // Any median of the bounds has the least total distance to the intervals, and lies in all of them if one value does.
+    let (lower, upper) = bounds.split_at(offsets.len());
+    let common = lower.last().zip(upper.first()).map_or(0, |(low, high)| 0_i64.clamp(*low, *high));
+    offsets.iter().map(|(host, offset)| (host.clone(), common.clamp(offset.least, offset.most))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each host has its true offset, and the milliseconds of the request's way, the work and the reply's way.
+    fn estimates(hosts: &[(i64, i64, i64, i64)]) -> Vec<i64> {
+        let offset = |(index, (offset, there, work, back)): (usize, &(i64, i64, i64, i64))| {
+            (HostName(format!("n{index}")), Offset::new(0, *work, there + work + offset, there + work + back))
+        };
+        estimate(&hosts.iter().enumerate().map(offset).collect()).into_values().collect()
+    }
+
+    #[test]
+    fn delays_are_not_skew() {
+        assert_eq!(estimates(&[]), [0_i64; 0]);
+        assert_eq!(estimates(&[(0, 1, 2400, 1), (0, 3000, 5, 1), (0, 100, 5, 100)]), [0, 0, 0]);
+        let operator_is_wrong = estimates(&[(60_000, 1, 2400, 1), (60_000, 3000, 5, 1), (60_000, 1, 5, 900)]);
+        assert_eq!(operator_is_wrong, [59_999; 3]);
+    }
+
+    #[test]
+    fn skew_is_found_on_a_busy_host() {
+        assert_eq!(estimates(&[(0, 1, 5, 1), (0, 1, 5, 1), (2500, 1, 3000, 1)]), [1, 1, 2499]);
+        assert_eq!(estimates(&[(0, 1, 5, 1), (0, 1, 5, 1), (-2500, 1, 3000, 1)]), [-1, -1, -2499]);
+    }
+}
