@@ -65,6 +65,16 @@ pub enum Error {
     #[error("cannot create a lab of {wanted} hosts: {subnet} has room for 1 to {room}")]
     HostCount { wanted: usize, room: usize, subnet: Ipv4Net },
 
+    #[error(
+        "a lab of {hosts} hosts needs {needed} MiB of memory, but {available} MiB are available; use fewer hosts or take another lab down"
+    )]
+    NoMemory { hosts: usize, needed: u64, available: u64 },
+
+    #[error(
+        "a lab of {hosts} hosts needs a higher {key} than {now}, and raising it failed ({source}); use fewer hosts, or run `sysctl -w {key}={needed}` outside this container"
+    )]
+    KernelLimit { hosts: usize, key: String, now: u64, needed: u64, source: io::Error },
+
     #[error("this cluster cannot be a lab: {0}; a lab has one network, with IPv4 addresses")]
     NotForLab(String),
 

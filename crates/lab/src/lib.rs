@@ -28,6 +28,7 @@
 //! | [`up`], [`down`] | the life of a lab |
 #![allow(clippy::disallowed_methods)] // Containers, bridges and rulesets are made by system programs: this crate's whole purpose.
 
+mod capacity;
 pub mod cgroup;
 pub mod command;
 pub mod container;

@@ -94,28 +94,6 @@ pub fn remove_link(interface: &str) -> Result<()> {
     if there() { removed.map(drop) } else { Ok(()) }
 }
 
-/// Raises the machine's limits that many hosts share: each host's systemd takes inotify instances, each database
-/// asynchronous I/O slots, and all hosts together one neighbour table.
-pub fn raise_limits() {
-    let floors: [(&str, u64); 6] = [
-        ("fs/inotify/max_user_instances", 8192),
-        ("fs/inotify/max_user_watches", 524_288),
-        ("fs/aio-max-nr", 1_048_576),
-        ("net/ipv4/neigh/default/gc_thresh1", 4096),
-        ("net/ipv4/neigh/default/gc_thresh2", 8192),
-        ("net/ipv4/neigh/default/gc_thresh3", 16_384),
-    ];
-    for (key, floor) in floors {
-        let path = Path::new("/proc/sys").join(key);
-        let now = fs::read_to_string(&path).ok().and_then(|v| v.trim().parse::<u64>().ok());
-        if now.is_some_and(|n| n < floor)
-            && let Err(error) = fs::write(&path, floor.to_string())
-        {
-            tracing::warn!(key, floor, %error, "cannot raise a kernel limit on this machine: labs with many hosts may fail");
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -32,6 +32,8 @@ enum Stage {
 /// not waited for.
 pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result<()> {
     let start = Instant::now();
+    // The hosts boot at the same time, and share the processors.
+    let deadline = deadline + Duration::from_secs(hosts.len() as u64);
     let cgroup = Cgroup::of_lab(&lab.names.bridge())?;
     let mut waiting: Vec<_> = hosts.iter().map(|h| (h, cgroup.host(h.index), Stage::Launching)).collect();
     while !waiting.is_empty() {

@@ -21,7 +21,6 @@ impl Lab {
             Some(system) => Some((system.root(&options.site)?, system.kernel(&options.site)?)),
             None => None,
         };
-        network::raise_limits();
         let (lab, held) = Self::reserve(&options, root)?;
         if let Some(saved) = &lab.state.saved {
             saved::go_on(&lab.dir, &lab.state, saved)?;
@@ -69,6 +68,7 @@ impl Lab {
             }
         };
         check_hosts(subnet, &hosts)?;
+        crate::capacity::ensure(hosts.len())?;
         if let Some(unknown) = options.vms.iter().find(|vm| hosts.iter().all(|h| h.name != **vm)) {
             let known = hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(", ");
             return Err(Error::NoSuchHost { lab: options.name.clone(), host: unknown.clone(), known });
