@@ -68,6 +68,8 @@ state-maintenance = in maintenance
 state-drained = drained
 state-unknown = unknown
 state-unreachable = unreachable
+status-host-group = { $count } hosts
+status-hosts-summarised = To list every healthy host, run `quorate status --all-hosts`.
 host-gone-for-good = If { $host } is permanently lost, replace it with `quorate node replace --lost { $host } NAME=ADDRESS`.
 margin-of = { $now } of { $full }
 

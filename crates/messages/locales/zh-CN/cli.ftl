@@ -65,6 +65,8 @@ state-maintenance = 维护中
 state-drained = 已排空
 state-unknown = 未知
 state-unreachable = 不可达
+status-host-group = { $count } 台主机
+status-hosts-summarised = 如需列出每台健康的主机，请运行 `quorate status --all-hosts`。
 host-gone-for-good = 如果 { $host } 已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替它的工作。
 margin-of = { $now }（健康时 { $full }）
 

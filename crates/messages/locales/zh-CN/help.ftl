@@ -107,6 +107,7 @@ help-status-after =
       quorate status --watch
 help-status--watch = 每两秒刷新一次
 help-status--workloads = 列出 Kubernetes 上每个工作负载的可容忍故障数
+help-status--all-hosts = 列出每台主机；默认情况下，超过 20 台主机的集群会汇总显示健康的主机
 help-history = 显示运维操作和集群事件的历史，以及实测可用性
 help-history-after =
     示例：

@@ -20,6 +20,9 @@ pub struct StatusArgs {
     /// List the failure tolerance of every workload on Kubernetes
     #[arg(long)]
     pub workloads: bool,
+    /// List every host; clusters of more than 20 hosts otherwise summarise healthy ones
+    #[arg(long)]
+    pub all_hosts: bool,
     /// Print JSON
     #[arg(long)]
     pub json: bool,

@@ -23,7 +23,8 @@ pub async fn run(args: &StatusArgs, texts: &Texts) -> Result<ExitCode, Failure> 
                 // Home and clear: the next picture replaces the last.
                 print!("\x1b[H\x1b[2J");
             }
-            render::status::show_with(&health, args.workloads, texts);
+            let detail = render::status::Detail { all_workloads: args.workloads, all_hosts: args.all_hosts };
+            render::status::show_with(&health, detail, texts);
         }
         if !args.watch || output::closed() {
             return Ok(exit::of_state(health.state));

@@ -7,6 +7,7 @@ pub mod drill;
 pub mod failure;
 pub mod file;
 pub mod history;
+mod host_groups;
 pub mod instances;
 pub mod next;
 pub mod pager;

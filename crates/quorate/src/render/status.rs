@@ -154,11 +154,18 @@ fn remarks(health: &Health, texts: &Texts) {
 }
 
 pub fn show(health: &Health, texts: &Texts) {
-    show_with(health, false, texts);
+    show_with(health, Detail::default(), texts);
 }
 
-/// Like [`show`], optionally with every workload on Kubernetes.
-pub fn show_with(health: &Health, all_workloads: bool, texts: &Texts) {
+/// The lists to print in full.
+#[derive(Clone, Copy, Default)]
+pub struct Detail {
+    pub all_workloads: bool,
+    pub all_hosts: bool,
+}
+
+/// Like [`show`], with more detail.
+pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, texts: &Texts) {
     let s = style(health.state);
     println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, known(health.state, health, texts));
     for note in &health.owed {
@@ -189,12 +196,21 @@ pub fn show_with(health: &Health, all_workloads: bool, texts: &Texts) {
         None,
         ["column-node", "column-address", "column-roles", "column-state"].map(|c| texts.plain(c)).to_vec(),
     )];
-    for h in &health.hosts {
+    let (listed, groups) = super::host_groups::split(&health.hosts, all_hosts);
+    for h in listed {
         let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
         let state = if h.reached { word(h.state, texts) } else { texts.plain("state-unreachable") };
         rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state]));
     }
+    for (roles, count) in &groups {
+        let roles: Vec<_> = roles.iter().map(|r| r.word()).collect();
+        let hosts = texts.get("status-host-group", &[("count", count.to_string())]);
+        rows.push((Some(State::Healthy), vec![hosts, "-".to_owned(), roles.join(","), word(State::Healthy, texts)]));
+    }
     print(rows);
+    if !groups.is_empty() {
+        println!("{DIM}{}{DIM:#}", texts.plain("status-hosts-summarised"));
+    }
     if let Some(gone) = possibly_lost(health) {
         println!("{DIM}{}{DIM:#}", texts.get("host-gone-for-good", &[("host", gone.to_string())]));
     }
