@@ -5,9 +5,9 @@ import json
 from .lab import Lab
 
 FOUNDATION = 3
-PLATFORM_VIP = 100
-DATABASE_VIP = 101
-"""Last parts of addresses in the lab's network, out of reach of hosts 1 to 80."""
+PLATFORM_VIP = 5
+DATABASE_VIP = 6
+"""Last parts of addresses in the lab's network, below those of the hosts."""
 
 
 def cluster_file(lab: Lab, database: dict | None = None) -> str:

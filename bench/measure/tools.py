@@ -55,7 +55,7 @@ class Baseline(Tool):
 
     def foundation(self) -> Foundation:
         return Foundation(
-            members=list(self.lab.hosts),
+            members=list(self.lab.hosts)[:FOUNDATION],
             etcd_scheme="http",
             etcd_options=[],
             database=(self.vip(), 3307),
@@ -102,6 +102,7 @@ class Pyinfra(Baseline):
         known.touch()
         described = {
             "hosts": [{"name": n, "address": a} for n, a in lab.hosts.items()],
+            "foundation": FOUNDATION,
             "keyFile": str(lab.key),
             "knownHosts": str(known),
             "vip": self.vip(),
@@ -112,7 +113,8 @@ class Pyinfra(Baseline):
         self.env |= {"BENCH_LAB": str(path), "PYTHONDONTWRITEBYTECODE": "1"}
 
     def apply(self, log: Path) -> Run:
-        command = [str(HERE / ".venv/bin/pyinfra"), "-y", "inventory.py", "deploy.py"]
+        deploys = ["deploy.py", "compute.py"] if len(self.lab.hosts) > FOUNDATION else ["deploy.py"]
+        command = [str(HERE / ".venv/bin/pyinfra"), "-y", "inventory.py", *deploys]
         return measured(command, env=self.env, cwd=HERE / "pyinfra", log=log, limit=LIMIT)
 
     def changes(self, run: Run) -> None:

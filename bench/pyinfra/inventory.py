@@ -15,6 +15,6 @@ _common = {
     "iface": _lab["interface"],
 }
 nodes = [
-    (host["address"], {**_common, "node": host["name"], "prio": 103 - index})
+    (host["address"], {**_common, "node": host["name"], "prio": 103 - index, "foundation": index < _lab["foundation"]})
     for index, host in enumerate(_lab["hosts"])
 ]
