@@ -14,6 +14,7 @@ use crate::choice::{Judged, Opinion};
 use crate::clock;
 use crate::election::Grant;
 use crate::grants::Told;
+use crate::links::Links;
 
 /// The name of the database's verdict.
 pub const DATABASE: &str = "database";
@@ -101,6 +102,7 @@ pub struct Board {
     /// Verdicts that were last answered with "yes".
     affirmed: RwLock<BTreeSet<String>>,
     galera: RwLock<GaleraState>,
+    pub(crate) links: Links,
 }
 
 impl Board {
@@ -120,6 +122,7 @@ impl Board {
             maintained: RwLock::default(),
             affirmed: RwLock::default(),
             galera: RwLock::default(),
+            links: Links::default(),
         }
     }
 
@@ -277,6 +280,9 @@ impl Board {
         let no = |note| Verdict::no(choice, note);
         if let Some(generation) = judged.outdated {
             return Some(no(wire::reach::outdated(choice, generation)));
+        }
+        if let Some(failure) = judged.address.and_then(|address| self.links.failure_for(address)) {
+            return Some(no(failure));
         }
         let Some(verdict) = self.verdict(&judged.verdict).map(named) else {
             let later = self.will_answer(&judged.verdict);

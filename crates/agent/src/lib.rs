@@ -15,6 +15,7 @@ mod database;
 pub mod election;
 mod grants;
 mod history;
+mod links;
 mod metrics;
 mod port;
 mod reach;
@@ -65,6 +66,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         checks::start(name.clone().leak(), probes, checks::VERDICT, &board)?;
     }
     checks::start("others", &config.others, checks::METRIC, &board)?;
+    links::start(&config, &board)?;
     reach::start(&config, &board)?;
     witness::start(&config)?;
     let history = history::start(&config, &board);
@@ -73,6 +75,10 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         .enable_all()
         .build()
         .map_err(|source| Error::Start { what: "its server", source })?;
+    for link in config.links.iter().filter(|link| link.network.is_some()) {
+        let address = (link.address, config.listen.port()).into();
+        runtime.spawn(server::serve_peers(address, link.allowed.clone(), routes::of_links(Arc::clone(&board))));
+    }
     let served = runtime.block_on(server::serve(config.listen, kept, router(board), history));
     // What still hangs in a call must not keep the process.
     runtime.shutdown_background();

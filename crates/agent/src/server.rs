@@ -4,8 +4,9 @@
 //! client that reads or writes slowly costs itself only. The loopback address has its own bound, so that nobody
 //! outside can keep keepalived's script from its answer.
 
+use std::collections::BTreeSet;
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -61,7 +62,7 @@ pub async fn serve(
                 }
                 listener
             };
-            (tokio::spawn(door(listener, router.clone(), tls.clone(), Arc::clone(&places))), places)
+            (tokio::spawn(door(listener, router.clone(), tls.clone(), Arc::clone(&places), None)), places)
         })
         .collect();
     tokio::select! {
@@ -81,13 +82,27 @@ pub async fn serve(
     Ok(())
 }
 
+/// Serves on a service address. Clients share that network, so only the `allowed` hosts get an answer.
+pub async fn serve_peers(address: SocketAddr, allowed: BTreeSet<IpAddr>, router: Router) {
+    // Without a receiver, TLS connections are closed.
+    let (tls, _) = tokio::sync::mpsc::channel(1);
+    door(bind(address), router, tls, Arc::new(Semaphore::new(CONNECTIONS as usize)), Some(allowed)).await;
+}
+
 /// Accepts on one address, for ever.
-async fn door(listener: impl Future<Output = TcpListener>, router: Router, tls: Handoff, places: Arc<Semaphore>) {
+async fn door(
+    listener: impl Future<Output = TcpListener>,
+    router: Router,
+    tls: Handoff,
+    places: Arc<Semaphore>,
+    allowed: Option<BTreeSet<IpAddr>>,
+) {
     let listener = listener.await;
     loop {
         // The place comes first: without one, clients wait in the kernel's queue.
         let Ok(place) = Arc::clone(&places).acquire_owned().await else { return };
         match listener.accept().await {
+            Ok((_, peer)) if allowed.as_ref().is_some_and(|allowed| !allowed.contains(&peer.ip())) => {}
             Ok((stream, _)) => {
                 let (router, tls) = (router.clone(), tls.clone());
                 tokio::spawn(async move {

@@ -13,7 +13,7 @@ use crate::shared::Catalog;
 use crate::singleton::fence;
 use crate::storage::{bricks, mounts, nfs_server};
 use crate::{
-    agent, console, firewall, gateway, identity, kernel, leftovers, lvs, names, notify, outside, registry, selinux,
+    agent, console, firewall, gateway, identity, kernel, leftovers, link, lvs, names, notify, outside, registry, selinux,
     service, time, vip, watchdog,
 };
 
@@ -64,6 +64,7 @@ const OWN: &[&dyn Component] = &[
     &watchdog::Watchdog,
     &console::Console(CATALOG),
     &selinux::Selinux,
+    &link::Links,
 ];
 
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();

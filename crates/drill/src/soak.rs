@@ -47,6 +47,10 @@ fn words(cluster: &Cluster) -> Vec<String> {
             words.push(format!("cut {name} from {}", others.join(",")));
         }
     }
+    for host in &cluster.hosts {
+        let links = cluster.service_links(host).into_iter();
+        words.extend(links.map(|link| format!("cut {}/{} {}", components::LINK, link.network.name, host.name)));
+    }
     for component in components::all() {
         for host in component.hosts(cluster) {
             for fault in component.failure_model().failure_modes(cluster, host, component.id()) {
@@ -54,7 +58,7 @@ fn words(cluster: &Cluster) -> Vec<String> {
                     Fault::Kill { .. } => "kill",
                     Fault::Freeze { .. } => "freeze",
                     Fault::Stop { .. } => "stop",
-                    Fault::Fill { .. } | Fault::Cut(_) | Fault::Reset => continue,
+                    Fault::Fill { .. } | Fault::Cut(_) | Fault::CutLink { .. } | Fault::Reset => continue,
                 };
                 words.push(format!("{verb} {} {}", component.id(), host.name));
             }

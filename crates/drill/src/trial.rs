@@ -87,7 +87,7 @@ impl Trial {
             Fault::Freeze { .. } => ("freeze", false),
             Fault::Stop { .. } => ("stop", false),
             Fault::Fill { .. } => ("fill", false),
-            Fault::Cut(_) => ("cut", false),
+            Fault::Cut(_) | Fault::CutLink { .. } => ("cut", false),
             Fault::Reset => ("reset", false),
         };
         let loss = Loss::Component { component: component.to_owned(), host: host.name.clone() };
@@ -132,7 +132,7 @@ impl Trial {
     pub fn may_double_holders(&self) -> bool {
         let holds = |unit: &str| unit.trim_end_matches(".service") == components::VIP_UNIT.trim_end_matches(".service");
         let silent = |s: &Strike| match &s.how {
-            How::Pause | How::Fault(Fault::Cut(_)) => true,
+            How::Pause | How::Fault(Fault::Cut(_) | Fault::CutLink { .. }) => true,
             How::Fault(Fault::Freeze { unit }) => holds(unit),
             _ => false,
         };
@@ -170,7 +170,8 @@ pub enum Misunderstood {
 }
 
 const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|out], cut node1 from node2,node3, \
-                        reset host node2, stop etcd node2, kill galera node2, freeze vip node1, fill galera node3; \
+                        reset host node2, stop etcd node2, kill galera node2, freeze vip node1, fill galera node3, \
+                        cut link/service node1; \
                         several at once with +";
 
 /// Reads a fault as an operator writes it.
@@ -294,6 +295,7 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
                 | ("freeze", Fault::Freeze { .. })
                 | ("stop", Fault::Stop { .. })
                 | ("fill", Fault::Fill { .. })
+                | ("cut", Fault::CutLink { .. })
         )
     });
     let wrong =

@@ -32,6 +32,7 @@ fn words(trial: &Trial) -> String {
         How::Fault(Fault::Freeze { unit }) => format!("freeze {unit}"),
         How::Fault(Fault::Stop { unit }) => format!("stop {unit}"),
         How::Fault(Fault::Fill { directory }) => format!("fill {}", directory.display()),
+        How::Fault(Fault::CutLink { address, .. }) => format!("cut {address}"),
         How::Fault(Fault::Cut(cut)) => {
             assert_eq!((&cut.from[..], cut.except_ssh_of), (&[][..], None));
             let direction = match cut.direction {

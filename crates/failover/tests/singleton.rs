@@ -50,6 +50,7 @@ struct Host {
     frozen: bool,
     cut: bool,
     maintenance: bool,
+    isolated: bool,
     broken: bool,
     ending: Option<Ending>,
 }
@@ -75,6 +76,7 @@ impl World {
             frozen: false,
             cut: false,
             maintenance: false,
+            isolated: false,
             broken: false,
             ending: None,
         };
@@ -97,9 +99,17 @@ impl World {
         }
         host.server = host.server.filter(|_| !host.broken);
         let server = if host.server.is_some() { Server::Works } else { Server::Gone };
-        let (now, maintenance, ending) = (host.clock, host.maintenance, host.ending);
-        let facts =
-            KeeperFacts { now, records: records.as_ref(), sets: &self.sets, server, storage, maintenance, ending };
+        let (now, maintenance, isolated, ending) = (host.clock, host.maintenance, host.isolated, host.ending);
+        let facts = KeeperFacts {
+            now,
+            records: records.as_ref(),
+            sets: &self.sets,
+            server,
+            storage,
+            maintenance,
+            isolated,
+            ending,
+        };
         let order = host.keeper.step(facts);
         host.order = order.map(|order| (order, records, host.keeper.term().map_or(0, |term| term.revision)));
     }
@@ -242,6 +252,18 @@ fn a_host_in_maintenance_serves_only_where_no_other_one_can() {
     let latest = world.latest;
     world.pass(60);
     assert_eq!((world.serving(), world.latest), (vec!["a"], latest));
+}
+
+#[test]
+fn a_host_without_its_service_link_hands_over_and_does_not_claim() {
+    let mut world = World::new(2);
+    world.pass(2);
+    (world.hosts[0].isolated, world.hosts[1].isolated) = (true, true);
+    world.pass(3);
+    assert_eq!(world.serving(), ["c"]);
+    (world.hosts[0].isolated, world.hosts[1].isolated) = (false, false);
+    world.pass(30);
+    assert_eq!(world.serving(), ["c"]);
 }
 
 #[test]

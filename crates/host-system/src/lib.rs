@@ -14,6 +14,7 @@ pub mod image;
 pub mod journal;
 pub mod json_file;
 pub mod kernel;
+pub mod link;
 pub mod lock;
 pub mod maintenance;
 pub mod mounts;

@@ -89,15 +89,17 @@ pub fn close_connections_from(peer: IpAddr, port: u16) -> Result<(), Error> {
     command::succeed("ss", &arguments, command::SHORT).map(drop)
 }
 
-/// VRRP router identifiers heard, by multicast or addressed to this host.
-pub fn vrids() -> Option<Vec<u8>> {
+/// VRRP router identifiers heard, by multicast or addressed to this host. The group is joined on the interface with
+/// the address `at`, or else on that of the default route.
+pub fn vrids(at: Option<IpAddr>) -> Option<Vec<u8>> {
     use rustix::net::{AddressFamily, Protocol, SocketType, ipproto, recv, socket, sockopt};
     const VRRP: u32 = 112;
     let _ = ipproto::ICMP;
     let protocol = Protocol::from_raw(std::num::NonZeroU32::new(VRRP)?);
     let raw = socket(AddressFamily::INET, SocketType::RAW, Some(protocol)).ok()?;
     let group = Ipv4Addr::new(224, 0, 0, 18);
-    let _ = sockopt::set_ip_add_membership(&raw, &group, &Ipv4Addr::UNSPECIFIED);
+    let interface = if let Some(IpAddr::V4(address)) = at { address } else { Ipv4Addr::UNSPECIFIED };
+    let _ = sockopt::set_ip_add_membership(&raw, &group, &interface);
     sockopt::set_socket_timeout(&raw, sockopt::Timeout::Recv, Some(Duration::from_millis(100))).ok()?;
     let deadline = Instant::now() + VRRP_LISTEN;
     let mut heard = Vec::new();

@@ -60,7 +60,8 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::unless_mounted(examination)),
         FactQuery::TrustedPage(url) => Fact::Page(net::web::trusted_page(url).map_err(|error| error.to_string())),
         FactQuery::Page(url) => Fact::Page(net::web::page(url).map_err(|error| error.to_string())),
-        FactQuery::Vrids => Fact::Vrids(network::vrids().unwrap_or_default()),
+        FactQuery::Vrids => Fact::Vrids(network::vrids(None).unwrap_or_default()),
+        FactQuery::VridsAt(address) => Fact::Vrids(network::vrids(Some(*address)).unwrap_or_default()),
     }
 }
 

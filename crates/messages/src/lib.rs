@@ -160,6 +160,7 @@ impl Texts {
     /// The name of a service (`service/NAME`), or of a capability without its services.
     pub fn subject(&self, id: &str) -> String {
         match id.split_once('/') {
+            Some((components::LINK, network)) => self.get("subject-link", &[("network", network.to_owned())]),
             Some((_, service)) => self.get("subject-service", &[("service", service.to_owned())]),
             None => self.find(&format!("capability-{id}"), &[]).unwrap_or_else(|| id.to_owned()),
         }
@@ -285,7 +286,9 @@ impl Texts {
             }
             "watch" => return self.find(&format!("watch-{code}"), &[]),
             "capability" if services_only => return Some(self.capability(code)),
-            "component" if code.starts_with("service/") => return Some(self.subject(code)),
+            "component" if code.starts_with("service/") || code.starts_with("link/") => {
+                return Some(self.subject(code));
+            }
             // The operating system's own text is English. One with a prefix, such as a path, is left as it is.
             "error" if code.ends_with(')') && !code.contains(':') => {
                 return self

@@ -65,6 +65,10 @@ codes! {
     ADDRESS_RESERVED = "address-reserved" ["address", "network"];
     DUPLICATE_ADDRESS = "duplicate-address" ["address", "host", "other"];
     DUPLICATE_EXTERNAL_ADDRESS = "duplicate-external-address" ["address", "host", "other"];
+    SERVICE_ADDRESS_TWICE = "service-address-twice" ["host", "network"];
+    SERVICE_ADDRESS_IN_CLUSTER_NETWORK = "service-address-in-cluster-network" ["address", "host", "network"];
+    PLATFORM_VIP_ON_SERVICE_NETWORK = "platform-vip-on-service-network" ["endpoint", "network"];
+    GATEWAY_OUTSIDE_NETWORK = "gateway-outside-network" ["host", "endpoint", "network"];
     NO_ROLES = "no-roles" ["host"];
     UNKNOWN_ROLE = "unknown-role" ["role", "nearest", "expected"];
     DUPLICATE_ROLE = "duplicate-role" ["role", "host"];

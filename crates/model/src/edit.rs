@@ -3,9 +3,12 @@
 //! The text is changed by lines and read again. What then does not have exactly the wanted hosts, such as a list that
 //! stands in one line, is left to whoever wrote it.
 
+mod addresses;
+
 use std::net::IpAddr;
 use std::ops::Range;
 
+pub use self::addresses::with_addresses;
 use crate::problem::Span;
 use crate::typed::source::Source;
 use crate::types::Role;
@@ -117,23 +120,13 @@ fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -
     let mut text = Source::new(text).text.to_string();
     let file: raw::File = yaml::read(&text).ok()?;
     let host = file.spec.hosts.value.iter().find(|h| h.name.value == successor)?;
-    let line_of = |offset: usize| {
-        let start = text.get(..offset)?.rfind('\n').map_or(0, |end| end + 1);
-        Some(start..text.get(offset..)?.find('\n').map_or(text.len(), |end| offset + end))
-    };
     let mut edits = Vec::new();
     if let Some(earlier) = &host.replaces {
         edits.push((earlier.span.offset..earlier.span.offset + earlier.span.len, scalar(former)));
     } else {
-        let (name, former) = (host.name.span, scalar(former));
-        let (line, end) = (line_of(name.offset)?, name.offset + name.len);
-        let key = text.get(line.start..name.offset)?;
-        let in_braces = key.contains(['{', ',']) || text.get(end..line.end)?.trim_start().starts_with([',', '}']);
-        let column = key.len() - key.trim_start_matches([' ', '-']).len();
-        edits.push(match in_braces {
-            true => (end..end, format!(", replaces: {former}")),
-            false => (line.end..line.end, format!("\n{}replaces: {former}", " ".repeat(column))),
-        });
+        let name = host.name.span;
+        let (offset, separator) = addresses::insertion_after(&text, name.offset..name.offset + name.len)?;
+        edits.push((offset..offset, format!("{separator}replaces: {}", scalar(former))));
     }
     let roles = &host.roles.value;
     if let Some(at) = roles.iter().position(|role| without.is_some() && Role::from_word(&role.value) == without) {

@@ -32,6 +32,7 @@ mod registry;
 mod scanner;
 mod schema;
 mod service;
+mod service_network;
 mod storage;
 mod suggest;
 mod template;
@@ -69,6 +70,7 @@ pub use service::{
     ACCOUNT_SECRET, BackendTls, BackendTrust, Health, Program, Protocol, Route, Run, Runtime, Service, ServiceAccount,
     ServicePlace,
 };
+pub use service_network::ServiceLink;
 pub use storage::{Export, Glusterfs, Mount, NfsServer, NfsVersion, ReplicaSet, Storage};
 pub use template::{Part, Template, Variable};
 pub use time::Time;

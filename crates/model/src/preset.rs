@@ -11,6 +11,8 @@ pub enum Preset {
     FiveNode,
     /// Kubernetes with three masters and two workers.
     Kubernetes,
+    /// Three hosts with separate management, cluster and service networks.
+    Networks,
 }
 
 /// The text of the example, ready to be saved and edited.
@@ -20,6 +22,7 @@ pub fn preset(preset: Preset) -> &'static str {
         Preset::ThreeNode => include_str!("../../../examples/three-node.yaml"),
         Preset::FiveNode => include_str!("../../../examples/five-node.yaml"),
         Preset::Kubernetes => include_str!("../../../examples/kubernetes.yaml"),
+        Preset::Networks => include_str!("../../../examples/networks.yaml"),
     }
 }
 
@@ -30,5 +33,6 @@ pub fn preset_in_chinese(preset: Preset) -> &'static str {
         Preset::ThreeNode => include_str!("../../../examples/zh-CN/three-node.yaml"),
         Preset::FiveNode => include_str!("../../../examples/zh-CN/five-node.yaml"),
         Preset::Kubernetes => include_str!("../../../examples/zh-CN/kubernetes.yaml"),
+        Preset::Networks => include_str!("../../../examples/zh-CN/networks.yaml"),
     }
 }

@@ -284,6 +284,13 @@ pub(crate) struct Host {
     /// Default: `address`
     /// Example: `203.0.113.11`
     pub external_address: Option<At<String>>,
+    /// The host's addresses on other networks that carry virtual IPs, one per network.
+    ///
+    /// Default: none; virtual IPs share the network of `address`
+    /// Example: `[10.88.1.11]`
+    /// See: docs/networks.md
+    #[serde(default)]
+    pub service_addresses: Vec<At<String>>,
     /// One or more roles.
     ///
     /// Example: `[control, database]`

@@ -222,6 +222,9 @@ pub struct Host {
     pub address: IpAddr,
     /// The address that the operator and clients outside use, where it differs.
     pub external_address: Option<IpAddr>,
+    /// Its addresses on service networks: at most one on each, and none in a network that has any host's `address`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub service_addresses: Vec<IpAddr>,
     pub roles: BTreeSet<Role>,
     /// Kind of domain → name, such as rack → a. Hosts that share one may fail together.
     pub failure_domain: BTreeMap<String, String>,

@@ -58,7 +58,7 @@ pub async fn clean(
     host: &NewHost,
     delete_data: bool,
 ) -> Result<Withdrawn, Failure> {
-    let NewHost { name, address } = host;
+    let NewHost { name, address, .. } = host;
     refuse_member(&file.cluster, host)?;
     // The file may lack a host that the cluster still counts on.
     let (applied, fleet) = session.connect_applied(file, Required::AnyHost, Limits::default()).await?;
@@ -71,7 +71,13 @@ pub async fn clean(
     drop(fleet);
 
     // A cluster of this host alone, with the SSH settings of the others.
-    let like = |other: &Host| Host { name: name.clone(), address: *address, external_address: None, ..other.clone() };
+    let like = |other: &Host| Host {
+        name: name.clone(),
+        address: *address,
+        external_address: host.external_address,
+        service_addresses: host.service_addresses.clone(),
+        ..other.clone()
+    };
     let hosts = file.cluster.hosts.first().map(like).into_iter().collect();
     let alone = file.version(Cluster { hosts, ..file.cluster.clone() }, applied.text);
     let mut fleet = session.connect(&alone).await?;

@@ -36,7 +36,10 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
             continue;
         }
         // Also those that are none of the new one's: with another set of peers keepalived starts over, and lets go first.
-        let candidates: Vec<_> = vip.candidates.iter().filter(|c| after.host(c).is_some()).cloned().collect();
+        let had_link = |host: &Host| components::link_to(before, &host.name, vip.address).is_some();
+        let can_hold = |host: &Host| !had_link(host) || after.service_link(host, vip.address).is_some();
+        let candidates: Vec<_> =
+            vip.candidates.iter().filter(|c| after.host(c).is_some_and(can_hold)).cloned().collect();
         // The same identifier, so that who holds the address goes on holding it; unless the new one has that.
         let free = std::iter::once(vip.vrid).chain((1..=u8::MAX).rev()).find(|id| !taken.contains(id));
         let (Some(vrid), false) = (free, candidates.is_empty()) else { continue };
@@ -67,7 +70,7 @@ fn keeps_health_check((before, was): (&Cluster, &Endpoint), (after, now): (&Clus
 
 /// Whether something else is to have the address.
 fn wanted(cluster: &Cluster, address: IpAddr) -> bool {
-    cluster.is_vip(address) || cluster.hosts.iter().any(|h| h.address == address)
+    cluster.is_vip(address) || cluster.hosts.iter().flat_map(Host::own_addresses).any(|own| own == address)
 }
 
 /// What tells on a host whether clients are served at the former addresses.

@@ -4,7 +4,7 @@ mod balancer;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{FENCE, MOUNT, Published, behind, gateways_of, listener, published, routes_cut_off};
+use components::{FENCE, MOUNT, Published, behind, gateways_of, link_to, listener, published, routes_cut_off};
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::{HOSTS_ONLY, Note, ProbeReport, code};
 
@@ -147,7 +147,7 @@ fn of_endpoint(
     // Ports with the same fate are said once.
     let mut ports: BTreeMap<Fate, Vec<String>> = BTreeMap::new();
     for place in all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()) {
-        let fate = match fate(seen, here, &place.probe.name, &holders) {
+        let fate = match fate(seen, here, place, &holders) {
             Fate::NotFromHere => hosts_only(seen, place, &holders).map_or(Fate::NotFromHere, Fate::HostsOnly),
             fate => fate,
         };
@@ -246,9 +246,19 @@ enum Fate {
     NotFromHere,
 }
 
-fn fate(seen: ClusterReports<'_>, here: &[ProbeReport], probe: &str, holders: &[String]) -> Fate {
+fn fate(seen: ClusterReports<'_>, here: &[ProbeReport], place: &Published<'_>, holders: &[String]) -> Fate {
+    let probe = place.probe.name.as_str();
+    // A host whose service link is down reaches no holder, which is reported as the fault of that link.
+    let is_cut_off = |host: &HostName| {
+        let link = place.address.literal().and_then(|address| link_to(seen.cluster, host, address.ip()));
+        link.is_some_and(|link| !seen.up(&link, host)) && !holders.iter().any(|holder| holder == host.as_str())
+    };
     let answered = |reports: &[ProbeReport]| reports.iter().find(|r| r.name == probe).map(|r| r.ok);
-    let tried = seen.reports.iter().filter_map(|(host, reports)| Some((host.to_string(), answered(reports)?)));
+    let tried = seen
+        .reports
+        .iter()
+        .filter(|(host, _)| !is_cut_off(host))
+        .filter_map(|(host, reports)| Some((host.to_string(), answered(reports)?)));
     let (own, others): (Vec<_>, Vec<_>) = tried.partition(|(host, _)| holders.contains(host));
     let (answered_to, missed): (Vec<_>, Vec<_>) = others.into_iter().partition(|(_, ok)| *ok);
     let missed: Vec<String> = missed.into_iter().map(|(host, _)| host).collect();

@@ -136,6 +136,8 @@ pub enum FactQuery {
     Answers(IpAddr),
     /// VRRP router identifiers heard on the segment within a little more than a second.
     Vrids,
+    /// The same on the interface that has this address.
+    VridsAt(IpAddr),
     /// Which of these openings the host's firewall refuses.
     Firewall(Vec<Opening>),
     /// The filesystem under a directory that an engine fills.
@@ -215,6 +217,7 @@ impl FactQuery {
             Self::Page(url) => format!("page:{url}"),
             Self::TrustedPage(url) => format!("trustedPage:{url}"),
             Self::Vrids => "vrids".to_owned(),
+            Self::VridsAt(address) => format!("vrids:{address}"),
             Self::Firewall(_) => "firewall".to_owned(),
             Self::Disk(path) => format!("disk:{}", path.display()),
             Self::Printed { run, .. } => format!("printed:{}", run.join(" ")),

@@ -24,6 +24,8 @@ pub enum Fault {
     Fill { directory: PathBuf },
     /// Packets are dropped on this host.
     Cut(Cut),
+    /// All packets on the interface that has this address are dropped; the carrier stays. See [`Cut::except_ssh_of`].
+    CutLink { address: IpAddr, cluster_address: IpAddr, except_ssh_of: Option<IpAddr> },
     /// The host is reset at once, as if its power had failed: nothing is written out, nobody is told.
     Reset,
 }
@@ -37,6 +39,7 @@ impl Fault {
             Self::Stop { unit } => Note::new("history-drill-stop").with("unit", unit),
             Self::Fill { directory } => Note::new("history-drill-fill").with("path", directory.display()),
             Self::Cut(_) => Note::new("history-drill-cut"),
+            Self::CutLink { address, .. } => Note::new("history-drill-cut-link").with("address", address),
             Self::Reset => Note::new("history-drill-reset"),
         }
     }

@@ -19,6 +19,7 @@ pub mod firewall;
 pub mod frame;
 pub mod history;
 pub mod kubernetes;
+pub mod link;
 pub mod lock;
 pub mod logs;
 pub mod maintenance;

@@ -96,6 +96,10 @@ pub enum ProbeKind {
         address: IpAddr,
         named_in: PathBuf,
     },
+    /// The link that has this address carries traffic, according to the agent or else to the carrier.
+    Link {
+        address: IpAddr,
+    },
     /// A daemon has left no [`Note`] in this file, as it does for as long as something is wrong.
     Noted {
         path: PathBuf,

@@ -80,6 +80,7 @@ queries! {
 
     answers(address: IpAddr): Answers[address] => Answers(Option<String>);
     vrids(): Vrids => Vrids(Vec<u8>);
+    vrids_at(address: IpAddr): VridsAt[address] => Vrids(Vec<u8>);
     firewall(openings: Vec<Opening>): Firewall[openings] => Firewall(Option<Refusal>);
     page(url: String): Page[url] => Page(Page);
     trusted_page(url: String): TrustedPage[url] => Page(Page);

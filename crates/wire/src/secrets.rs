@@ -132,6 +132,7 @@ impl Probe {
             | ProbeKind::Noted { path: _ }
             | ProbeKind::Expected { address: _, seen: _, notes: _, ours: _ }
             | ProbeKind::Interface { address: _, named_in: _ }
+            | ProbeKind::Link { address: _ }
             | ProbeKind::HaproxyAlive { socket: _ }
             | ProbeKind::HaproxyBackends { socket: _ }
             | ProbeKind::HaproxyWriter { socket: _, backend: _ }

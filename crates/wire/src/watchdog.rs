@@ -16,6 +16,9 @@ pub struct Config {
     pub address: IpAddr,
     /// The virtual IPs that this host is a candidate for.
     pub virtual_ips: BTreeSet<IpAddr>,
+    /// For each virtual IP on a service network, the host's address there, which takes the place of [`Self::address`].
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub service_addresses: BTreeMap<IpAddr, IpAddr>,
     /// The units that are restarted when they hang.
     pub units: BTreeMap<String, Wakeup>,
 }

@@ -88,7 +88,8 @@ struct Work {
 
 impl Work {
     fn round(&mut self) {
-        let tried = net::knock(&self.doors, KNOCK);
+        let mut tried = net::knock(&self.doors, KNOCK);
+        tried.retain(|door, open| *open || !self.board.links.is_cut_off_from(door.ip()));
         let own = self.tell(tried);
         // Of a single candidate's address, too, others may know that it has moved.
         let contested = self.mine.iter().any(|(_, choice)| choice.candidates.len() > 1 || choice.address.is_some());
@@ -103,6 +104,7 @@ impl Work {
         self.board.maintain(known);
         let rests = resting.contains(&self.me);
         let returns = std::mem::replace(&mut self.rested, rests) && !rests;
+        let successors = self.connected_successors(&told);
         for (resolve, choice) in &mut self.mine {
             if returns {
                 resolve.stand();
@@ -110,8 +112,10 @@ impl Work {
             let held = choice.address.or(self.of_primary).filter(|address| host_system::probes::holds(*address));
             let shut = held.is_some_and(|address| bar::address_shut(choice, address, &self.me, &told));
             let barred = resolve.bar.take(shut, now).then(|| bar::instead(choice, &self.me, &told)).flatten();
-            resolve.take(barred.unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
+            let connected = successors.first().filter(|_| choice.name == WRITER).cloned().map(Evidence::Outdone);
+            resolve.take(connected.or(barred).unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
         }
+        self.board.links.set_successors(successors);
         self.handover.update(self.intact_successor(&own, &told), now);
         self.board.judge(self.judged());
         let places = self.places(&own, &told);
@@ -120,6 +124,13 @@ impl Work {
         let (yields, maintenance) = (self.yields().collect(), self.board.maintained());
         self.board.tell(ReachReport { shut, yields, maintenance, ..own });
         self.board.publish("reach", self.answer(&places));
+    }
+
+    /// If this host has lost the link for the primary's virtual IP, the members that could hold it.
+    fn connected_successors(&self, reports: &[ReachReport]) -> Vec<String> {
+        let is_lost = self.of_primary.is_some_and(|address| self.board.links.failure_for(address).is_some());
+        let fit = reports.iter().filter(|report| is_lost && report.host != self.me && report.fit.contains(WRITER));
+        fit.map(|report| report.host.clone()).collect()
     }
 
     /// If this host is a diverged writer, an intact member that clients can reach as well. It may be a drained one.
@@ -203,6 +214,7 @@ impl Work {
         let is_excluded = choice.name == WRITER && (galera.doubtful || galera.read_only);
         well(&choice.verdict, &|_| true)
             && !is_excluded
+            && choice.address.or(self.of_primary).is_none_or(|address| self.board.links.failure_for(address).is_none())
             && (choice.address.is_none() || well("others", &|r| r.component == "vip" && r.name == "keepalived"))
     }
 

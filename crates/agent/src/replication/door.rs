@@ -1,7 +1,7 @@
 //! The door of the primary: its gate and its virtual IP, in the order in which the protocol asks, with nothing slow
 //! beside them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
@@ -44,6 +44,8 @@ pub struct Door {
     pub gate: Gate,
     /// The endpoint's address, and while it moves the former one.
     pub vips: Vec<Vip>,
+    /// For each of them that is on a service network, the host's address there.
+    pub service_addresses: BTreeMap<IpAddr, IpAddr>,
     pub site: Site,
     pub inbox: Inbox,
 }
@@ -54,8 +56,8 @@ struct State {
     held: Option<(Duration, usize)>,
     /// When the address was last announced.
     announced: Duration,
-    /// The interface that the address was last put on.
-    interface: Option<String>,
+    /// The interface that each address was last put on.
+    interfaces: BTreeMap<IpAddr, String>,
     /// Who is to be admitted and is not yet.
     owed: Option<BTreeSet<String>>,
     /// Who was admitted last.
@@ -118,7 +120,9 @@ impl Door {
     }
 
     fn placed_vips(&self) -> impl Iterator<Item = Vip> {
-        self.vips.iter().map(|vip| vip.following(self.site.addresses.get(&self.site.me).copied()))
+        let own =
+            |vip: &Vip| self.service_addresses.get(&vip.address).or(self.site.addresses.get(&self.site.me)).copied();
+        self.vips.iter().map(move |vip| vip.following(own(vip)))
     }
 
     fn open(&self, until: Duration, state: &mut State) {
@@ -127,7 +131,11 @@ impl Door {
         }
         for vip in self.placed_vips() {
             // A bridge may have another MAC address, so the announcements begin again.
-            if state.interface.replace(vip.interface.clone()).is_some_and(|previous| previous != vip.interface) {
+            if state
+                .interfaces
+                .insert(vip.address, vip.interface.clone())
+                .is_some_and(|previous| previous != vip.interface)
+            {
                 state.held = None;
             }
             match vip.hold(until) {

@@ -94,7 +94,13 @@ impl Driver {
         let (view_pace, view_bell) = Pace::new(node.read_again());
         let (look_pace, look_bell) = Pace::new(node.look_again());
         let (door, asks) = channel();
-        let lane = door::Door { gate, vips: super::vips(config), site: site.clone(), inbox: inbox.clone() };
+        let lane = door::Door {
+            gate,
+            vips: super::vips(config),
+            service_addresses: config.service_addresses.clone(),
+            site: site.clone(),
+            inbox: inbox.clone(),
+        };
         worker::start("door", move || lane.run(&asks))?;
         // A lost member of etcd is found out by whoever reads, and not again by a claim that everybody waits for.
         let answering = Answering::default();
@@ -317,6 +323,15 @@ impl Driver {
         *settled = since.map(|now| settled.unwrap_or(now));
     }
 
+    /// If this host's service link is down, a replica whose link works. The synchronous one takes over fastest.
+    fn connected_successor(&self) -> Option<String> {
+        let connected = self.board.links.successors();
+        let record = self.node.view().and_then(EtcdFacts::known);
+        let is_synchronous =
+            |host: &&String| record.is_some_and(|it| it.sync.iter().any(|member| member.host == **host));
+        connected.iter().find(is_synchronous).or(connected.first()).cloned()
+    }
+
     /// Lets others know, and sets the pace of the looks.
     fn show(&mut self) {
         let now = clock::now();
@@ -346,7 +361,7 @@ impl Driver {
         if primary && now.saturating_sub(self.handed) >= HAND_OVER && self.board.yields(reach::WRITER).is_some() {
             self.handed = now;
             tracing::warn!("other hosts cannot reach this primary; starting a switchover");
-            self.step(Event::Ordered(Order::Switchover { to: None }));
+            self.step(Event::Ordered(Order::Switchover { to: self.connected_successor() }));
         }
         self.view_pace.set(self.node.read_again());
         self.look_pace.set(self.node.look_again());

@@ -22,7 +22,7 @@ use crate::shared::credentials::{self, AGENT_CERTIFICATES, agent_certificate};
 use crate::shared::ids::{self, AGENT as ID, ENDPOINT};
 use crate::shared::units::AGENT as UNIT;
 use crate::shared::{Catalog, directory, memo, placement, plain_file, probe, render, services};
-use crate::{notify, watchdog};
+use crate::{link, notify, watchdog};
 
 pub struct Agent(pub Catalog);
 declare_component!(Agent, DESCRIPTOR, [Membership, Disruption, FailureModel, Monitoring]);
@@ -227,6 +227,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
         writers: mode::galera_members(at.cluster).iter().map(writer).collect(),
         replication: replication::of_agent(at),
         reach,
+        links: link::monitored(at.cluster, at.host),
         reserve,
         bootstrap_witness: servers::witness_settings(at),
         verdicts: asked

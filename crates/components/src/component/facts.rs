@@ -1,6 +1,7 @@
 //! The observed facts that a component decides on.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use model::{Cluster, Host, HostName};
 use wire::Facts;
@@ -20,13 +21,19 @@ impl<'a> At<'a> {
         self.facts.get(query)
     }
 
-    /// The interface that carries the host's address; what a VIP is put on.
+    /// The interface that carries the host's cluster address.
     pub fn interface(&self) -> Option<&str> {
-        self.facts
-            .interfaces
-            .iter()
-            .find(|i| i.addresses.iter().any(|(a, _)| *a == self.host.address))
-            .map(|i| i.name.as_str())
+        self.interface_with(self.host.address)
+    }
+
+    /// The interface that a virtual IP is put on.
+    pub fn interface_for(&self, vip: IpAddr) -> Option<&str> {
+        self.interface_with(self.cluster.address_alongside(self.host, vip))
+    }
+
+    /// The interface that carries an address.
+    pub fn interface_with(&self, address: IpAddr) -> Option<&'a str> {
+        self.facts.interfaces.iter().find(|i| i.addresses.iter().any(|(a, _)| *a == address)).map(|i| i.name.as_str())
     }
 }
 

@@ -8,6 +8,7 @@ use model::{Cluster, Host};
 use wire::{Opening, Probe, ProbeKind, Resource, Traffic};
 
 use crate::component::*;
+use crate::link;
 use crate::shared::Catalog;
 use crate::shared::ids::FIREWALL as ID;
 
@@ -59,7 +60,14 @@ fn port_openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Openin
     if vrrp {
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| h.address).collect();
         openings.push(Opening::required(Traffic::Vrrp, others));
+        for link in cluster.service_links(host) {
+            let others = cluster.hosts.iter().filter(|h| h.name != host.name);
+            let from: BTreeSet<_> = others.filter_map(|h| h.address_on(link.network)).collect();
+            // An opening without sources would admit everybody.
+            openings.extend((!from.is_empty()).then(|| Opening::required(Traffic::Vrrp, from)));
+        }
     }
+    openings.extend(link::openings(cluster, host));
     openings
 }
 

@@ -133,7 +133,12 @@ fn choices(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
 fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
     let own = ports(at.cluster, at.host).get(&port).is_some_and(|first| first.name == endpoint.name);
     let vips = at.cluster.vips().filter(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
-    let binds = own.then_some(at.host.address).into_iter().chain(vips);
+    // Directors check a gateway over the network on which they forward to it.
+    let checked_at = match (&endpoint.kind, &endpoint.lvs) {
+        (EndpointKind::Vip(vip), Some(_)) => at.cluster.service_link(at.host, vip.address).map(|link| link.address),
+        _ => None,
+    };
+    let binds = [at.host.address].into_iter().chain(checked_at).filter(|_| own).chain(vips);
     let binds: Vec<_> = binds.map(|address| SocketAddr::new(address, port).to_string()).collect();
     let (routes, speaks) = (routes(at.cluster, endpoint, port), speaks(at.cluster, endpoint, port));
     let redirect =

@@ -10,6 +10,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 use crate::component::*;
 use crate::gateway::proxy::{self, Speaks};
 use crate::shared::ids::{self, LVS as ID};
+use crate::shared::links::with_links;
 use crate::shared::{Catalog, own_unit, placement};
 
 pub struct Lvs(pub Catalog);
@@ -32,8 +33,10 @@ pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
             Some((Speaks::Https, _)) => "SSL_GET",
             _ => "TCP_CHECK",
         };
-        let server =
-            |h: &Host| context! { address => h.address.to_string(), weight => lvs.weights.get(&h.name).unwrap_or(&1) };
+        let server = |h: &Host| {
+            let address = cluster.address_alongside(h, vip.address).to_string();
+            context! { address, weight => lvs.weights.get(&h.name).unwrap_or(&1) }
+        };
         let servers: Vec<_> = cluster.gateways().into_iter().map(server).collect();
         let of_port = |port: &u16| {
             context! {
@@ -90,14 +93,17 @@ impl FailureModel for Lvs {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // Which director is needed where is said by the virtual IP; behind it, a gateway that fails its check is left
         // out, so any one will do, unless a sorry server takes the place of too few.
-        let rule = |lvs: &model::Lvs| {
-            let of = cluster.gateways().iter().map(|h| Rule::up(ids::GATEWAY, &h.name)).collect();
+        let rule = |vip: &Vip, lvs: &model::Lvs| {
+            let gateway = |h: &Host| with_links(Rule::up(ids::GATEWAY, &h.name), cluster, &h.name, &[vip.address]);
+            let of = cluster.gateways().into_iter().map(gateway).collect();
             match lvs.sorry {
                 Some((_, k)) if k > 1 => Rule::AtLeast { k, of },
                 _ => Rule::Any(of),
             }
         };
-        placement::lvs_endpoints(cluster).map(|(endpoint, _, lvs)| (self.0.behind(endpoint), rule(lvs))).collect()
+        placement::lvs_endpoints(cluster)
+            .map(|(endpoint, vip, lvs)| (self.0.behind(endpoint), rule(vip, lvs)))
+            .collect()
     }
 }
 

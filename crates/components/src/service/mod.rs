@@ -27,6 +27,7 @@ use wire::{AWAITED, Fact, FactQuery, Facts, Fault, Note, Probe, ProbeKind, Probe
 use crate::component::*;
 use crate::gateway::proxy;
 use crate::shared::ids::{self, MOUNT, SERVICE as ID, service_leaf as leaf};
+use crate::shared::links::with_links;
 use crate::shared::placement::named_hosts;
 use crate::shared::services::{self, checked};
 use crate::shared::{Catalog, cgroups, directory};
@@ -289,7 +290,10 @@ impl FailureModel for Services {
                     true => Rule::All(vec![Rule::up(&leaf, host), Rule::up(MOUNT, host)]),
                     false => Rule::up(&leaf, host),
                 };
-                let mut up: Vec<_> = hosts.iter().map(serves).collect();
+                let database = cluster.vips().filter(|(e, _)| e.name == model::DATABASE && service.uses_database());
+                let vips: Vec<_> =
+                    database.map(|(_, vip)| vip.address).chain(service.vip.map(|it| it.addr())).collect();
+                let mut up: Vec<_> = hosts.iter().map(|host| with_links(serves(host), cluster, host, &vips)).collect();
                 match (up.len(), *needs) {
                     (1, _) => up.remove(0),
                     (_, 1) => Rule::Any(up),

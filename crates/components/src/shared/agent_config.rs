@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use failover::Settings;
 use serde::{Deserialize, Deserializer, Serialize};
 use wire::Probe;
+use wire::link::MonitoredLink;
 use wire::reach::Choice;
 use wire::registry::WitnessSettings;
 
@@ -33,6 +34,9 @@ pub struct Config {
     /// What the agents try of each other's published ports; `None` where this one takes no part.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reach: Option<Reach>,
+    /// The links of a host with service networks.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub links: Vec<MonitoredLink>,
     /// By which the agent reaches its database when clients have taken all other connections.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Reserve>,
@@ -117,6 +121,9 @@ pub struct Replication {
     /// Held beside it until all names have moved on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub former_vips: Vec<Vip>,
+    /// For each of these on a service network, the host's address there.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub service_addresses: BTreeMap<IpAddr, IpAddr>,
     /// Where clients reach the server.
     pub port: u16,
     /// Where replicas reach it.

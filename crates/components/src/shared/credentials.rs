@@ -65,6 +65,8 @@ pub fn subjects(at: At<'_>) -> Vec<String> {
         "127.0.0.1".to_owned(),
     ];
     subjects.extend(at.host.external_address.map(|a| a.to_string()));
+    let of_services = at.host.service_addresses.iter().filter(|address| Some(**address) != at.host.external_address);
+    subjects.extend(of_services.map(ToString::to_string));
     subjects
 }
 

@@ -27,6 +27,7 @@ pub const FILES_BACKUP: &str = "files-backup";
 pub const GATEWAY: &str = "gateway";
 pub const LVS: &str = "lvs";
 pub const VIP: &str = "vip";
+pub const LINK: &str = "link";
 pub const GLUSTERFS: &str = "glusterfs";
 pub const MOUNT: &str = "mount";
 pub const NFS: &str = "nfs";
@@ -50,4 +51,9 @@ pub const ENDPOINT: &str = "endpoint";
 /// A service's name in rules, probes, alerts and drills.
 pub fn service_leaf(name: &str) -> String {
     format!("{SERVICE}/{name}")
+}
+
+/// The name of a host's link to a service network in rules, probes, alerts and drills.
+pub fn link_leaf(network: &str) -> String {
+    format!("{LINK}/{network}")
 }

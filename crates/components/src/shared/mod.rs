@@ -10,6 +10,7 @@ pub(crate) mod forwarding;
 pub(crate) mod ids;
 pub(crate) mod images;
 pub(crate) mod memo;
+pub(crate) mod links;
 pub(crate) mod packages;
 pub(crate) mod placement;
 mod probes;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use model::{Cluster, Endpoint, EndpointKind, Glusterfs, Host, HostName, ReplicaSet, Role, Storage, Vip};
+use model::{Cluster, Endpoint, EndpointKind, Glusterfs, Host, HostName, Network, ReplicaSet, Role, Storage, Vip};
 
 pub(crate) fn lvs_endpoints(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &Vip, &model::Lvs)> {
     cluster.vips().filter_map(|(endpoint, vip)| Some((endpoint, vip, endpoint.lvs.as_ref()?)))
@@ -11,11 +11,27 @@ pub(crate) fn lvs_endpoints(cluster: &Cluster) -> impl Iterator<Item = (&Endpoin
 /// Whether a host learns nothing by trying an endpoint, and others can: a gateway behind directors answers itself, and a
 /// director passes its own connections on, whoever has the address.
 pub(crate) fn cannot_probe(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
+    if needs_no_route(cluster, endpoint, host) {
+        return true;
+    }
     let (EndpointKind::Vip(vip), Some(_)) = (&endpoint.kind, &endpoint.lvs) else { return false };
     let hops = |host: &Host| {
         if host.roles.contains(&Role::Gateway) { 0 } else { 2 - u8::from(vip.candidates.contains(&host.name)) }
     };
-    hops(host) < 2 && cluster.hosts.iter().any(|other| hops(other) > hops(host))
+    hops(host) < 2
+        && cluster.hosts.iter().any(|other| hops(other) > hops(host) && !needs_no_route(cluster, endpoint, other))
+}
+
+/// Whether an endpoint is on a service network that the host is not attached to, and the host is not one of its clients.
+fn needs_no_route(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
+    let EndpointKind::Vip(vip) = &endpoint.kind else { return false };
+    let is_detached = |network: &Network| host.address_on(network).is_none() && cluster.is_service_network(network);
+    let uses_database = || {
+        host.roles.contains(&Role::Compute)
+            || cluster.services.iter().any(|service| service.uses_database() && service.hosts().contains(&host.name))
+    };
+    cluster.network_of(vip.address).is_some_and(is_detached)
+        && !(endpoint.pair || (endpoint.name == model::DATABASE && uses_database()))
 }
 
 /// The workers that run etcd's grpc-proxy.

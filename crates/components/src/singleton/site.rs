@@ -7,7 +7,7 @@ use model::Cluster;
 use serde::{Deserialize, Serialize};
 
 use crate::component::At;
-use crate::shared::{agent_config, credentials, placement};
+use crate::shared::{agent_config, credentials, links, placement};
 
 /// What fences and keepers are told. They read it again and again, so a change restarts nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,6 +18,9 @@ pub struct Site {
     pub services: Vec<String>,
     pub sets: Vec<wire::singleton::ReplicaSet>,
     pub addresses: BTreeMap<String, IpAddr>,
+    /// For each virtual IP on a service network, this host's address there.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub service_addresses: BTreeMap<IpAddr, IpAddr>,
 }
 
 pub(crate) fn has_singletons(cluster: &Cluster) -> bool {
@@ -31,5 +34,6 @@ pub(crate) fn configuration(At { cluster, host, .. }: At<'_>) -> String {
         services: cluster.services.iter().filter(|s| s.runs_once()).map(|s| s.name.clone()).collect(),
         sets: cluster.glusterfs().map(placement::replica_sets).unwrap_or_default(),
         addresses: cluster.hosts.iter().map(|host| (host.name.to_string(), host.address)).collect(),
+        service_addresses: links::service_addresses(cluster, host, cluster.service_vips().map(|(_, vip)| vip)),
     })
 }

@@ -92,7 +92,7 @@ impl Component for Bricks {
         let brick = context! {
             data => format!("{}/{DATA}", volume.directory), address => at.host.address.to_string(), certificate => CERTIFICATE,
             arbiter => volume.sets.iter().any(|set| set.arbiter.as_ref() == Some(&at.host.name)),
-            networks => at.cluster.networks.iter().map(|network| network.cidr.to_string()).collect::<Vec<_>>(),
+            networks => at.cluster.cluster_networks().map(|network| network.cidr.to_string()).collect::<Vec<_>>(),
         };
         let file = |name: &str, content, touches| plain_file(&format!("{BRICK_DIR}/{name}"), content, touches);
         let client = |kind| volume::client(at, volume, BRICK_DIR, kind);

@@ -16,6 +16,7 @@ use crate::lvs;
 use crate::reach::{Published, published};
 use crate::shared::addresses::candidates;
 use crate::shared::ids::{self, ENDPOINT, VIP as ID};
+use crate::shared::links::with_links;
 use crate::shared::{Catalog, directory, placement, plain_file, probe, render};
 
 pub struct Vip(pub Catalog);
@@ -87,10 +88,15 @@ fn running() -> Vec<Probe> {
     vec![probe(ID, "keepalived", ProbeKind::Unit { unit: UNIT.to_owned() })]
 }
 
-/// Whether keepalived's configuration still names the interface that has the host's address.
-fn interface(host: &Host) -> Probe {
-    let kind = ProbeKind::Interface { address: host.address, named_in: SETTINGS.into() };
-    Probe { component: ID.to_owned(), name: "interface".to_owned(), kind }
+/// Whether keepalived's configuration still names the interfaces that have the host's addresses.
+fn interfaces(cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    let own: BTreeSet<_> =
+        of_host(cluster, host).iter().map(|(_, vip)| cluster.address_alongside(host, vip.address)).collect();
+    let names = |address: IpAddr| {
+        let name = if address == host.address { "interface".to_owned() } else { format!("interface-{address}") };
+        probe(ID, &name, ProbeKind::Interface { address, named_in: SETTINGS.into() })
+    };
+    own.into_iter().map(names).collect()
 }
 
 /// Where others try a candidate. A director has no ports at its own address.
@@ -150,6 +156,7 @@ impl Component for Vip {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let interface = at.interface().unwrap_or("interface-not-found");
+        let interface_for = |vip: &model::Vip| at.interface_for(vip.address).unwrap_or("interface-not-found");
         let mine = of_host(at.cluster, at.host);
         let instances: Vec<_> = mine
             .iter()
@@ -160,18 +167,18 @@ impl Component for Vip {
                     .iter()
                     .filter(|c| **c != at.host.name)
                     .filter_map(|c| at.cluster.host(c))
-                    .map(|h| h.address.to_string())
+                    .map(|h| at.cluster.address_alongside(h, vip.address).to_string())
                     .collect();
                 context! {
                     name => endpoint.tag(), vrid => vip.vrid, priority => 200 - place.min(150),
                     address => alone(vip.address), peers, choice => choice(endpoint),
+                    interface => interface_for(vip), own => at.cluster.address_alongside(at.host, vip.address).to_string(),
                 }
             })
             .collect();
         // An endpoint's old and new address share one script, and a host may be a candidate for only one of them.
         let mut defined = BTreeSet::new();
         let scripts: Vec<_> = mine.iter().map(|(e, _)| choice(e)).filter(|name| defined.insert(name.clone())).collect();
-        let addresses: Vec<_> = mine.iter().map(|(_, v)| alone(v.address)).collect();
         let (program, directed) = (wire::PROGRAM, lvs::virtual_servers(at.cluster, at.host));
         vec![
             Resource::package("keepalived"),
@@ -179,14 +186,14 @@ impl Component for Vip {
                 SETTINGS,
                 render(
                     include_str!("keepalived.conf.j2"),
-                    context! { host => at.host.name.as_str(), own => at.host.address.to_string(), interface, instances, scripts, program, directed => directed.clone() },
+                    context! { host => at.host.name.as_str(), interface, instances => instances.clone(), scripts, program, directed => directed.clone() },
                 ),
                 vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),
             directory("/etc/systemd/system/keepalived.service.d", "root", "root", 0o755),
             plain_file(
                 DROP_IN,
-                render(include_str!("keepalived.service.j2"), context! { addresses, interface, directed }),
+                render(include_str!("keepalived.service.j2"), context! { instances, directed }),
                 // Says how it is ended and started again: one that runs has nothing to take up, and would drop its addresses.
                 vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),
@@ -223,7 +230,8 @@ impl FailureModel for Vip {
             .map(|(endpoint, vip)| {
                 let service = service(self.0, cluster, endpoint);
                 // Not the agent: the check that keepalived runs looks for itself where no agent answers.
-                let holder = |c| Rule::All(vec![Rule::up(ID, c), Rule::up(service, c)]);
+                let holder =
+                    |c| with_links(Rule::All(vec![Rule::up(ID, c), Rule::up(service, c)]), cluster, c, &[vip.address]);
                 let holders = vip.candidates.iter().map(holder).collect();
                 (self.0.behind(endpoint), Rule::Any(holders))
             })
@@ -248,7 +256,10 @@ impl Monitoring for Vip {
         let theirs = of_host(cluster, host).into_iter().filter(|(e, _)| e.ports_by == Owner::Platform);
         let kind = ProbeKind::Reached { agent, choices, theirs: theirs.map(|(e, _)| (choice(e), ports(e))).collect() };
         probes.push(Probe { component: ID.to_owned(), name: "reached".to_owned(), kind });
-        probes.push(interface(host));
+        probes.extend(interfaces(cluster, host));
+        // A host without its cluster link gives up its addresses, although it still hears the other candidates.
+        let cluster_link = || probe(ID, "cluster-link", ProbeKind::Link { address: host.address });
+        probes.extend((!host.service_addresses.is_empty()).then(cluster_link));
         probes
     }
 

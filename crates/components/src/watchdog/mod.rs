@@ -1,7 +1,7 @@
 //! The watchdog, on hosts with a proxy or a virtual IP. It is separate from the agent because it needs root, and
 //! because it must work while the agent is down.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 
 use minijinja::context;
@@ -16,7 +16,7 @@ use crate::registry::pair;
 use crate::shared::ids::WATCHDOG as ID;
 use crate::shared::memo::runs_on;
 use crate::shared::placement::named_hosts;
-use crate::shared::{agent_config, own_unit, plain_file, render, units};
+use crate::shared::{agent_config, links, own_unit, plain_file, render, units};
 use crate::{kubernetes, vip};
 
 pub struct Watchdog;
@@ -48,8 +48,10 @@ pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
         units.into_iter().filter_map(|(unit, wakeup)| Some((unit.to_owned(), wakeup?))).collect();
     let of_endpoints = endpoint_vips(cluster).filter(|vip| vip.candidates.contains(&host.name)).map(|vip| vip.address);
     let services = cluster.services.iter().filter(|service| service.hosts().contains(&host.name));
-    let virtual_ips = of_endpoints.chain(services.filter_map(|service| Some(service.vip?.addr()))).collect();
-    Some(Config { address: host.address, virtual_ips, units })
+    let virtual_ips: BTreeSet<_> =
+        of_endpoints.chain(services.filter_map(|service| Some(service.vip?.addr()))).collect();
+    let service_addresses = links::service_addresses(cluster, host, virtual_ips.iter().copied());
+    Some(Config { address: host.address, virtual_ips, service_addresses, units })
 }
 
 pub(crate) fn touch() -> Touch {

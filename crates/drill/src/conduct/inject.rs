@@ -115,8 +115,8 @@ impl Conductor<'_> {
     /// A cut leaves the connection that the drill sees and undoes by.
     fn spare_us(&self, fault: &Fault, host: &HostName) -> Fault {
         let mut fault = fault.clone();
-        if let Fault::Cut(cut) = &mut fault {
-            cut.except_ssh_of = self.cluster.host(host).and_then(|h| own_address_towards(h.ssh_address()));
+        if let Fault::Cut(Cut { except_ssh_of, .. }) | Fault::CutLink { except_ssh_of, .. } = &mut fault {
+            *except_ssh_of = self.cluster.host(host).and_then(|h| own_address_towards(h.ssh_address()));
         }
         fault
     }
@@ -125,7 +125,7 @@ impl Conductor<'_> {
     /// clients, the far ones what comes from the near ones, for only a receiver can drop a broadcast.
     fn inside_cut(&self, partition: &Partition) -> Vec<Strike> {
         let addresses = |hosts: &[HostName]| -> Vec<IpAddr> {
-            hosts.iter().filter_map(|h| self.cluster.host(h)).map(|h| h.address).collect()
+            hosts.iter().filter_map(|h| self.cluster.host(h)).flat_map(model::Host::own_addresses).collect()
         };
         let strike = |host: &HostName, from: Vec<IpAddr>| Strike {
             host: host.clone(),

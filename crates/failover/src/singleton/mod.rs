@@ -71,6 +71,8 @@ pub struct KeeperFacts<'a> {
     /// A shared file can be written here.
     pub storage: bool,
     pub maintenance: bool,
+    /// Clients cannot reach the virtual IP on this host, but could on another one.
+    pub isolated: bool,
     pub ending: Option<Ending>,
 }
 
@@ -217,7 +219,7 @@ impl Keeper {
             self.well = now;
         }
         let failed = now.saturating_sub(self.well) >= UNWELL;
-        let leaves = facts.ending.is_some() || (facts.maintenance && !self.last_resort);
+        let leaves = facts.ending.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
         let fenced = facts.records.is_some_and(|records| records.awaited(facts.sets).is_empty());
         match (phase, server) {
             (Phase::Stopping { .. }, Server::Gone) if facts.ending == Some(Ending::Restart) => {
@@ -259,7 +261,7 @@ impl Keeper {
         }
         let free = facts.records.is_some_and(|records| records.holder.is_none());
         let turn = facts.now >= self.rests_until && (!facts.maintenance || facts.now >= self.held + LAST_RESORT);
-        (free && turn && facts.storage).then(|| {
+        (free && turn && facts.storage && !facts.isolated).then(|| {
             self.last_resort = facts.maintenance;
             Order::Claim
         })

@@ -35,7 +35,8 @@ pub(super) fn hold(
     until: Duration,
     announced: &mut Option<Duration>,
 ) -> Result<(), Error> {
-    let interface = site.addresses.get(&site.host).and_then(|own| interface_of(*own));
+    let own = site.service_addresses.get(&vip.addr()).or_else(|| site.addresses.get(&site.host));
+    let interface = own.and_then(|own| interface_of(*own));
     let vip = on(vip, interface.ok_or_else(|| Error::Damaged("no interface has the host's address".to_owned()))?);
     vip.hold(until)?;
     if announced.is_none_or(|at| clock::now() >= at + ANNOUNCE) {
@@ -43,6 +44,11 @@ pub(super) fn hold(
         announce(&vip)?;
     }
     Ok(())
+}
+
+/// Whether the virtual IP is on a service network to which this host, unlike others, has lost its link.
+pub(super) fn is_isolated(vip: IpNet, site: &OnceSite) -> bool {
+    site.service_addresses.get(&vip.addr()).is_some_and(|own| host_system::link::state(*own).isolated)
 }
 
 pub(super) fn leave(vip: IpNet) -> Result<(), Error> {

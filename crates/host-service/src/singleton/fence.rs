@@ -164,6 +164,7 @@ mod tests {
             services: vec![],
             sets: vec![],
             addresses: addresses.into(),
+            service_addresses: [].into(),
         };
         let rules = rules(&wanted(&site, &[("s".to_owned(), records)]));
         let refused: Vec<_> = rules.split("saddr ").skip(1).filter_map(|rest| rest.split(' ').next()).collect();

@@ -24,6 +24,7 @@ struct Driver<'a> {
     link: Link,
     keeper: Keeper,
     unit: Unit<'a>,
+    vip: Option<IpNet>,
 }
 
 /// Runs until its unit is told to end. `stop`: how long the server may take for that.
@@ -35,7 +36,7 @@ pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> 
     let link = Link::new(SITE.into())?;
     let before = State::read(service).and_then(|state| state.term);
     let keeper = Keeper::new(&link.site.host, stop, before, clock::now());
-    let mut driver = Driver { service, link, keeper, unit: Unit::new(service, server) };
+    let mut driver = Driver { service, link, keeper, unit: Unit::new(service, server), vip };
     let (mut announced, mut said) = (None, None);
     loop {
         let _ = sd_notify::notify(&[NotifyState::Watchdog]);
@@ -84,8 +85,18 @@ impl Driver<'_> {
         // No time is spent on a check while the lease runs out.
         let server = self.unit.look(records.is_some() && self.keeper.may_run().is_some());
         let (storage, maintenance) = (shared_mount::probe().ok, maintained().has(&self.link.site.host));
+        let isolated = records.is_some() && self.vip.is_some_and(|vip| address::is_isolated(vip, &self.link.site));
         let (sets, ending) = (&self.link.site.sets, state::ending(self.service));
-        self.keeper.step(KeeperFacts { now: clock::now(), records, sets, server, storage, maintenance, ending })
+        self.keeper.step(KeeperFacts {
+            now: clock::now(),
+            records,
+            sets,
+            server,
+            storage,
+            maintenance,
+            isolated,
+            ending,
+        })
     }
 
     fn carry_out(&mut self, order: Order, seen: Option<&Records>) -> Result<(), Error> {

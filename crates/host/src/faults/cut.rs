@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use std::{fs, thread};
 
 use host_system::Error;
+use host_system::addresses::interface_of;
 use host_system::command::{self, SHORT};
 use wire::Note;
 use wire::fault::{Cut, Direction};
@@ -47,15 +48,31 @@ pub fn check() -> Result<(), Error> {
 /// Drops the packets from now on.
 pub fn cut(id: &str, cut: &Cut) -> Result<(), Error> {
     let kept = cut.except_ssh_of.map(kept).unwrap_or_default();
-    load(id, &ruleset(&name(id), cut, &kept, &hardware(&cut.from)))?;
+    load(id, &ruleset(&name(id), cut, &kept, &hardware(&cut.from), None))?;
     silence_arp(id, cut, &kept);
+    Ok(())
+}
+
+/// The interface that has a service address, provided that cluster traffic uses another one.
+pub fn own_interface(address: IpAddr, cluster_address: IpAddr) -> Result<String, Error> {
+    let own = interface_of(address).filter(|name| Some(name) != interface_of(cluster_address).as_ref());
+    own.ok_or_else(|| Error::Noted(Note::new("fault-no-own-link").with("address", address)))
+}
+
+/// Drops the packets of one interface from now on.
+pub fn cut_link(id: &str, interface: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
+    let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of };
+    let kept = except_ssh_of.map(kept).unwrap_or_default();
+    load(id, &ruleset(&name(id), &all, &kept, &[], Some(interface)))?;
+    // As in `silence_arp`, an older kernel has no egress hook.
+    let _ = command::run("nft", &[&egress(&name(id), &[interface.to_owned()], &kept)], SHORT);
     Ok(())
 }
 
 /// Nobody hears from this host any more, and it hears nobody.
 pub fn silence(id: &str) -> Result<(), Error> {
     let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of: None };
-    load(id, &ruleset(&name(id), &all, &[], &[]))?;
+    load(id, &ruleset(&name(id), &all, &[], &[], None))?;
     silence_arp(id, &all, &[]);
     Ok(())
 }
@@ -212,8 +229,9 @@ fn of_peers_alone(table: &str, peers: &BTreeSet<String>) -> (usize, Vec<String>)
     (theirs.len(), macs.into_iter().collect())
 }
 
-/// The nftables input. The names of its tables are new, so it adds and replaces nothing.
-fn ruleset(table: &str, cut: &Cut, kept: &[Kept], macs: &[String]) -> String {
+/// The nftables input. The names of its tables are new, so it adds and replaces nothing. A cut from everybody can be
+/// limited to one `interface`.
+fn ruleset(table: &str, cut: &Cut, kept: &[Kept], macs: &[String], interface: Option<&str>) -> String {
     let (v4, v6): (Vec<IpAddr>, Vec<IpAddr>) = cut.from.iter().copied().partition(|a| a.is_ipv4());
     let mut input = vec!["iifname \"lo\" accept".to_owned()];
     let mut output = vec!["oifname \"lo\" accept".to_owned()];
@@ -233,8 +251,11 @@ fn ruleset(table: &str, cut: &Cut, kept: &[Kept], macs: &[String]) -> String {
         }
     }
     if cut.from.is_empty() {
-        for rules in [&mut input, &mut output, &mut arp_input, &mut arp_output] {
-            rules.push("drop".to_owned());
+        let (incoming, outgoing) = ("iifname", "oifname");
+        for (rules, key) in
+            [(&mut input, incoming), (&mut output, outgoing), (&mut arp_input, incoming), (&mut arp_output, outgoing)]
+        {
+            rules.push(interface.map_or_else(|| "drop".to_owned(), |name| format!("{key} \"{name}\" drop")));
         }
     }
     for (family, addresses) in [("ip", &v4), ("ip6", &v6)].into_iter().filter(|(_, a)| !a.is_empty()) {
@@ -314,14 +335,14 @@ table arp t {
   }
 }
 ";
-        assert_eq!(ruleset("t", &cut, &kept, &[]), expected);
+        assert_eq!(ruleset("t", &cut, &kept, &[], None), expected);
     }
 
     #[test]
     fn one_direction_leaves_the_other_alone() {
         let from = vec![ip("10.0.0.12"), ip("fd00::2")];
         let cut = Cut { from, direction: Direction::In, except_ssh_of: None };
-        let text = ruleset("t", &cut, &[], &["02:00:00:00:00:01".into()]);
+        let text = ruleset("t", &cut, &[], &["02:00:00:00:00:01".into()], None);
         let expected = "\
 table inet t {
   chain incoming {
@@ -341,6 +362,14 @@ table arp t {
 }
 ";
         assert_eq!(text, expected);
+    }
+
+    #[test]
+    fn a_cut_link_leaves_the_other_interfaces_alone() {
+        let cut = Cut { from: vec![], direction: Direction::Both, except_ssh_of: None };
+        let text = ruleset("t", &cut, &[], &[], Some("bond0.7"));
+        let drops: Vec<_> = text.lines().map(str::trim).filter(|line| line.ends_with("drop")).collect();
+        assert_eq!(drops, ["iifname \"bond0.7\" drop", "oifname \"bond0.7\" drop"].repeat(2));
     }
 
     #[test]

@@ -146,6 +146,10 @@ fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
             record.grouped = group::member(&record.units);
         }
         Fault::Cut(_) => cut::check()?,
+        Fault::CutLink { address, cluster_address, .. } => {
+            cut::check()?;
+            cut::own_interface(*address, *cluster_address)?;
+        }
         Fault::Reset => {}
     }
     Ok(record)
@@ -159,6 +163,9 @@ fn break_it(record: &Record) -> Result<(), Error> {
         Fault::Stop { unit } => units::stop(unit),
         Fault::Fill { .. } => record.file.as_deref().map_or(Ok(()), fill::fill),
         Fault::Cut(cut) => cut::cut(id, cut),
+        Fault::CutLink { address, cluster_address, except_ssh_of } => {
+            cut::cut_link(id, &cut::own_interface(*address, *cluster_address)?, *except_ssh_of)
+        }
         Fault::Reset => {
             reset::reset_soon(id);
             Ok(())
@@ -182,7 +189,7 @@ fn repair(record: &Record) -> Result<(), Error> {
             units::start_all(&record.units)?;
             if record.grouped { group::rejoin() } else { Ok(()) }
         }
-        Fault::Cut(_) | Fault::Reset => cut::heal(&record.injection.id),
+        Fault::Cut(_) | Fault::CutLink { .. } | Fault::Reset => cut::heal(&record.injection.id),
     }
 }
 

@@ -43,6 +43,7 @@ fn describe(fault: &Fault) -> String {
         Fault::Stop { unit } => format!("stop {unit}"),
         Fault::Fill { directory } => format!("fill {}", directory.display()),
         Fault::Cut(_) => "cut".to_owned(),
+        Fault::CutLink { address, .. } => format!("cut link {address}"),
         Fault::Reset => "reset".to_owned(),
     }
 }

@@ -47,6 +47,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
             expected::listens(*address, seen, *notes, || perform(ours).ok || expected::is_gateway(ours))
         }
         ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
+        ProbeKind::Link { address } => host_system::link::probe(*address),
         ProbeKind::Noted { path } | ProbeKind::Delegated { path, .. } => {
             host_system::json_file::read(path).map_or_else(ProbeResult::good, ProbeResult::bad)
         }

@@ -1,13 +1,12 @@
-//! Queries keepalived for the addresses that it holds, and moves it to another interface.
+//! Queries keepalived for the addresses that it holds.
 
 use std::fs;
 use std::net::IpAddr;
 use std::os::unix::fs::MetadataExt;
 use std::time::{Duration, Instant};
 
-use components::{VIP_DROP_IN, VIP_SETTINGS, VIP_UNIT};
-use host_system::command::{self, SHORT};
-use host_system::{Error, store, systemd};
+use components::VIP_UNIT;
+use host_system::systemd;
 use ipnet::IpNet;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -67,33 +66,6 @@ fn parse_dump(dump: &str) -> Option<Vec<IpNet>> {
     Some(held)
 }
 
-pub(super) fn configured_interface() -> Option<String> {
-    let settings = fs::read_to_string(VIP_SETTINGS).ok()?;
-    settings.lines().find_map(|line| line.trim().strip_prefix("interface ")).map(str::to_owned)
-}
-
-/// On a port of a bridge keepalived receives no advertisements, and becomes a second master. The rewritten files are
-/// those that `apply` would write, so they are not drift.
-pub(super) fn change_interface(old: &str, new: &str) -> Result<(), Error> {
-    let rewrite = |path: &str| {
-        let text = fs::read_to_string(path).map_err(Error::file("cannot read", path))?;
-        store::replace(path.as_ref(), with_interface(&text, old, new).as_bytes(), 0o644)
-    };
-    rewrite(VIP_DROP_IN)?;
-    command::succeed("systemctl", &["daemon-reload"], SHORT)?;
-    // Last, so that an earlier failure is retried in the next round.
-    rewrite(VIP_SETTINGS)?;
-    command::succeed("systemctl", &["--no-block", "try-restart", VIP_UNIT], SHORT).map(drop)
-}
-
-fn with_interface(text: &str, old: &str, new: &str) -> String {
-    [(" interface", '\n'), (" dev", '\n'), (" lvs_sync_daemon", ' ')]
-        .iter()
-        .fold(text.to_owned(), |text, (key, end)| {
-            text.replace(&format!("{key} {old}{end}"), &format!("{key} {new}{end}"))
-        })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -118,11 +90,5 @@ mod tests {
         assert_eq!(parse_dump(DUMP), Some(vec!["10.0.0.100/32".parse().unwrap()]));
         assert_eq!(parse_dump(&DUMP[..DUMP.len() - 40]), None);
         assert_eq!(parse_dump(&DUMP.replace(" dev ", " on ")), None);
-    }
-
-    #[test]
-    fn only_interface_names_are_replaced() {
-        let text = |name| format!(" router_id e0\n lvs_sync_daemon {name} id 1\n interface {name}\n ::1 dev {name}\n");
-        assert_eq!(with_interface(&text("e0"), "e0", "br0"), text("br0"));
     }
 }

@@ -4,11 +4,12 @@
 //! So a permanent copy that keepalived does not claim is stray, whichever program added it.
 
 mod hang;
+mod interfaces;
 mod keepalived;
 
 use std::collections::BTreeMap;
 use std::io::Read;
-use std::net::{Shutdown, TcpStream};
+use std::net::{IpAddr, Shutdown, TcpStream};
 use std::time::Duration;
 use std::{fs, io, thread};
 
@@ -38,14 +39,15 @@ struct Watchdog {
     detectors: BTreeMap<String, HangDetector>,
     /// Permanent copies of virtual IPs, with the rounds left until each is judged.
     copies: BTreeMap<Assignment, u32>,
-    /// The interface that had the host's address in the previous round.
-    interface: Option<String>,
+    /// The interface that had each of the host's own addresses in the previous round.
+    interfaces: BTreeMap<IpAddr, String>,
 }
 
 pub fn run() -> ! {
     systemd::disable_core_dumps();
     let store = Store::new(wire::STATE_DIR);
-    let mut watchdog = Watchdog { store, detectors: BTreeMap::new(), copies: BTreeMap::new(), interface: None };
+    let mut watchdog =
+        Watchdog { store, detectors: BTreeMap::new(), copies: BTreeMap::new(), interfaces: BTreeMap::new() };
     let mut logged = None;
     loop {
         let _ = sd_notify::notify(&[NotifyState::Watchdog]);
@@ -96,26 +98,35 @@ impl Watchdog {
             return Ok(());
         }
         let all = addresses::list().map_err(|error| Error::Damaged(format!("cannot list IP addresses: {error}")))?;
-        let interface = all.iter().find(|own| own.address == config.address).map(|own| own.interface.clone());
-        let settled = std::mem::replace(&mut self.interface, interface.clone()) == interface;
+        let locate = |own: &IpAddr| Some((*own, all.iter().find(|it| it.address == *own)?.interface.clone()));
+        let interfaces = config.service_addresses.values().chain([&config.address]).filter_map(locate).collect();
+        let settled = std::mem::replace(&mut self.interfaces, interfaces) == self.interfaces;
         let copies = all.into_iter().filter(|copy| copy.permanent && config.virtual_ips.contains(&copy.address));
-        let removed = self.remove_strays(copies.filter(|copy| !copy.is_local_only()), keepalived_hangs);
-        if let Some(new) = interface.filter(|_| settled && config.units.contains_key(VIP_UNIT))
-            && let Some(old) = keepalived::configured_interface().filter(|old| *old != new && self.manages(VIP_UNIT))
+        let removed = self.remove_strays(config, copies.filter(|copy| !copy.is_local_only()), keepalived_hangs);
+        if settled
+            && config.units.contains_key(VIP_UNIT)
+            && let Some(files) = interfaces::Files::read().and_then(|it| it.following(config.address, &self.interfaces))
+            && self.manages(VIP_UNIT)
         {
-            tracing::warn!(%old, %new, "the host's address has moved to another interface; moving keepalived");
-            keepalived::change_interface(&old, &new)?;
+            tracing::warn!(interfaces = ?self.interfaces, "an address has moved to another interface; moving keepalived");
+            files.install()?;
         }
         removed
     }
 
-    fn remove_strays(&mut self, copies: impl Iterator<Item = Assignment>, keepalived_hangs: bool) -> Result<(), Error> {
+    fn remove_strays(
+        &mut self,
+        config: &Config,
+        copies: impl Iterator<Item = Assignment>,
+        keepalived_hangs: bool,
+    ) -> Result<(), Error> {
         let (known, mut held) = (std::mem::take(&mut self.copies), None);
         for copy in copies {
+            let own = config.service_addresses.get(&copy.address).unwrap_or(&config.address);
             let wait = match known.get(&copy).copied().unwrap_or(GRACE_ROUNDS) {
                 _ if keepalived_hangs => None,
                 rounds @ 1.. => Some(rounds - 1),
-                _ if self.interface.as_ref() != Some(&copy.interface) => None,
+                _ if self.interfaces.get(own) != Some(&copy.interface) => None,
                 _ => match held.get_or_insert_with(keepalived::held_addresses) {
                     None => Some(RETRY_ROUNDS),
                     Some(held) => held

@@ -117,13 +117,14 @@ note-node-clean = All services and files that cluster { $cluster } left on { $ho
 node-clean-nothing = Nothing to clean: { $host } has no resources of cluster { $cluster }.
 node-clean-data-stay = No data was deleted, because its owner can no longer be determined. If { $path } still exists, delete it manually.
 note-node-there-already = { $host } is already in the cluster file. If it has not joined yet, run `quorate apply`
-note-node-successor-reached = connecting to { $host } at { $address }, the `externalAddress` of the host it replaces. If its external address differs, set it in the cluster file first
+note-node-successor-reached = connecting to { $host } at { $address }, the `externalAddress` of the host it replaces. If its external address differs, append it to the new host as @ADDRESS
 note-node-file-changed = { $path } was modified while this command was running and was not overwritten. { $done ->
         [left] The hosts were removed, but the remaining hosts are not reconfigured yet. Rerun this command
        *[nothing] Rerun this command
     }
 note-node-role = unknown role “{ $role }”. Roles: { $roles }
-note-node-address = invalid host “{ $host }”: expected NAME=ADDRESS, such as node4=10.88.0.14
+note-node-address = invalid host “{ $host }”: expected NAME=ADDRESS, such as node4=10.88.0.14. Append +ADDRESS for each service address, and then @ADDRESS for a separate SSH address
+note-node-service-addresses = cannot replace { $host }: { $successor } needs an address on each of its service networks ({ $addresses }). Specify the new host as { $example }
 note-node-by-hand = cannot edit the host list in { $path } automatically: it uses YAML features such as a bracketed list or a shared anchor. Edit it manually, then run `quorate apply` to add hosts or `quorate node remove HOST` to remove them
 note-node-to-galera = The single database server becomes the first member of a Galera cluster (`galera: {"{}"}`). For a primary with replicas, set `replication: {"{}"}` instead before you apply the file.
 node-added = Added the hosts to { $path }. Run `quorate apply` to deploy them.

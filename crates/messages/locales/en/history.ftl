@@ -50,6 +50,7 @@ note-history-drill-freeze = drill: freezing { $unit }
 note-history-drill-stop = drill: stopping { $unit }
 note-history-drill-fill = drill: filling the disk of { $path }
 note-history-drill-cut = drill: dropping network traffic
+note-history-drill-cut-link = drill: dropping traffic on the link with { $address }
 note-history-drill-reset = drill: resetting the host
 note-history-hung-unit = the watchdog is restarting { $unit }, which hung
 note-history-galera-recovered = bootstrapped Galera from this member after a full outage

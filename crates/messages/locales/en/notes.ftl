@@ -171,6 +171,7 @@ note-fault-no-effect = the processes of { $unit } did not exit or freeze within 
 note-fault-fill-shared = cannot fill { $directory }: it is on the system filesystem { $mount }, so the fault would affect other services and could not be cleared. Use a dedicated filesystem
 note-fault-fill-large = cannot fill { $directory }: { $mount } has { $free } MiB free, and a drill writes at most { $most } MiB. Use a host with a smaller filesystem
 note-fault-no-nft = the host has no nftables, which is needed to drop packets; install the package nftables
+note-fault-no-own-link = cannot cut the link with { $address } alone: no interface has this address, or the interface also carries cluster traffic. Use `cut host` instead
 note-fault-no-program = neither this helper nor { $path } exists any more, so the host could not clear the fault automatically; no fault was injected
 note-fault-timer-not-armed = systemd has not scheduled { $timer } ({ $state }), so the host could not clear the fault automatically; no fault was injected
 note-fault-half-way = cannot inject the fault “{ $fault }” ({ $error }), and cleanup failed ({ $undo }). The host's timer keeps retrying the cleanup
@@ -197,7 +198,7 @@ note-drill-not-steady = the cluster is not healthy, so no fault was injected{ $w
         [none] {""}
        *[other] : { $what }
     }. See `quorate status`
-note-drill-not-served = { $capability } is unavailable to the drill's test clients, so no fault was injected
+note-drill-not-served = { $capability } is unavailable to the drill's test clients, so no fault was injected. The clients run on this machine, which must reach the virtual IPs and the hosts' cluster addresses
 note-drill-loses-services = it would take down these services: { $services }. Add --expect-loss to run it
 note-drill-no-lab = only lab hosts can be killed or paused. Specify their lab with --lab
 note-drill-not-broken = the fault could not be injected: { $error }

@@ -203,6 +203,22 @@ problem-address-reserved = { $address } is the network or broadcast address of {
     .reason = It cannot be assigned to a host.
     .hint = Choose an address between the first and the last of the network.
 
+problem-service-address-twice = { $host } has two service addresses in the network { $network }.
+    .reason = One address identifies the interface that carries the virtual IPs of a network.
+    .hint = Keep one of them. Define virtual IPs under spec.endpoints.
+
+problem-service-address-in-cluster-network = The service address { $address } of { $host } is in { $network }, which carries cluster traffic.
+    .reason = A network contains either the hosts' `address` or their service addresses, because the firewall rules differ.
+    .hint = Remove it. A host needs no service address to hold a virtual IP in the network of its `address`.
+
+problem-platform-vip-on-service-network = The platform cannot manage the virtual IP of `{ $endpoint }` on the service network { $network }.
+    .reason = Its installer puts the address on the interface that has the host's `address`.
+    .hint = Choose an address in the hosts' own network, or replace `by: platform` with `portsBy: platform`.
+
+problem-gateway-outside-network = The gateway { $host } has no address in { $network }, the network of the LVS endpoint `{ $endpoint }`.
+    .reason = Directors forward packets to the gateways within one segment, and the gateways reply to clients directly.
+    .hint = Add the host's address in { $network } to its serviceAddresses.
+
 problem-duplicate-address = { $host } and { $other } have the same address { $address }.
     .reason = The addresses would conflict, and one machine would count twice towards quorum.
     .hint = Correct the address of one of the two hosts.
@@ -927,7 +943,7 @@ problem-candidate-lacks-role = { $host } cannot hold the virtual IP of `{ $endpo
 
 problem-candidate-outside-network = { $host } cannot hold the virtual IP of `{ $endpoint }`: it is not in the network { $network }.
     .reason = A virtual IP can only move between hosts of one segment.
-    .hint = Choose candidates that are in { $network }, or choose an address in the network of { $host }.
+    .hint = Add the host's address in { $network } to its serviceAddresses, choose other candidates, or choose an address in the network of { $host }.
 
 problem-candidates-missing = `{ $endpoint }` has no candidates.
     .reason = Only the endpoints platform, database, database-read and control, and those through lvs, derive their candidates from roles.
@@ -1150,7 +1166,7 @@ problem-service-vip-taken = { $vip } is already the virtual IP of `{ $other }`.
 
 problem-service-vip-elsewhere = { $host } cannot hold { $vip }.
     .reason = The host is on a different network, where that address is unreachable.
-    .hint = Choose hosts and an address in the same network.
+    .hint = Choose hosts and an address in the same network, or add the host's address in that network to its serviceAddresses.
 
 problem-export-client = Invalid NFS client `{ $value }`.
     .reason = A client is a role, an IPv4 address or a network such as 10.0.1.0/24. Root on a client can access every file, so the export cannot be open to all addresses.

@@ -114,13 +114,14 @@ note-node-clean = 将清除集群 { $cluster } 在 { $host } 上残留的所有�
 node-clean-nothing = { $host } 上没有集群 { $cluster } 的任何内容。
 node-clean-data-stay = 未删除任何数据：该主机上已没有能证明数据归属的记录。如果 { $path } 仍在，请手动删除。
 note-node-there-already = 文件中已有 { $host }：如果它还没有加入，`quorate apply` 会让它加入
-note-node-successor-reached = 将通过 { $address } 连接 { $host }，这是被接替主机的 `externalAddress`。如果它的地址不同，请先写入文件
+note-node-successor-reached = 将通过 { $address } 连接 { $host }，这是被接替主机的 `externalAddress`。如果它的地址不同，请在新主机后追加 @ADDRESS
 note-node-file-changed = 本命令运行期间 { $path } 已被修改，因此未覆盖该文件。{ $done ->
     [left] 这些主机已退出，其余主机的配置尚未更新：请重新运行此命令
    *[nothing] 请重新运行此命令
 }
 note-node-role = 未知角色“{ $role }”；可用的角色有 { $roles }
-note-node-address = 主机“{ $host }”无效：格式应为 NAME=ADDRESS，例如 node4=10.88.0.14
+note-node-address = 主机“{ $host }”无效：格式应为 NAME=ADDRESS，例如 node4=10.88.0.14。每个业务地址追加 +ADDRESS，单独的 SSH 地址最后追加 @ADDRESS
+note-node-service-addresses = 无法替换 { $host }：{ $successor } 需要在其每个业务网络（{ $addresses }）中都有地址。请把新主机写成 { $example }
 note-node-by-hand = 无法自动修改 { $path } 中的主机列表：其中使用了方括号列表、共享锚点等 YAML 语法。请手工编辑。之后 `quorate apply` 会加入新主机，`quorate node remove 主机` 会移除文件中已没有的主机
 note-node-to-galera = 单台数据库服务器将成为 Galera 集群的第一个成员（`galera: {"{}"}`）。若要主从复制，请在应用文件之前把它改为 `replication: {"{}"}`。
 node-added = 新主机已写入 { $path }；运行 `quorate apply` 后才会加入。

@@ -204,7 +204,7 @@ help-node-after =
       # 替换已永久丢失的主机
       quorate node replace --lost node2 node4=10.88.0.14
 help-node-add = 将主机添加到集群文件并显示计划
-help-node-add--hosts = 名称和地址，例如 node4=10.88.0.14,node5=10.88.0.15
+help-node-add--hosts = 名称和地址，例如 node4=10.88.0.14,node5=10.88.0.15；可追加 +ADDRESS 指定业务地址，追加 @ADDRESS 指定 SSH 地址
 help-node-add--roles = 角色，例如 control,gateway,database
 help-node-ok-to-stop = 检查停止主机是否会中断服务：不会则返回 0，否则返回 1 并说明影响
 help-node-ok-to-stop--hosts = 主机名，例如 node4,node5
@@ -215,7 +215,7 @@ help-node-remove--delete-data = 同时删除其上 etcd 的数据；默认保留
 help-node-remove--keep-authorities = 不轮换 CA；这些主机的证书仍然有效
 help-node-replace = 用具有新名称和地址的主机替换现有主机
 help-node-replace--host = 要替换的主机
-help-node-replace--successor = 新主机，例如 node7=10.88.0.17
+help-node-replace--successor = 新主机，例如 node7=10.88.0.17；可追加 +ADDRESS 指定业务地址，追加 @ADDRESS 指定 SSH 地址
 help-node-replace--engines = 文件未指定引擎镜像时，为新主机提供引擎的镜像
 help-node-replace--lost = 将不可达的主机视为永久丢失；再次开机前必须清除其数据
 help-node-replace--delete-data = 同时删除其上 etcd 的数据；默认保留

@@ -50,6 +50,7 @@ note-history-drill-freeze = 演练：冻结 { $unit }
 note-history-drill-stop = 演练：停止 { $unit }
 note-history-drill-fill = 演练：写满 { $path } 所在的磁盘
 note-history-drill-cut = 演练：丢弃网络流量
+note-history-drill-cut-link = 演练：丢弃 { $address } 所在链路的流量
 note-history-drill-reset = 演练：重置主机
 note-history-hung-unit = watchdog 正在重启挂起的 { $unit }
 note-history-galera-recovered = 全部成员停机后，已从此成员重新引导 Galera

@@ -171,6 +171,7 @@ note-fault-no-effect = { $unit } 的进程未在 10 秒内结束或停住，可�
 note-fault-fill-shared = { $directory } 位于文件系统 { $mount }，主机自身也需要它：写满它的影响会超出演练的本意，故障也无法恢复；请为该目录使用单独的文件系统
 note-fault-fill-large = { $mount }（{ $directory } 所在的文件系统）有 { $free } MiB 可用：最多只写满 { $most } MiB；请在文件系统较小的主机上演练
 note-fault-no-nft = 主机上没有用于丢弃数据包的 nftables；请安装软件包 nftables
+note-fault-no-own-link = 无法单独切断 { $address } 所在的链路：没有网卡配置该地址，或该网卡同时承载集群流量。请改用 `cut host`
 note-fault-no-program = 本次的 helper 和 { $path } 都已不在，主机无法自动清除故障；未注入任何故障
 note-fault-timer-not-armed = systemd 没有安排 { $timer }（{ $state }），主机无法自动清除故障；未注入任何故障
 note-fault-half-way = 故障“{ $fault }”未能注入（{ $error }），清理也失败了（{ $undo }）；主机的定时器会继续尝试
@@ -197,7 +198,7 @@ note-drill-not-steady = 集群不健康，因此未注入任何故障{ $what ->
         [none] {""}
        *[other] ：{ $what }
     }。请查看 `quorate status`
-note-drill-not-served = 演练的客户端无法使用{ $capability }，因此未注入任何故障
+note-drill-not-served = 演练的客户端无法使用{ $capability }，因此未注入任何故障。客户端在本机运行，本机必须能访问虚拟 IP 和主机的集群地址
 note-drill-loses-services = 它会使这些服务中断：{ $services }。如需执行，请加上 --expect-loss
 note-drill-no-lab = 只有测试主机能从外部断电或冻结；请用 --lab 指明所属实验环境
 note-drill-not-broken = 无法注入该故障：{ $error }

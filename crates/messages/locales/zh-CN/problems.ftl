@@ -203,6 +203,22 @@ problem-address-reserved = { $address } 是 { $network } 的网络地址或广�
     .reason = 任何机器都不能使用它。
     .hint = 请选择网络首尾地址之间的地址。
 
+problem-service-address-twice = 主机 { $host } 在网络 { $network } 中有两个业务地址。
+    .reason = 一个地址即可确定承载该网络虚拟 IP 的网卡。
+    .hint = 请只保留一个。虚拟 IP 请在 spec.endpoints 中定义。
+
+problem-service-address-in-cluster-network = 主机 { $host } 的业务地址 { $address } 位于承载集群流量的网络 { $network } 中。
+    .reason = 一个网络要么包含主机的 `address`，要么包含业务地址，因为两者的防火墙规则不同。
+    .hint = 请删除该地址。持有 `address` 所在网络的虚拟 IP 不需要业务地址。
+
+problem-platform-vip-on-service-network = 平台无法管理 `{ $endpoint }` 位于业务网络 { $network } 上的虚拟 IP。
+    .reason = 平台安装程序会把该地址配置在主机 `address` 所在的网卡上。
+    .hint = 请选择主机自身网络中的地址，或把 `by: platform` 改为 `portsBy: platform`。
+
+problem-gateway-outside-network = 网关 { $host } 在 LVS 端点 `{ $endpoint }` 所在的网络 { $network } 中没有地址。
+    .reason = 调度器只能在同一网段内向网关转发数据包，网关直接应答客户端。
+    .hint = 请把该主机在 { $network } 中的地址加入其 serviceAddresses。
+
 problem-duplicate-address = 主机 { $host } 与 { $other } 的地址相同：{ $address }。
     .reason = 两台机器使用同一地址会互相干扰，多数派也会把其中一台计算两次。
     .hint = 请更正其中一台主机的地址。
@@ -927,7 +943,7 @@ problem-candidate-lacks-role = { $host } 不能持有 `{ $endpoint }` 的虚拟 
 
 problem-candidate-outside-network = { $host } 不能持有 `{ $endpoint }` 的虚拟 IP：它不在网络 { $network } 中。
     .reason = 虚拟 IP 只能在同一网段的主机之间漂移。
-    .hint = 请写在 { $network } 中的候选主机，或选择 { $host } 所在网络的地址。
+    .hint = 请把该主机在 { $network } 中的地址加入其 serviceAddresses，或改用其他候选主机，或选择 { $host } 所在网络的地址。
 
 problem-candidates-missing = `{ $endpoint }` 没有候选主机。
     .reason = 只有 platform、database、database-read、control 四个端点以及经过 lvs 的端点，其候选主机可以由角色推导。
@@ -1150,7 +1166,7 @@ problem-service-vip-taken = { $vip } 已经是 `{ $other }` 的虚拟 IP。
 
 problem-service-vip-elsewhere = { $host } 无法持有 { $vip }。
     .reason = 该主机在另一个网络中，该地址在其中不可达。
-    .hint = 请选择同一网络中的主机和地址。
+    .hint = 请选择同一网络中的主机和地址，或把该主机在该网络中的地址加入其 serviceAddresses。
 
 problem-export-client = `{ $value }` 不能作为导出的客户端。
     .reason = 客户端可以是角色、IPv4 地址或 10.0.1.0/24 这样的网段。客户端上的 root 可以使用所有文件，因此不能对所有人开放。

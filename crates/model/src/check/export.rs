@@ -120,7 +120,11 @@ fn clients(
         // Its gateways are workers too.
         roles.extend(platform.filter(|platform| platform.kind == PlatformKind::Rainbond).map(|_| Role::Gateway));
     }
-    clients.extend(hosts.iter().filter(|host| host.has_any(&roles)).filter_map(|host| host.address).map(IpNet::from));
+    for host in hosts.iter().filter(|host| host.has_any(&roles)) {
+        // A host connects to a virtual IP on a service network from its address there.
+        let of_services = host.service_addresses.iter().map(|(address, _)| *address).filter(IpAddr::is_ipv4);
+        clients.extend(host.address.into_iter().chain(of_services).map(IpNet::from));
+    }
     if clients.is_empty() && clear && !hosts.iter().any(|host| host.roles_unclear) {
         found.add(
             codes::EXPORT_NO_CLIENTS.at(Span { len: 0, ..at.value.clients.as_ref().map_or(at.span, |at| at.span) }),

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use super::networks::{self, Checked as Network};
-use super::{Findings, availability, domains, names, node_labels, ssh};
+use super::{Findings, availability, domains, names, node_labels, service_addresses, ssh};
 use crate::availability::Availability;
+use crate::problem::Span;
 use crate::types::{Host, HostName, Respelled, Role, Ssh};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
@@ -15,6 +16,7 @@ pub(super) struct Checked<'a> {
     pub raw: &'a raw::Host,
     pub address: Option<IpAddr>,
     pub external: Option<IpAddr>,
+    pub service_addresses: Vec<(IpAddr, Span)>,
     pub roles: BTreeSet<Role>,
     /// Whether a role could not be read, so that counting roles means nothing.
     pub roles_unclear: bool,
@@ -51,6 +53,7 @@ impl Checked<'_> {
             name: HostName(self.raw.name.value.clone()),
             address: self.address?,
             external_address: self.external,
+            service_addresses: self.service_addresses.into_iter().map(|(address, _)| address).collect(),
             roles: self.roles,
             failure_domain: domains,
             labels: self.labels,
@@ -100,6 +103,7 @@ pub(super) fn check<'a>(
     names::unique("host", raw.value.iter().map(|h| &h.name), found);
     let hosts: Vec<_> = raw.value.iter().map(|h| host(h, &common, networks, found)).collect();
     duplicates(&hosts, found);
+    service_addresses::check(&hosts, networks, found);
     hosts
 }
 
@@ -110,7 +114,7 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
     }
     let address = address(&raw.address, found);
     if let Some(address) = address {
-        inside(raw, address, networks, found);
+        inside(raw, (address, raw.address.span), networks, found);
     }
     let (roles, roles_unclear) = roles(raw, found);
     domains::check(raw, found);
@@ -122,6 +126,7 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
         raw,
         address,
         external: raw.external_address.as_ref().and_then(|a| self::address(a, found)),
+        service_addresses: service_addresses::read(raw, networks, found),
         roles,
         roles_unclear,
         labels: node_labels::labels(raw, found),
@@ -131,7 +136,7 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
     }
 }
 
-fn address(at: &At<String>, found: &mut Findings) -> Option<IpAddr> {
+pub(super) fn address(at: &At<String>, found: &mut Findings) -> Option<IpAddr> {
     let address = at.value.parse::<IpAddr>().ok().filter(usable);
     if address.is_none() {
         found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
@@ -145,15 +150,15 @@ fn usable(address: &IpAddr) -> bool {
     !(address.is_loopback() || address.is_unspecified() || address.is_multicast() || broadcast)
 }
 
-fn inside(raw: &raw::Host, address: IpAddr, networks: &[Network<'_>], found: &mut Findings) {
+pub(super) fn inside(raw: &raw::Host, (address, span): (IpAddr, Span), networks: &[Network<'_>], found: &mut Findings) {
     match networks::containing(networks, address) {
         Some(Network { raw: network, cidr: Some(cidr) }) if networks::reserved(*cidr, address) => {
-            let finding = codes::ADDRESS_RESERVED.at(raw.address.span).related(network.cidr.span, &network.name.value);
+            let finding = codes::ADDRESS_RESERVED.at(span).related(network.cidr.span, &network.name.value);
             found.add(finding.arg("address", address).arg("network", cidr));
         }
         Some(_) => {}
         None if networks::all_known(networks) => {
-            let finding = codes::ADDRESS_OUTSIDE.at(raw.address.span).arg("host", &raw.name.value);
+            let finding = codes::ADDRESS_OUTSIDE.at(span).arg("host", &raw.name.value);
             found.add(finding.arg("address", address).arg("networks", networks::list(networks)));
         }
         None => {}

@@ -35,6 +35,7 @@ mod quorum;
 mod registry;
 mod routes;
 mod run;
+mod service_addresses;
 mod services;
 mod settings;
 mod singleton;

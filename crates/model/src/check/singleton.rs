@@ -7,7 +7,7 @@ use ipnet::IpNet;
 
 use super::networks::{self, Checked as Network};
 use super::services::{Around, only_with};
-use super::{Findings, vips};
+use super::{Findings, service_addresses, vips};
 use crate::codes;
 use crate::problem::Span;
 use crate::service::{Program, Runtime, Service, ServicePlace};
@@ -84,8 +84,9 @@ impl<'a> Site<'a> {
         if networks::reserved(cidr, address) {
             found.add(codes::ADDRESS_RESERVED.at(at.span).arg("address", address).arg("network", cidr));
         }
-        let mut elsewhere =
-            self.around.hosts.iter().filter(|host| host.address.is_some_and(|own| !cidr.contains(&own)));
+        let mut elsewhere = self.around.hosts.iter().filter(|host| {
+            host.address.is_some_and(|own| !cidr.contains(&own)) && !service_addresses::is_attached(host, cidr)
+        });
         if let Some(host) = elsewhere.find(|host| service.hosts().iter().any(|own| own.as_str() == host.name())) {
             found.add(codes::SERVICE_VIP_ELSEWHERE.at(at.span).arg("vip", address).arg("host", host.name()));
         }

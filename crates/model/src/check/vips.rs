@@ -7,7 +7,7 @@ use ipnet::IpNet;
 
 use super::hosts::Checked as Host;
 use super::networks::{self, Checked as Network};
-use super::{Findings, owners};
+use super::{Findings, owners, service_addresses};
 use crate::problem::Span;
 use crate::types::{CONTROL, DATABASE, DATABASE_READ, HostName, PLATFORM, Role, Through, Vip};
 use crate::yaml::At;
@@ -49,6 +49,9 @@ pub(super) fn check(
         }
         not_a_host(address, at.span, hosts, found);
         let network = network(raw, at, address, networks, found);
+        if let Some(network) = network {
+            service_addresses::check_endpoint((raw, at.span), network, hosts, found);
+        }
         let candidates =
             if sensible { candidates(raw, roles, network.map(|(n, _)| n), networks, hosts, found) } else { Vec::new() };
         let vrid = match raw.vrid.as_ref() {
@@ -85,6 +88,8 @@ pub(super) fn not_a_host(address: IpAddr, span: Span, hosts: &[Host<'_>], found:
             host.raw.address.span
         } else if host.external == Some(address) {
             host.raw.external_address.as_ref().map_or(host.raw.name.span, |a| a.span)
+        } else if let Some((_, span)) = host.service_addresses.iter().find(|(own, _)| *own == address) {
+            *span
         } else {
             continue;
         };
@@ -182,6 +187,7 @@ fn candidates(
         if let (Some(address), Some(network)) = (host.address, network)
             && let Some(own) = networks::containing(networks, address)
             && own.raw.name.value != network.raw.name.value
+            && !network.cidr.is_some_and(|cidr| service_addresses::is_attached(host, cidr))
         {
             let finding = codes::CANDIDATE_NETWORK.at(*span).related(host.raw.address.span, host.name());
             let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);

@@ -12,6 +12,7 @@ mod hosts;
 mod kubernetes;
 mod misread;
 mod node_sources;
+mod service_addresses;
 mod services;
 mod typed;
 mod votes;

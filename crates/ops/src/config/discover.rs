@@ -81,6 +81,7 @@ async fn target(session: &Session, login: &Login) -> Result<Target, Failure> {
         name: HostName(login.address.to_string()),
         address: login.address,
         external_address: None,
+        service_addresses: vec![],
         roles: BTreeSet::new(),
         failure_domain: BTreeMap::new(),
         labels: BTreeMap::new(),

@@ -3,12 +3,11 @@
 
 mod fence;
 mod forecast;
+mod new_host;
 mod preview;
 mod relocation;
 mod removal;
 mod request;
-
-use std::net::IpAddr;
 
 use model::{DatabaseMode, HostName, Role};
 use planner::leave::{NOT_ENDED, NOT_IN_FILE, added, dropped};
@@ -16,6 +15,7 @@ use wire::Note;
 
 pub use self::fence::fence;
 pub use self::relocation::{RelocateOptions, readdress, rename};
+pub use self::new_host::NewHost;
 pub use self::removal::Removed;
 pub use self::request::RemoveOptions;
 use self::request::{Removal, RemovalRequest};
@@ -28,27 +28,6 @@ use crate::preview::{Level, Preview};
 use crate::run::RunOptions;
 use crate::session::Session;
 use crate::session::boxed;
-
-/// A host that is not in the cluster file.
-#[derive(Clone, Debug)]
-pub struct NewHost {
-    pub name: HostName,
-    pub address: IpAddr,
-}
-
-impl NewHost {
-    /// Such as `node4=10.88.0.14`.
-    pub fn parse(host: &str) -> Result<Self, Failure> {
-        let parts = host.split_once(['=', '＝']).map(|(name, address)| (name.trim(), address.trim()));
-        // The validation of the file explains the remaining rules for names.
-        let fits = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
-        let named = parts
-            .filter(|(name, _)| fits(name))
-            .and_then(|(name, address)| Some(Self { name: name.into(), address: address.parse().ok()? }));
-        // Escaping reveals invisible characters.
-        named.ok_or_else(|| Failure::input(Note::new("node-address").with("host", host.escape_debug())))
-    }
-}
 
 /// The roles with these names.
 pub fn parse_roles(words: &[String]) -> Result<Vec<Role>, Failure> {
@@ -68,8 +47,9 @@ pub async fn add(
     if let Some(host) = hosts.iter().find(|host| file.cluster.host(&host.name).is_some()) {
         return Err(Failure::input(Note::new("node-there-already").with("host", &host.name)));
     }
-    let with_host =
-        |text: String, host: &NewHost| model::edit::with_host(&text, host.name.as_str(), host.address, roles);
+    let with_host = |text: String, host: &NewHost| {
+        host.with_other_addresses(&model::edit::with_host(&text, host.name.as_str(), host.address, roles)?)
+    };
     let mut text = hosts.iter().try_fold(file.text.clone(), with_host);
     let single = matches!(file.cluster.database.as_ref().map(|database| &database.mode), Some(DatabaseMode::Single));
     if let Some(text) =
@@ -114,7 +94,7 @@ pub async fn replace(
     successor: &NewHost,
     options: RemoveOptions,
 ) -> Result<Removed, Failure> {
-    let (NewHost { name, address }, hosts) = (successor, std::slice::from_ref(host));
+    let (NewHost { name, address, .. }, hosts) = (successor, std::slice::from_ref(host));
     if file.cluster.host(host).is_none() && file.cluster.host(name).is_some() {
         return Err(Failure::input(Note::new("node-replaced-already").with("host", host).with("successor", name)));
     }
@@ -129,9 +109,14 @@ pub async fn replace(
         Some(new) if new.name == *name && new.address == *address => {
             model::edit::without_hosts(&file.text, &[host.as_str()])
         }
-        _ => model::edit::with_successor(&file.text, host.as_str(), name.as_str(), *address),
+        _ => {
+            file.cluster.host(host).map_or(Ok(()), |former| successor.check_service_addresses(former))?;
+            model::edit::with_successor(&file.text, host.as_str(), name.as_str(), *address)
+                .and_then(|text| successor.with_other_addresses(&text))
+        }
     })?;
-    if let Some(address) = next.cluster.host(name).and_then(|successor| successor.external_address) {
+    let inherited = next.cluster.host(name).filter(|_| successor.external_address.is_none());
+    if let Some(address) = inherited.and_then(|successor| successor.external_address) {
         session.report(Level::Notice, Note::new("node-successor-reached").with("host", name).with("address", address));
     }
     let request = RemovalRequest { session, saved: file, next, options };

@@ -94,7 +94,7 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
 /// Whether a listener keeps a component from its port: one on an address that no component binds does not.
 fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
     let address = listening.address;
-    let bound = |address: IpAddr| address == host.address || cluster.is_vip(address);
+    let bound = |address: IpAddr| host.own_addresses().any(|own| own == address) || cluster.is_vip(address);
     // systemd-resolved has a loopback address of its own.
     let loopback = address.is_loopback() && (address.is_ipv6() || address == Ipv4Addr::LOCALHOST);
     address.is_unspecified() || loopback || bound(address)

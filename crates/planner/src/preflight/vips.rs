@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use model::{Cluster, Host, HostName, Owner, Vip};
-use wire::{FactQuery, Note, query};
+use wire::query::{self, Query};
+use wire::{FactQuery, Note};
 
 use super::{Check, Severity};
 
@@ -16,11 +17,14 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries.extend(of_services.map(|(_, vip)| FactQuery::Answers(vip)));
     // Of the virtual IPs of a network, the first one's first candidate listens for all.
     let mut heard = BTreeSet::new();
-    let listens = cluster.vips().filter(|(_, v)| heard.insert(v.network.as_str())).any(|(_, v)| first(v));
-    if listens {
-        queries.push(FactQuery::Vrids);
-    }
+    let listened = cluster.vips().filter(|(_, v)| heard.insert(v.network.as_str()) && first(v));
+    queries.extend(listened.map(|(_, vip)| FactQuery::from(vrids_query(cluster, host, vip))));
     queries
+}
+
+/// The VRIDs that a host hears on the network of a virtual IP.
+fn vrids_query(cluster: &Cluster, host: &Host, vip: &Vip) -> Query<Vec<u8>> {
+    cluster.service_link(host, vip.address).map_or_else(query::vrids, |link| query::vrids_at(link.address))
 }
 
 /// Whether a host that may hold the address is already part of this cluster: then whoever answers may be ours.
@@ -94,10 +98,9 @@ pub(super) fn addresses(check: &mut Check<'_>) {
 /// VRRP identifiers that others use on the segment: two groups with one identifier believe each other's elections.
 pub(super) fn vrids(check: &mut Check<'_>) {
     let mut taken: BTreeSet<u8> = check.cluster.vips().map(|(_, v)| v.vrid).collect();
-    for (_, facts) in check.hosts() {
-        if let Some(heard) = facts.get(&query::vrids()) {
-            taken.extend(heard);
-        }
+    for (host, facts) in check.hosts() {
+        let heard = check.cluster.vips().filter_map(|(_, vip)| facts.get(&vrids_query(check.cluster, host, vip)));
+        taken.extend(heard.flatten());
     }
     for (endpoint, vip) in check
         .cluster
@@ -107,8 +110,8 @@ pub(super) fn vrids(check: &mut Check<'_>) {
     {
         let network = check.cluster.networks.iter().find(|n| n.name == vip.network);
         let heard = check.hosts().any(|(host, facts)| {
-            network.is_some_and(|n| n.cidr.contains(&host.address))
-                && facts.get(&query::vrids()).is_some_and(|heard| heard.contains(&vip.vrid))
+            network.is_some_and(|n| host.address_on(n).is_some())
+                && facts.get(&vrids_query(check.cluster, host, vip)).is_some_and(|heard| heard.contains(&vip.vrid))
         });
         if heard {
             let free = (vip.vrid..=u8::MAX).chain(1..vip.vrid).find(|v| !taken.contains(v));

@@ -24,6 +24,7 @@ pub enum PresetName {
     ThreeNode,
     FiveNode,
     Kubernetes,
+    Networks,
 }
 
 #[derive(Debug, Args)]

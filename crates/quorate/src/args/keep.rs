@@ -44,7 +44,7 @@ pub struct NodeArgs {
 pub enum NodeAction {
     /// Add hosts to the cluster file and show the plan
     Add {
-        /// Host names and addresses, such as node4=10.88.0.14,node5=10.88.0.15
+        /// Host names and addresses, such as node4=10.88.0.14,node5=10.88.0.15; append +ADDRESS for a service address and @ADDRESS for SSH
         #[arg(value_name = "NAME=ADDRESS")]
         hosts: Listed,
         /// Roles, such as control,gateway,database
@@ -120,7 +120,7 @@ pub enum NodeAction {
         /// The host to replace
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         host: String,
-        /// The new host, such as node7=10.88.0.17
+        /// The new host, such as node7=10.88.0.17; append +ADDRESS for a service address and @ADDRESS for SSH
         #[arg(value_name = "NAME=ADDRESS")]
         successor: String,
         /// Engine image for the new host, if the cluster file does not specify one

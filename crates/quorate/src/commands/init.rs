@@ -17,6 +17,7 @@ pub fn run(args: &InitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         PresetName::ThreeNode => model::Preset::ThreeNode,
         PresetName::FiveNode => model::Preset::FiveNode,
         PresetName::Kubernetes => model::Preset::Kubernetes,
+        PresetName::Networks => model::Preset::Networks,
     };
     let text = if texts.is_english() { model::preset(preset) } else { model::preset_in_chinese(preset) };
     let Some(path) = &args.output else {

@@ -64,7 +64,10 @@ impl Collector {
 
 /// Names that appear throughout the logs. Redacting them because a variable has the same value would protect nothing.
 fn public_names(cluster: &Cluster) -> BTreeSet<String> {
-    let hosts = cluster.hosts.iter().flat_map(|host| [host.name.to_string(), host.address.to_string()]);
+    let hosts = cluster
+        .hosts
+        .iter()
+        .flat_map(|host| host.own_addresses().map(|address| address.to_string()).chain([host.name.to_string()]));
     let endpoints = cluster.endpoints.iter().flat_map(|endpoint| endpoint.names.iter().chain([&endpoint.name]));
     let schemas = cluster.database.iter().flat_map(|database| &database.schemas).flat_map(|it| [&it.name, &it.user]);
     let names = cluster.services.iter().map(|service| &service.name).chain(endpoints).chain(schemas);

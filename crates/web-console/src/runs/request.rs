@@ -183,7 +183,7 @@ impl Words {
 
     fn new_host(&mut self, name: &str, address: &str) -> Result<NewHost, Failure> {
         let host = NewHost::parse(&format!("{name}={address}"))?;
-        self.positional(&format!("{}={}", host.name, host.address))?;
+        self.positional(&host.to_string())?;
         Ok(host)
     }
 }

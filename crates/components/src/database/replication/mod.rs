@@ -26,7 +26,7 @@ use crate::etcd::relocation::rename_in_keys;
 use crate::shared::addresses::candidates;
 use crate::shared::credentials::etcd_access;
 use crate::shared::ids::{self, ENDPOINT, REPLICATION as ID};
-use crate::shared::{agent_config, directory, plain_file, probe, render, room};
+use crate::shared::{agent_config, directory, links, plain_file, probe, render, room};
 use watching::MEMBER;
 
 pub struct Replication;
@@ -263,7 +263,7 @@ pub(crate) fn of_agent(at: At<'_>) -> Option<agent_config::Replication> {
         },
     };
     let place = |(_, vip): (&model::Endpoint, &model::Vip)| {
-        let interface = at.interface().unwrap_or("interface-not-found").to_owned();
+        let interface = at.interface_for(vip.address).unwrap_or("interface-not-found").to_owned();
         agent_config::Vip { address: vip.address, prefix: vip.prefix, interface }
     };
     Some(agent_config::Replication {
@@ -273,6 +273,11 @@ pub(crate) fn of_agent(at: At<'_>) -> Option<agent_config::Replication> {
         etcd: etcd_access(at.cluster),
         vip: mode::primary_vip(at.cluster).map(place),
         former_vips: mode::primary_vips(at.cluster).filter(|(e, _)| e.former).map(place).collect(),
+        service_addresses: links::service_addresses(
+            at.cluster,
+            at.host,
+            mode::primary_vips(at.cluster).map(|(_, vip)| vip.address),
+        ),
         port: PORT,
         replication_port: REPLICATION_PORT,
         copy_port: COPY_PORT,

@@ -1,0 +1,9 @@
+component-link = Service network links
+subject-link = link to the network { $network }
+note-link-no-carrier = the link with { $address } is down: its interface has no carrier, or the address is missing. The host holds no virtual IP that needs this link. Check the cable, the switch port and `ip address`
+note-link-no-traffic = the link with { $address } passes no traffic, although it has a carrier. The host holds no virtual IP that needs this link. Check the switch port, its VLAN and the host's firewall
+note-link-unconfirmed = no other host is reachable from { $address }, although they are running. A link has failed silently, or a firewall blocks TCP port 9346 on this network
+note-link-address-missing = no interface has the service address { $address }. Configure it in the host's network settings, or correct `serviceAddresses`
+note-preflight-link-shared = the service network { $network } shares the interface { $interface } with cluster traffic, so both fail together. `survive` assumes that they are independent
+note-preflight-link-route = replies to clients beyond the network { $network } leave through { $used }, not { $interface }. If such clients exist, move the default route or add a routing rule for this source network
+watch-link-down = a host has lost its link to a service network, and cannot hold the virtual IPs there. Check the cable, the switch port and its VLAN

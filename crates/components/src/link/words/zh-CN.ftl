@@ -1,0 +1,9 @@
+component-link = 业务网络链路
+subject-link = 网络 { $network } 的链路
+note-link-no-carrier = { $address } 所在的链路已中断：网卡没有载波，或该地址已不存在。主机不会持有依赖此链路的虚拟 IP。请检查网线、交换机端口和 `ip address`
+note-link-no-traffic = { $address } 所在的链路有载波，但流量不通。主机不会持有依赖此链路的虚拟 IP。请检查交换机端口、VLAN 和主机防火墙
+note-link-unconfirmed = 其他主机正在运行，但从 { $address } 均无法访问。可能有链路静默中断，或防火墙拦截了该网络上的 TCP 9346 端口
+note-link-address-missing = 没有网卡配置业务地址 { $address }。请在主机的网络设置中配置该地址，或更正 `serviceAddresses`
+note-preflight-link-shared = 业务网络 { $network } 与集群流量共用网卡 { $interface }，两者会同时故障，而 `survive` 假定它们相互独立
+note-preflight-link-route = 发往网络 { $network } 之外客户端的应答经由 { $used } 而非 { $interface } 发出。如果存在这类客户端，请调整默认路由，或为该源网络添加策略路由
+watch-link-down = 某台主机与业务网络的链路中断，无法持有该网络上的虚拟 IP。请检查网线、交换机端口及其 VLAN

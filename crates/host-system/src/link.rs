@@ -1,0 +1,56 @@
+//! The state of this host's network links.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::time::Duration;
+
+use net::http::Get;
+use net::probes::ProbeResult;
+use nix::ifaddrs::{InterfaceAddress, getifaddrs};
+use nix::net::if_::InterfaceFlags;
+use wire::link::{LinkState, ROUTE};
+use wire::{AGENT_PORT, Note};
+
+/// Short, because lease holders query the agent between two renewals.
+const LIMIT: Duration = Duration::from_millis(500);
+const LONGEST: usize = 64 * 1024;
+
+/// Whether an operational interface has the address. Bonds, VLANs and bridges derive that state from their ports.
+pub fn has_carrier(address: IpAddr) -> bool {
+    let carries = |entry: InterfaceAddress| {
+        let v4 = entry.address.as_ref().and_then(|it| it.as_sockaddr_in()).map(|it| IpAddr::V4(it.ip()));
+        let v6 = entry.address.as_ref().and_then(|it| it.as_sockaddr_in6()).map(|it| IpAddr::V6(it.ip()));
+        v4.or(v6) == Some(address) && entry.flags.contains(InterfaceFlags::IFF_RUNNING)
+    };
+    // A failed query is no evidence against the link.
+    getifaddrs().ok().is_none_or(|mut all| all.any(carries))
+}
+
+/// The links of the host whose agent listens there; `None` if it does not answer.
+pub fn reported_by(agent: SocketAddr) -> Option<Vec<LinkState>> {
+    let response = Get { address: agent, host: "localhost", path: ROUTE, timeout: LIMIT, max_body: LONGEST }.send();
+    serde_json::from_str(&response.ok().filter(|response| response.status == 200)?.body).ok()
+}
+
+/// The state of the local link with this address. Without the agent, only a lost carrier is detected.
+pub fn state(address: IpAddr) -> LinkState {
+    let reported = reported_by((Ipv4Addr::LOCALHOST, AGENT_PORT).into()).unwrap_or_default();
+    let of_agent = reported.into_iter().find(|link| link.address == address);
+    of_agent.unwrap_or_else(|| LinkState::of_carrier(None, address, has_carrier(address)))
+}
+
+pub fn probe(address: IpAddr) -> ProbeResult {
+    let state = state(address);
+    let doubt = state.unconfirmed.then(|| Note::new("link-unconfirmed").with("address", address));
+    state.failure.map_or(ProbeResult { note: doubt, ..ProbeResult::good() }, |it| ProbeResult::bad(it.note(address)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_that_no_interface_has_has_no_carrier() {
+        assert!(has_carrier(Ipv4Addr::LOCALHOST.into()));
+        assert!(!has_carrier(Ipv4Addr::new(192, 0, 2, 1).into()));
+    }
+}

@@ -1,0 +1,76 @@
+//! The hosts' service addresses, and the rules for virtual IPs on service networks.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use ipnet::IpNet;
+
+use super::Findings;
+use super::hosts::{self, Checked as Host};
+use super::networks::{self, Checked as Network};
+use crate::problem::Span;
+use crate::types::{Owner, Role, Through};
+use crate::{codes, raw};
+
+/// The service addresses of one host that could be read, each with its position.
+pub(super) fn read(raw: &raw::Host, networks: &[Network<'_>], found: &mut Findings) -> Vec<(IpAddr, Span)> {
+    let mut addresses: Vec<(IpAddr, Span)> = Vec::new();
+    for at in &raw.service_addresses {
+        let Some(address) = hosts::address(at, found) else { continue };
+        hosts::inside(raw, (address, at.span), networks, found);
+        if let Some(Network { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
+            && addresses.iter().any(|(earlier, _)| cidr.contains(earlier))
+        {
+            let finding = codes::SERVICE_ADDRESS_TWICE.at(at.span).arg("host", &raw.name.value);
+            found.add(finding.arg("network", &network.name.value));
+            continue;
+        }
+        addresses.push((address, at.span));
+    }
+    addresses
+}
+
+/// Service addresses are unique, and outside the networks that carry cluster traffic.
+pub(super) fn check(hosts: &[Host<'_>], networks: &[Network<'_>], found: &mut Findings) {
+    let mut seen: BTreeMap<IpAddr, (&str, Span)> = BTreeMap::new();
+    for host in hosts {
+        for (address, span) in host.service_addresses.iter().copied() {
+            if let Some(Network { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
+                && hosts.iter().filter_map(|other| other.address).any(|other| cidr.contains(&other))
+            {
+                let finding = codes::SERVICE_ADDRESS_IN_CLUSTER_NETWORK.at(span).arg("address", address);
+                found.add(finding.arg("host", host.name()).arg("network", &network.name.value));
+            } else if let Some((other, first)) = seen.insert(address, (host.name(), span)) {
+                let finding = codes::DUPLICATE_ADDRESS.at(span).related(first, other).arg("address", address);
+                found.add(finding.arg("host", host.name()).arg("other", other));
+            }
+        }
+    }
+}
+
+/// Whether the host has a service address in the range.
+pub(super) fn is_attached(host: &Host<'_>, cidr: IpNet) -> bool {
+    host.service_addresses.iter().any(|(address, _)| cidr.contains(address))
+}
+
+/// The additional requirements of an endpoint whose virtual IP, at `span`, is on a service network.
+pub(super) fn check_endpoint(
+    (raw, span): (&raw::Endpoint, Span),
+    (network, cidr): (&Network<'_>, IpNet),
+    hosts: &[Host<'_>],
+    found: &mut Findings,
+) {
+    if !hosts.iter().any(|host| is_attached(host, cidr)) {
+        return;
+    }
+    let (endpoint, network) = (&raw.name.value, &network.raw.name.value);
+    if raw.by.as_ref().is_some_and(|by| by.value == Owner::Platform.word()) {
+        found.add(codes::PLATFORM_VIP_ON_SERVICE_NETWORK.at(span).arg("endpoint", endpoint).arg("network", network));
+    }
+    if raw.through.as_ref().is_some_and(|through| through.value == Through::Lvs.word()) {
+        for host in hosts.iter().filter(|host| host.roles.contains(&Role::Gateway) && !is_attached(host, cidr)) {
+            let finding = codes::GATEWAY_OUTSIDE_NETWORK.at(host.raw.name.span).arg("host", host.name());
+            found.add(finding.arg("endpoint", endpoint).arg("network", network));
+        }
+    }
+}

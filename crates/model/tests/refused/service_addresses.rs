@@ -1,0 +1,43 @@
+//! Service addresses, and virtual IPs on service networks.
+
+use crate::findings;
+
+/// The codes that the example with three networks gets after these replacements.
+fn codes(replacements: &[(&str, &str)]) -> Vec<String> {
+    let example = model::preset(model::Preset::Networks).to_owned();
+    let text = replacements.iter().fold(example, |text, (from, to)| text.replace(from, to));
+    findings(&text).iter().filter_map(|finding| finding.split(' ').nth(1)).map(str::to_owned).collect()
+}
+
+#[test]
+fn a_host_has_one_usable_address_on_each_service_network() {
+    for (addresses, expected) in [
+        ("[10.88.1.13, 10.88.2.13]", None),
+        ("[10.88.1.13, eth1]", Some("bad-address")),
+        ("[10.88.1.13, 10.88.9.13]", Some("address-outside-networks")),
+        ("[10.88.1.255]", Some("address-reserved")),
+        ("[10.88.1.12]", Some("duplicate-address")),
+        ("[10.88.1.100]", Some("vip-is-host")),
+        ("[10.88.1.13, 10.88.1.14]", Some("service-address-twice")),
+        ("[10.88.1.13, 10.88.0.23]", Some("service-address-in-cluster-network")),
+    ] {
+        assert_eq!(codes(&[("[10.88.1.13]", addresses)]), Vec::from_iter(expected), "{addresses}");
+    }
+    assert_eq!(codes(&[("[10.88.1.13]", "[]")]), ["candidate-outside-network"; 2]);
+}
+
+#[test]
+fn gateways_behind_directors_are_on_the_service_network() {
+    let directors = ("vip: 10.88.1.100,", "vip: 10.88.1.100, through: lvs,");
+    let host = |more: &str| format!("  hosts:\n    - {{ name: node4, address: 10.88.0.14, {more} }}\n");
+    let balancers = ("[control, gateway, database]", "[control, balancer, database]");
+    let attached = host("serviceAddresses: [10.88.1.14], roles: [gateway]");
+    assert_eq!(codes(&[directors, balancers, ("  hosts:\n", &attached)]), [""; 0]);
+    assert_eq!(codes(&[directors, balancers, ("  hosts:\n", &host("roles: [gateway]"))]), ["gateway-outside-network"]);
+}
+
+#[test]
+fn the_platform_cannot_hold_an_address_on_a_service_network() {
+    let found = codes(&[("vip: 10.88.1.100,", "vip: 10.88.1.100, by: platform,")]);
+    assert!(found.iter().any(|code| code == "platform-vip-on-service-network"), "{found:?}");
+}
