@@ -11,7 +11,7 @@ use crate::disk::Disk;
 use crate::error::IoContext;
 use crate::names::Names;
 use crate::state::{HostState, State};
-use crate::{Error, Result, nested, network};
+use crate::{Error, Result, links, nested, network};
 
 /// Joins the cgroups given first, so that nothing of the host is ever outside them; hides from the machine, in a mount
 /// namespace of its own, the overlay and what systemd-nspawn would leave in /run; then runs
@@ -89,7 +89,8 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
         command.arg(image).arg(at).arg(disk.mount.join(inside));
     }
     command.arg("--");
-    command.arg("systemd-nspawn").arg("--directory").arg(&disk.mount).arg("--quiet");
+    links::append_nspawn(&mut command, names, host)?;
+    command.arg("--directory").arg(&disk.mount).arg("--quiet");
     command.arg(format!("--machine={}", names.machine(host.index)));
     command.arg(format!("--hostname={}", host.name));
     command.arg(format!("--network-bridge={}", names.bridge()));

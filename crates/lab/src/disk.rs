@@ -18,7 +18,7 @@ use crate::command::run;
 use crate::error::IoContext;
 use crate::site::make_dir;
 use crate::state::{HostState, State, key_file, password_file};
-use crate::{Result, names};
+use crate::{Result, links, names};
 
 /// The user with a password, as the root's recipe makes it.
 pub const OPS_USER: &str = "ops";
@@ -138,6 +138,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, log
     for (file, mode, text) in files {
         write(&etc.join(file), mode, text.as_bytes())?;
     }
+    links::configure(&etc, state, host)?;
     let shadow = etc.join("shadow");
     // The group shadow has this id on every Debian.
     chown(&shadow, Some(0), Some(42)).doing("cannot change the owner of", &shadow)?;

@@ -68,11 +68,7 @@ pub fn down_all(site: &Site) -> Result<Vec<String>> {
 /// Bridges' names of labs that are on this machine without a lab directory. A lab of another site has one: its bridge
 /// says where.
 fn leftovers() -> BTreeSet<String> {
-    let of_links =
-        network::interfaces().into_iter().map(|i| match i.strip_prefix("vb-").and_then(|m| m.rsplit_once('-')) {
-            Some((bridge, _)) => bridge.to_owned(),
-            None => i,
-        });
+    let of_links = network::interfaces().into_iter().map(|i| names::first_bridge_of(&i).unwrap_or(&i).to_owned());
     let found = of_links.chain(Cgroup::labs()).chain(faults::tables());
     let alive = |bridge: &String| network::owner(bridge).is_some_and(|dir| Path::new(&dir).exists());
     found.filter(|b| Names::of_leftover(b).is_some() && !alive(b)).collect()

@@ -75,8 +75,16 @@ pub enum Error {
     )]
     KernelLimit { hosts: usize, key: String, now: u64, needed: u64, source: io::Error },
 
-    #[error("this cluster cannot be a lab: {0}; a lab has one network, with IPv4 addresses")]
+    #[error("this cluster cannot be a lab: {0}; a lab has only IPv4 networks, and no routers")]
     NotForLab(String),
+
+    #[error(
+        "cannot add the lab network `{0}`: specify NAME or NAME=SUBNET, with at most nine distinct names other than `cluster`"
+    )]
+    BadNetwork(String),
+
+    #[error("lab {lab} has no network `{network}`; its networks are {known}")]
+    NoSuchNetwork { lab: String, network: String, known: String },
 
     #[error("{subnet} overlaps {by}; give the lab another subnet or take that one down")]
     SubnetTaken { subnet: Ipv4Net, by: String },

@@ -23,13 +23,16 @@ pub enum Cut {
     Host(String),
     /// No host of one side reaches a host of the other. [`OPERATOR`] may be on a side.
     Between(Vec<String>, Vec<String>),
+    /// One link of a host, or of the [`OPERATOR`], passes no packets. `network` is its number; an `unplugged` container
+    /// also loses the carrier until it is restarted.
+    Link { host: String, network: usize, unplugged: bool },
 }
 
 impl Cut {
     /// The names it mentions.
     pub fn names(&self) -> impl Iterator<Item = &String> {
         let (a, b): (&[String], &[String]) = match self {
-            Self::Host(h) => (std::slice::from_ref(h), &[]),
+            Self::Host(h) | Self::Link { host: h, .. } => (std::slice::from_ref(h), &[]),
             Self::Between(a, b) => (a, b),
         };
         a.iter().chain(b)
@@ -39,6 +42,11 @@ impl Cut {
 /// Whether the host is separated from everybody: cut off, or silent because it is paused or dead.
 pub fn isolated(host: &HostState, cuts: &[Cut]) -> bool {
     host.power != Power::On || cuts.iter().any(|c| matches!(c, Cut::Host(name) if *name == host.name))
+}
+
+/// Whether the link of a host, or of the operator, to a network is cut.
+pub fn is_link_cut(name: &str, number: usize, cuts: &[Cut]) -> bool {
+    cuts.iter().any(|cut| matches!(cut, Cut::Link { host, network, .. } if host == name && *network == number))
 }
 
 /// Whom a host does not reach because of a cut between sides.
@@ -58,22 +66,25 @@ pub fn cut_from(host: &str, cuts: &[Cut]) -> Vec<String> {
 /// The nftables input that makes the network be as the state says.
 pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     let table = names.bridge();
-    let link = |name: &str| hosts.iter().find(|h| h.name == name).map(|h| names.link(h.index));
-    let alone: BTreeSet<_> = hosts.iter().filter(|h| isolated(h, cuts)).map(|h| quoted(&names.link(h.index))).collect();
-    let mut between = BTreeSet::new();
-    let mut operator = BTreeSet::new();
-    for cut in cuts {
-        let Cut::Between(a, b) = cut else { continue };
-        for (a, b) in a.iter().flat_map(|a| b.iter().map(move |b| (a, b))) {
-            match (link(a), link(b)) {
-                (Some(x), Some(y)) => {
-                    between.insert(format!("{} . {}", quoted(&x), quoted(&y)));
-                    between.insert(format!("{} . {}", quoted(&y), quoted(&x)));
-                }
-                (Some(x), None) if b == OPERATOR => _ = operator.insert(quoted(&x)),
-                (None, Some(y)) if a == OPERATOR => _ = operator.insert(quoted(&y)),
-                _ => {}
+    let cable = |name: &str, network: usize| {
+        let host = hosts.iter().find(|h| h.name == name && h.networks().any(|own| own == network))?;
+        Some(quoted(&names.cable(host.index, network)))
+    };
+    let (mut alone, mut between, mut operator) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    for (host, network) in hosts.iter().flat_map(|host| host.networks().map(move |network| (host, network))) {
+        let own = quoted(&names.cable(host.index, network));
+        for other in cut_from(&host.name, cuts) {
+            match cable(&other, network) {
+                Some(theirs) => _ = between.insert(format!("{own} . {theirs}")),
+                None if other == OPERATOR => _ = operator.insert(own.clone()),
+                None => {}
             }
+        }
+        if is_link_cut(OPERATOR, network, cuts) {
+            operator.insert(own.clone());
+        }
+        if isolated(host, cuts) || is_link_cut(&host.name, network, cuts) {
+            alone.insert(own);
         }
     }
     let chains = [
@@ -135,6 +146,7 @@ mod tests {
             .map(|index| HostState {
                 name: format!("node{index}"),
                 address: [10, 88, 0, 10 + index as u8].into(),
+                links: [].into(),
                 index,
                 kind: Kind::Container,
                 size: crate::Size::default(),
@@ -175,6 +187,21 @@ table bridge LAB {
 }
 ";
         assert_eq!(text, expected);
+    }
+
+    #[test]
+    fn a_cut_covers_all_networks_unless_it_names_one() {
+        let mut hosts = hosts();
+        hosts[0].links.insert(1, [10, 88, 1, 11].into());
+        let link = |host: &str| Cut::Link { host: host.to_owned(), network: 1, unplugged: false };
+        for (cut, chain, dropped) in [
+            (Cut::Host("node1".into()), "entering", "\"v1-LAB-001\", \"vb-LAB-001\""),
+            (link("node1"), "entering", "\"v1-LAB-001\""),
+            (link(OPERATOR), "to_operator", "\"v1-LAB-001\""),
+        ] {
+            let text = rules(&hosts, &[cut]);
+            assert!(text.contains(chain) && text.contains(&format!("iifname {{ {dropped} }} drop")), "{text}");
+        }
     }
 
     #[test]

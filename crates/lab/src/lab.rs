@@ -1,5 +1,6 @@
 //! A lab that is up: looking at it, running commands in its hosts, breaking them.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
@@ -14,7 +15,7 @@ use crate::command::{Output, capture, code};
 use crate::faults::{self, Cut, OPERATOR};
 use crate::names::Names;
 use crate::state::{self, HostState, Kind, Power, State, lock_lab};
-use crate::{Error, Result, Site, container, down, ready, vm};
+use crate::{Error, Result, Site, container, down, network, ready, vm};
 
 /// How long a host that is started again may take.
 const START: Duration = Duration::from_secs(60);
@@ -65,6 +66,12 @@ pub struct HostStatus {
     pub pid: Option<u32>,
     /// The hosts (or the operator) that it is cut from by [`Cut::Between`].
     pub cut_from: Vec<String>,
+    /// Its addresses on the additional networks, by their names.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub addresses: BTreeMap<String, Ipv4Addr>,
+    /// The networks to which its link is cut by [`Cut::Link`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cut_links: Vec<String>,
 }
 
 impl Lab {
@@ -212,10 +219,12 @@ impl Lab {
         for name in cut.names().filter(|n| matches!(cut, Cut::Host(_)) || *n != OPERATOR) {
             self.state.host(name)?;
         }
+        let unplugged = self.unplugged_cable(&cut)?;
         if !self.state.cuts.contains(&cut) {
             self.state.cuts.push(cut);
         }
         self.state.save(&self.site)?;
+        unplugged.iter().try_for_each(|cable| network::set_carrier(cable, false))?;
         faults::apply(&self.names, &self.state.hosts, &self.state.cuts)
     }
 
@@ -231,9 +240,26 @@ impl Lab {
 
     fn retain_cuts(&mut self, stays: impl Fn(&Cut) -> bool) -> Result<()> {
         let _held = self.refresh()?;
+        for cut in self.state.cuts.iter().filter(|cut| !stays(cut)) {
+            self.unplugged_cable(cut)?.iter().try_for_each(|cable| network::set_carrier(cable, true))?;
+        }
         self.state.cuts.retain(stays);
         self.state.save(&self.site)?;
         faults::apply(&self.names, &self.state.hosts, &self.state.cuts)
+    }
+
+    /// The cable that loses its carrier by this cut, if any. Refuses a link that cannot be cut in this way.
+    fn unplugged_cable(&self, cut: &Cut) -> Result<Option<String>> {
+        let Cut::Link { host: name, network, unplugged } = cut else { return Ok(None) };
+        let host = self.state.hosts.iter().find(|host| host.name == *name);
+        match host {
+            Some(host) if host.networks().all(|own| own != *network) => {
+                Err(self.wrong_state(name, "not on this network", "see `quorate lab status`"))
+            }
+            _ if !unplugged => Ok(None),
+            Some(host) if host.kind == Kind::Container => Ok(Some(self.names.cable(host.index, *network))),
+            _ => Err(self.wrong_state(name, "not a container", "cut its link without `--unplug`")),
+        }
     }
 
     /// How each host is, in order, as it is now.
@@ -252,7 +278,18 @@ impl Lab {
                 (Some(_), Power::On) => Health::Running,
             };
             let cut_from = faults::cut_from(&host.name, &state.cuts);
-            Ok(HostStatus { name: host.name.clone(), address: host.address, health, pid, cut_from })
+            let is_cut = |(number, _): &(usize, &str)| faults::is_link_cut(&host.name, *number, &state.cuts);
+            let cut_links = state.network_names().enumerate().filter(is_cut).map(|(_, name)| name.to_owned()).collect();
+            let addresses = state.addresses_of(host);
+            Ok(HostStatus {
+                name: host.name.clone(),
+                address: host.address,
+                health,
+                pid,
+                cut_from,
+                addresses,
+                cut_links,
+            })
         };
         state.hosts.iter().map(of_host).collect()
     }

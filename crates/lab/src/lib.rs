@@ -17,6 +17,7 @@
 //! | `system`, `derived` | the root filesystems of profiles and of ARM hosts, derived from that tree |
 //! | [`names`] | every name that a lab uses, from its name alone |
 //! | [`network`] | bridge, free subnets |
+//! | `links` | additional networks |
 //! | [`faults`] | cuts and pauses as one nftables ruleset |
 //! | [`cgroup`] | one cgroup per host: kill and freeze |
 //! | [`disk`] | what distinguishes one host's disk from another's |
@@ -41,6 +42,7 @@ pub mod faults;
 mod guard;
 pub mod kernel;
 mod lab;
+mod links;
 pub mod names;
 pub mod nested;
 mod network;
@@ -65,6 +67,7 @@ pub use faults::{Cut, OPERATOR};
 pub use guard::LabGuard;
 pub use ipnet::{IpNet, Ipv4Net};
 pub use lab::{Health, HostStatus, Lab};
+pub use links::{FIRST_NETWORK, Network, NetworkSpec};
 pub use options::{Filesystem, HostSpec, Hosts, Options};
 pub use profile::Profile;
 pub use release::Release;

@@ -52,14 +52,33 @@ impl Names {
     }
 
     /// The hardware address of an emulated host's network card.
-    pub fn mac(&self, index: usize) -> String {
+    pub fn mac(&self, index: usize, network: usize) -> String {
         let (a, b) = self.tag.split_at(2);
-        format!("02:52:{a}:{b}:00:{index:02x}")
+        format!("02:52:{a}:{b}:{network:02x}:{index:02x}")
     }
 
-    /// Whether an interface is a cable of this lab.
+    /// The bridge of the network with this number; the first network has the number 0.
+    pub fn bridge_of(&self, network: usize) -> String {
+        if network == 0 { self.bridge() } else { format!("{}n{network}", self.bridge()) }
+    }
+
+    /// The machine's end of the host's cable to the network with this number.
+    pub fn cable(&self, index: usize, network: usize) -> String {
+        if network == 0 { self.link(index) } else { format!("v{network}-{}", self.machine(index)) }
+    }
+
+    /// Whether an interface is a cable or an additional bridge of this lab.
     pub fn owns_link(&self, interface: &str) -> bool {
-        interface.strip_prefix("vb-").and_then(|m| m.rsplit_once('-')).is_some_and(|(lab, _)| lab == self.bridge())
+        first_bridge_of(interface) == Some(self.bridge().as_str())
+    }
+}
+
+/// The first bridge of the lab that would name a cable or an additional bridge like this.
+pub fn first_bridge_of(interface: &str) -> Option<&str> {
+    let is_number = |c: char| c.is_ascii_digit();
+    match interface.strip_prefix('v') {
+        Some(cable) => Some(cable.strip_prefix(|c| c == 'b' || is_number(c))?.strip_prefix('-')?.rsplit_once('-')?.0),
+        None => interface.strip_suffix(is_number)?.strip_suffix('n'),
     }
 }
 
@@ -88,6 +107,7 @@ mod tests {
         let names = Names::new(Path::new("/var/lib/quorate-lab"), "a-lab-with-a-rather-long-name");
         assert_eq!(names.bridge().len(), 8);
         assert_eq!(names.link(250).len(), 15);
+        assert_eq!(names.cable(250, 9).len(), 15);
     }
 
     #[test]
@@ -104,6 +124,7 @@ mod tests {
             assert_eq!(Names::of_leftover(foreign), None, "{foreign}");
         }
         assert!(names.owns_link(&names.link(1)));
+        assert!(names.owns_link(&names.cable(1, 2)) && names.owns_link(&names.bridge_of(2)));
         assert!(!names.owns_link("vb-node1"));
         assert!(!names.owns_link(&names.bridge()));
     }

@@ -37,10 +37,10 @@ pub fn choose(asked: Option<Ipv4Net>, used: &[(Ipv4Net, String)]) -> Result<Ipv4
 }
 
 /// Makes the bridge with the operator's address on it, and writes the owner on it for those who find it later.
-pub fn create_bridge(names: &Names, subnet: Ipv4Net, operator: Ipv4Addr, owner: &Path) -> Result<()> {
-    let bridge = names.bridge();
+pub fn create_bridge(names: &Names, network: usize, subnet: Ipv4Net, operator: Ipv4Addr, owner: &Path) -> Result<()> {
+    let bridge = names.bridge_of(network);
     let [_, _, third, fourth] = operator.octets();
-    let tag = u16::from_str_radix(bridge.trim_start_matches(crate::names::PREFIX), 16).unwrap_or_default();
+    let tag = u16::from_str_radix(names.bridge().trim_start_matches(crate::names::PREFIX), 16).unwrap_or_default();
     // Without a fixed address a bridge takes the lowest of its ports', and the operator's would change with each host.
     let mac = format!("02:51:{:02x}:{:02x}:{third:02x}:{fourth:02x}", tag >> 8, tag & 0xff);
     let prefix = subnet.prefix_len();
@@ -58,11 +58,18 @@ pub fn create_bridge(names: &Names, subnet: Ipv4Net, operator: Ipv4Addr, owner: 
 
 /// Lays the cable of an emulated host: its machine's end is on the bridge before the host is there. A container's is
 /// laid by systemd-nspawn.
-pub fn lay_cable(names: &Names, index: usize) -> Result<()> {
-    let (link, bridge) = (names.link(index), names.bridge());
+pub fn lay_cable(names: &Names, index: usize, network: usize) -> Result<()> {
+    let (link, bridge) = (names.cable(index, network), names.bridge_of(network));
+    remove_link(&link)?;
     let script = format!("tuntap add dev {link} mode tap\nlink set dev {link} master {bridge} up\n");
     run("creating a network interface", "ip", &["-batch", "-"], script.as_bytes())?;
     Ok(())
+}
+
+/// Gives a container's cable a carrier, or takes it away. Fine if the host is dead and has no cable.
+pub fn set_carrier(cable: &str, carrier: bool) -> Result<()> {
+    let set = run("switching a cable", "ip", &["link", "set", "dev", cable, if carrier { "up" } else { "down" }], &[]);
+    if Path::new("/sys/class/net").join(cable).exists() { set.map(drop) } else { Ok(()) }
 }
 
 /// The state directory of the lab that a bridge belongs to, as the bridge says.

@@ -9,7 +9,7 @@ use std::time::Duration;
 use ipnet::{IpNet, Ipv4Net};
 use serde::{Deserialize, Serialize};
 
-use crate::{Architecture, Error, Profile, Release, Result, Site, Size, names};
+use crate::{Architecture, Error, NetworkSpec, Profile, Release, Result, Site, Size, names};
 
 /// A host as somebody else named it, such as a cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,6 +81,8 @@ pub struct Options {
     /// Lower-case letters, digits, hyphens; at most 32.
     pub name: String,
     pub hosts: Hosts,
+    /// Networks in addition to that of [`Self::hosts`].
+    pub networks: Vec<NetworkSpec>,
     /// Public SSH keys that may log in beside the lab's own, one line each.
     pub authorized: Vec<String>,
     /// Directories of each host that get a filesystem of limited size.
@@ -140,6 +142,7 @@ impl Options {
             site: Site::from_env(),
             name: name.into(),
             hosts: Hosts::Count(count, None),
+            networks: Vec::new(),
             authorized: Vec::new(),
             filesystems: Vec::new(),
             vms: Vec::new(),

@@ -39,7 +39,9 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
     while !waiting.is_empty() {
         for (host, cgroup, stage) in &mut waiting {
             let limit = if host.kind == Kind::Vm { deadline.max(vm::BOOT) } else { deadline };
-            let reachable = !faults::isolated(host, &lab.state.cuts);
+            let is_cut = |name: &str| faults::is_link_cut(name, 0, &lab.state.cuts);
+            let reachable =
+                !(faults::isolated(host, &lab.state.cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
             *stage = observe(host, cgroup, reachable, *stage, start.elapsed());
             let why = match stage {
                 Stage::Ready => continue,

@@ -1,5 +1,6 @@
 //! What is known about a lab on disk: written before the effect, replaced as a whole, read by every command.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::Write;
 use std::net::Ipv4Addr;
@@ -10,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::IoContext;
 use crate::faults::Cut;
+use crate::links::Network;
 use crate::options::Filesystem;
 use crate::site::lock_dir;
 use crate::{Architecture, Error, Result, Site};
@@ -63,6 +65,9 @@ pub struct Emulation {
 pub struct HostState {
     pub name: String,
     pub address: Ipv4Addr,
+    /// Its addresses on the additional networks, by their numbers.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub links: BTreeMap<usize, Ipv4Addr>,
     /// Counted from 1, in the order in which the hosts were given.
     pub index: usize,
     #[serde(default)]
@@ -80,6 +85,9 @@ pub struct State {
     pub subnet: Ipv4Net,
     /// The bridge's own address: the operator's machine.
     pub operator: Ipv4Addr,
+    /// The additional networks, numbered from 1.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub networks: Vec<Network>,
     /// The shared root under the hosts' disks.
     pub root: PathBuf,
     #[serde(default)]
@@ -170,7 +178,11 @@ fn no_such_lab(site: &Site, name: &str) -> Error {
 /// The subnets of all labs here, each with the lab that has it.
 pub(crate) fn lab_subnets(site: &Site) -> Vec<(Ipv4Net, String)> {
     let labs = site.lab_names().into_iter().filter_map(|n| State::load(site, &n).ok());
-    labs.map(|s| (s.subnet, format!("{} of lab {}", s.subnet, s.name))).collect()
+    let of_lab = |state: State| {
+        let subnets = std::iter::once(state.subnet).chain(state.networks.into_iter().map(|network| network.subnet));
+        subnets.map(move |subnet| (subnet, format!("{subnet} of lab {}", state.name)))
+    };
+    labs.flat_map(of_lab).collect()
 }
 
 /// The roots that labs here stand on.

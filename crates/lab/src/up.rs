@@ -5,7 +5,7 @@ use crate::names::Names;
 use crate::options::{HostSpec, Hosts, Options, check_hosts, numbered, operator_address};
 use crate::site::make_dir;
 use crate::state::{Emulation, HostState, Kind, Power, State, lab_subnets, lock_lab};
-use crate::{Error, Profile, Result, command, disk, faults, network, ready, saved, vm};
+use crate::{Error, Profile, Result, command, disk, faults, links, network, ready, saved, vm};
 
 impl Lab {
     /// Makes a lab and returns when sshd of every host answers. What was made until an error stays for a look at it;
@@ -82,9 +82,14 @@ impl Lab {
             size: options.vm_size,
             name: h.name,
             address: h.address,
+            links: [].into(),
             index,
             power: Power::On,
         });
+        let mut hosts: Vec<_> = hosts.collect();
+        used.push((subnet, format!("{subnet} of the lab's first network")));
+        let specs = before.as_ref().map_or_else(|| options.networks.clone(), links::of_saved);
+        let networks = links::allocate(&specs, &mut hosts, used)?;
         let names = Names::new(&site.state, &options.name);
         let state = State {
             name: options.name.clone(),
@@ -96,7 +101,8 @@ impl Lab {
                 architecture: options.vm_architecture,
                 selinux: options.profile == Profile::Selinux,
             },
-            hosts: hosts.collect(),
+            hosts,
+            networks,
             cuts: Vec::new(),
             filesystems: options
                 .filesystems
@@ -117,7 +123,10 @@ impl Lab {
         // A crash may have left things of an earlier lab of this name whose directory somebody removed by hand.
         network::remove(&names)?;
         faults::remove(&names)?;
-        network::create_bridge(&names, subnet, operator, &dir)?;
+        network::create_bridge(&names, 0, subnet, operator, &dir)?;
+        for (additional, number) in state.networks.iter().zip(1..) {
+            network::create_bridge(&names, number, additional.subnet, additional.operator, &dir)?;
+        }
         Ok((Self { site: site.clone(), dir, names, state }, held))
     }
 }

@@ -110,8 +110,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     let (disk, files) = (Disk::of(lab_dir, host.index), Files::of(lab_dir, host));
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
     cgroup.remove()?;
-    network::remove_link(&names.link(host.index))?;
-    network::lay_cable(names, host.index)?;
+    host.networks().try_for_each(|number| network::lay_cable(names, host.index, number))?;
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
     let Emulator { program: emulator, hardware, console, .. } = Emulator::of(state.emulation.architecture);
@@ -129,9 +128,11 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     // The guest sees a disk with a cache that it must flush; a flush is an fsync of this machine.
     let drive = format!("if=none,id=disk,format=raw,cache=writeback,file={}", option(&files.disk));
     command.args(["-drive", &drive, "-device", "nvme,serial=disk,drive=disk"]);
-    let cable = format!("tap,id=cable,script=no,downscript=no,ifname={}", names.link(host.index));
-    let card = format!("virtio-net-pci,netdev=cable,mac={}", names.mac(host.index));
-    command.args(["-netdev", &cable, "-device", &card]);
+    for number in host.networks() {
+        let cable = format!("tap,id=cable{number},script=no,downscript=no,ifname={}", names.cable(host.index, number));
+        let card = format!("virtio-net-pci,netdev=cable{number},mac={}", names.mac(host.index, number));
+        command.args(["-netdev", &cable, "-device", &card]);
+    }
     command.current_dir("/").stdin(Stdio::null()).stdout(log).stderr(errors);
     let mut child = command.spawn().map_err(|e| Error::Command {
         doing: format!("starting host {}", host.name),

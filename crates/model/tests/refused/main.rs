@@ -89,6 +89,7 @@ fn every_kind_of_problem_has_a_case_here() {
         include_str!("kubernetes.rs"),
         include_str!("node_sources.rs"),
         include_str!("calculated.rs"),
+        include_str!("service_addresses.rs"),
         include_str!("services.rs"),
         include_str!("typed.rs"),
         include_str!("votes.rs"),

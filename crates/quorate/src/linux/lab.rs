@@ -9,9 +9,12 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
-use lab::{Architecture, Cut, Error, Filesystem, Hosts, IpNet, Ipv4Net, Lab, Options, Profile, Release, Site};
+use lab::{
+    Architecture, Cut, Error, Filesystem, Hosts, IpNet, Ipv4Net, Lab, NetworkSpec, Options, Profile, Release, Site,
+};
 use model::{Cluster, EndpointKind, SshAuth, USUAL_KEY};
 
+use super::lab_networks;
 use crate::render;
 
 /// What to do with a lab.
@@ -37,6 +40,9 @@ enum Action {
         /// Subnet of the hosts, such as 10.88.0.0/24; defaults to an unused one
         #[arg(long, conflicts_with = "file")]
         subnet: Option<Ipv4Net>,
+        /// Attach all hosts to an additional network; the first one is called cluster
+        #[arg(long = "network", value_name = "NAME[=SUBNET]", conflicts_with = "file")]
+        networks: Vec<NetworkSpec>,
         /// Mount a separate filesystem of this size on each host, such as /var/lib/mysql=400M
         #[arg(long = "filesystem", value_name = "DIRECTORY=SIZE")]
         filesystems: Vec<Filesystem>,
@@ -94,6 +100,12 @@ enum Action {
         side: String,
         #[arg(value_name = "HOST[,HOST…]")]
         from: Option<String>,
+        /// Cut only the hosts' links to this network
+        #[arg(long, value_name = "NAME", conflicts_with = "from")]
+        network: Option<String>,
+        /// Also take the carrier away, as if the cable were pulled
+        #[arg(long, requires = "network")]
+        unplug: bool,
     },
     /// Clear all network partitions, or only the one created with these arguments
     Heal {
@@ -101,6 +113,9 @@ enum Action {
         side: Option<String>,
         #[arg(value_name = "HOST[,HOST…]", requires = "side")]
         from: Option<String>,
+        /// Restore only the hosts' links to this network
+        #[arg(long, value_name = "NAME", requires = "side", conflicts_with = "from")]
+        network: Option<String>,
     },
     /// Give one host another address, or move all hosts to another subnet
     Move {
@@ -152,13 +167,25 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
     };
     match &args.action {
         Action::Up {
-            count, subnet, filesystems, vms, vm_architecture, profile, release, bare, nested, json, ..
+            count,
+            subnet,
+            networks,
+            filesystems,
+            vms,
+            vm_architecture,
+            profile,
+            release,
+            bare,
+            nested,
+            json,
+            ..
         } => {
             let mut options = Options { site: site.clone(), ..Options::new(&args.name, count.unwrap_or_default()) };
             options.hosts = match cluster {
                 Some(cluster) => hosts_of(cluster)?,
                 None => Hosts::Count(count.unwrap_or_default(), *subnet),
             };
+            options.networks = cluster.map_or_else(|| Ok(networks.clone()), lab_networks::of_cluster)?;
             options.authorized = cluster.map(public_keys).unwrap_or_default();
             options.filesystems.clone_from(filesystems);
             options.vms.clone_from(vms);
@@ -182,9 +209,19 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         Action::Start { hosts } => together(hosts, Lab::start_all)?,
         Action::Pause { hosts } => together(hosts, Lab::pause_all)?,
         Action::Resume { hosts } => together(hosts, Lab::resume_all)?,
-        Action::Cut { side, from } => cuts(side, from.as_deref()).into_iter().try_for_each(|cut| open()?.cut(cut))?,
+        Action::Cut { side, network: Some(network), unplug, .. } => {
+            let mut lab = open()?;
+            lab_networks::cuts(&lab, side, network, &[*unplug])?.into_iter().try_for_each(|cut| lab.cut(cut))?;
+        }
+        Action::Heal { side: Some(side), network: Some(network), .. } => {
+            let mut lab = open()?;
+            lab_networks::cuts(&lab, side, network, &[false, true])?.iter().try_for_each(|cut| lab.heal_cut(cut))?;
+        }
+        Action::Cut { side, from, .. } => {
+            cuts(side, from.as_deref()).into_iter().try_for_each(|cut| open()?.cut(cut))?
+        }
         Action::Heal { side: None, .. } => open()?.heal()?,
-        Action::Heal { side: Some(side), from } => {
+        Action::Heal { side: Some(side), from, .. } => {
             cuts(side, from.as_deref()).iter().try_for_each(|cut| open()?.heal_cut(cut))?;
         }
         Action::Move { host, address, subnet } => {
@@ -213,9 +250,6 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
 
 /// The hosts of a cluster file, as lab hosts.
 fn hosts_of(cluster: &Cluster) -> Result<Hosts, Error> {
-    if let Some(host) = cluster.hosts.iter().find(|h| h.ssh_address() != h.address) {
-        return Err(Error::NotForLab(format!("host {} has an external address", host.name)));
-    }
     let networks: Vec<IpNet> = cluster.networks.iter().map(|n| n.cidr).collect();
     let hosts: Vec<_> = cluster.hosts.iter().map(|h| (h.name.to_string(), h.address)).collect();
     let vips = cluster.endpoints.iter().filter_map(|e| match &e.kind {
@@ -258,6 +292,7 @@ fn description(lab: &Lab) -> serde_json::Value {
         "name": lab.name(),
         "subnet": lab.subnet(),
         "operator": lab.operator(),
+        "networks": lab.networks(),
         "keyFile": lab.key_file(),
         "opsPasswordFile": lab.password_file(),
         "hosts": lab.hosts().iter().map(|h| serde_json::json!({ "name": h.name, "address": h.address })).collect::<Vec<_>>(),
@@ -268,6 +303,7 @@ fn print_lab(lab: &Lab) {
     for host in lab.hosts() {
         println!("{:<16} {}", host.name, host.address);
     }
+    lab_networks::print(lab);
     println!("root logs in with the key {}", lab.key_file().display());
     println!("ops logs in with it too, or with the password in {}", lab.password_file().display());
 }
@@ -275,10 +311,12 @@ fn print_lab(lab: &Lab) {
 fn print_status(lab: &Lab, json: bool) -> Result<(), Error> {
     let hosts = lab.status()?;
     if json {
-        render::json(&serde_json::json!({ "name": lab.name(), "subnet": lab.subnet(), "hosts": hosts }));
+        render::json(
+            &serde_json::json!({ "name": lab.name(), "subnet": lab.subnet(), "networks": lab.networks(), "hosts": hosts }),
+        );
         return Ok(());
     }
-    for host in hosts {
+    for host in &hosts {
         let pid = host.pid.map(|p| format!("pid {p}")).unwrap_or_default();
         let cut = match host.cut_from.as_slice() {
             [] => String::new(),
@@ -287,6 +325,8 @@ fn print_status(lab: &Lab, json: bool) -> Result<(), Error> {
         let line =
             format!("{:<16} {:<15} {:<8} {pid:<12} {cut}", host.name, host.address.to_string(), host.health.as_str());
         println!("{}", line.trim_end());
+        host.cut_links.iter().for_each(|network| println!("{:<16} link to {network} is cut", ""));
     }
+    lab_networks::print(lab);
     Ok(())
 }

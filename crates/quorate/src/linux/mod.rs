@@ -6,6 +6,7 @@ mod daemons;
 mod hooks;
 mod lab;
 mod lab_faults;
+mod lab_networks;
 
 use std::ffi::OsString;
 use std::process::ExitCode;

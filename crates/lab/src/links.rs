@@ -1,0 +1,219 @@
+//! Additional networks of a lab. Each is a bridge of its own; network number N is the interface `hostN` in a host.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::net::Ipv4Addr;
+use std::path::Path;
+use std::process::Command;
+use std::str::FromStr;
+
+use ipnet::Ipv4Net;
+use serde::{Deserialize, Serialize};
+
+use crate::error::IoContext;
+use crate::names::{self, Names};
+use crate::options::{HostSpec, check_hosts, numbered, operator_address};
+use crate::site::make_dir;
+use crate::state::{HostState, State};
+use crate::{Error, Lab, Result, network};
+
+/// The name of network number 0, which every lab has.
+pub const FIRST_NETWORK: &str = "cluster";
+/// The number is one digit in interface names.
+const MOST: usize = 9;
+
+/// systemd-nspawn creates the additional cables each time that the host boots, and attaches them to no bridge. This script
+/// attaches each `CABLE=BRIDGE` of its first argument in the background, and becomes the command after it.
+const ATTACH: &str = r#"
+for pair in $1; do
+  ( (
+    tries=0
+    until ip link set dev "${pair%=*}" master "${pair#*=}" up 2>/dev/null || [ "$tries" -ge 600 ]; do
+      tries=$((tries + 1))
+      sleep 0.1
+    done
+  ) & )
+done
+shift
+exec "$@"
+"#;
+
+/// An additional network as it is requested.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NetworkSpec {
+    pub name: String,
+    /// `None`: a free one.
+    pub subnet: Option<Ipv4Net>,
+    /// The hosts on it; `None`: all of them, at .11, .12, …
+    pub hosts: Option<Vec<HostSpec>>,
+    /// Addresses that the operator's machine must not take, such as virtual IPs.
+    pub reserved: Vec<Ipv4Addr>,
+}
+
+impl FromStr for NetworkSpec {
+    type Err = Error;
+
+    /// `NAME` or `NAME=SUBNET`.
+    fn from_str(text: &str) -> Result<Self> {
+        let (name, subnet) = match text.split_once('=') {
+            Some((name, subnet)) => (name, Some(subnet.parse().map_err(|_| Error::BadNetwork(text.to_owned()))?)),
+            None => (text, None),
+        };
+        Ok(Self { name: name.to_owned(), subnet, hosts: None, reserved: vec![] })
+    }
+}
+
+/// An additional network of a lab.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Network {
+    pub name: String,
+    pub subnet: Ipv4Net,
+    /// The address of the operator's machine.
+    pub operator: Ipv4Addr,
+}
+
+/// Chooses the subnets apart from the `used` ones, and gives the hosts their addresses.
+pub(crate) fn allocate(
+    specs: &[NetworkSpec],
+    hosts: &mut [HostState],
+    mut used: Vec<(Ipv4Net, String)>,
+) -> Result<Vec<Network>> {
+    let mut networks: Vec<Network> = Vec::new();
+    for (spec, number) in specs.iter().zip(1..) {
+        names::check("network", &spec.name, 63)?;
+        if number > MOST || spec.name == FIRST_NETWORK || networks.iter().any(|other| other.name == spec.name) {
+            return Err(Error::BadNetwork(spec.name.clone()));
+        }
+        let subnet = network::choose(spec.subnet, &used)?;
+        used.push((subnet, format!("{subnet} of the lab's network {}", spec.name)));
+        let attached = match &spec.hosts {
+            Some(listed) => listed.clone(),
+            None => {
+                let all = numbered(hosts.len(), subnet)?.into_iter().zip(&*hosts);
+                all.map(|(free, host)| HostSpec { name: host.name.clone(), ..free }).collect()
+            }
+        };
+        check_hosts(subnet, &attached)?;
+        for host in &mut *hosts {
+            host.links.extend(attached.iter().find(|it| it.name == host.name).map(|it| (number, it.address)));
+        }
+        let operator = operator_address(subnet, &attached, &spec.reserved)?;
+        networks.push(Network { name: spec.name.clone(), subnet, operator });
+    }
+    Ok(networks)
+}
+
+/// The networks of a saved lab, whose addresses are on the hosts' disks.
+pub(crate) fn of_saved(state: &State) -> Vec<NetworkSpec> {
+    let spec = |(network, number): (&Network, usize)| {
+        let host = |host: &HostState| Some(HostSpec { name: host.name.clone(), address: *host.links.get(&number)? });
+        let hosts = Some(state.hosts.iter().filter_map(host).collect());
+        let reserved = network.subnet.hosts().take_while(|address| *address != network.operator).collect();
+        NetworkSpec { name: network.name.clone(), subnet: Some(network.subnet), hosts, reserved }
+    };
+    state.networks.iter().zip(1..).map(spec).collect()
+}
+
+/// Writes the commands that configure a host's additional interfaces at boot, below its `/etc`.
+pub(crate) fn configure(etc: &Path, state: &State, host: &HostState) -> Result<()> {
+    if host.links.is_empty() {
+        return Ok(());
+    }
+    let mut unit = "[Service]\n".to_owned();
+    for ((number, address), card) in host.links.iter().zip(1..) {
+        let Some(network) = state.networks.get(number - 1) else { continue };
+        let (name, prefix) = (format!("host{number}"), network.subnet.prefix_len());
+        // An emulated host numbers its cards itself.
+        unit += &format!(
+            "ExecStartPost=/bin/sh -c '[ -e /sys/class/net/{name} ] || ip link set eth{card} name {name}'\n\
+             ExecStartPost=/bin/ip link set {name} up\n\
+             ExecStartPost=/bin/ip address replace {address}/{prefix} dev {name}\n"
+        );
+    }
+    let directory = etc.join("systemd/system/lab-network.service.d");
+    make_dir(&directory, 0o755)?;
+    let path = directory.join("links.conf");
+    fs::write(&path, unit).doing("cannot write", &path)
+}
+
+/// Appends `systemd-nspawn` to a command line, with the host's additional cables.
+pub(crate) fn append_nspawn(command: &mut Command, names: &Names, host: &HostState) -> Result<()> {
+    let cable = |number: &usize| names.cable(host.index, *number);
+    if !host.links.is_empty() {
+        host.links.keys().try_for_each(|number| network::remove_link(&cable(number)))?;
+        let pairs: Vec<_> = host.links.keys().map(|n| format!("{}={}", cable(n), names.bridge_of(*n))).collect();
+        command.args(["sh", "-c", ATTACH, "attach", &pairs.join(" ")]);
+    }
+    command.arg("systemd-nspawn");
+    command.args(host.links.keys().map(|number| format!("--network-veth-extra={}:host{number}", cable(number))));
+    Ok(())
+}
+
+impl HostState {
+    /// The numbers of the networks that the host is attached to.
+    pub(crate) fn networks(&self) -> impl Iterator<Item = usize> {
+        std::iter::once(0).chain(self.links.keys().copied())
+    }
+}
+
+impl State {
+    /// The names of all networks, in the order of their numbers.
+    pub(crate) fn network_names(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(FIRST_NETWORK).chain(self.networks.iter().map(|network| network.name.as_str()))
+    }
+
+    /// A host's addresses on the additional networks, by their names.
+    pub(crate) fn addresses_of(&self, host: &HostState) -> BTreeMap<String, Ipv4Addr> {
+        let named = |(name, number): (&str, usize)| Some((name.to_owned(), *host.links.get(&number)?));
+        self.network_names().zip(0..).filter_map(named).collect()
+    }
+}
+
+impl Lab {
+    /// The additional networks, numbered from 1.
+    pub fn networks(&self) -> &[Network] {
+        &self.state.networks
+    }
+
+    /// The number of the network with this name, for [`crate::Cut::Link`].
+    pub fn network_number(&self, name: &str) -> Result<usize> {
+        let names: Vec<_> = self.state.network_names().collect();
+        names.iter().position(|known| *known == name).ok_or_else(|| Error::NoSuchNetwork {
+            lab: self.state.name.clone(),
+            network: name.to_owned(),
+            known: names.join(", "),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::state::{Kind, Power, Size};
+
+    fn allocated(specs: &[&str]) -> Result<String> {
+        let host = |index: usize| HostState {
+            name: format!("h{index}"),
+            address: Ipv4Addr::UNSPECIFIED,
+            links: BTreeMap::new(),
+            index,
+            kind: Kind::Container,
+            size: Size::default(),
+            power: Power::On,
+        };
+        let (mut hosts, used) = ([host(1), host(2)], vec![(crate::options::FIRST_SUBNET, String::new())]);
+        let specs: Vec<NetworkSpec> = specs.iter().map(|text| text.parse()).collect::<Result<_>>()?;
+        allocate(&specs, &mut hosts, used)?;
+        Ok(format!("{:?}", hosts[1].links))
+    }
+
+    #[test]
+    fn each_network_has_its_own_name_and_subnet() {
+        assert_eq!(allocated(&["a", "b=10.7.0.0/24", "c"]).unwrap(), "{1: 10.89.0.12, 2: 10.7.0.12, 3: 10.89.1.12}");
+        let refused: [&[&str]; 6] =
+            [&["cluster"], &["a", "a"], &["A"], &["a=x"], &["a=10.88.0.0/24"], &["a", "b=10.89.0.0/16"]];
+        for specs in refused {
+            assert!(allocated(specs).is_err(), "{specs:?}");
+        }
+    }
+}
