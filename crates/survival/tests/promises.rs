@@ -460,6 +460,18 @@ fn a_service_goes_on_without_any_one_host() {
 }
 
 #[test]
+fn one_service_link_is_enough_and_none_is_not() {
+    let plan = plan("networks");
+    claim("networks", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
+    for (capability, needs_a_link) in [(Ingress, true), (Database, true), (Coordination, false)] {
+        let works = |linked: &str| {
+            plan.rule(capability).holds(Losses::AtOnce, &|leaf, host| leaf != "link/service" || host.as_str() == linked)
+        };
+        assert_eq!((works("node3"), works("")), (true, !needs_a_link), "{}", capability.id());
+    }
+}
+
+#[test]
 fn no_example_is_forgotten() {
     let directory = format!("{}/../../examples", env!("CARGO_MANIFEST_DIR"));
     let there: BTreeSet<String> = std::fs::read_dir(directory)

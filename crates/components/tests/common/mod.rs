@@ -16,13 +16,18 @@ pub fn facts(host: &Host) -> Facts {
         name: name.to_owned(),
         addresses: vec![(address, prefix)],
     };
+    let services =
+        host.service_addresses.iter().zip(1..).map(|(it, vlan)| interface(&format!("bond0.{vlan}"), *it, 24));
     Facts {
         hostname: host.name.to_string(),
-        interfaces: vec![
+        interfaces: [
             interface("lo", "127.0.0.1".parse().unwrap(), 8),
             interface("ens3", host.address, 24),
             interface("docker0", "172.17.0.1".parse().unwrap(), 16),
-        ],
+        ]
+        .into_iter()
+        .chain(services)
+        .collect(),
         ..Facts::default()
     }
 }

@@ -14,8 +14,8 @@ use planner::leave::{NOT_ENDED, NOT_IN_FILE, added, dropped};
 use wire::Note;
 
 pub use self::fence::fence;
-pub use self::relocation::{RelocateOptions, readdress, rename};
 pub use self::new_host::NewHost;
+pub use self::relocation::{RelocateOptions, readdress, rename};
 pub use self::removal::Removed;
 pub use self::request::RemoveOptions;
 use self::request::{Removal, RemovalRequest};

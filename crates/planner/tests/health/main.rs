@@ -8,6 +8,7 @@ mod capabilities;
 mod common;
 mod endpoints;
 mod instances;
+mod links;
 mod outages;
 mod parts;
 mod placement;

@@ -69,6 +69,7 @@ mod matrix;
 mod members;
 mod moves;
 mod mysql_servers;
+mod networks;
 mod nfs;
 mod notify;
 mod once;

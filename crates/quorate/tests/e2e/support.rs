@@ -156,11 +156,11 @@ impl Demo {
     }
 
     pub fn platform_vip(&self) -> String {
-        format!("{}100", self.prefix())
+        format!("{}100", self.vip_prefix())
     }
 
     pub fn database_vip(&self) -> String {
-        format!("{}101", self.prefix())
+        format!("{}101", self.vip_prefix())
     }
 
     pub fn file(&self) -> PathBuf {

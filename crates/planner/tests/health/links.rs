@@ -1,0 +1,29 @@
+//! A lost link to a service network, in `status` and for the guard.
+
+use model::Preset;
+use planner::health::State;
+
+use crate::{Probed, state_of};
+
+fn without_links(hosts: &[&str]) -> Probed {
+    let well = Probed::well(Preset::Networks).held("platform", &["node1"]).held("database", &["node1"]);
+    let connected: Vec<_> = ["node1", "node2", "node3"].into_iter().filter(|host| !hosts.contains(host)).collect();
+    let cut = hosts.iter().fold(well, |probed, host| probed.failing("link/service", host));
+    cut.silent("platform", &connected).silent("database", &connected)
+}
+
+#[test]
+fn a_host_without_its_link_is_no_standby_and_no_witness() {
+    let health = without_links(&["node2", "node3"]).health();
+    for capability in ["ingress", "database"] {
+        assert_eq!(state_of(&health, capability), (State::Degraded, String::new()), "{capability}");
+    }
+    assert_eq!(state_of(&health, "coordination").0, State::Healthy);
+    assert_eq!(state_of(&without_links(&["node1", "node2", "node3"]).health(), "ingress").0, State::Lost);
+}
+
+#[test]
+fn the_guard_keeps_the_last_host_with_a_link() {
+    assert_eq!(without_links(&["node3"]).guard("vip", "node1"), "go on");
+    assert!(without_links(&["node2", "node3"]).guard("vip", "node1").starts_with("guard-refused"));
+}

@@ -1,0 +1,77 @@
+//! Service networks that need a kernel with more drivers: one with LVS, and one on a VLAN over a bond.
+
+use lab::Options;
+
+use super::LIMIT;
+use crate::support::{Demo, eventually, options};
+use crate::web::{HOST, ask};
+
+const DIRECTORS: [&str; 2] = ["node1", "node2"];
+const FILE: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { keyFile: ~/.ssh/id_ed25519 }
+  networks:
+    - { name: cluster, cidr: 10.88.0.0/24 }
+    - { name: service, cidr: 10.88.1.0/24 }
+    - { name: tagged, cidr: 10.88.2.0/24 }
+  hosts:
+    - { name: node1, address: 10.88.0.11, serviceAddresses: [10.88.1.11, 10.88.2.11], roles: [balancer] }
+    - { name: node2, address: 10.88.0.12, serviceAddresses: [10.88.1.12, 10.88.2.12], roles: [balancer] }
+    - { name: node3, address: 10.88.0.13, serviceAddresses: [10.88.1.13], roles: [control, gateway] }
+  endpoints:
+    - { name: platform, vip: 10.88.1.100, through: lvs }
+    - { name: tagged, vip: 10.88.2.102, ports: [443], tls: {}, candidates: [node1, node2] }
+";
+
+/// Moves the address of host2 to VLAN 7 on a bond of that card. Emulated, nft needs longer to start than a probe may take.
+const BOND: &str = "set -e
+address=$(ip -4 -o address show dev host2 | awk '{ print $4 }')
+ip address flush dev host2
+ip link set host2 down
+ip link add uplink type bond mode active-backup miimon 100
+ip link set host2 master uplink
+ip link add link uplink name uplink.7 type vlan id 7
+ip link set uplink up
+ip link set uplink.7 up
+ip address add $address dev uplink.7
+rm /usr/sbin/nft";
+
+#[test]
+fn a_vlan_over_a_bond_and_lvs_lose_their_links() {
+    let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-networks-emulated", 3) };
+    let mut demo = Demo::with_networks(FILE, ["service", "tagged"], options);
+    DIRECTORS.iter().for_each(|host| drop(demo.sh(host, BOND)));
+    demo.run(&["apply", "--yes"]).expect(0);
+    let holder_and_standby = |demo: &Demo, vip: &str| match demo.holders(&DIRECTORS, vip)[..] {
+        ["node1"] => ("node1", "node2"),
+        ["node2"] => ("node2", "node1"),
+        ref other => panic!("{vip} is on {other:?}"),
+    };
+
+    let vip = demo.network_prefix(2) + "102";
+    let connect = format!("timeout 5 bash -c 'exec 3<>/dev/tcp/{vip}/443'");
+    let (holder, standby) = holder_and_standby(&demo, &vip);
+    assert!(demo.sh(holder, "ip -4 -o address show dev uplink.7").contains(&vip));
+    demo.sh(standby, &connect);
+    demo.sh(holder, "ip link set host2 down");
+    eventually("the address leaves the bond without a port", LIMIT, || demo.holders(&DIRECTORS, &vip) == [standby]);
+    eventually("status reports the link", LIMIT, || demo.reported().1.contains("link-no-carrier"));
+    demo.sh(holder, "ip link set host2 up");
+    demo.await_health();
+    assert_eq!(demo.holders(&DIRECTORS, &vip), [standby]);
+    demo.sh(holder, &connect);
+
+    let vip = demo.platform_vip();
+    let is_served = || ask(&format!("{vip}:80"), "GET /.quorate/healthz", HOST).0 == 200;
+    eventually("clients are served through a director", LIMIT, is_served);
+    let (holder, standby) = holder_and_standby(&demo, &vip);
+    demo.cut_link(holder, "service", false);
+    eventually("the address leaves the silent director", LIMIT, || demo.holders(&DIRECTORS, &vip) == [standby]);
+    eventually("clients are served through the other director", LIMIT, is_served);
+    demo.lab.heal().unwrap();
+    demo.await_health();
+    assert_eq!(demo.holders(&DIRECTORS, &vip), [standby]);
+}
