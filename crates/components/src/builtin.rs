@@ -13,8 +13,8 @@ use crate::shared::Catalog;
 use crate::singleton::fence;
 use crate::storage::{bricks, mounts, nfs_server};
 use crate::{
-    agent, console, firewall, gateway, identity, kernel, leftovers, link, lvs, names, notify, outside, registry, selinux,
-    service, time, vip, watchdog,
+    agent, console, firewall, gateway, identity, kernel, leftovers, link, lvs, names, notify, outside, registry,
+    selinux, service, time, vip, watchdog,
 };
 
 pub(crate) const CATALOG: Catalog = Catalog(all);

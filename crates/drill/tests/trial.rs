@@ -281,9 +281,9 @@ proptest! {
 #[test]
 fn a_service_link_is_a_fault_of_its_own() {
     let cluster = cluster(Preset::Networks);
-    let trial = drill::trial::parse("cut link/service node2", &cluster, drill::Means::default()).unwrap();
-    assert_eq!(trial.losses, [survival::Loss::Component { component: "link/service".into(), host: "node2".into() }]);
+    let trial = parse("cut link/service node2", &cluster, NOTHING).unwrap();
+    assert_eq!(trial.losses, [Loss::Component { component: "link/service".into(), host: "node2".into() }]);
     assert!(words(&trial).starts_with("node2: cut 10.88.1.12"), "{}", words(&trial));
-    assert!(drill::trial::trials(&cluster, 1, true, drill::Means::default()).contains(&trial));
-    assert!(drill::trial::parse("cut link/management node2", &cluster, drill::Means::default()).is_err());
+    assert!(trials(&cluster, 1, true, NOTHING).contains(&trial));
+    assert!(parse("cut link/management node2", &cluster, NOTHING).is_err());
 }

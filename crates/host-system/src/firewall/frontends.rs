@@ -1,13 +1,14 @@
 //! The programs that own a host's rules, and the commands by which each opens something so that it lasts.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
+use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use wire::{Opening, Traffic};
 
 use super::rules::{IP_IN_IP, Packet, Table, VRRP};
-use super::{docker, pod_rules, policies};
+use super::{arrival, docker, pod_rules, policies};
 
 /// Marks rules as Quorate's where they can carry a word.
 pub const MARK: &str = "quorate";
@@ -61,10 +62,12 @@ impl Frontend {
             Self::Nftables => insertions(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),
             Self::Ufw => ufw(openings).iter().map(|rule| format!("ufw {}", rule.join(" "))).collect(),
             Self::Firewalld => {
-                let zone = place.zone.as_ref().map(|z| format!(" --zone={z}")).unwrap_or_default();
-                let rules = rich_rules(openings);
-                let rules =
-                    rules.iter().flat_map(|rule| now_and_permanently(&format!("{zone} --add-rich-rule='{rule}'")));
+                let rules = rules_by_zone(openings, place).into_iter().flat_map(|(zone, rules)| {
+                    let zone = zone.map(|z| format!(" --zone={z}")).unwrap_or_default();
+                    rules
+                        .into_iter()
+                        .flat_map(move |rule| now_and_permanently(&format!("{zone} --add-rich-rule='{rule}'")))
+                });
                 policies::lines(openings, place).into_iter().chain(rules).collect()
             }
             Self::Iptables => iptables(openings),
@@ -85,6 +88,9 @@ pub struct Place {
     pub chains: BTreeSet<(String, String)>,
     /// firewalld's zone of the interface by which the other hosts come; `None`: its default.
     pub zone: Option<String>,
+    /// The same for the interface of each service network, with its subnet.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub service_zones: Vec<(Option<String>, IpNet)>,
     /// The chains that refuse forwarded traffic.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub forward_chains: BTreeSet<(String, String)>,
@@ -146,6 +152,18 @@ pub fn ufw(openings: &[Opening]) -> Vec<Vec<String>> {
     let lines = each_source(openings, |from, what| rule(&from.map_or("any".to_owned(), |a| a.to_string()), what));
     let lines = lines.into_iter().filter(|line| !line.is_empty()).chain(pod_rules::ufw(openings));
     lines.map(|l| l.split(' ').map(str::to_owned).collect()).collect()
+}
+
+/// firewalld's rich rules for each zone; `None` is the default zone.
+pub fn rules_by_zone(openings: &[Opening], place: &Place) -> BTreeMap<Option<String>, Vec<String>> {
+    let mut zones = BTreeMap::from([(place.zone.clone(), rich_rules(openings))]);
+    for (zone, subnet) in &place.service_zones {
+        let arriving: Vec<_> = openings.iter().filter(|it| arrival::concerns(it, *subnet)).cloned().collect();
+        let rules = zones.entry(zone.clone()).or_default();
+        let new: Vec<_> = rich_rules(&arriving).into_iter().filter(|rule| !rules.contains(rule)).collect();
+        rules.extend(new);
+    }
+    zones
 }
 
 /// firewalld's rich rules.

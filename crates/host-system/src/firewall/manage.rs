@@ -117,7 +117,9 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
         }
         Frontend::Firewalld => {
             policies::open(openings, &opened.place)?;
-            each_rich_rule(&opened, &frontends::rich_rules(openings), "add")?;
+            for (zone, rules) in frontends::rules_by_zone(openings, &opened.place) {
+                each_rich_rule(zone.as_deref(), &rules, "add")?;
+            }
         }
         Frontend::Iptables | Frontend::Docker => {}
     }
@@ -171,11 +173,12 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
         }
         Frontend::Firewalld => {
             policies::close((&before.openings, &before.place), now.map(|now| (now.openings.as_slice(), &now.place)))?;
-            let wanted = now.filter(|n| n.place.zone == before.place.zone);
-            let wanted = wanted.map(|n| frontends::rich_rules(&n.openings)).unwrap_or_default();
-            let mut rules = frontends::rich_rules(&before.openings);
-            rules.retain(|r| !wanted.contains(r));
-            each_rich_rule(before, &rules, "remove")
+            let wanted = now.map(|n| frontends::rules_by_zone(&n.openings, &n.place)).unwrap_or_default();
+            for (zone, mut rules) in frontends::rules_by_zone(&before.openings, &before.place) {
+                rules.retain(|rule| wanted.get(&zone).is_none_or(|kept| !kept.contains(rule)));
+                each_rich_rule(zone.as_deref(), &rules, "remove")?;
+            }
+            Ok(())
         }
         Frontend::Nftables | Frontend::Iptables | Frontend::Docker => Ok(()),
     }
@@ -234,11 +237,11 @@ fn ufw(rule: &[String], after: &[&str]) -> Result<(), Error> {
 }
 
 /// Now and for good, without loading firewalld again: that would throw away what the operator has opened for now.
-fn each_rich_rule(opened: &Opened, rules: &[String], verb: &str) -> Result<(), Error> {
+fn each_rich_rule(zone: Option<&str>, rules: &[String], verb: &str) -> Result<(), Error> {
     if rules.is_empty() {
         return Ok(());
     }
-    let zone = opened.place.zone.as_ref().map(|z| format!("--zone={z}"));
+    let zone = zone.map(|z| format!("--zone={z}"));
     let rules: Vec<String> = rules.iter().map(|r| format!("--{verb}-rich-rule={r}")).collect();
     for permanent in [Some("--permanent"), None] {
         let words: Vec<&str> =

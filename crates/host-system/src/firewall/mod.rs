@@ -4,6 +4,7 @@
 //! loaded by hand. In nftables an accept ends its own chain only, and a drop anywhere is final, so nothing is opened by a
 //! table beside the operator's: the opening stands among his rules, put there in the way of whoever keeps them.
 
+mod arrival;
 mod docker;
 mod frontends;
 mod iptables;
@@ -56,10 +57,13 @@ pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
     let (tables, interfaces) = (tables(), crate::addresses::interfaces());
     let own = addresses(&interfaces);
     let in_zone = |shut| with_zone(shut, &interfaces, openings);
-    let mut seen = shut(&tables, &own, openings).map(in_zone).map(told).map_or_else(ProbeResult::good, |refusal| {
-        let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.what());
-        ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
-    });
+    let mut seen = arrival::shut(&tables, &interfaces, openings).map(in_zone).map(told).map_or_else(
+        ProbeResult::good,
+        |refusal| {
+            let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.what());
+            ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
+        },
+    );
     let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
     for (port, shut) in outsiders::shut_out(&tables, &inside, openings) {
         let shut = in_zone(shut);
@@ -76,22 +80,24 @@ fn named(shut: &Shut) -> String {
 
 fn look(openings: &[Opening]) -> Option<Shut> {
     let interfaces = crate::addresses::interfaces();
-    Some(with_zone(shut(&tables(), &addresses(&interfaces), openings)?, &interfaces, openings))
+    Some(with_zone(arrival::shut(&tables(), &interfaces, openings)?, &interfaces, openings))
 }
 
 fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
     interfaces.iter().flat_map(|i| &i.addresses).map(|(address, _)| *address).collect()
 }
 
-/// firewalld is opened in the zone of the interface by which the other hosts come.
+/// firewalld is opened in the zones of the interfaces by which the other hosts come.
 fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> Shut {
     if shut.frontend == Frontend::Firewalld {
-        let peers = |a: &IpAddr| openings.iter().any(|o| o.from.contains(a));
-        let of_peers = interfaces.iter().find(|i| i.addresses.iter().any(|(a, _)| peers(a)));
-        shut.place.zone = of_peers.and_then(|i| {
-            let asked = command::succeed("firewall-cmd", &[&format!("--get-zone-of-interface={}", i.name)], SHORT);
-            asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty())
-        });
+        let zone = |arrival: arrival::Arrival<'_>| {
+            let asked =
+                command::succeed("firewall-cmd", &[&format!("--get-zone-of-interface={}", arrival.interface)], SHORT);
+            (asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
+        };
+        let mut zones = arrival::arrivals(interfaces, openings).into_iter().map(zone);
+        shut.place.zone = zones.next().and_then(|(zone, _)| zone);
+        shut.place.service_zones = zones.collect();
         shut.place.lacks_policies = policies::are_missing(openings);
         shut.place.loaded_policies = policies::loaded(openings, &shut.place);
     }

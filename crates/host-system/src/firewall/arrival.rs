@@ -1,0 +1,133 @@
+//! Firewalls of hosts with service networks. Rules often differ by interface, as with firewalld's zones, so each
+//! interface is evaluated with the traffic that arrives on it.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use ipnet::IpNet;
+use wire::facts::Interface;
+use wire::{Opening, Traffic};
+
+use super::rules::{Table, Test};
+use super::{Shut, addresses};
+
+/// An interface on which other hosts of the cluster connect.
+pub(super) struct Arrival<'i> {
+    pub(super) interface: &'i str,
+    pub(super) subnet: IpNet,
+}
+
+/// The interfaces whose own address is among the sources of an opening. That of the cluster address comes first.
+pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[Opening]) -> Vec<Arrival<'i>> {
+    let locate = |source: &IpAddr| {
+        interfaces.iter().find_map(|interface| {
+            let (_, prefix) = interface.addresses.iter().find(|(own, _)| own == source)?;
+            Some(Arrival { interface: &interface.name, subnet: IpNet::new(*source, *prefix).ok()?.trunc() })
+        })
+    };
+    let mut seen = BTreeSet::new();
+    openings.iter().flat_map(|opening| &opening.from).filter_map(locate).filter(|it| seen.insert(it.subnet)).collect()
+}
+
+/// Whether an opening concerns the interface of a subnet. Clients may come from anywhere.
+pub(super) fn concerns(opening: &Opening, subnet: IpNet) -> bool {
+    opening.from.is_empty() || opening.from.iter().any(|source| subnet.contains(source))
+}
+
+/// What the tables refuse of the openings, on any interface.
+pub(super) fn shut(tables: &[Table], interfaces: &[Interface], openings: &[Opening]) -> Option<Shut> {
+    let (own, arrivals) = (addresses(interfaces), arrivals(interfaces, openings));
+    if arrivals.len() < 2 {
+        return super::shut(tables, &own, openings);
+    }
+    let (of_pods, of_hosts): (Vec<_>, Vec<_>) =
+        openings.iter().cloned().partition(|it| matches!(it.what, Traffic::Pods(_) | Traffic::PodsToHost(_)));
+    let on = |arrival: &Arrival<'_>| {
+        let tables: Vec<_> = tables.iter().map(|table| arriving_on(table, arrival.interface)).collect();
+        let openings: Vec<_> = of_hosts.iter().filter(|it| concerns(it, arrival.subnet)).cloned().collect();
+        super::shut(&tables, &own, &openings)
+    };
+    arrivals.iter().filter_map(on).chain(super::shut(tables, &own, &of_pods)).reduce(|mut all, more| {
+        // Of several firewalls the first is named; once it is open, the next.
+        if more.frontend == all.frontend {
+            let new: Vec<_> = more.refused.into_iter().filter(|opening| !all.refused.contains(opening)).collect();
+            all.refused.extend(new);
+            all.place.chains.extend(more.place.chains);
+            all.place.forward_chains.extend(more.place.forward_chains);
+        }
+        all
+    })
+}
+
+/// The table with its interface conditions decided, for packets that come over this interface or from the host itself.
+fn arriving_on(table: &Table, interface: &str) -> Table {
+    let mut table = table.clone();
+    table.chains.values_mut().flatten().flat_map(|rule| &mut rule.tests).for_each(|test| decide(test, interface));
+    table
+}
+
+fn decide(test: &mut Test, interface: &str) {
+    match test {
+        Test::Not(inner) => decide(inner, interface),
+        // Without names, the rule has an interface index, which is not resolved.
+        Test::Interface(names) if !names.is_empty() => {
+            let lists = |wanted: &str| {
+                names
+                    .iter()
+                    .any(|name| name.strip_suffix(['+', '*']).map_or(name == wanted, |it| wanted.starts_with(it)))
+            };
+            let is_local = Test::Interface(vec!["lo".to_owned()]);
+            *test = match (lists(interface), lists("lo")) {
+                (true, false) => Test::Not(Box::new(is_local)),
+                (false, true) => is_local,
+                // A constant, because only the first packet of a connection is evaluated.
+                (both, _) => Test::State(both),
+            };
+        }
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::frontends::{Frontend, Place};
+    use super::super::iptables;
+    use super::*;
+
+    fn opening(port: u16, network: Option<u8>) -> Opening {
+        let from = network.into_iter().flat_map(|network| [1, 2].map(|host| IpAddr::from([10, 0, network, host])));
+        Opening::required(Traffic::Tcp([port].into()), from.collect())
+    }
+
+    fn openings() -> [Opening; 3] {
+        [opening(2379, Some(0)), opening(80, None), opening(9346, Some(1))]
+    }
+
+    #[test]
+    fn a_trusted_interface_does_not_hide_a_closed_one() {
+        let interface =
+            |name: &str, network| Interface { name: name.into(), addresses: vec![([10, 0, network, 1].into(), 24)] };
+        let interfaces = [interface("bond0.7", 1), interface("eth0", 0)];
+        for (trusted, expected) in [("eth0", "80, 9346"), ("bond+", "80, 2379"), ("eth1", "80, 2379, 9346")] {
+            let rules = format!(
+                "*filter\n:INPUT DROP [0:0]\n-A INPUT -i lo -j ACCEPT\n-A INPUT -i {trusted} -j ACCEPT\nCOMMIT\n"
+            );
+            let tables = [iptables::table(&rules, false).unwrap()];
+            assert_eq!(
+                wire::firewall::what(&shut(&tables, &interfaces, &openings()).unwrap().refused),
+                expected,
+                "{trusted}"
+            );
+        }
+    }
+
+    #[test]
+    fn the_zone_of_a_service_network_gets_only_its_own_rules() {
+        let service_zones = vec![(Some("public".to_owned()), "10.0.1.0/24".parse().unwrap())];
+        let place = Place { zone: Some("internal".to_owned()), service_zones, ..Place::default() };
+        let lines = Frontend::Firewalld.lines(&openings(), &place);
+        let has = |zone: &str, port: &str| lines.iter().any(|line| line.contains(zone) && line.contains(port));
+        assert!(has("=internal", "\"2379\"") && has("=public", "\"9346\"") && has("=public", "\"80\""), "{lines:?}");
+        assert!(!has("=public", "\"2379\""), "{lines:?}");
+    }
+}
