@@ -98,9 +98,9 @@ pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, req
 pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
 pub use shared::addresses::HOSTS_FILE;
 pub use shared::credentials::agent_certificate;
-pub use shared::memo::memoized;
 pub use shared::ids::{FENCE, LEFTOVERS, LINK, MOUNT, SERVICE, TIME, VIP, service_leaf};
 pub use shared::links::link_to;
+pub use shared::memo::memoized;
 pub use shared::services::runs as service_runs;
 pub use shared::units::{AGENT as AGENT_UNIT, GATEWAY as GATEWAY_UNIT};
 pub use shared::{agent_config, directory, plain_file, render};
