@@ -155,6 +155,18 @@ pub fn relabel(path: &Path) -> Result<(), Error> {
     command::succeed("restorecon", &["-R", "-i", &path.to_string_lossy()], LIMIT).map(drop)
 }
 
+/// Additional settings for a unit that runs in the engine image.
+pub(crate) fn image_settings() -> Vec<String> {
+    let version = (!mode().is_empty()).then(|| command::run("systemctl", &["--version"], command::SHORT).ok());
+    version.flatten().map(|output| image_settings_for(&output.stdout)).unwrap_or_default()
+}
+
+/// The unit has the journal's directory. systemd 257 would also mount each socket in it, which Red Hat's policy denies.
+fn image_settings_for(version: &str) -> Vec<String> {
+    let number = version.split(|c: char| !c.is_ascii_digit()).find_map(|digits| digits.parse::<u32>().ok());
+    number.filter(|number| *number >= 257).map(|_| "BindLogSockets=no".to_owned()).into_iter().collect()
+}
+
 /// Copies the label of a file to its replacement, which would otherwise inherit that of the directory. NetworkManager, for
 /// example, could no longer write `/etc/hosts`.
 pub(crate) fn copy_label(from: &Path, to: &File) {
@@ -177,6 +189,12 @@ mod tests {
             assert_eq!(with_own_lines(&applied), applied);
             assert_eq!(without_own_lines(&applied), after);
         }
+    }
+
+    #[test]
+    fn only_a_systemd_that_binds_log_sockets_is_told_not_to() {
+        assert!(image_settings_for("systemd 239 (239-82.el8)\n+PAM").is_empty());
+        assert_eq!(image_settings_for("systemd 257 (257-9.el10)\n+PAM"), ["BindLogSockets=no"]);
     }
 
     #[test]

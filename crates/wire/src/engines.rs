@@ -56,6 +56,9 @@ pub struct HostLinks {
     pub unmountable: BTreeSet<PathBuf>,
     /// The host's trusted CAs in one file.
     pub ca_bundle: Option<PathBuf>,
+    /// Unit settings that the host's SELinux policy requires.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub selinux_settings: Vec<String>,
 }
 
 impl HostLinks {
@@ -75,7 +78,7 @@ impl HostLinks {
         let parents = parents.into_iter().map(|path| format!("TemporaryFileSystem={}", path.display()));
         let binds = targets.iter().map(|path| format!("BindReadOnlyPaths=-{}", path.display()));
         let bundle = self.ca_bundle.iter().map(|path| format!("Environment=SSL_CERT_FILE={}", path.display()));
-        parents.chain(binds).chain(bundle).collect()
+        parents.chain(binds).chain(bundle).chain(self.selinux_settings.clone()).collect()
     }
 }
 

@@ -60,9 +60,11 @@ pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks, packag
 /// What gives a host one package out of an image, but for its units.
 pub(crate) fn take(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let directories = image.packages.get(name).map_or("", |packaged| &packaged.setup.directories);
-    // Those below /run are gone after each boot. Without any, the file tells that the next image must have the package too.
+    // Those below /run are gone after each boot. The others persist, and an SELinux policy may deny systemd-tmpfiles access to them.
+    let volatile: String = directories.split_inclusive('\n').filter(|line| line.contains(" /run/")).collect();
+    // Without any, the file tells that the next image must have the package too.
     let declared = (!directories.is_empty() || !is_standard(name, packages))
-        .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{WRITTEN}\n{directories}"), vec![]));
+        .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{WRITTEN}\n{volatile}"), vec![]));
     let package =
         Resource::Package { name: name.to_owned(), image: Some(image.digest.clone()), newest: false, touches: vec![] };
     declared.into_iter().chain([package]).collect()
@@ -117,7 +119,7 @@ pub(crate) fn bind_usr(resources: &mut Vec<Resource>, at: At<'_>, root: &Path, u
 fn deferred_settings(unit: &str) -> Vec<String> {
     let binds = (unit != units::TIME).then_some("BindReadOnlyPaths=");
     let environment = ["LD_LIBRARY_PATH", "PATH", "SSL_CERT_FILE"].map(|name| format!("Environment={name}="));
-    ["TemporaryFileSystem=", "InaccessiblePaths="]
+    ["TemporaryFileSystem=", "InaccessiblePaths=", "BindLogSockets="]
         .into_iter()
         .chain(binds)
         .map(str::to_owned)

@@ -40,6 +40,7 @@ pub fn gather() -> HostLinks {
     HostLinks {
         unmountable: points.map(|(_, point)| point).filter(|point| !point.exists()).collect(),
         ca_bundle: CA_BUNDLES.into_iter().map(PathBuf::from).find(|path| path.exists()),
+        selinux_settings: crate::selinux::image_settings(),
         targets,
     }
 }

@@ -239,8 +239,7 @@ fn first_data(setup: &Setup, digest: &str) -> Result<(), Error> {
 
 /// Runs a program as units do in an image.
 fn run_in(digest: &str, program: &[String]) -> Result<(), Error> {
-    let settings: Vec<String> =
-        settings(digest, Architecture::NATIVE).into_iter().map(|s| format!("--property={s}")).collect();
+    let settings = properties_of(digest);
     // The start of a oneshot is waited for without D-Bus, which `--wait` needs.
     let mut run = vec!["--collect", "--service-type=oneshot", "--property=BindPaths=-/tmp"];
     run.extend(settings.iter().map(String::as_str));
@@ -327,7 +326,12 @@ fn clear(engines: &Path) -> Result<(), Error> {
 /// What a transient unit needs to run a program of an engine; nothing on a host with packages.
 pub fn properties() -> Vec<String> {
     let digest = fs::read_link(CURRENT).ok().and_then(|root| Some(root.file_name()?.to_str()?.to_owned()));
-    digest.iter().flat_map(|digest| settings(digest, Architecture::NATIVE)).map(|s| format!("--property={s}")).collect()
+    digest.as_deref().map(properties_of).unwrap_or_default()
+}
+
+fn properties_of(digest: &str) -> Vec<String> {
+    let all = settings(digest, Architecture::NATIVE).into_iter().chain(crate::selinux::image_settings());
+    all.map(|setting| format!("--property={setting}")).collect()
 }
 
 #[cfg(test)]
