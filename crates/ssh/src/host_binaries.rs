@@ -6,13 +6,10 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
-use wire::{Note, code};
+use wire::{Architecture, Note, code};
 
 use crate::build_id::BuildId;
 use crate::program::Program;
-
-/// As `uname -m` prints them.
-const ARCHITECTURES: [&str; 2] = ["x86_64", "aarch64"];
 
 /// Where to look for host binaries, and the release that they must belong to.
 #[derive(Clone, Debug)]
@@ -139,7 +136,10 @@ impl HostBinaries {
     fn found(&self) -> &[(&'static str, Result<Program, Note>)] {
         self.0.found.get_or_init(|| {
             let Some(search) = &self.0.search else { return Vec::new() };
-            let others = ARCHITECTURES.into_iter().filter(|name| Some(*name) != self.own_architecture());
+            let others = Architecture::ALL
+                .into_iter()
+                .map(Architecture::name)
+                .filter(|name| Some(*name) != self.own_architecture());
             others.map(|name| (name, search.find(name, &self.0.cache))).collect()
         })
     }

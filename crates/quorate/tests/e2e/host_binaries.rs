@@ -1,21 +1,25 @@
-//! Hosts of another architecture for which the operator has no usable binary. They are containers whose `uname` reports
-//! aarch64, which is enough because nothing may run on them.
+//! The binaries for hosts of another architecture than the operator's machine.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
 use crate::messages::{Expected, Says, msg};
-use crate::support::{Demo, HOSTS};
+use crate::support::{Demo, HOSTS, untouched};
 
 const FOREIGN: [&str; 2] = ["node2", "node3"];
 const OTHER: &str = if cfg!(target_arch = "aarch64") { "x86_64" } else { "aarch64" };
 
+/// That is enough to imitate a host on which nothing may run.
 fn report_architecture(demo: &Demo, host: &str, architecture: &str) {
     let script = format!(r#"[ "$1" = -m ] && echo {architecture} || exec /usr/bin/uname "$@""#);
     demo.sh(
         host,
         &format!("printf '#!/bin/sh\\n%s\\n' '{script}' > /usr/local/bin/uname; chmod 755 /usr/local/bin/uname"),
     );
+}
+
+fn restore_architecture(demo: &Demo, host: &str) {
+    demo.sh(host, "rm /usr/local/bin/uname");
 }
 
 /// Installs a host binary that has only an ELF header and the marker of another release.
@@ -43,7 +47,6 @@ fn a_missing_or_mismatched_host_binary_stops_every_command_before_any_change() {
     let demo = Demo::untouched("e2e-host-binaries");
     let missing = msg!("note-ssh-host-binary-missing");
     let disguise = || FOREIGN.iter().for_each(|host| report_architecture(&demo, host, OTHER));
-    let undisguise = || FOREIGN.map(|host| demo.sh(host, "rm /usr/local/bin/uname"));
 
     disguise();
     for words in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
@@ -60,18 +63,43 @@ fn a_missing_or_mismatched_host_binary_stops_every_command_before_any_change() {
     }
     demo.sh("node1", "test ! -e /var/lib/quorate/state.json && test ! -e /etc/quorate");
 
-    undisguise();
+    FOREIGN.iter().for_each(|host| restore_architecture(&demo, host));
     demo.apply().expect(0);
 
     // Another operator lacks the binary for a running cluster: its hosts are neither unreachable nor lost.
     disguise();
     let states = || HOSTS.map(|host| demo.sh(host, "sha256sum /var/lib/quorate/state.json"));
     let (before, file) = (states(), fs::read_to_string(demo.file()).unwrap());
-    let replace = ["node", "replace", "--lost", "--yes", "node3", &format!("node4={}14", demo.prefix())];
-    for words in [&["status"][..], &["apply", "--yes"], &replace, &["destroy", "--yes", demo.cluster().name.as_str()]] {
+    for words in [&["status"][..], &["apply", "--yes"], &["destroy", "--yes", demo.cluster().name.as_str()]] {
         assert_refused(&demo, words, &mismatched);
     }
+    restore_architecture(&demo, "node2");
+    let successor = format!("node4={}14", demo.prefix());
+    let said = demo.run(&["node", "replace", "--lost", "--yes", "node3", &successor]).expect(1).stderr;
+    assert!(said.says(msg!("note-ssh-host-binary").on("node3")), "{said}");
     assert_eq!((states(), fs::read_to_string(demo.file()).unwrap()), (before, file));
-    undisguise();
+    restore_architecture(&demo, "node3");
     demo.assert_converged();
+}
+
+#[test]
+fn an_arm_operator_and_an_x86_operator_agree_on_a_cluster() {
+    let binary =
+        |name| fs::canonicalize(std::env::var_os(name).expect("run: make test SUITE=emulated-aarch64")).unwrap();
+    let (x86, arm) = (binary("QUORATE_RELEASE"), binary("QUORATE_RELEASE_AARCH64"));
+    let mut demo = Demo::of_options(model::preset(model::Preset::Single), untouched("e2e-arm-operator", 1));
+    // A copy, because the original may have host binaries next to it.
+    fs::copy(arm, demo.directory().join("quorate-arm")).unwrap();
+    let launcher = demo.directory().join("quorate");
+    fs::write(&launcher, "#!/bin/sh\nexec qemu-aarch64-static \"$0-arm\" \"$@\"\n").unwrap();
+    fs::set_permissions(&launcher, fs::Permissions::from_mode(0o755)).unwrap();
+    demo.use_program(launcher);
+
+    let said = demo.apply().expect(1).stderr;
+    assert!(said.says(msg!("note-ssh-host-binary", architecture = "x86_64").on("node1")), "{said}");
+    fs::copy(&x86, demo.host_binaries().join("quorate-linux-x86_64")).unwrap();
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    demo.use_program(demo.host_binaries().join("quorate-linux-x86_64"));
+    demo.nothing_to_do();
 }
