@@ -30,9 +30,6 @@ fn main() -> ExitCode {
     if let Some(code) = linux::answer_verdict(&words) {
         return code;
     }
-    if cfg!(target_os = "macos") {
-        raise_open_file_limit();
-    }
     // The only provider compiled in; a second installation in the same process is no error.
     let _ = rustls::crypto::ring::default_provider().install_default();
 
@@ -68,18 +65,6 @@ fn main() -> ExitCode {
             ExitCode::from(exit::FAILED)
         }
         None => code,
-    }
-}
-
-/// macOS allows 256 open files by default, which the connections and probes of a large cluster exceed.
-fn raise_open_file_limit() {
-    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-    /// macOS rejects a higher soft limit, even if the hard one is unlimited.
-    const OPEN_MAX: u64 = 10_240;
-    let limit = getrlimit(Resource::Nofile);
-    let wanted = limit.maximum.map_or(OPEN_MAX, |maximum| maximum.min(OPEN_MAX));
-    if limit.current.is_some_and(|current| current < wanted) {
-        let _ = setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), ..limit });
     }
 }
 

@@ -112,7 +112,7 @@ impl KnownHosts {
 
     /// The locations and keys of the lines whose comment is this host name, as Quorate writes them.
     pub(crate) fn labelled(&self, host: &str) -> impl Iterator<Item = (&str, &PublicKey)> {
-        self.0.iter().filter(|entry| entry.marker == Marker::None).filter_map(move |entry| {
+        self.entries.iter().filter(|entry| entry.marker == Marker::None).filter_map(move |entry| {
             let [location, _, _, label] = fields(&entry.text)?;
             label.eq_ignore_ascii_case(host).then_some((location, entry.key.as_ref()?))
         })

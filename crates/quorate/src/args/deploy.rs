@@ -166,27 +166,7 @@ pub struct EnginesArgs {
 #[derive(Debug, Subcommand)]
 pub enum EnginesAction {
     /// Build the image from Debian packages; requires a package source
-    Build {
-        /// Output file; never overwritten. Defaults to quorate-engines.img, or with --arch to quorate-engines-ARCH.img
-        #[arg(long, short, value_name = "IMAGE")]
-        output: Option<PathBuf>,
-        /// Architecture of the hosts: x86_64 or aarch64; defaults to this machine's
-        #[arg(long, value_name = "ARCH")]
-        arch: Option<wire::Architecture>,
-        /// Include the extra packages that this cluster file needs: Kubernetes runtime, BIND, nfs-ganesha and service
-        /// packages; may be repeated
-        #[arg(long = "for", id = "for", value_name = "CLUSTER.YAML")]
-        clusters: Vec<PathBuf>,
-        /// Debian release of the packages: bookworm (12) or trixie (13)
-        #[arg(long, default_value = "bookworm")]
-        release: crate::linux::Release,
-        /// The apt sources list to use, such as one for snapshot.debian.org; defaults to this machine's sources
-        #[arg(long, value_name = "FILE")]
-        sources: Option<PathBuf>,
-        /// Signing key, generated if missing; defaults to ~/.local/state/quorate/engines.key
-        #[arg(long, value_name = "FILE")]
-        key: Option<PathBuf>,
-    },
+    Build(EnginesBuildArgs),
     /// List the contents of an image
     Show {
         #[arg(value_name = "IMAGE", default_value = "quorate-engines.img")]
@@ -198,6 +178,29 @@ pub enum EnginesAction {
         #[arg(long)]
         json: bool,
     },
+}
+
+#[derive(Debug, Args)]
+pub struct EnginesBuildArgs {
+    /// Output file; never overwritten. Defaults to quorate-engines.img, or with --arch to quorate-engines-ARCH.img
+    #[arg(long, short, value_name = "IMAGE")]
+    pub output: Option<PathBuf>,
+    /// Architecture of the hosts: x86_64 or aarch64; defaults to this machine's
+    #[arg(long, value_name = "ARCH")]
+    pub arch: Option<wire::Architecture>,
+    /// Include the extra packages that this cluster file needs: Kubernetes runtime, BIND, nfs-ganesha and service
+    /// packages; may be repeated
+    #[arg(long = "for", id = "for", value_name = "CLUSTER.YAML")]
+    pub clusters: Vec<PathBuf>,
+    /// Debian release of the packages: bookworm (12) or trixie (13)
+    #[arg(long, default_value = "bookworm")]
+    pub release: crate::linux::Release,
+    /// The apt sources list to use, such as one for snapshot.debian.org; defaults to this machine's sources
+    #[arg(long, value_name = "FILE")]
+    pub sources: Option<PathBuf>,
+    /// Signing key, generated if missing; defaults to ~/.local/state/quorate/engines.key
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]

@@ -3,6 +3,7 @@
 //! No other module may use the Linux-only crates. On other systems, `unavailable.rs` takes the place of this module.
 
 mod daemons;
+mod engines;
 mod hooks;
 mod lab;
 mod lab_faults;
@@ -16,6 +17,7 @@ use messages::Texts;
 use ops::Failure;
 
 pub use self::daemons::{HostCommand, run_on_host};
+pub use self::engines::build_engines;
 pub use self::hooks::{
     BootstrapHook, ServiceHook, StorageHook, run_bootstrap_hook, run_service_hook, run_storage_hook,
 };

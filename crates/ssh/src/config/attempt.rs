@@ -133,7 +133,7 @@ impl Attempt<'_> {
                 }
                 Err(error) => Failure { route, error },
             };
-            if failure.error.unknown_host_key().is_some() && self.may_ask() {
+            if failure.error.unknown_host_key().is_some() && self.reports_unknown_key(&failure.error) {
                 history(self.fallback).suspended.insert(self.target.socket(), std::mem::take(&mut self.failures));
                 return Some(Err(failure.error));
             }
@@ -163,9 +163,13 @@ impl Attempt<'_> {
     }
 
     /// An unknown key stops the whole command unless it is confirmed, which an unreachable host must not cause.
-    fn may_ask(&self) -> bool {
+    ///
+    /// The exception is a known host that has moved: the caller must learn that another key answers at its new address.
+    fn reports_unknown_key(&self, error: &Error) -> bool {
+        let trust = self.connector.trust();
+        let has_moved = !self.is_pinned && !trust.has_route_for(self.target) && trust.knows_host(&self.target.host);
         let is_absent = self.failures.first().is_some_and(|failure| failure.error.is_absent());
-        !self.is_down && (!is_absent || self.connector.trust().asks())
+        !self.is_down && (!is_absent || trust.asks() || (has_moved && matches!(error, Error::UnknownHostKey(_))))
     }
 
     fn is_ruled_out(&self, route: &Route) -> bool {
