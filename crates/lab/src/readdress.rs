@@ -20,8 +20,8 @@ ip address delete "$1" dev "$device"
 ip address replace "$2" dev "$device"
 ip route replace default via "$3" dev "$device"
 # The network manager of a profile must not bring the former address back.
-if systemctl --quiet is-enabled lab-network-manager.service 2>/dev/null; then
-  systemctl restart lab-network-manager.service
+if [ -x /usr/lib/lab/configure-network ]; then
+  ADDRESS=$2 GATEWAY=$3 /usr/lib/lab/configure-network
   if command -v nmcli >/dev/null; then nmcli connection reload && nmcli device reapply "$device"; else networkctl reload; fi
 fi
 "#;
