@@ -11,7 +11,7 @@ use net::hash;
 use wire::Note;
 use wire::engines::{BOUND, Condition, ENGINES, directory, no_room};
 
-use super::{FIRST, INTO_USR, TAKEN, condition, discard, flush, images, open, run_in, verity};
+use super::{INTO_USR, TAKEN, condition, discard, flush, images, open, run_in, verity};
 use crate::store::Store;
 use crate::{Error, command, selinux};
 
