@@ -13,7 +13,7 @@ fn shape() {
     case(
         &[("address: 10.88.0.11", "adress: 10.88.0.11")],
         &[
-            "8:22 unknown-key expected=name, address, externalAddress, roles, failureDomain, labels, taints, ssh, availability, replaces key=adress nearest=address",
+            "8:22 unknown-key expected=name, address, externalAddress, serviceAddresses, roles, failureDomain, labels, taints, ssh, availability, replaces key=adress nearest=address",
         ],
     );
     case(

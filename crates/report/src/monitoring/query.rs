@@ -79,7 +79,9 @@ impl<'c> Queries<'c> {
     /// One series for each of the hosts on which a component works. Like `status`, this assumes that a component without
     /// probes works while its host responds.
     pub fn working(&self, component: &str, hosts: &[HostName]) -> String {
-        let members = self.members(component);
+        // Network links are probed, but no alert counts them.
+        let links = self.placement(|kind| matches!(kind, ProbeKind::Link { .. })).remove(component).unwrap_or_default();
+        let members = [self.members(component), &links].concat();
         let (probed, unprobed): (Vec<_>, Vec<_>) = hosts.iter().cloned().partition(|host| members.contains(host));
         let passes = |component: &str, hosts: &[HostName]| {
             format!("min by (host) (quorate_probe_ok{{component=\"{component}\",{}}}) == 1", host_matcher(hosts))
