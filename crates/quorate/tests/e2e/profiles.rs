@@ -96,7 +96,7 @@ fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
     let state =
         "ufw status | head -n 1; grep ^nameserver /etc/resolv.conf; networkctl list host0 | grep -ow configured";
     assert_eq!(demo.sh("node1", state), "Status: active\nnameserver 127.0.0.53\nconfigured\n");
-    // What `netplan apply` and an upgrade of systemd do.
-    virtual_ips_outlast(&demo, "systemctl restart systemd-networkd");
+    // `netplan apply` does this.
+    virtual_ips_outlast(&demo, "networkctl reconfigure host0");
     demo.assert_converged();
 }
