@@ -44,7 +44,7 @@ fn assert_refused(demo: &Demo, words: &[&str], reason: &Expected) {
 
 #[test]
 fn a_missing_or_mismatched_host_binary_stops_every_command_before_any_change() {
-    let demo = Demo::untouched("e2e-host-binaries");
+    let demo = Demo::of_options(model::preset(model::Preset::ThreeNode), untouched("e2e-host-binaries", 4));
     let missing = msg!("note-ssh-host-binary-missing");
     let disguise = || FOREIGN.iter().for_each(|host| report_architecture(&demo, host, OTHER));
 
@@ -74,7 +74,7 @@ fn a_missing_or_mismatched_host_binary_stops_every_command_before_any_change() {
         assert_refused(&demo, words, &mismatched);
     }
     restore_architecture(&demo, "node2");
-    let successor = format!("node4={}14", demo.prefix());
+    let successor = format!("node4={}", demo.address("node4"));
     let said = demo.run(&["node", "replace", "--lost", "--yes", "node3", &successor]).expect(1).stderr;
     assert!(said.says(msg!("note-ssh-host-binary").on("node3")), "{said}");
     assert_eq!((states(), fs::read_to_string(demo.file()).unwrap()), (before, file));
