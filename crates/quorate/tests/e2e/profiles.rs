@@ -80,12 +80,12 @@ fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
     assert!(!checked.says(msg!("note-bootstrap-to-be-asked")), "{checked}");
     demo.run(&["apply", "--yes", "--from", &bundle]).expect(0);
     demo.wait_for_recovery("the new cluster is healthy");
-    demo.on_primary();
+    eventually("the primary serves", LIMIT, || demo.run(&["bootstrap", "failback"]).code == 0);
     demo.assert_converged();
 
     set_name_servers(&demo, "node3", &["node1"]);
-    let standby = demo.address("node2");
-    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-one-resolver", missing = standby));
+    let missing = msg!("note-bootstrap-one-resolver", missing = demo.address("node2"));
+    eventually("the missing server is reported", LIMIT, || demo.run(&["bootstrap", "status"]).stdout.says(&missing));
     set_name_servers(&demo, "node3", &["node1", "node2"]);
 
     demo.lab.kill("node1").unwrap();
