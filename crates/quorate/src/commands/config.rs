@@ -64,7 +64,9 @@ fn login(destination: &str, source: &ConfigSource, texts: &Texts) -> Result<Logi
     let (user, socket) = parse(destination, "--ssh")?;
     let (omits_user, omits_port) = (user.is_none(), socket.port() == 22 && !destination.ends_with(":22"));
     let user = user.unwrap_or("root").to_owned();
-    let prompt = |id: &str| SecretSource::Prompt(texts.get(id, &[("user", user.clone())]));
+    // The SSH configuration may replace an omitted user, so the prompt cannot name one.
+    let account = if omits_user { socket.ip().to_string() } else { user.clone() };
+    let prompt = |id: &str| SecretSource::Prompt(texts.get(id, &[("user", account.clone())]));
     let key = source.identity.clone().map_or(SshAuth::UsualKeys, SshAuth::KeyFile);
     let bastion = source.bastion.as_deref().map(|text| parse(text, "--bastion")).transpose()?;
     let sudo_password = source.ask_sudo_password.then(|| prompt("config-sudo-question"));
