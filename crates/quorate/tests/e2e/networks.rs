@@ -158,7 +158,7 @@ fn an_operator_needs_only_the_management_network(demo: &mut Demo) {
     let before = std::fs::read_to_string(demo.file()).unwrap();
     let (service, management) = (demo.network_prefix(1), demo.network_prefix(2));
     let new = format!("node4={}14+{service}14@{management}14", demo.prefix());
-    demo.run(&["node", "add", &new, "--roles", "compute"]);
+    demo.run(&["node", "add", &new, "--roles", "gateway"]);
     assert_eq!(demo.cluster().hosts[3].service_addresses[0].to_string(), format!("{service}14"));
     std::fs::write(demo.file(), before).unwrap();
     demo.lab.heal().unwrap();
