@@ -1,6 +1,7 @@
 //! Hosts with separate management, cluster and service networks: what each lost link moves, and what it does not.
 
 mod emulated;
+mod zones;
 
 use std::time::{Duration, Instant};
 
@@ -29,6 +30,7 @@ const SINGLETON: &str = "  firewall: managed
       health: { http: / }
 ";
 
+/// Admits SSH, and this machine on the cluster network, where a drill runs its clients.
 const FIREWALL: &str = "cat > /etc/nftables.conf <<END
 table inet filter {
   chain input {
@@ -36,6 +38,7 @@ table inet filter {
     iif lo accept
     ct state established,related accept
     tcp dport 22 accept
+    ip saddr OPERATOR accept
   }
 }
 END
@@ -121,7 +124,7 @@ fn each_link_is_lost_alone() {
     let mut demo = Demo::with_networks(&(file + SINGLETON), ["service", "management"], options);
     for host in HOSTS {
         demo.lab.exec_with_stdin(host, &["tee", "/srv/once.py"], include_bytes!("once.py")).unwrap();
-        demo.sh(host, FIREWALL);
+        demo.sh(host, &FIREWALL.replace("OPERATOR", &demo.lab.operator().to_string()));
     }
     an_operator_needs_only_the_management_network(&mut demo);
     let writer = Writer::start(&demo);
@@ -158,7 +161,8 @@ fn an_operator_needs_only_the_management_network(demo: &mut Demo) {
     let before = std::fs::read_to_string(demo.file()).unwrap();
     let (service, management) = (demo.network_prefix(1), demo.network_prefix(2));
     let new = format!("node4={}14+{service}14@{management}14", demo.prefix());
-    demo.run(&["node", "add", &new, "--roles", "gateway"]);
+    let added = demo.run(&["node", "add", &new, "--roles", "gateway"]);
+    assert_eq!(demo.cluster().hosts.len(), 4, "{}", added.stderr);
     assert_eq!(demo.cluster().hosts[3].service_addresses[0].to_string(), format!("{service}14"));
     std::fs::write(demo.file(), before).unwrap();
     demo.lab.heal().unwrap();
