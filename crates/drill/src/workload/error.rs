@@ -18,7 +18,8 @@ pub enum Error {
     Database { address: SocketAddr, what: String, reason: String },
     #[error(
         "etcd failed a drill operation ({what}) on every member: {reason}; \
-         check with `quorate status` that etcd works"
+         check with `quorate status` that etcd works, and allow this machine to reach its client port: \
+         a managed firewall admits only the cluster's hosts"
     )]
     Coordination { what: String, reason: String },
     #[error("cannot {what} the drill's workload in Kubernetes: {reason}; check the cluster with `quorate status`")]

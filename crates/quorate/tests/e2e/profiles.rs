@@ -39,7 +39,15 @@ fn three_rocky_like_hosts_pass_a_drill() {
     demo.wait_for_recovery("the new cluster is healthy");
     demo.assert_both_vips_answer();
 
-    assert_as_predicted(&demo.drill(&["--hosts-only"]), HOSTS.len());
+    // The drill's clients run on this machine, to which the managed firewall does not open etcd.
+    let rule = format!("rule family=ipv4 source address={} port port=2379 protocol=tcp accept", demo.lab.operator());
+    for host in HOSTS {
+        demo.sh(
+            host,
+            &format!("firewall-cmd --add-rich-rule='{rule}' && firewall-cmd --permanent --add-rich-rule='{rule}'"),
+        );
+    }
+    assert_as_predicted(&demo.drill_for("20", &["--hosts-only"]), HOSTS.len());
     // The drill has restarted every host.
     for host in HOSTS {
         let state = "firewall-cmd --state; nmcli -g GENERAL.CONNECTION,GENERAL.STATE device show host0; \
