@@ -64,8 +64,7 @@ mod tests {
     #[test]
     fn every_host_with_a_policy_is_labelled_and_only_enforcing_ones_get_warnings() {
         let packages = &model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let image =
-            &Cluster { engines: Some(Engines::Image { path: "engines.img".into(), signer: None }), ..packages.clone() };
+        let image = &Cluster { engines: Some(Engines::Image { paths: vec![], signer: None }), ..packages.clone() };
         for (mode, cluster, domain, labelled, expected) in [
             ("", packages, "", false, ""),
             ("disabled", packages, "", true, ""),
