@@ -12,8 +12,6 @@ use std::time::{Duration, Instant};
 
 use mio::net::TcpStream;
 use mio::{Events, Interest, Poll, Token};
-use rustix::io::Errno;
-use rustix::net::{AddressFamily, SocketFlags, SocketType, connect, socket_with, sockopt};
 
 /// Tries all of them at the same time; `true` where the way is free and somebody listens.
 pub fn knock(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
@@ -44,7 +42,17 @@ fn await_handshakes(open: &mut BTreeMap<SocketAddr, bool>, deadline: Instant) ->
     Ok(())
 }
 
+/// Only Linux can hold back the end of the handshake. The operator's machine probes too rarely for that to matter.
+#[cfg(not(target_os = "linux"))]
 fn begin(door: SocketAddr) -> io::Result<TcpStream> {
+    TcpStream::connect(door)
+}
+
+#[cfg(target_os = "linux")]
+fn begin(door: SocketAddr) -> io::Result<TcpStream> {
+    use rustix::io::Errno;
+    use rustix::net::{AddressFamily, SocketFlags, SocketType, connect, socket_with, sockopt};
+
     let family = if door.is_ipv4() { AddressFamily::INET } else { AddressFamily::INET6 };
     let socket = socket_with(family, SocketType::STREAM, SocketFlags::NONBLOCK | SocketFlags::CLOEXEC, None)?;
     // The last part of the handshake waits for data to go with; there will be none.

@@ -6,7 +6,6 @@ pub mod dns;
 pub mod framed;
 pub mod hash;
 pub mod http;
-#[cfg(target_os = "linux")]
 mod knock;
 pub mod kubernetes;
 pub mod mtls;
@@ -17,6 +16,5 @@ pub mod rpc;
 mod text;
 pub mod web;
 
-#[cfg(target_os = "linux")]
 pub use knock::knock;
 pub use text::{LONGEST_LINE, tame};
