@@ -18,7 +18,8 @@ fn hosts_take_the_image_and_packages_of_their_architecture() {
     let [x86, arm] = [image(), arm_image()].map(|path| path.display().to_string());
     let no_image = || msg!("note-engines-no-architecture", architecture = "x86_64");
     demo.stock();
-    let foreign = demo.bundle("foreign", PACKAGES, &["--arch", "arm64"]);
+    // The recipe's container image is not built for ARM, and a bundle needs one of its platforms.
+    let foreign = demo.bundle("foreign", &format!("{PACKAGES}platforms: [arm64, s390x]"), &[]);
     says(
         demo.run(&["apply", "--yes", "--from", &foreign]),
         2,
