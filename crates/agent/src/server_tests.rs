@@ -17,6 +17,7 @@ fn server(board: &Arc<Board>, places: usize) -> (tokio::runtime::Runtime, Socket
         router(Arc::clone(board)),
         tokio::sync::mpsc::channel(1).0,
         Arc::new(Semaphore::new(places)),
+        None,
     ));
     let deadline = Instant::now() + Duration::from_secs(5);
     while Client::connect(free).is_err() && Instant::now() < deadline {
