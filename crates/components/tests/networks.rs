@@ -71,3 +71,17 @@ fn a_host_without_its_service_address_is_refused() {
     assert_eq!(starts.len(), 1);
     assert!(matches!(&starts[&"node2".into()], Start::Refused(note) if note.code == "link-address-missing"));
 }
+
+#[test]
+fn directors_can_check_a_gateway_on_the_service_network_if_endpoints_share_a_port() {
+    let director =
+        "    - { name: lb1, address: 10.88.0.21, serviceAddresses: [10.88.1.21], roles: [balancer] }\n  endpoints:\n";
+    let shop = "- { name: shop, vip: 10.88.1.102, ports: [80], through: lvs }\n    - { name: database, vip";
+    for platform in ["vip: 10.88.0.100, through: lvs", "vip: 10.88.1.100, through: lvs"] {
+        let edits = [("  endpoints:\n", director), ("vip: 10.88.1.100", platform), ("- { name: database, vip", shop)];
+        let settings = file(&cluster(&edits), "gateway/haproxy.cfg");
+        for address in ["10.88.0.11", "10.88.1.11"] {
+            assert_eq!(settings.matches(&format!("bind {address}:80 ")).count(), 1, "{settings}");
+        }
+    }
+}

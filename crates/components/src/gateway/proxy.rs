@@ -3,7 +3,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use minijinja::{Value, context};
 use model::{Cluster, Endpoint, EndpointKind, Host, Protocol, Route, Service};
@@ -130,15 +130,24 @@ fn choices(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
     choices.into_iter().map(|(_, backend, when)| context! { backend, when }).collect()
 }
 
+/// The service addresses at which this endpoint answers the directors, which check a gateway over the network on which they
+/// forward to it. If several endpoints share a port and a network, the first one answers for all.
+fn checked_addresses(at: At<'_>, endpoint: &Endpoint, port: u16) -> Vec<IpAddr> {
+    let mut owners = BTreeMap::new();
+    for other in placement::endpoints(at.cluster, at.host).filter(|it| it.lvs.is_some() && it.ports.contains(&port)) {
+        if let EndpointKind::Vip(vip) = &other.kind
+            && let Some(link) = at.cluster.service_link(at.host, vip.address)
+        {
+            owners.entry(link.address).or_insert(other.name.as_str());
+        }
+    }
+    owners.into_iter().filter(|(_, owner)| *owner == endpoint.name.as_str()).map(|(address, _)| address).collect()
+}
+
 fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
     let own = ports(at.cluster, at.host).get(&port).is_some_and(|first| first.name == endpoint.name);
     let vips = at.cluster.vips().filter(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
-    // Directors check a gateway over the network on which they forward to it.
-    let checked_at = match (&endpoint.kind, &endpoint.lvs) {
-        (EndpointKind::Vip(vip), Some(_)) => at.cluster.service_link(at.host, vip.address).map(|link| link.address),
-        _ => None,
-    };
-    let binds = [at.host.address].into_iter().chain(checked_at).filter(|_| own).chain(vips);
+    let binds = own.then_some(at.host.address).into_iter().chain(checked_addresses(at, endpoint, port)).chain(vips);
     let binds: Vec<_> = binds.map(|address| SocketAddr::new(address, port).to_string()).collect();
     let (routes, speaks) = (routes(at.cluster, endpoint, port), speaks(at.cluster, endpoint, port));
     let redirect =
