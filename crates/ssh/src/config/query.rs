@@ -72,6 +72,7 @@ impl Config {
             return false;
         };
         common.hostname = common.hostname.map(|name| name.replace(ANY_HOST, alias));
+        common.proxy_jump = common.proxy_jump.map(|jumps| jumps.replace(ANY_HOST, alias));
         own != common
     }
 

@@ -43,6 +43,15 @@ impl Settings {
                 _ => {}
             }
         }
+        // `ssh -G` prints the tokens of `ProxyJump` unexpanded. They describe the destination, not the jump host.
+        let tokens = [
+            ('%', "%".to_owned()),
+            ('h', settings.hostname.as_deref().unwrap_or(alias).to_owned()),
+            ('n', alias.to_owned()),
+            ('p', settings.port.unwrap_or(SSH_PORT).to_string()),
+            ('r', settings.user.clone().unwrap_or_default()),
+        ];
+        settings.proxy_jump = settings.proxy_jump.map(|jumps| expand(&jumps, &tokens, |_| None));
         settings
     }
 

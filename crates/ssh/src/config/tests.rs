@@ -67,6 +67,8 @@ fn fallback(text: impl AsRef<[u8]>, omitted: Omitted) -> (TempDir, Fallback) {
 #[case::defaults("Host node1\n HostName 10.0.0.1\n User root\n Port 22\n", "", "")]
 #[case::wildcard("Host *\n User ops\n Port 2222\n", "", "User ops, Port 2222")]
 #[case::address("Host 10.0.0.* !10.0.0.9\n ProxyJump gw\n", "ProxyJump gw", "")]
+#[case::jump_tokens("Host node1\n User ops\n ProxyJump %r@gw-%n\n", "User ops, ProxyJump ops@gw-node1", "")]
+#[case::common_jump_tokens("Host *\n ProxyJump gw-%h\n", "", "ProxyJump gw-10.0.0.1")]
 #[case::first_value("Host node?\n User ops\n User other\n", "User ops", "")]
 #[case::windows("\u{feff}Host=node1\r\n\tuser = \"ops\"\r\n", "User ops", "")]
 #[case::tokens(
