@@ -63,10 +63,14 @@ impl Failure {
 /// The error that decides how the host counts, and notes on all routes.
 ///
 /// It is the first one, so a host that is down stays unreachable even if the fallback is refused somewhere. A missing
-/// default key is the exception, because nothing was tried with it.
+/// default key is an exception, because nothing was tried with it. So is a helper that cannot start after a successful
+/// login, because the host is up.
 pub(super) fn verdict(failures: &[Failure]) -> Option<(Error, Vec<Note>)> {
     let was_tried = |failure: &Failure| !failure.route.is_file() || !matches!(failure.error, Error::KeyFile { .. });
-    let decisive = failures.iter().position(was_tried).unwrap_or(0);
+    let has_logged_in = |failure: &Failure| {
+        matches!(failure.error, Error::Architecture { .. } | Error::Upload { .. } | Error::Helper { .. })
+    };
+    let decisive = failures.iter().position(has_logged_in).or_else(|| failures.iter().position(was_tried)).unwrap_or(0);
     let mut notes = Vec::new();
     for (index, Failure { route, error }) in failures.iter().enumerate() {
         let settings = |note: Note| note.with("alias", &route.alias).with("settings", &route.supplied);

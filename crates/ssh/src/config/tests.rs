@@ -233,3 +233,18 @@ fn a_host_that_is_down_stays_unreachable() {
         assert_eq!(notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(), expected);
     }
 }
+
+#[rstest]
+#[case(timeout(Phase::Connect))]
+#[case(refused())]
+fn a_missing_host_binary_is_reported_after_a_login_on_any_route(#[case] of_file: Error) {
+    let missing = Error::Architecture { host: "node1".into(), reason: Note::new(wire::code::SSH_HOST_BINARY) };
+    let failures =
+        [Failure { route: Route::default(), error: of_file }, Failure { route: route("proxyjump gw"), error: missing }];
+    let (error, notes) = verdict(&failures).unwrap();
+    assert!(matches!(error, Error::Architecture { .. }), "{error}");
+    assert_eq!(
+        notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(),
+        ["ssh-config-used", "ssh-config-unused"]
+    );
+}
