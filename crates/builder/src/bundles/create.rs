@@ -20,7 +20,7 @@ use crate::bundles::order::Order;
 use crate::bundles::packages::{self, Apt, Listed};
 use crate::bundles::recipe::Packages;
 use crate::bundles::writer::Writer;
-use crate::bundles::{charts, ends_all, files, images, kubernetes, unwritable, upstream};
+use crate::bundles::{charts, ends_all, files, images, kubernetes, platforms, unwritable, upstream};
 
 /// Everything that could not be had.
 #[derive(Default)]
@@ -53,6 +53,7 @@ fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
     if let Some(key) = order.recipe.key_that_needs_linux().filter(|_| !cfg!(target_os = "linux")) {
         return Err(Note::new("bundle-needs-linux").with("key", key));
     }
+    platforms::check(&order.recipe.platforms)?;
     let mirrors = Mirror::parse_all(&order.recipe.registry_mirrors)?;
     let output = order.output;
     let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());

@@ -12,6 +12,7 @@ mod kubernetes;
 mod mirror;
 mod order;
 mod packages;
+mod platforms;
 mod recipe;
 mod reference;
 mod registry;

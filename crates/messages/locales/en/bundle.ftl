@@ -28,6 +28,7 @@ note-bundle-image-name = invalid image reference. Use the `docker pull` format, 
 note-bundle-manifest = unsupported manifest format: expected OCI or Docker schema 2 ({ $error })
 note-bundle-foreign = a manifest refers to the external URL { $url }, which an air-gapped site cannot use
 note-bundle-no-platform = it is built for { $has }, not for { $platforms }. Check `platforms` in the recipe
+note-bundle-bad-platform = `{ $platform }` in `platforms` is not a known platform. Write one per entry, such as `[x86_64, aarch64]` or `[linux/amd64, linux/arm64]`
 note-bundle-lacks-architecture = the bundle has { $content ->
         [kubernetes] Kubernetes binaries
         [packages] Debian packages

@@ -28,6 +28,7 @@ note-bundle-image-name = 镜像引用无效。请按 `docker pull` 的写法，�
 note-bundle-manifest = 不支持的 manifest 格式：应为 OCI 或 Docker schema 2（{ $error }）
 note-bundle-foreign = manifest 引用了外部 URL { $url }，离线环境无法使用
 note-bundle-no-platform = 它只有 { $has } 的版本，没有 { $platforms } 的。请检查清单中的 `platforms`
+note-bundle-bad-platform = `platforms` 中的 `{ $platform }` 不是已知的平台。每项请只写一个平台，例如 `[x86_64, aarch64]` 或 `[linux/amd64, linux/arm64]`
 note-bundle-lacks-architecture = 离线包中的{ $content ->
         [kubernetes] {" "}Kubernetes 二进制文件
         [packages] {" "}Debian 软件包
