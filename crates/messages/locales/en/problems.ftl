@@ -209,7 +209,7 @@ problem-service-address-twice = { $host } has two service addresses in the netwo
 
 problem-service-address-in-cluster-network = The service address { $address } of { $host } is in { $network }, which carries cluster traffic.
     .reason = A network contains either the hosts' `address` or their service addresses, because the firewall rules differ.
-    .hint = Remove it. A host needs no service address to hold a virtual IP in the network of its `address`.
+    .hint = If the marked `address` is wrong, correct it. Otherwise remove the service address: a host needs no service address to hold a virtual IP in the network of its `address`.
 
 problem-platform-vip-on-service-network = The platform cannot manage the virtual IP of `{ $endpoint }` on the service network { $network }.
     .reason = Its installer puts the address on the interface that has the host's `address`.

@@ -209,7 +209,7 @@ problem-service-address-twice = 主机 { $host } 在网络 { $network } 中有�
 
 problem-service-address-in-cluster-network = 主机 { $host } 的业务地址 { $address } 位于承载集群流量的网络 { $network } 中。
     .reason = 一个网络要么包含主机的 `address`，要么包含业务地址，因为两者的防火墙规则不同。
-    .hint = 请删除该地址。持有 `address` 所在网络的虚拟 IP 不需要业务地址。
+    .hint = 如果标出的 `address` 有误，请更正它。否则请删除该业务地址：持有 `address` 所在网络的虚拟 IP 不需要业务地址。
 
 problem-platform-vip-on-service-network = 平台无法管理 `{ $endpoint }` 位于业务网络 { $network } 上的虚拟 IP。
     .reason = 平台安装程序会把该地址配置在主机 `address` 所在的网卡上。

@@ -36,9 +36,12 @@ pub(super) fn check(hosts: &[Host<'_>], networks: &[Network<'_>], found: &mut Fi
     for host in hosts {
         for (address, span) in host.service_addresses.iter().copied() {
             if let Some(Network { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
-                && hosts.iter().filter_map(|other| other.address).any(|other| cidr.contains(&other))
+                && let Some(member) = std::iter::once(host)
+                    .chain(hosts)
+                    .find(|other| other.address.is_some_and(|own| cidr.contains(&own)))
             {
                 let finding = codes::SERVICE_ADDRESS_IN_CLUSTER_NETWORK.at(span).arg("address", address);
+                let finding = finding.related(member.raw.address.span, member.name());
                 found.add(finding.arg("host", host.name()).arg("network", &network.name.value));
             } else if let Some((other, first)) = seen.insert(address, (host.name(), span)) {
                 let finding = codes::DUPLICATE_ADDRESS.at(span).related(first, other).arg("address", address);
@@ -51,6 +54,11 @@ pub(super) fn check(hosts: &[Host<'_>], networks: &[Network<'_>], found: &mut Fi
 /// Whether the host has a service address in the range.
 pub(super) fn is_attached(host: &Host<'_>, cidr: IpNet) -> bool {
     host.service_addresses.iter().any(|(address, _)| cidr.contains(address))
+}
+
+/// Otherwise an address has its own error, and the host's networks are not known.
+pub(super) fn are_all_read(host: &Host<'_>) -> bool {
+    host.service_addresses.len() == host.raw.service_addresses.len()
 }
 
 /// The additional requirements of an endpoint whose virtual IP, at `span`, is on a service network.

@@ -188,6 +188,7 @@ fn candidates(
             && let Some(own) = networks::containing(networks, address)
             && own.raw.name.value != network.raw.name.value
             && !network.cidr.is_some_and(|cidr| service_addresses::is_attached(host, cidr))
+            && service_addresses::are_all_read(host)
         {
             let finding = codes::CANDIDATE_NETWORK.at(*span).related(host.raw.address.span, host.name());
             let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);

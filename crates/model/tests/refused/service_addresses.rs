@@ -13,6 +13,7 @@ fn codes(replacements: &[(&str, &str)]) -> Vec<String> {
 fn a_host_has_one_usable_address_on_each_service_network() {
     for (addresses, expected) in [
         ("[10.88.1.13, 10.88.2.13]", None),
+        ("[10.88.1.13/24]", Some("bad-address")),
         ("[10.88.1.13, eth1]", Some("bad-address")),
         ("[10.88.1.13, 10.88.9.13]", Some("address-outside-networks")),
         ("[10.88.1.255]", Some("address-reserved")),
