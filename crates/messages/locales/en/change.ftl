@@ -239,6 +239,7 @@ note-relocation-other-change = the cluster file also differs from the applied on
 note-relocation-no-moves = the cluster file changes no host's name or address. For other changes, such as a virtual IP, run `quorate apply`
 note-relocation-address-reused = cannot move { $host } to { $address }: another host of the cluster has had that address until now. Move that host to a free address first
 note-relocation-bad-name = `{ $name }` is not a host name: use lowercase letters, digits and hyphens
+note-relocation-name-taken = the cluster file already has a host named { $name }. Choose another name
 note-relocation-unreachable = unreachable at its new address { $address }. Configure that address on the machine first. To move the other hosts now, add --without { $host }
 note-relocation-renamed-unreachable = unreachable at { $address }, so it cannot be renamed. Bring the host back first
 note-relocation-blank = the machine at { $address } has no files of this cluster. Check the address. If the host was reinstalled, add --without { $host } to deploy it again

@@ -236,6 +236,7 @@ note-relocation-other-change = 集群文件与已应用的文件在 `{ $key }` �
 note-relocation-no-moves = 集群文件没有更改任何主机的名称或地址。其他变更（例如虚拟 IP）请运行 `quorate apply`
 note-relocation-address-reused = 无法将 { $host } 迁移到 { $address }：该地址此前属于集群中的另一台主机。请先将那台主机迁移到空闲地址
 note-relocation-bad-name = `{ $name }` 不是有效的主机名：请使用小写字母、数字和连字符
+note-relocation-name-taken = 集群文件中已有名为 { $name } 的主机。请选择其他名称
 note-relocation-unreachable = 无法通过新地址 { $address } 访问。请先在该机器上配置此地址。如需先迁移其他主机，请加上 --without { $host }
 note-relocation-renamed-unreachable = 无法通过 { $address } 访问，因此不能重命名。请先恢复该主机
 note-relocation-blank = { $address } 上的机器没有此集群的文件。请检查地址。如果该主机已重装，请加上 --without { $host } 以重新部署

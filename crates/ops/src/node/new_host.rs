@@ -33,11 +33,12 @@ impl NewHost {
     }
 
     fn at(name: HostName, addresses: &str) -> Option<Self> {
-        let (own, external_address) = match addresses.split_once('@') {
-            Some((own, external)) => (own, Some(external.parse().ok()?)),
+        let (own, external_address) = match addresses.split_once(['@', '＠']) {
+            Some((own, external)) => (own, Some(external.trim().parse().ok()?)),
             None => (addresses, None),
         };
-        let own: Vec<IpAddr> = own.split('+').map(|address| address.parse().ok()).collect::<Option<_>>()?;
+        let own: Vec<IpAddr> =
+            own.split(['+', '＋']).map(|address| address.trim().parse().ok()).collect::<Option<_>>()?;
         let (address, service) = own.split_first()?;
         Some(Self { name, address: *address, service_addresses: service.to_vec(), external_address })
     }
@@ -77,6 +78,10 @@ mod tests {
     fn a_host_is_written_with_all_its_addresses() {
         for text in ["a=10.0.0.1", "a=10.0.0.1@10.0.2.1", "a=10.0.0.1+10.0.1.1+fd00::1@10.0.2.1"] {
             assert_eq!(NewHost::parse(text).ok().map(|host| host.to_string()).as_deref(), Some(text));
+        }
+        for text in ["a＝10.0.0.1＋10.0.1.1＠10.0.2.1", "a = 10.0.0.1 + 10.0.1.1 @ 10.0.2.1"] {
+            let written = NewHost::parse(text).ok().map(|host| host.to_string());
+            assert_eq!(written.as_deref(), Some("a=10.0.0.1+10.0.1.1@10.0.2.1"), "{text}");
         }
         for text in ["a", "a=", "a=10.0.0.1+", "a=+10.0.1.1", "a=10.0.0.1@", "a=10.0.0.1@10.0.2.1+10.0.1.1"] {
             assert!(NewHost::parse(text).is_err(), "{text}");

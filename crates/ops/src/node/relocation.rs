@@ -42,7 +42,7 @@ pub async fn rename(
     options: &RelocateOptions,
 ) -> Result<Report, Failure> {
     let next = match (file.cluster.host(host), file.cluster.host(name)) {
-        (Some(_), Some(_)) => return Err(Failure::input(Note::new("node-there-already").with("host", name))),
+        (Some(_), Some(_)) => return Err(Failure::input(Note::new("relocation-name-taken").with("name", name))),
         (Some(present), None) => {
             // The name is written into the file as it is. The file's validation explains the remaining rules.
             super::NewHost::parse(&format!("{name}={}", present.address))
