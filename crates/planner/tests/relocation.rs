@@ -1,5 +1,7 @@
 //! Which hosts a file moves, what is refused, and the order of the steps.
 
+#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests")]
+
 mod common;
 
 use common::World;
