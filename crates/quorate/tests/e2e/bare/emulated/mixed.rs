@@ -4,7 +4,6 @@ use std::fs;
 use std::time::Duration;
 
 use crate::bare::{arm_image, image, sql};
-use crate::bootstrap::says;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, ETCDCTL, eventually};
 
@@ -55,10 +54,14 @@ fn join(demo: &Demo) {
 
     let successor = format!("{ARM}={}", demo.address(ARM));
     let replace = ["node", "replace", "node3", &successor, "--keep-authorities", "--yes"];
-    says(demo.run(&replace), 1, msg!("note-engines-no-architecture", hosts = ARM, architecture = "aarch64"));
+    let no_image = msg!("note-engines-no-architecture", hosts = ARM, architecture = "aarch64");
+    // The first contact uploads the host binary, whose checksum can take the emulator longer than a login may.
+    eventually("the missing image is reported", LIMIT, || demo.run(&replace).expect(1).stderr.says(&no_image));
     demo.sh("node3", "systemctl is-active etcd mariadb");
     demo.sh(ARM, "test $(uname -m) = aarch64 && test ! -e /etc/quorate && test ! -e /opt/quorate");
 
+    // With dm-verity, the emulator would hash the whole image, and then every block that an engine reads.
+    demo.sh(ARM, "ln -s /dev/null /etc/systemd/system/quorate-engines@.service");
     demo.run(&[&replace[..], &["--engines", arm_image().to_str().unwrap()]].concat()).expect(0);
     wait_until_healthy(demo);
     wait_for_rows(demo, ARM, "platform", 1);
