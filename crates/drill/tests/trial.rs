@@ -161,7 +161,8 @@ fn the_grammars_own_examples_are_understood() {
     for part in examples.trim().split(", ") {
         // An option in brackets is left out.
         let text = part.split(" [").next().unwrap();
-        assert!(parse(text, &three(), ALL).is_ok(), "{text}");
+        let cluster = if text.contains("link/") { cluster(Preset::Networks) } else { three() };
+        assert!(parse(text, &cluster, ALL).is_ok(), "{text}");
     }
 }
 

@@ -23,7 +23,7 @@ fn edited(preset: Preset, edits: &[(&str, &str)]) -> Cluster {
 #[test]
 fn only_names_and_addresses_may_change() {
     use Preset::{Kubernetes, ThreeNode};
-    let subnet = ("10.88.0.", "10.99.7.");
+    let subnet = ("10.88.0.", "10.99.8.");
     let cases = [
         (ThreeNode, vec![subnet], None),
         (ThreeNode, vec![subnet, ("0/24", "0/22")], None),

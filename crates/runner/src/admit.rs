@@ -120,7 +120,7 @@ pub async fn keeps_out(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName])
     let answers = ask(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
     let view = ClusterFacts { cluster, facts: &observe::told(fleet, answers).facts, recover_with: None };
     let mut findings = about(hosts, view, &seen, &Selection::default());
-    let gap = crate::registry::served_gaps(cluster, fleet, &seen.facts, hosts).await.kubernetes;
+    let gap = crate::registry::served_gaps(cluster, fleet, &seen.facts, hosts).await.binaries;
     findings.extend(gap.map(|note| Finding { severity: preflight::Severity::Error, host: None, note }));
     findings
 }
@@ -244,7 +244,7 @@ pub async fn possible(
             return Err(Error::NotReady(findings));
         }
         let gaps = crate::registry::served_gaps(&options.cluster, fleet, &fleet_facts.facts, &newcomers).await;
-        gaps.kubernetes.map_or(Ok(()), Err)?;
+        gaps.binaries.map_or(Ok(()), Err)?;
         // The new host may have another package source, or need no package.
         notes.extend(gaps.packages);
     }

@@ -9,7 +9,7 @@ use wire::{Architecture, Note};
 /// For each kind of content, the error if a bundle has it only for other architectures than a host's.
 #[derive(Debug, Default)]
 pub struct ArchitectureGaps {
-    pub kubernetes: Option<Note>,
+    pub binaries: Option<Note>,
     pub packages: Option<Note>,
     pub images: Option<Note>,
 }
@@ -30,7 +30,7 @@ pub fn architecture_gaps(
     let has_images = !platforms.is_empty() && catalogue.images.keys().any(|name| !name.starts_with(CHARTS));
     let is_fetched = |name: &str| platforms.iter().any(|platform| platform.split('/').nth(1) == Some(name));
     ArchitectureGaps {
-        kubernetes: gap("kubernetes", hosts.iter().filter(|(host, _)| nodes.contains(host)), |name| {
+        binaries: gap("kubernetes", hosts.iter().filter(|(host, _)| nodes.contains(host)), |name| {
             has_file(&releases, format!("/bin/linux/{name}/"))
         }),
         packages: gap("packages", hosts.iter(), |name| has_file(PACKAGES, format!("_{name}.deb"))),
@@ -71,10 +71,10 @@ mod tests {
                 ..Catalogue::default()
             };
             let platforms: Vec<_> = platforms.iter().map(ToString::to_string).collect();
-            let ArchitectureGaps { kubernetes, packages, images } =
+            let ArchitectureGaps { binaries, packages, images } =
                 architecture_gaps(&cluster, &catalogue, &platforms, &hosts);
             let summary = |note: Note| format!("{} {}", note.args["content"], note.args["hosts"]);
-            [kubernetes, packages, images].into_iter().flatten().map(summary).collect::<Vec<_>>().join("; ")
+            [binaries, packages, images].into_iter().flatten().map(summary).collect::<Vec<_>>().join("; ")
         };
         let (chart, x86) = ("charts/web:1", ["linux/amd64"]);
         let debs = ["debian/pool/a_1_amd64.deb", "debian/pool/a_1_arm64.deb"];

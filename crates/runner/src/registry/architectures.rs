@@ -20,7 +20,7 @@ use crate::{Fleet, call, fleet};
 pub async fn check_architectures(cluster: &Cluster, fleet: &Fleet, bundle: &Bundle) -> Result<Option<Note>, Note> {
     let facts = fleet::successes(fleet::ask(&fleet.links, LOOK, |_| Some(call::facts(vec![]))).await);
     let gaps = architecture_gaps(cluster, &bundle.catalogue, &bundle.platforms, &architectures(&facts));
-    gaps.kubernetes.or(gaps.packages).map_or(Ok(gaps.images), Err)
+    gaps.binaries.or(gaps.packages).map_or(Ok(gaps.images), Err)
 }
 
 /// What the bundle that the pair serves lacks for new hosts.
