@@ -51,7 +51,7 @@ describe.each(Object.entries(examples))('%s', { timeout: 60_000 }, (_, text) => 
     expect(setPort(setPort(text, '2222'), '')).toBe(text);
     expect(values(addHost(text)).hosts).toHaveLength(form.hosts.length + 1);
     expect(removeHost(addHost(text), form.hosts.length)).toBe(text);
-    expect(removeNetwork(addNetwork(text), 1)).toBe(text);
+    expect(removeNetwork(addNetwork(text), parse(text).spec.networks.length)).toBe(text);
     for (const { index, rack, roles } of form.hosts) {
       const path = [...HOSTS, index, 'roles'];
       expect(values(setRack(text, index, 'z')).hosts[index]?.rack).toBe('z');
@@ -77,7 +77,9 @@ describe.each(Object.entries(examples))('%s', { timeout: 60_000 }, (_, text) => 
         form.hosts.map((host) => host.name).filter((other) => other !== name),
       );
       expect(commentLines(edited)).toEqual(commentLines(text));
-      expect(only(text, edited).filter((line) => !line.includes(name) && line !== '  hosts:')).toEqual([]);
+      const block = new RegExp(`^    - name: ${name}\\n(      .*\\n)*`, 'm').exec(text)?.[0].split('\n') ?? [];
+      const isRelated = (line: string) => line.includes(name) || line === '  hosts:' || block.includes(line);
+      expect(only(text, edited).filter((line) => !isRelated(line))).toEqual([]);
     }
   });
 });
