@@ -96,9 +96,16 @@ pub(super) fn needs_relocation(check: &Check<'_>, state: &ClusterState, applied:
     }
     let mut moved = moves(applied?, check.cluster);
     moved.retain(is_deployed);
-    if moved.is_empty() {
+    // A file that also drops a host cannot be a move, and the refusal of that removal matters more.
+    let is_dropped = |was: &Host| {
+        let name = was.name.to_string();
+        let has_moved = moved.iter().any(|host| host.former_name == name);
+        check.cluster.host(&was.name).is_none() && !has_moved && !state.left.contains(&name)
+    };
+    if moved.is_empty() || applied?.hosts.iter().any(is_dropped) {
         return None;
     }
+    let former: Vec<_> = moved.iter().map(|host| host.former_name.as_str()).collect();
     component_refusal(applied?, check.cluster, &moved)
-        .or_else(|| Some(Note::new("relocation-needed").with("hosts", names(&moved))))
+        .or_else(|| Some(Note::new("relocation-needed").with("hosts", former.join(", "))))
 }
