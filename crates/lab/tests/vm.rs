@@ -72,6 +72,10 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
     assert_eq!(lab.exec_with_stdin("node1", &["cat"], b"through").unwrap().stdout, "through");
     // What its kernel has in modules is there when it is asked for.
     assert!(sh(&lab, "node1", "ip link add kept type dummy && ip link delete kept").ok());
+    // ARM hosts are bare, and have no nft.
+    if vm_architecture == Architecture::X86_64 {
+        assert!(sh(&lab, "node1", "nft add table inet kept && nft delete table inet kept").ok());
+    }
 
     // The network's faults; there is no way in but the network.
     lab.cut(Cut::Host("node1".into())).unwrap();
