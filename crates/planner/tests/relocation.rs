@@ -32,7 +32,7 @@ fn only_names_and_addresses_may_change() {
         (Kubernetes, vec![subnet], None),
         (ThreeNode, vec![("10.88.0.100", "10.88.0.110")], Some("relocation-no-moves")),
         (ThreeNode, vec![("node3", "db3"), ("10.88.0.13", "10.88.0.23")], Some("relocation-other-change")),
-        (ThreeNode, vec![subnet, ("galera: {}", "galera: { maxConnections: 9 }")], Some("relocation-other-change")),
+        (ThreeNode, vec![subnet, ("galera: {}", "galera: { maxConnections: 99 }")], Some("relocation-other-change")),
         (
             ThreeNode,
             vec![("10.88.0.13", "10.88.0.23"), ("10.88.0.12", "10.88.0.13")],
