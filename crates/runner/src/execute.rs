@@ -22,6 +22,7 @@ use crate::fleet::{ask, ask_hosts, partition};
 use crate::journal::Journal;
 use crate::link::Link;
 use crate::lock::Renewer;
+use crate::pacing::Window;
 use crate::secrets::{self, Identities};
 use crate::transfers::{self, Reporter};
 use crate::{call, redact, uploads, validate};
@@ -164,14 +165,17 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
     }
     let turn = Arc::new(Mutex::new(Witnesses::new()));
     let identities = Arc::new(Identities::default());
+    let mut windows: BTreeMap<&str, Arc<Window>> = BTreeMap::new();
     let mut tasks = JoinSet::new();
     for step in &plan.steps {
         let needs: Vec<_> = step.needs.iter().filter_map(|n| Some((n.clone(), receivers.get(n)?.clone()))).collect();
         let Some(sender) = senders.remove(&step.id) else { continue };
+        let window = windows.entry(&step.component).or_insert_with(|| Arc::new(Window::for_steps(run.links.len())));
+        let window = Arc::clone(window);
         let (run, turn, step) = (Arc::clone(&run), Arc::clone(&turn), step.clone());
         let identities = Arc::clone(&identities);
         tasks.spawn(async move {
-            let outcome = after_needs(&run, &step, needs, &turn, &identities).await;
+            let outcome = after_needs(&run, &step, needs, &turn, &window, &identities).await;
             run.tell(Event::Ended { step: step.id.clone(), outcome: outcome.clone() });
             let _ = sender.send(Some(outcome.clone()));
             (step.id, outcome)
@@ -217,6 +221,7 @@ async fn after_needs(
     step: &Step,
     needs: Vec<(String, watch::Receiver<Option<StepOutcome>>)>,
     turn: &Mutex<Witnesses>,
+    window: &Window,
     identities: &Identities,
 ) -> StepOutcome {
     for (id, mut receiver) in needs {
@@ -244,13 +249,9 @@ async fn after_needs(
     {
         return StepOutcome::Blocked(note);
     }
-    if run.stop.is_cancelled() {
-        return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
-    }
-    if run.keeper.is_lost() {
-        return StepOutcome::Blocked(Note::new(code::RUN_LOCK_LOST));
-    }
-    carry_out(run, step, identities).await
+    let outcome = Box::pin(carry_out(run, step, identities));
+    // The guard's answer must not grow old in a queue.
+    if step.disturbs { outcome.await } else { window.run(outcome).await }
 }
 
 /// Asks the guard with fresh probes until it agrees or patience ends.
@@ -304,6 +305,12 @@ async fn probe(
 }
 
 async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutcome {
+    if run.stop.is_cancelled() {
+        return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
+    }
+    if run.keeper.is_lost() {
+        return StepOutcome::Blocked(Note::new(code::RUN_LOCK_LOST));
+    }
     let Some(link) = run.links.get(&step.host) else {
         return StepOutcome::Failed(Note::new("host-absent").with("host", &step.host));
     };

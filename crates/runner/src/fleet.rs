@@ -7,10 +7,11 @@ use std::time::Duration;
 use model::{Cluster, Host, HostName};
 use ssh::{Connector, HELPER_DIR, HostBinaries, HostKey, Limits, Session, Target, Trust};
 use tokio::task::JoinSet;
-use wire::{Note, code};
+use wire::{Note, Request, code};
 
 use crate::call::Call;
 use crate::link::Link;
+use crate::pacing::Window;
 use crate::{Error, allowance};
 
 /// The result of a call on each host that was asked.
@@ -181,9 +182,17 @@ pub async fn ask_hosts<R: Send + 'static>(
 
 async fn send_all<R: Send + 'static>(calls: Vec<(Link, Call<R>)>, limit: Duration) -> Replies<R> {
     let limit = limit.saturating_add(allowance::for_round(calls.len()));
+    let window = Arc::new(Window::for_probes(calls.len()));
     let mut tasks = JoinSet::new();
     for (link, call) in calls {
-        tasks.spawn(async move { (link.host.clone(), link.call(call, limit).await) });
+        // Probes have a time limit of their own on the host, which no allowance extends.
+        let has_probes = matches!(call.request, Request::Probe { .. } | Request::Finish { .. });
+        let window = Arc::clone(&window);
+        tasks.spawn(async move {
+            let reply = link.call(call, limit);
+            let reply = if has_probes { window.run(reply).await } else { reply.await };
+            (link.host.clone(), reply)
+        });
     }
     let mut answers = BTreeMap::new();
     while let Some(joined) = tasks.join_next().await {

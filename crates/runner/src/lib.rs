@@ -34,6 +34,7 @@ mod moving;
 pub mod observe;
 mod options;
 pub mod outside;
+mod pacing;
 mod passes;
 pub mod placement;
 pub mod platform;

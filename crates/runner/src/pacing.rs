@@ -1,0 +1,87 @@
+//! Limits how many hosts begin the same work at once.
+//!
+//! Every host probes the same virtual IPs and downloads from the same sources, and the hosts may share a hypervisor.
+//! Hundreds at once would make each other miss their time limits. Small clusters never wait here.
+
+use std::pin::pin;
+use std::time::Duration;
+
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+
+const WIDTH: usize = 24;
+
+/// Runs [`WIDTH`] tasks at a time. A slow task gives up its slot and continues, because it may depend on a queued one.
+pub(crate) struct Window {
+    slots: Semaphore,
+    slot_time: Duration,
+}
+
+impl Window {
+    pub(crate) fn for_probes(hosts: usize) -> Self {
+        Self::new(hosts, Duration::from_secs(1), Duration::from_secs(10))
+    }
+
+    /// For the steps of one component, so that the members of a quorum never queue behind other steps.
+    pub(crate) fn for_steps(hosts: usize) -> Self {
+        Self::new(hosts, Duration::from_secs(20), Duration::from_secs(300))
+    }
+
+    /// The last of the tasks starts within `longest_wait`.
+    fn new(tasks: usize, slot_time: Duration, longest_wait: Duration) -> Self {
+        let batches = u32::try_from(tasks / WIDTH).unwrap_or(u32::MAX).max(1);
+        Self { slots: Semaphore::new(WIDTH), slot_time: slot_time.min(longest_wait / batches) }
+    }
+
+    pub(crate) async fn run<T>(&self, task: impl Future<Output = T>) -> T {
+        let slot = self.slots.acquire().await;
+        let mut task = pin!(task);
+        if let Ok(result) = timeout(self.slot_time, &mut task).await {
+            return result;
+        }
+        drop(slot);
+        task.await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use futures_util::future::join_all;
+    use tokio::sync::Barrier;
+
+    use super::*;
+
+    const LONG: Duration = Duration::from_secs(60);
+
+    async fn counted(running: &Cell<usize>, most: &Cell<usize>) {
+        running.set(running.get() + 1);
+        most.set(running.get().max(most.get()));
+        tokio::time::sleep(Duration::from_millis(10)).await;
+        running.set(running.get() - 1);
+    }
+
+    #[tokio::test]
+    async fn only_a_window_of_tasks_runs_at_once() {
+        for (tasks, expected) in [(3, 3), (WIDTH, WIDTH), (200, WIDTH)] {
+            let (window, running, most) = (Window::new(tasks, LONG, LONG), Cell::new(0), Cell::new(0));
+            join_all((0..tasks).map(|_| window.run(counted(&running, &most)))).await;
+            assert_eq!(most.get(), expected, "{tasks}");
+        }
+    }
+
+    #[tokio::test]
+    async fn tasks_that_wait_for_each_other_finish() {
+        let (window, barrier) = (Window::new(100, Duration::from_millis(10), LONG), Barrier::new(100));
+        let all = join_all((0..100).map(|_| window.run(barrier.wait())));
+        assert!(timeout(LONG, all).await.is_ok());
+    }
+
+    #[test]
+    fn the_wait_is_bounded_in_the_largest_clusters() {
+        for (hosts, millis) in [(0, 1000), (200, 1000), (960, 250), (9600, 25)] {
+            assert_eq!(Window::for_probes(hosts).slot_time, Duration::from_millis(millis), "{hosts}");
+        }
+    }
+}
