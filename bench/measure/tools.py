@@ -14,6 +14,8 @@ from .process import Failed, Run, measured
 HERE = Path(__file__).resolve().parent.parent
 LIMIT = 600
 """Seconds that a run may take. None needs them; a hang should end the measurement, not the day."""
+LIMIT_PER_HOST = 15
+"""The same in a large lab, whose hosts share the processors."""
 
 
 class Tool:
@@ -24,6 +26,7 @@ class Tool:
     def __init__(self, lab: Lab, work: Path):
         self.lab = lab
         self.work = work
+        self.limit = max(LIMIT, LIMIT_PER_HOST * len(lab.hosts))
         home = work / "home"
         home.mkdir()
         self.env = {
@@ -82,7 +85,7 @@ class Ansible(Baseline):
 
     def apply(self, log: Path) -> Run:
         command = [str(HERE / ".venv/bin/ansible-playbook"), "-i", str(self.inventory), "site.yml"]
-        return measured(command, env=self.env, cwd=HERE / "ansible", log=log, limit=LIMIT)
+        return measured(command, env=self.env, cwd=HERE / "ansible", log=log, limit=self.limit)
 
     def changes(self, run: Run) -> int:
         return sum(int(n) for n in re.findall(r"changed=(\d+)", run.out))
@@ -115,7 +118,7 @@ class Pyinfra(Baseline):
     def apply(self, log: Path) -> Run:
         deploys = ["deploy.py", "compute.py"] if len(self.lab.hosts) > FOUNDATION else ["deploy.py"]
         command = [str(HERE / ".venv/bin/pyinfra"), "-y", "inventory.py", *deploys]
-        return measured(command, env=self.env, cwd=HERE / "pyinfra", log=log, limit=LIMIT)
+        return measured(command, env=self.env, cwd=HERE / "pyinfra", log=log, limit=self.limit)
 
     def changes(self, run: Run) -> None:
         # A command of its own counts as a change whether it changed something or not.
@@ -134,7 +137,7 @@ class Quorate(Tool):
 
     def apply(self, log: Path) -> Run:
         command = [str(self.program), "apply", str(self.file), "--yes", "--accept-new-host-keys", "--json"]
-        return measured(command, env=self.env, cwd=self.work, log=log, limit=LIMIT)
+        return measured(command, env=self.env, cwd=self.work, log=log, limit=self.limit)
 
     def report(self, run: Run) -> dict:
         try:

@@ -34,6 +34,7 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
     let start = Instant::now();
     // The hosts boot at the same time, and share the processors.
     let deadline = deadline + Duration::from_secs(hosts.len() as u64);
+    let launch = LAUNCH + Duration::from_secs(hosts.len() as u64 / 4);
     let cgroup = Cgroup::of_lab(&lab.names.bridge())?;
     let mut waiting: Vec<_> = hosts.iter().map(|h| (h, cgroup.host(h.index), Stage::Launching)).collect();
     while !waiting.is_empty() {
@@ -42,7 +43,7 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
             let is_cut = |name: &str| faults::is_link_cut(name, 0, &lab.state.cuts);
             let reachable =
                 !(faults::isolated(host, &lab.state.cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
-            *stage = observe(host, cgroup, reachable, *stage, start.elapsed());
+            *stage = observe(host, cgroup, reachable, *stage, start.elapsed() < launch);
             let why = match stage {
                 Stage::Ready => continue,
                 Stage::Dead => "it exited",
@@ -72,9 +73,9 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
 
 /// Looks from inside until sshd listens, and only then knocks: a first packet to an address that nobody has yet would
 /// wait a whole second for its next try.
-fn observe(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, elapsed: Duration) -> Stage {
+fn observe(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, may_launch: bool) -> Stage {
     if !cgroup.populated() {
-        return if before == Stage::Launching && elapsed < LAUNCH { Stage::Launching } else { Stage::Dead };
+        return if before == Stage::Launching && may_launch { Stage::Launching } else { Stage::Dead };
     }
     if host.kind == Kind::Vm {
         let ready = !reachable || banner(SocketAddr::from((host.address, 22)));

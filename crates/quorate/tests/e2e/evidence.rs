@@ -10,6 +10,8 @@ use std::time::Duration;
 use crate::support::{Demo, Ended};
 
 const APPLY_LIMIT: Duration = Duration::from_secs(600);
+/// For large labs, whose hosts share the processors.
+const APPLY_LIMIT_PER_HOST: Duration = Duration::from_secs(6);
 /// The units that are starting or stopping, with their last words.
 const DOING: &str = "for unit in $(systemctl list-jobs --no-legend | awk '{print $2}'); do \
                      journalctl --unit $unit --lines 15 --output short --no-hostname | cut -c 8-200; done";
@@ -37,7 +39,8 @@ impl Demo {
         }
         let (pid, (done, ended)) = (child.id().to_string(), mpsc::channel());
         std::thread::spawn(move || done.send(child.wait_with_output()));
-        if let Ok(output) = ended.recv_timeout(APPLY_LIMIT) {
+        let limit = APPLY_LIMIT.max(APPLY_LIMIT_PER_HOST * u32::try_from(self.lab.hosts().len()).unwrap());
+        if let Ok(output) = ended.recv_timeout(limit) {
             return output.unwrap().into();
         }
         Command::new("kill").args(["-KILL", &pid]).status().unwrap();
@@ -46,7 +49,7 @@ impl Demo {
             let doing = self.lab.exec(&host.name, &["sh", "-c", DOING]).map(|output| output.stdout);
             eprintln!("{}:\n{}", host.name, doing.unwrap_or_else(|error| error.to_string()));
         }
-        panic!("`{}` did not end within {APPLY_LIMIT:?}:\n{}{}", words.join(" "), said.stdout, said.stderr);
+        panic!("`{}` did not end within {limit:?}:\n{}{}", words.join(" "), said.stdout, said.stderr);
     }
 
     fn keep_journals(&self, to: &Path) -> Result<(), Box<dyn std::error::Error>> {
