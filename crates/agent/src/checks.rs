@@ -21,9 +21,12 @@ pub struct Pace {
 pub const VERDICT: Pace = Pace { yes: Duration::from_millis(500), no: Duration::from_millis(200) };
 /// For a metric.
 pub const METRIC: Pace = Pace { yes: Duration::from_millis(1500), no: Duration::from_millis(1500) };
+/// For a verdict without probes, which only has to stay fresh. Most hosts of a large cluster have no others.
+const IDLE: Pace = Pace { yes: Duration::from_secs(1), no: Duration::from_secs(1) };
 
 /// Starts looking; where there is nothing to look at, the verdict is a lasting "no".
 pub fn start(name: &'static str, probes: &[Probe], pace: Pace, board: &Arc<Board>) -> Result<(), Error> {
+    let pace = if probes.is_empty() { IDLE } else { pace };
     let (mut rounds, board) = (Rounds::new(PROBER, probes), Arc::clone(board));
     worker::start(name, move || {
         loop {

@@ -32,6 +32,9 @@ fn main() -> ExitCode {
     }
     // The only provider compiled in; a second installation in the same process is no error.
     let _ = rustls::crypto::ring::default_provider().install_default();
+    if let Some(code) = linux::serve_helper(&words) {
+        return code;
+    }
 
     let texts = Texts::choose(usage::language(&words).as_deref());
     if usage::complete::answered(&texts) {

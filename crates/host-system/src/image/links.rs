@@ -118,7 +118,9 @@ impl Search<'_> {
             if self.remote.iter().any(|mount| path.starts_with(mount)) {
                 return;
             }
-            if !is_visible(&path) {
+            // A CA directory has hundreds of links into one place.
+            let is_covered = self.found.iter().any(|found| path.starts_with(found) && path != *found);
+            if !is_covered && !is_visible(&path) {
                 self.found.extend(self.mount_for(&path, searched));
             }
         }
@@ -158,9 +160,10 @@ fn normalize(path: &Path) -> PathBuf {
         } else {
             normal.push(part);
         }
-        if normal == Path::new("/var/run") {
+        let below_root = normal.to_str().and_then(|text| text.strip_prefix('/')).unwrap_or_default();
+        if below_root == "var/run" {
             normal = "/run".into();
-        } else if let Some(name) = INTO_USR.iter().find(|name| normal == Path::new("/").join(name)) {
+        } else if let Some(name) = INTO_USR.into_iter().find(|name| *name == below_root) {
             normal = Path::new("/usr").join(name);
         }
     }

@@ -18,7 +18,13 @@ pub fn lead_to(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
 
 /// Whether the file has this name at all.
 pub fn is_listed(name: &str) -> bool {
-    entries(&String::from_utf8_lossy(&fs::read(components::HOSTS_FILE).unwrap_or_default())).contains_key(name)
+    lists(&String::from_utf8_lossy(&fs::read(components::HOSTS_FILE).unwrap_or_default()), name)
+}
+
+/// Every agent repeats this, and the file has a line for every host. So only the lines that contain the name are parsed.
+fn lists(text: &str, name: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    text.lines().any(|line| line.contains(name) && entries(line).contains_key(name))
 }
 
 /// Every line counts, not only the first with a name: resolvers hand out all of its addresses.
@@ -61,6 +67,18 @@ fn entries(text: &str) -> BTreeMap<String, Vec<(IpAddr, usize)>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_name_is_listed_only_as_a_whole_word_after_an_address() {
+        for (text, expected) in [
+            ("10.0.0.1 a\n10.0.0.2 b N1.demo\n", true),
+            ("10.0.0.1 an1.demo\n", false),
+            ("10.0.0.1 a # n1.demo\n", false),
+            ("n1.demo\n", false),
+        ] {
+            assert_eq!(lists(text, "n1.demo"), expected, "{text}");
+        }
+    }
 
     #[test]
     fn a_name_leads_to_its_address_alone() {

@@ -30,6 +30,11 @@ pub fn answer_verdict(words: &[OsString]) -> Option<ExitCode> {
     (verdict == "verdict").then(|| agent::ask(&name.to_string_lossy()))
 }
 
+/// The same for `quorate helper`, which every command starts on every host.
+pub fn serve_helper(words: &[OsString]) -> Option<ExitCode> {
+    matches!(words, [_, command] if command == "helper").then(host::helper::serve)
+}
+
 /// `quorate lab`, with the cluster file read that it may take its hosts from.
 pub fn run_lab(args: LabArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let cluster = match args.file() {

@@ -46,6 +46,10 @@ pub fn answer_verdict(_: &[OsString]) -> Option<ExitCode> {
     None
 }
 
+pub fn serve_helper(_: &[OsString]) -> Option<ExitCode> {
+    None
+}
+
 pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
     match command {}
 }
