@@ -7,6 +7,7 @@
 mod holders;
 mod inject;
 mod seen;
+mod unreachable;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -212,6 +213,7 @@ impl Conductor<'_> {
         let resolve = |name: &str| net::web::resolve(name, 0).first().map(|found| found.ip());
         let mut targets =
             Targets::of(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
+        unreachable::omit_clients(&mut targets, not_tested, unreachable::closed_ports);
         // Each further attempt would wait for the pods again.
         if not_tested.iter().any(|it| it.why.code == NO_PODS) {
             targets.omit_pods();

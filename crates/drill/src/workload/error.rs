@@ -9,7 +9,10 @@ pub enum Error {
         "the drill's name {0:?} is not valid in table and key names: use lower-case letters, digits and hyphens, at most 40"
     )]
     Name(String),
-    #[error("the cluster has no database, no etcd and no gateway that clients could use: there is nothing to drill")]
+    #[error(
+        "the cluster has no database, no gateway and no etcd that this machine can reach: there is nothing to drill; \
+         if the hosts have a firewall, allow this machine to connect to the client port of etcd"
+    )]
     NoTargets,
     #[error(
         "the database at {address} failed a drill operation ({what}): {reason}; \
@@ -18,8 +21,7 @@ pub enum Error {
     Database { address: SocketAddr, what: String, reason: String },
     #[error(
         "etcd failed a drill operation ({what}) on every member: {reason}; \
-         check with `quorate status` that etcd works, and allow this machine to reach its client port: \
-         a managed firewall admits only the cluster's hosts"
+         check with `quorate status` that etcd works"
     )]
     Coordination { what: String, reason: String },
     #[error("cannot {what} the drill's workload in Kubernetes: {reason}; check the cluster with `quorate status`")]

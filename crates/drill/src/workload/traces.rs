@@ -44,6 +44,8 @@ impl Traces {
             && targets.ingress.is_none()
             && targets.storage.is_empty()
             && targets.bootstrap.is_none()
+            && targets.service.is_none()
+            && targets.kubernetes.is_none()
         {
             return Err(Error::NoTargets);
         }

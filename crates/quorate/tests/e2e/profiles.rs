@@ -39,7 +39,14 @@ fn three_rocky_like_hosts_pass_a_drill() {
     demo.wait_for_recovery("the new cluster is healthy");
     demo.assert_both_vips_answer();
 
-    // The drill's clients run on this machine, to which the managed firewall does not open etcd.
+    // The managed firewall does not open etcd to this machine, so a drill omits that client and says so.
+    let omits_etcd = |report: &serde_json::Value| {
+        report["notTested"].as_array().unwrap().iter().any(|it| it["what"] == "coordination")
+    };
+    let report = assert_as_predicted(&demo.drill_for("20", &["--fault", "kill host node3"]), 1);
+    assert!(omits_etcd(&report), "{:#}", report["notTested"]);
+
+    // The documented rule includes it.
     let rule = format!("rule family=ipv4 source address={} port port=2379 protocol=tcp accept", demo.lab.operator());
     for host in HOSTS {
         demo.sh(
@@ -47,7 +54,8 @@ fn three_rocky_like_hosts_pass_a_drill() {
             &format!("firewall-cmd --add-rich-rule='{rule}' && firewall-cmd --permanent --add-rich-rule='{rule}'"),
         );
     }
-    assert_as_predicted(&demo.drill_for("20", &["--hosts-only"]), HOSTS.len());
+    let report = assert_as_predicted(&demo.drill_for("20", &["--hosts-only"]), HOSTS.len());
+    assert!(!omits_etcd(&report), "{:#}", report["notTested"]);
     // The drill has restarted every host.
     for host in HOSTS {
         let state = "firewall-cmd --state; nmcli -g GENERAL.CONNECTION,GENERAL.STATE device show host0; \
