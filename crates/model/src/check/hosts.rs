@@ -22,7 +22,7 @@ pub(super) struct Checked<'a> {
     pub roles_unclear: bool,
     labels: BTreeMap<String, String>,
     taints: Vec<crate::Taint>,
-    ssh: Ssh,
+    pub ssh: Ssh,
     availability: Option<Availability>,
 }
 

@@ -46,9 +46,20 @@ pub(super) fn check(hosts: &[Host<'_>], networks: &[Network<'_>], found: &mut Fi
             } else if let Some((other, first)) = seen.insert(address, (host.name(), span)) {
                 let finding = codes::DUPLICATE_ADDRESS.at(span).related(first, other).arg("address", address);
                 found.add(finding.arg("host", host.name()).arg("other", other));
+            } else if let Some(other) = hosts.iter().find(|other| logs_in_to(other, host, address))
+                && let Some(external) = &other.raw.external_address
+            {
+                let finding = codes::DUPLICATE_ADDRESS.at(span).related(external.span, other.name());
+                found.add(finding.arg("address", address).arg("host", host.name()).arg("other", other.name()));
             }
         }
     }
+}
+
+/// Whether the login for `other` would reach `owner` at this service address. Another port may be forwarded to `other`, and
+/// equal external addresses have their own error.
+fn logs_in_to(other: &Host<'_>, owner: &Host<'_>, address: IpAddr) -> bool {
+    other.external == Some(address) && owner.external != Some(address) && other.ssh.port == owner.ssh.port
 }
 
 /// Whether the host has a service address in the range.

@@ -28,6 +28,19 @@ fn a_host_has_one_usable_address_on_each_service_network() {
 }
 
 #[test]
+fn a_service_address_is_not_the_external_address_of_another_host() {
+    for (external, expected) in [
+        ("externalAddress: 10.88.1.13", Some("duplicate-address")),
+        ("externalAddress: 10.88.1.14", None),
+        ("externalAddress: 10.88.1.13, ssh: { port: 2204 }", None),
+    ] {
+        let addresses = format!("address: 10.88.0.14, serviceAddresses: [10.88.1.14], {external}");
+        let hosts = format!("  hosts:\n    - {{ name: node4, {addresses}, roles: [gateway] }}\n");
+        assert_eq!(codes(&[("  hosts:\n", hosts.as_str())]), Vec::from_iter(expected), "{external}");
+    }
+}
+
+#[test]
 fn gateways_behind_directors_are_on_the_service_network() {
     let directors = ("vip: 10.88.1.100,", "vip: 10.88.1.100, through: lvs,");
     let host = |more: &str| format!("  hosts:\n    - {{ name: node4, address: 10.88.0.14, {more} }}\n");
