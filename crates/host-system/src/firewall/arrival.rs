@@ -90,7 +90,9 @@ fn decide(test: &mut Test, interface: &str) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::frontends::{Frontend, Place};
+    use std::collections::BTreeMap;
+
+    use super::super::frontends::{Frontend, Place, has_rule};
     use super::super::iptables;
     use super::*;
 
@@ -129,5 +131,20 @@ mod tests {
         let has = |zone: &str, port: &str| lines.iter().any(|line| line.contains(zone) && line.contains(port));
         assert!(has("=internal", "\"2379\"") && has("=public", "\"9346\"") && has("=public", "\"80\""), "{lines:?}");
         assert!(!has("=public", "\"2379\""), "{lines:?}");
+    }
+
+    #[test]
+    fn the_default_zone_keeps_its_rules_under_either_name() {
+        for (wanted_in, opened_in, is_kept) in [
+            (None, None, true),
+            (Some("public"), None, true),
+            (None, Some("public"), true),
+            (Some("internal"), None, false),
+            (None, Some("internal"), false),
+        ] {
+            let wanted = BTreeMap::from([(wanted_in.map(str::to_owned), vec!["rule".to_owned()])]);
+            assert_eq!(has_rule(&wanted, opened_in, "public", "rule"), is_kept, "{wanted_in:?} {opened_in:?}");
+            assert!(!has_rule(&wanted, opened_in, "public", "another rule"));
+        }
     }
 }

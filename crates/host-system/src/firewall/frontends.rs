@@ -166,6 +166,12 @@ pub fn rules_by_zone(openings: &[Opening], place: &Place) -> BTreeMap<Option<Str
     zones
 }
 
+/// Whether a result of [`rules_by_zone`] has a rule in a zone. The `default` zone may appear both by name and as `None`.
+pub fn has_rule(zones: &BTreeMap<Option<String>, Vec<String>>, zone: Option<&str>, default: &str, rule: &str) -> bool {
+    let mut same = zones.iter().filter(|(name, _)| name.as_deref().unwrap_or(default) == zone.unwrap_or(default));
+    same.any(|(_, rules)| rules.iter().any(|it| it == rule))
+}
+
 /// firewalld's rich rules.
 pub fn rich_rules(openings: &[Opening]) -> Vec<String> {
     let rules = each_source(openings, |from, what| {

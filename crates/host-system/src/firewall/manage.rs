@@ -174,8 +174,9 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
         Frontend::Firewalld => {
             policies::close((&before.openings, &before.place), now.map(|now| (now.openings.as_slice(), &now.place)))?;
             let wanted = now.map(|n| frontends::rules_by_zone(&n.openings, &n.place)).unwrap_or_default();
+            let default = now.map(|_| default_zone()).transpose()?.unwrap_or_default();
             for (zone, mut rules) in frontends::rules_by_zone(&before.openings, &before.place) {
-                rules.retain(|rule| wanted.get(&zone).is_none_or(|kept| !kept.contains(rule)));
+                rules.retain(|rule| !frontends::has_rule(&wanted, zone.as_deref(), &default, rule));
                 each_rich_rule(zone.as_deref(), &rules, "remove")?;
             }
             Ok(())
@@ -234,6 +235,10 @@ fn nft(changes: &[String]) -> Result<(), Error> {
 fn ufw(rule: &[String], after: &[&str]) -> Result<(), Error> {
     let words: Vec<&str> = rule.iter().map(String::as_str).chain(after.iter().copied()).collect();
     command::succeed("ufw", &words, SHORT).map(drop)
+}
+
+fn default_zone() -> Result<String, Error> {
+    command::succeed("firewall-cmd", &["--get-default-zone"], SHORT).map(|output| output.stdout.trim().to_owned())
 }
 
 /// Now and for good, without loading firewalld again: that would throw away what the operator has opened for now.
