@@ -164,6 +164,9 @@ fn of_capability(
         Err(AnalysisError::TooLarge { .. }) => None,
         other => Some(other?),
     };
+    // The probability that hundreds of hosts fail together underflows, and zero would mean that nothing can fail.
+    let least = if rule.holds(Losses::AtOnce, &|_, _| false) { 0.0 } else { f64::MIN_POSITIVE };
+    let unavailability = unavailability.map(|share| share.max(least));
     let importance = if unavailability.is_some() { all.analysis.importance()? } else { vec![] };
     let mut importance: Vec<LossImportance> = importance
         .into_iter()
@@ -280,6 +283,21 @@ mod tests {
             .replacen("\n  endpoints:", &format!("\n{hosts}\n  endpoints:"), 1)
             .replacen("\n  database:", "\n  storage: { glusterfs: { replicas: 3 } }\n\n  database:", 1);
         model::parse(&text).unwrap_or_else(|problems| panic!("{problems}"))
+    }
+
+    #[test]
+    fn no_number_of_hosts_is_always_available() {
+        let host = |n: usize| format!("    - {{ name: g{n}, address: 10.88.1.{n}, roles: [gateway] }}\n");
+        let hosts: String = (1..=200).map(host).collect();
+        let text = model::preset(model::Preset::ThreeNode).replacen("10.88.0.0/24", "10.88.0.0/16", 1).replacen(
+            "\n  endpoints:",
+            &format!("\n{hosts}\n  endpoints:"),
+            1,
+        );
+        let found = survey(&model::parse(&text).unwrap(), &Question::default()).unwrap();
+        let ingress = found.capabilities.iter().find(|c| c.capability == Capability::Ingress).unwrap();
+        let nines = ingress.availability.unwrap().nines;
+        assert!(nines.is_some_and(|nines| nines > 300.0 && nines.is_finite()), "{nines:?}");
     }
 
     #[test]

@@ -35,7 +35,8 @@ fn row(row: &Availability, texts: &Texts) -> Vec<String> {
         if_observed(duration_text(row.down_ms)),
         if_observed(predicted_ms.unwrap_or_else(|| "-".to_owned())),
         percent(row.observed),
-        percent(row.predicted),
+        // A tiny unavailability is lost in the subtraction from 1.
+        percent(row.predicted.map(|share| share.min(0.999_999_9))),
         duration_text(row.unknown_ms),
     ]
 }
