@@ -68,7 +68,9 @@ fn serves(address: SocketAddr) -> Result<(), Note> {
 fn writes(address: SocketAddr) -> Result<(), Note> {
     let api = api::admin(address, LIMIT)?;
     api.ready()?;
-    api.write(&format!("quorate-probe-{}", address.ip()), &host_system::clock::now_ms().to_string())
+    // A node keeps its name, but not necessarily its address.
+    let node = settings().map_err(|error| error.note())?.name;
+    api.write(&format!("quorate-probe-{node}"), &host_system::clock::now_ms().to_string())
 }
 
 pub(super) fn healthy(program: &str, port: u16) -> Result<(), Note> {
