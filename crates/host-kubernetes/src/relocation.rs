@@ -16,6 +16,7 @@ pub(super) fn readdress(master: Option<&Master>) -> Result<(), Error> {
     systemctl("stop", KEEPER)?;
     systemctl("start", "containerd.service")?;
     reset::halt()?;
+    reset::terminate_containers();
     reset::stop_pods()?;
     // The bridge plugin refuses a bridge that has the address of another pod subnet.
     if Path::new("/sys/class/net").join(BRIDGE).exists() {

@@ -13,6 +13,8 @@ use super::{NOTES, PROTOCOL, TABLE, credentials, ctr, master, patiently, release
 
 /// Releases before 1.27 would wait a minute for their watches.
 const GRACE: Duration = Duration::from_secs(12);
+/// Kubernetes' default termination grace period.
+pub(crate) const POD_GRACE: Duration = Duration::from_secs(30);
 
 /// Whatever of it is there.
 fn try_to(program: &str, words: &[&str]) -> String {
@@ -69,11 +71,29 @@ fn kill_tasks(selected: impl Fn(&str) -> bool) -> Result<(), Error> {
     })
 }
 
+/// The IDs of all containers except the pods' sandboxes.
+fn containers() -> String {
+    ctr::best_effort(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#])
+}
+
+/// Asks all containers to exit, once the kubelet has stopped. Some may still run afterwards.
+pub(super) fn terminate_containers() {
+    let containers = containers();
+    let running = || -> Vec<String> {
+        let tasks = ctr::best_effort(&["tasks", "list", "--quiet"]);
+        tasks.split_whitespace().filter(|id| containers.contains(*id)).map(str::to_owned).collect()
+    };
+    for id in running() {
+        ctr::best_effort(&["tasks", "kill", "--signal", "SIGTERM", &id]);
+    }
+    let exited = || if running().is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) };
+    let _ = patiently(POD_GRACE, exited);
+}
+
 /// Kills all containers, once the kubelet has stopped.
 pub(super) fn stop_pods() -> Result<(), Error> {
     // The shim of containerd 2 exits only if a pod's sandbox ends last.
-    let containers =
-        ctr::best_effort(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#]);
+    let containers = containers();
     kill_tasks(|id| containers.contains(id))?;
     kill_tasks(|_| true)
 }

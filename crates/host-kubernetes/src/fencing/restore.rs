@@ -1,15 +1,11 @@
 //! A snapshot restore also restores the locks, so no node may rely on one that it acquired before.
 
-use std::time::Duration;
-
 use host_system::Error;
 use wire::Note;
 
 use super::gate;
+use crate::reset::POD_GRACE;
 use crate::{ctr, patiently, stale};
-
-/// Kubernetes' default termination grace period.
-const GRACE: Duration = Duration::from_secs(30);
 
 /// Closes all gates and stops the containers that use them. The kubelet must be stopped, so that no gate opens again.
 pub(crate) fn stop_writers() -> Result<(), Error> {
@@ -25,7 +21,7 @@ pub(crate) fn stop_writers() -> Result<(), Error> {
             // It may have exited meanwhile. The check below decides.
             let _ = ctr::tasks(&["kill", "--signal", signal, &id]);
         }
-        patiently(GRACE, || {
+        patiently(POD_GRACE, || {
             let running = writers().map_err(|error| error.note())?;
             if running.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
         })
