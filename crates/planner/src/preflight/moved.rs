@@ -105,7 +105,36 @@ pub(super) fn needs_relocation(check: &Check<'_>, state: &ClusterState, applied:
     if moved.is_empty() || applied?.hosts.iter().any(is_dropped) {
         return None;
     }
+    Some(component_refusal(applied?, check.cluster, &moved).unwrap_or_else(|| advice(&moved)))
+}
+
+/// Names the command for these moves. Either command carries out all moves of an edited file.
+fn advice(moved: &[HostMove]) -> Note {
+    if let Some(first) = moved.first().filter(|_| moved.iter().all(HostMove::is_renamed)) {
+        return Note::new("relocation-rename-needed").with("former", &first.former_name).with("host", &first.name);
+    }
     let former: Vec<_> = moved.iter().map(|host| host.former_name.as_str()).collect();
-    component_refusal(applied?, check.cluster, &moved)
-        .or_else(|| Some(Note::new("relocation-needed").with("hosts", former.join(", "))))
+    Note::new("relocation-needed").with("hosts", former.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_that_only_renames_hosts_is_referred_to_node_rename() {
+        let host = |name: &str, number: u8| HostMove {
+            name: name.to_owned(),
+            address: [10, 0, 0, number].into(),
+            former_name: "node1".to_owned(),
+            former_address: [10, 0, 0, 1].into(),
+        };
+        for (moved, expected) in [
+            (vec![host("db1", 1)], "relocation-rename-needed"),
+            (vec![host("node1", 2)], "relocation-needed"),
+            (vec![host("db1", 1), host("node1", 2)], "relocation-needed"),
+        ] {
+            assert_eq!(advice(&moved).code, expected, "{moved:?}");
+        }
+    }
 }
