@@ -46,6 +46,36 @@ fn only_names_and_addresses_may_change() {
     }
 }
 
+#[test]
+fn free_text_may_follow_only_the_addresses_that_move() {
+    let additions = [
+        (
+            "        env:\n",
+            "        env:\n          BUILD: v1.2.3.4\n          PEERS: http://10.88.0.11:80 10.88.0.0/24\n",
+        ),
+        (
+            "    schemas:\n",
+            "    accounts:\n      - { user: monitor, hosts: [\"10.88.0.%\"], grants: [{ privileges: [SELECT], on: shop.* }] }\n    schemas:\n",
+        ),
+        ("  networks:\n", "  time: { servers: [10.88.0.2] }\n  networks:\n"),
+    ];
+    let example = include_str!("../../../examples/services.yaml").to_owned();
+    let applied = additions.into_iter().fold(example, |text, (from, to)| text.replace(from, to));
+    let (before, moved) = (model::parse(&applied).unwrap(), applied.replace("10.88.0.", "10.99.8."));
+    for (from, to, expected) in [
+        ("10.99.8.2]", "10.77.0.2]", None),
+        ("http://10.99.8.11", "http://10.88.0.11", None),
+        ("http://10.99.8.11", "http://10.99.8.12", Some("services[0].run.env.PEERS[0].text")),
+        ("10.99.8.11:80", "10.99.8.11:81", Some("services[0].run.env.PEERS[0].text")),
+        ("v1.2.3.4", "v1.2.3.5", Some("services[0].run.env.BUILD[0].text")),
+        ("10.99.8.2]", "ntp.example.com]", Some("time.servers[0]")),
+    ] {
+        assert!(moved.contains(from), "{from}");
+        let refused = refusal((&before, &applied), &model::parse(&moved.replace(from, to)).unwrap());
+        assert_eq!(refused.as_ref().map(|note| note.args["key"].as_str()), expected, "{to}");
+    }
+}
+
 /// A deployed three-node cluster as observed with the edited file.
 fn deployed(edits: &[(&str, &str)]) -> World {
     let mut world = World::of(edited(Preset::ThreeNode, edits), true);

@@ -1,5 +1,6 @@
 //! Hosts that get another name or address and keep their data: which hosts move, and the steps that prepare them.
 
+mod addresses;
 mod difference;
 mod steps;
 
