@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use wire::registry::{Digest, Image};
-use wire::{Note, code};
+use wire::{Architecture, Note, code};
 
 pub const INDEX: &str = "application/vnd.oci.image.index.v1+json";
 pub const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
@@ -93,7 +93,8 @@ impl std::fmt::Display for Platform {
 
 /// A platform as images name it, also where it is written as `uname` does.
 pub fn platform(written: &str) -> String {
-    let name = written.trim().to_ascii_lowercase().replace("x86_64", "amd64").replace("aarch64", "arm64");
+    let written = written.trim().to_ascii_lowercase();
+    let name = Architecture::ALL.into_iter().fold(written, |name, known| name.replace(known.name(), known.debian()));
     if name.contains('/') { name } else { format!("linux/{name}") }
 }
 
