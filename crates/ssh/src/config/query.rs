@@ -5,15 +5,14 @@
 //! `AddKeysToAgent confirm`.
 
 use std::collections::HashMap;
-use std::ffi::OsStr;
-use std::io::ErrorKind;
+use std::io::{ErrorKind, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use tokio::io::AsyncWriteExt;
+use tempfile::NamedTempFile;
 use tokio::process::Command;
 use tokio::sync::{OnceCell, Semaphore};
 use wire::Note;
@@ -82,25 +81,23 @@ impl Config {
     }
 
     async fn defaults(&self) -> Result<Settings, Note> {
-        self.defaults.get_or_init(|| self.run("/dev/null".as_ref(), ANY_HOST, &[])).await.clone()
+        self.defaults.get_or_init(|| self.run(Path::new("/dev/null"), ANY_HOST)).await.clone()
     }
 
     async fn evaluate(&self, alias: &str) -> Result<Settings, Note> {
         let defaults = self.defaults().await?;
         let (text, was_converted) = self.read()?;
-        let stdin = OsStr::new("/dev/stdin");
-        let mut settings = if was_converted {
-            self.run(stdin, alias, &text).await?
-        } else {
-            self.run(self.path.as_os_str(), alias, &[]).await?
-        };
+        let mut settings =
+            if was_converted { self.run_on_copy(&text, alias).await? } else { self.run(&self.path, alias).await? };
         if settings.identity_files == defaults.identity_files {
             settings.identity_files.clear();
         }
         // The output is the same for `User ann` and for no `User` on Ann's machine. The first value wins.
         if settings.user == defaults.user {
-            let marked = [text, format!("\nHost *\nUser {UNSET}\n").into_bytes()].concat();
-            if self.run(stdin, alias, &marked).await?.user.as_deref() == Some(UNSET) {
+            // OpenSSH knows `final` only since 8.0.
+            let last_block = if has_final_pass(&text) { "Match final all" } else { "Host *" };
+            let marked = [text, format!("\n{last_block}\nUser {UNSET}\n").into_bytes()].concat();
+            if self.run_on_copy(&marked, alias).await?.user.as_deref() == Some(UNSET) {
                 settings.user = None;
             }
         }
@@ -120,30 +117,40 @@ impl Config {
         Ok((text, was_converted))
     }
 
-    async fn run(&self, file: &OsStr, alias: &str, input: &[u8]) -> Result<Settings, Note> {
+    /// A pipe would not do: for `Match final` and `CanonicalizeHostname`, `ssh` reads the file twice.
+    async fn run_on_copy(&self, text: &[u8], alias: &str) -> Result<Settings, Note> {
+        let mut copy = NamedTempFile::new().map_err(foreign)?;
+        copy.write_all(text).map_err(foreign)?;
+        let path = copy.into_temp_path();
+        self.run(&path, alias).await
+    }
+
+    async fn run(&self, file: &Path, alias: &str) -> Result<Settings, Note> {
         let _permit = self.processes.acquire().await;
         let mut command = Command::new("ssh");
         command.args(["-G", "-T", "-F"]).arg(file).args(["--", alias]).env("HOME", &self.home).kill_on_drop(true);
-        let spawned = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-        let mut child = spawned.map_err(|error| match error.kind() {
+        let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+        let child = spawned.map_err(|error| match error.kind() {
             ErrorKind::NotFound => Note::new("ssh-config-no-client"),
             _ => foreign(error),
         })?;
-        let stdin = child.stdin.take();
-        let write = async move {
-            if let Some(mut stdin) = stdin {
-                // If `ssh` has exited early, its message explains why.
-                let _ = stdin.write_all(input).await;
-            }
-        };
-        let output = within(LIMIT, async { tokio::join!(write, child.wait_with_output()).1 }).await;
+        let output = within(LIMIT, child.wait_with_output()).await;
         let timeout = || Note::new("ssh-config-timeout").with("alias", alias).with("seconds", LIMIT.as_secs());
         let output = output.ok_or_else(timeout)?.map_err(foreign)?;
         if output.status.success() {
             return Ok(Settings::parse(alias, &String::from_utf8_lossy(&output.stdout)));
         }
-        let said = String::from_utf8_lossy(&output.stderr).replace("/dev/stdin", &self.path.to_string_lossy());
+        let said =
+            String::from_utf8_lossy(&output.stderr).replace(&*file.to_string_lossy(), &self.path.to_string_lossy());
         let said = said.lines().next().map_or_else(|| output.status.to_string(), str::to_owned);
         Err(foreign(printable(said.trim())))
     }
+}
+
+/// Whether the file has a `Match final` block, whose settings come after those of all other blocks.
+fn has_final_pass(text: &[u8]) -> bool {
+    String::from_utf8_lossy(text).to_ascii_lowercase().lines().any(|line| {
+        let mut words = line.split([' ', '\t', '=']).filter(|word| !word.is_empty());
+        words.next() == Some("match") && words.any(|word| word == "final")
+    })
 }

@@ -71,6 +71,7 @@ fn fallback(text: impl AsRef<[u8]>, omitted: Omitted) -> (TempDir, Fallback) {
 #[case::common_jump_tokens("Host *\n ProxyJump gw-%h\n", "", "ProxyJump gw-10.0.0.1")]
 #[case::first_value("Host node?\n User ops\n User other\n", "User ops", "")]
 #[case::windows("\u{feff}Host=node1\r\n\tuser = \"ops\"\r\n", "User ops", "")]
+#[case::final_pass("\u{feff}Match final host node1\n Port 4\n", "Port 4", "")]
 #[case::tokens(
     "Host node1\n HostName %h.example\n IdentityFile \"~/a b\"\n",
     "HostName node1.example, IdentityFile ~/a b",
@@ -98,8 +99,12 @@ async fn the_local_account_counts_only_if_the_file_names_it() {
     let (_home, without) = fallback("Host node1\n Port 2\n", ALL);
     assert_eq!(without.config.settings("node1").await.unwrap().user, None);
     let local = without.config.local_user().await.unwrap();
-    let (_home, with) = fallback(format!("Host node1\n User {local}"), ALL);
-    assert_eq!(with.config.settings("node1").await.unwrap().user, Some(local));
+    for (block, other) in [("Host node1", "Host node2"), ("Match final host node1", "Match final host node2")] {
+        let (_home, with) = fallback(format!("{block}\n User {local}"), ALL);
+        assert_eq!(with.config.settings("node1").await.unwrap().user.as_ref(), Some(&local), "{block}");
+        let (_home, without) = fallback(format!("{other}\n User {local}"), ALL);
+        assert_eq!(without.config.settings("node1").await.unwrap().user, None, "{other}");
+    }
 }
 
 #[tokio::test]
