@@ -99,6 +99,8 @@ pub enum KeyFileReason {
     PublicKey(Without),
     /// There is no such file.
     Missing,
+    /// The same for an `IdentityFile` of the operator's SSH configuration.
+    MissingIdentityFile,
     /// It cannot be read.
     Unreadable(String),
     /// A passphrase is needed.
@@ -302,6 +304,7 @@ impl KeyFileReason {
                 Note::new("ssh-key-public").with("agent", agent).with("error", error)
             }
             Self::Missing => Note::new("ssh-key-missing"),
+            Self::MissingIdentityFile => Note::new("ssh-config-key-missing"),
             Self::Unreadable(error) => foreign(error),
             Self::Encrypted => Note::new("ssh-key-encrypted"),
             Self::WrongPassphrase => Note::new("ssh-key-wrong-passphrase"),

@@ -9,7 +9,7 @@ use wire::Note;
 use super::attempt::History;
 use super::query::Config;
 use super::settings::{Hop, Omitted, SSH_PORT, Settings, expand};
-use crate::error::{Error, foreign};
+use crate::error::{Error, KeyFileReason, foreign};
 use crate::keys::Identity;
 use crate::target::{Auth, Routing, Sudo, Target};
 
@@ -251,7 +251,12 @@ impl Fallback {
             with_agent: !settings.identities_only,
             may_prompt,
         };
-        self.blocking(move |local| local.keys(request)).await.map(Auth::Keys)
+        match self.blocking(move |local| local.keys(request)).await {
+            Err(Error::KeyFile { path, reason: KeyFileReason::Missing }) if !is_default => {
+                Err(Error::KeyFile { path, reason: KeyFileReason::MissingIdentityFile })
+            }
+            keys => keys.map(Auth::Keys),
+        }
     }
 
     async fn blocking<T: Send + 'static>(

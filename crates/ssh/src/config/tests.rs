@@ -23,8 +23,11 @@ const ALL: Omitted = Omitted { user: true, port: true, key: true };
 struct NoKeys;
 
 impl Local for NoKeys {
-    fn keys(&self, _: KeyRequest) -> Result<Vec<Identity>, Error> {
-        Ok(Vec::new())
+    fn keys(&self, request: KeyRequest) -> Result<Vec<Identity>, Error> {
+        match request.files.into_iter().find(|path| path.ends_with("missing")) {
+            Some(path) => Err(Error::KeyFile { path, reason: KeyFileReason::Missing }),
+            None => Ok(Vec::new()),
+        }
     }
 
     fn sudo(&self, _: bool) -> Result<Sudo, Error> {
@@ -126,6 +129,15 @@ async fn an_unusable_file_supplies_nothing_and_is_named() {
     let (_home, open) = fallback("User ops\n", ALL);
     fs::set_permissions(&open.config.path, fs::Permissions::from_mode(0o666)).unwrap();
     assert_eq!(open.offer(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
+}
+
+#[tokio::test]
+async fn a_missing_identity_file_is_not_blamed_on_the_cluster_file() {
+    let (_home, fallback) = fallback("Host node1\n IdentityFile /keys/missing\n", ALL);
+    let route = fallback.route(&node1(), "node1").await.unwrap();
+    let note = fallback.target(&node1(), &route, false).await.err().unwrap().note();
+    assert_eq!(note.args["path"], "/keys/missing");
+    assert_eq!(note.args["error.code"], "ssh-config-key-missing");
 }
 
 #[tokio::test]
