@@ -36,6 +36,7 @@ codes! {
     DUPLICATE_KEY = "duplicate-key" ["key"];
     MISSING_KEY = "missing-key" ["key"];
     WRONG_TYPE = "wrong-type" ["expected", "meant"];
+    ENGINES_EMPTY = "engines-empty" [];
 
     // The header, names and plain values.
     API_VERSION = "api-version" ["found", "expected"];

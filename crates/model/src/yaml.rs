@@ -19,6 +19,9 @@ pub(crate) const MAX_BYTES: usize = 8 * 1024 * 1024;
 /// The key that the file may hold only to be refused with a better reason than "unknown".
 const NOT_OFFERED: &str = "password";
 
+/// The expectation by which an empty list of engine images is recognised among the library's errors.
+pub(crate) const AT_LEAST_ONE_IMAGE: &str = "at least one engine image";
+
 /// A value and where it stands.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct At<T> {
@@ -182,6 +185,7 @@ fn problem(error: &Error, text: &str) -> Problem {
             codes::DUPLICATE_KEY.at(place).arg("key", key.as_deref().unwrap_or("?"))
         }
         Error::SerdeMissingField { field, .. } => codes::MISSING_KEY.at(place).arg("key", field),
+        Error::SerdeInvalidLength { expected, .. } if expected == AT_LEAST_ONE_IMAGE => codes::ENGINES_EMPTY.at(place),
         Error::SerdeInvalidType { expected, .. }
         | Error::SerdeInvalidValue { expected, .. }
         | Error::SerdeInvalidLength { expected, .. } => wrong_type(expected, place, text),

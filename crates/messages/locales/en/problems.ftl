@@ -73,6 +73,10 @@ problem-missing-key = Missing required key `{ $key }`.
     .reason = This key has no default.
     .hint = Add `{ $key }:` here; `quorate schema` describes every key, and `quorate init` writes an example.
 
+problem-engines-empty = The list of engine images is empty.
+    .reason = It needs one image for each architecture of the hosts.
+    .hint = List the files that `quorate engines build` created, or omit `engines`.
+
 problem-wrong-type = { $expected ->
         [mapping] Expected a mapping of keys to values.
         [list] Expected a list.

@@ -73,6 +73,10 @@ problem-missing-key = 缺少必填的键 `{ $key }`。
     .reason = 该键没有默认值。
     .hint = 请在这里加上 `{ $key }:`；`quorate schema` 说明每个键，`quorate init` 生成示例。
 
+problem-engines-empty = 引擎镜像列表为空。
+    .reason = 主机的每种架构都需要一个镜像。
+    .hint = 请列出 `quorate engines build` 生成的文件，或省略 `engines`。
+
 problem-wrong-type = { $expected ->
         [mapping] 这里应当是键值映射。
         [list] 这里应当是列表。

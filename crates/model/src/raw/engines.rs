@@ -7,6 +7,8 @@ use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{Error, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
+use crate::yaml::AT_LEAST_ONE_IMAGE;
+
 /// `packages`, or the paths of images; and the key that must have signed them.
 #[derive(Debug)]
 pub(crate) struct Engines {
@@ -71,7 +73,7 @@ impl<'de> Visitor<'de> for PathsVisitor {
 
     fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<Self::Value, A::Error> {
         let paths = Vec::<String>::deserialize(SeqAccessDeserializer::new(list))?;
-        if paths.is_empty() { Err(A::Error::invalid_length(0, &self)) } else { Ok(paths) }
+        if paths.is_empty() { Err(A::Error::invalid_length(0, &AT_LEAST_ONE_IMAGE)) } else { Ok(paths) }
     }
 }
 

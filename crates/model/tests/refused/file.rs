@@ -103,7 +103,9 @@ fn engine_images() {
         let parsed = model::parse(&with(engines)).unwrap().engines;
         assert!(matches!(&parsed, Some(model::Engines::Image { paths, .. }) if paths.len() == count), "{parsed:?}");
     }
-    for (engines, code) in [("[]", "wrong-type"), ("{ image: [] }", "wrong-type"), ("[a, 'https://b']", "path-url")] {
+    for (engines, code) in
+        [("[]", "engines-empty"), ("{ image: [] }", "engines-empty"), ("[a, 'https://b']", "path-url")]
+    {
         let found = findings(&with(engines));
         assert!(matches!(&found[..], [only] if only.contains(code)), "{engines}: {found:?}");
     }
