@@ -43,12 +43,17 @@ impl fmt::Display for Architecture {
     }
 }
 
-impl FromStr for Architecture {
-    type Err = String;
+/// The name of an architecture that hosts cannot have.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+#[error("expected x86_64 (amd64) or aarch64 (arm64)")]
+pub struct ParseArchitectureError;
 
-    fn from_str(text: &str) -> Result<Self, String> {
+impl FromStr for Architecture {
+    type Err = ParseArchitectureError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         let found = Self::ALL.into_iter().find(|known| [known.name(), known.debian()].contains(&text));
-        found.ok_or_else(|| "expected x86_64 (amd64) or aarch64 (arm64)".to_owned())
+        found.ok_or(ParseArchitectureError)
     }
 }
 

@@ -43,7 +43,7 @@ pub mod upload;
 pub mod upstream;
 pub mod watchdog;
 
-pub use architecture::Architecture;
+pub use architecture::{Architecture, ParseArchitectureError};
 pub use backup::{BackupReply, BackupRequest};
 pub use database::external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts};
 pub use disk::Disk;

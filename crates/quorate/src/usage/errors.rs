@@ -6,6 +6,7 @@ use std::num::ParseIntError;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use messages::Texts;
+use wire::{Architecture, ParseArchitectureError};
 
 use crate::render::BAD;
 
@@ -70,6 +71,9 @@ fn said(error: &clap::Error, texts: &Texts) -> Option<String> {
     let mut said = texts.get(id, &arguments);
     if error.source().is_some_and(|reason| reason.is::<ParseIntError>()) {
         said.push_str(&texts.plain("usage-whole-number"));
+    } else if error.source().is_some_and(|reason| reason.is::<ParseArchitectureError>()) {
+        let values = Architecture::ALL.map(Architecture::name).join(", ");
+        said.push_str(&format!(" {}", texts.get("usage-possible", &[("values", values)])));
     } else if let Some(reason) = error.source() {
         said.push_str(&format!(" ({reason})"));
     }
@@ -94,6 +98,7 @@ mod tests {
             ("applly", &["applly", "apply"]),
             ("apply --from-generation x", &["from-generation", "x"]),
             ("init --preset nine", &["nine", "three-node"]),
+            ("bundle create --arch x86", &["--arch", "x86_64, aarch64"]),
             ("init --preset", &["--preset"]),
             ("secret show", &["<NAME>"]),
             ("survive --html a --html b", &["--html"]),
@@ -105,7 +110,7 @@ mod tests {
             for part in named {
                 assert!(said.contains(part), "{line}: {part} is not in {said}");
             }
-            for english in ["error:", "Usage:", "tip:", "possible values", "For more", "invalid digit"] {
+            for english in ["error:", "Usage:", "tip:", "possible values", "For more", "invalid digit", "expected"] {
                 assert!(!said.contains(english), "{line}: {said}");
             }
         }
