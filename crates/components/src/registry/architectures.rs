@@ -26,6 +26,7 @@ pub fn architecture_gaps(
     };
     let from_pair = cluster.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.programs.is_none());
     let nodes: BTreeSet<_> = cluster.nodes().into_iter().filter(|_| from_pair).map(|host| &host.name).collect();
+    let uses_packages = cluster.bootstrap.as_ref().is_none_or(|pair| pair.packages);
     let releases = format!("{FILES}{}/", wire::kubernetes::FOLDER);
     let has_images = !platforms.is_empty() && catalogue.images.keys().any(|name| !name.starts_with(CHARTS));
     let is_fetched = |name: &str| platforms.iter().any(|platform| platform.split('/').nth(1) == Some(name));
@@ -33,7 +34,9 @@ pub fn architecture_gaps(
         binaries: gap("kubernetes", hosts.iter().filter(|(host, _)| nodes.contains(host)), |name| {
             has_file(&releases, format!("/bin/linux/{name}/"))
         }),
-        packages: gap("packages", hosts.iter(), |name| has_file(PACKAGES, format!("_{name}.deb"))),
+        packages: gap("packages", hosts.iter().filter(|_| uses_packages), |name| {
+            has_file(PACKAGES, format!("_{name}.deb"))
+        }),
         images: gap("images", hosts.iter(), |name| has_images && is_fetched(name)),
     }
 }
@@ -83,5 +86,17 @@ mod tests {
         assert_eq!(gaps(&debs[..1], "web:1", &[]), "packages node2");
         assert_eq!(gaps(&debs[1..], "web:1", &x86), "packages node1; images node2");
         assert_eq!(gaps(&["files/kubernetes/v1.34.3/bin/linux/amd64/kubelet"], chart, &x86), "kubernetes node2");
+    }
+
+    #[test]
+    fn packages_count_only_if_the_hosts_fetch_them_from_the_pair() {
+        let mut cluster = model::parse(include_str!("../../../../examples/offline.yaml")).unwrap();
+        let hosts = [("node1".into(), Architecture::Aarch64)].into();
+        let files = [("debian/pool/a_1_amd64.deb".to_owned(), Digest::new([0; 32]))].into();
+        let catalogue = Catalogue { files, ..Catalogue::default() };
+        for packages in [true, false] {
+            cluster.bootstrap.as_mut().unwrap().packages = packages;
+            assert_eq!(architecture_gaps(&cluster, &catalogue, &[], &hosts).packages.is_some(), packages);
+        }
     }
 }
