@@ -29,10 +29,19 @@ pub fn leave() {
     if !Path::new("/").join(wire::engines::CONTENTS).exists() {
         return;
     }
-    let enter = |host| Ok(unshare(CloneFlags::CLONE_FS).and_then(|()| setns(host, CloneFlags::CLONE_NEWNS))?);
-    if let Err(error) = fs::File::open("/proc/1/ns/mnt").and_then(enter) {
+    if let Err(error) = enter_host_mounts() {
         tracing::warn!(%error, "cannot leave the image: programs of the host will not be found");
     }
+}
+
+fn enter_host_mounts() -> io::Result<()> {
+    // systemd ignores `MountAPIVFS=` for a command with the prefix `+`. The mount stays in that command's own namespace.
+    if !Path::new("/proc/self").exists() {
+        mount(Some("proc"), "/proc", Some("proc"), MsFlags::empty(), None::<&str>)?;
+    }
+    let host = fs::File::open("/proc/1/ns/mnt")?;
+    unshare(CloneFlags::CLONE_FS)?;
+    Ok(setns(host, CloneFlags::CLONE_NEWNS)?)
 }
 
 /// Becomes a program of an image.

@@ -7,7 +7,15 @@ use std::time::Duration;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use wire::UnitFacts;
 
-use crate::command;
+use crate::{Error, command};
+
+/// systemd's own limit for generators, which a reload runs.
+const RELOAD: Duration = Duration::from_secs(90);
+
+/// Makes systemd read all units again.
+pub fn reload() -> Result<(), Error> {
+    command::succeed("systemctl", &["daemon-reload"], RELOAD).map(drop)
+}
 
 /// How long a unit has been starting.
 pub fn starting_for(name: &str) -> Duration {

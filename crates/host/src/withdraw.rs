@@ -8,7 +8,7 @@ use host_database::replication::piloted;
 use host_storage::glusterfs::brick;
 use host_system::resources::unit;
 use host_system::store::{self, Before, Entry, Store};
-use host_system::{Error, command, image, journal};
+use host_system::{Error, command, image, journal, systemd};
 use wire::PROGRAM;
 
 use crate::{faults, units};
@@ -59,7 +59,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
             }
         }
     }
-    command::succeed("systemctl", &["daemon-reload"], command::SHORT)?;
+    systemd::reload()?;
     image::remove()?;
     // The helper goes too, though it is this very process: what runs needs its name no longer.
     store.remove()?;

@@ -118,7 +118,7 @@ fn read_changed_units(name: &str, shown: Option<Shown>) -> Result<Shown, Error> 
     // Another caller may have had it read them since.
     let shown = shown.filter(|shown| !outdated(shown)).unwrap_or_else(|| systemd::show(name));
     if noted || outdated(&shown) {
-        command::succeed("systemctl", &["daemon-reload"], command::SHORT)?;
+        systemd::reload()?;
         let _ = fs::remove_file(TAKEN);
         return Ok(systemd::show(name));
     }

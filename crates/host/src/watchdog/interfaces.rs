@@ -9,7 +9,7 @@ use std::net::IpAddr;
 
 use components::{VIP_DROP_IN, VIP_SETTINGS, VIP_UNIT};
 use host_system::command::{self, SHORT};
-use host_system::{Error, store};
+use host_system::{Error, store, systemd};
 
 const INSTANCE: &str = "\nvrrp_instance ";
 
@@ -50,7 +50,7 @@ impl Files {
 
     pub(super) fn install(&self) -> Result<(), Error> {
         store::replace(VIP_DROP_IN.as_ref(), self.drop_in.as_bytes(), 0o644)?;
-        command::succeed("systemctl", &["daemon-reload"], SHORT)?;
+        systemd::reload()?;
         // Last, so that an earlier failure is retried in the next round.
         store::replace(VIP_SETTINGS.as_ref(), self.settings.as_bytes(), 0o644)?;
         command::succeed("systemctl", &["--no-block", "try-restart", VIP_UNIT], SHORT).map(drop)

@@ -102,6 +102,9 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     demo.run(&["apply", "--yes", "--engines", image]).expect(0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     assert_eq!(demo.status().code, 0);
+    // etcd's hooks need the host's `journalctl` and `systemctl` to take a damaged member out of service.
+    let log = demo.sh("node1", "journalctl -u etcd -o cat");
+    assert!(!log.contains("cannot leave the image"), "{log}");
     assert!(
         !demo
             .run(&["check", "--hosts"])
