@@ -25,7 +25,8 @@ pub fn distinct<'n>(
     texts: &Texts,
 ) -> Vec<(&'n HostName, &'n Note, String)> {
     let addresses: BTreeMap<_, _> = health.hosts.iter().map(|host| (&host.host, host.address.as_str())).collect();
-    let (mut places, mut groups) = (BTreeMap::<String, usize>::new(), Vec::<(_, Vec<&str>)>::new());
+    let (mut places, mut groups) =
+        (BTreeMap::<String, usize>::new(), Vec::<((&HostName, &Note, String), Vec<&str>)>::new());
     for (host, note) in notes {
         let words = texts.note(note);
         let mut pattern = words.replace(host.as_str(), "\0");
@@ -34,6 +35,8 @@ pub fn distinct<'n>(
         }
         let place = *places.entry(pattern).or_insert(groups.len());
         match groups.get_mut(place) {
+            // Several probes of one host can fail in the same way.
+            Some(((first, ..), others)) if *first == host || others.last() == Some(&host.as_str()) => {}
             Some((_, others)) => others.push(host.as_str()),
             None => groups.push(((host, note, words), vec![])),
         }

@@ -62,8 +62,7 @@ fn join(demo: &Demo) {
 
     // With dm-verity, the emulator would hash the whole image, and then every block that an engine reads.
     demo.sh(ARM, "ln -s /dev/null /etc/systemd/system/quorate-engines@.service");
-    demo.run(&[&replace[..], &["--engines", arm_image().to_str().unwrap()]].concat()).expect(0);
-    wait_until_healthy(demo);
+    demo.change_emulated(&[&replace[..], &["--engines", arm_image().to_str().unwrap()]].concat());
     wait_for_rows(demo, ARM, "platform", 1);
     assert_eq!(sql(demo, ARM, "SELECT @@version_compile_machine"), "aarch64\n");
     let members = demo.sh(ARM, &format!("PATH=/opt/quorate/bin:$PATH {ETCDCTL} member list"));
@@ -83,19 +82,29 @@ fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
     for architecture in ["x86_64", "aarch64"] {
         assert!(status.says(msg!("note-status-engines-of", architecture = architecture)), "{status}");
     }
-    demo.sh(ARM, "mkdir /mnt/backup");
-    demo.add_backups("schemas:", "backup: { to: { directory: { path: /mnt/backup, host: node4 } } }\n    schemas:");
-    demo.apply().expect(0);
-    wait_until_healthy(&demo);
 
+    wait_until_healthy(&demo);
     demo.run(&["db", "switchover", "--to", ARM]).expect(0);
     assert_eq!(sql(&demo, ARM, "SELECT @@read_only"), "0\n");
     insert(&demo, ARM, 2);
     wait_for_rows(&demo, "node1", "platform", 2);
-    demo.run(&["db", "backup"]).expect(0);
-
+    // A backup leaves the emulator no time to renew the primary's lease.
     wait_until_healthy(&demo);
     demo.run(&["db", "switchover", "--to", "node1"]).expect(0);
+
+    demo.sh(ARM, "mkdir /mnt/backup");
+    demo.add_backups("schemas:", "backup: { to: { directory: { path: /mnt/backup, host: node4 } } }\n    schemas:");
+    demo.change_emulated(&["apply", "--yes"]);
+    let created = demo.run(&["db", "backup"]).expect(0).stdout;
+    assert!(created.contains("Z-node4"), "{created}");
+
+    // A backup is restored on the host that stores it.
+    let archive = demo.sh(ARM, "tar -C /mnt -c backup | base64");
+    let unpack = ["sh", "-c", "base64 -d | tar -C /mnt -x"];
+    demo.lab.exec_with_stdin("node1", &unpack, archive.as_bytes()).unwrap();
+    demo.edit("host: node4", "host: node1");
+    wait_until_healthy(&demo);
+    demo.change_emulated(&["apply", "--yes"]);
     demo.run(&["db", "restore", "latest", "--schema", "platform", "--as", "restored", "--yes"]).expect(0);
     assert_eq!(sql(&demo, "node1", "SELECT CONCAT(@@version_compile_machine, @@read_only + 0)"), "x86_640\n");
     wait_for_rows(&demo, "node1", "restored", 2);
