@@ -4,16 +4,18 @@ use std::path::PathBuf;
 
 use model::HostName;
 use runner::backup::For;
+use ssh::Limits;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadTable, Piece, Restored, Until};
 
-use super::client::{Client, unexpected_reply};
+use super::client::{Client, not_configured, unexpected_reply};
 use super::promotion;
 use super::selection::{self, LoadSelection};
 use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
 use crate::failure::Failure;
 use crate::preview::{Level, Preview, Question};
-use crate::session::Session;
+use crate::session::{Session, boxed};
 
 #[derive(Clone, Debug)]
 pub struct RestoreOptions {
@@ -27,7 +29,10 @@ pub struct RestoreOptions {
 
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
-    let mut client = Client::for_database(session, file).await?;
+    runner::backup::makers(&file.cluster).map_err(not_configured)?;
+    // A promotion names a host to the agents, which know only the applied names.
+    let (applied, fleet) = boxed(|| session.connect_applied(file, Required::AllHosts, Limits::default())).await?;
+    let mut client = Client { session, file: &applied, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
     let backups = client.list().await?.backups;
     let backup = choose(&options.backup, &until, &backups).map_err(Failure::input)?;
