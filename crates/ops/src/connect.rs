@@ -149,6 +149,11 @@ impl Session {
         if report_difference && let Some(note) = difference(&file.text, &state.file, state.generation) {
             self.report(Level::Notice, note);
         }
+        if report_difference
+            && let Some(note) = pending_move(&cluster, &file.cluster, |host| fleet.links.contains_key(host))
+        {
+            self.report(Level::Notice, note);
+        }
         let same_hosts = hosts(&cluster).eq(hosts(&file.cluster));
         let mut applied = file.version(with_logins_of(cluster, &file.cluster), state.file);
         if same_hosts {
@@ -181,6 +186,13 @@ impl Session {
 /// The SSH settings are each operator's own, so they are not a difference.
 pub(crate) fn difference(text: &str, applied: &str, generation: u64) -> Option<Note> {
     (!runner::state::is_equivalent(text, applied)).then(|| Note::new("file-differs").with("generation", generation))
+}
+
+/// Hosts that respond at a new address would otherwise be reported only as unreachable at the applied one.
+fn pending_move(applied: &Cluster, file: &Cluster, is_connected: impl Fn(&model::HostName) -> bool) -> Option<Note> {
+    let mut moved = planner::relocation::moves(applied, file);
+    moved.retain(|host| host.is_readdressed() && is_connected(&model::HostName::from(host.name.as_str())));
+    (!moved.is_empty()).then(|| Note::new("relocation-pending").with("hosts", wire::relocation::names(&moved)))
 }
 
 fn not_applied(state: &ClusterState) -> Failure {
@@ -228,6 +240,23 @@ mod tests {
         assert!(was_destroyed(directory.path()));
         std::fs::write(directory.path().join("known_hosts"), "").unwrap();
         assert!(!was_destroyed(directory.path()), "applied again, and a host is new");
+    }
+
+    #[test]
+    fn only_a_host_that_responds_at_a_new_address_suggests_a_move() {
+        let applied = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let (mut readdressed, mut renamed) = (applied.clone(), applied.clone());
+        readdressed.hosts[0].address = [192, 0, 2, 1].into();
+        renamed.hosts[0].name = "db1".into();
+        for (case, file, is_connected, expected) in [
+            ("moved", &readdressed, true, Some(applied.hosts[0].name.to_string())),
+            ("outdated file", &readdressed, false, None),
+            ("renamed", &renamed, true, None),
+            ("unchanged", &applied, true, None),
+        ] {
+            let hosts = pending_move(&applied, file, |_| is_connected).map(|note| note.args["hosts"].clone());
+            assert_eq!(hosts, expected, "{case}");
+        }
     }
 
     #[test]

@@ -231,6 +231,7 @@ note-relocation-kubernetes = all pods on { $hosts } restart. Update your own obj
 note-relocation-outage = the hosts must stop to change their name or address, which would cause an outage. To accept it, add --force. Reason: { $why }
 note-relocation-outage-accepted = stopping these hosts causes an outage until the command ends
 note-relocation-needed = the cluster file changes the name or address of { $hosts }, which `apply` cannot do. Run `quorate node readdress`, or restore the previous values
+note-relocation-pending = This file changes the address of { $hosts }, but this command uses the applied addresses. If the machines have moved, run `quorate node readdress`
 note-relocation-rename-needed = the cluster file renames { $former } to { $host }, which `apply` cannot do. Run `quorate node rename { $former } { $host }`, or restore the previous name
 note-relocation-incomplete = the change of name or address is incomplete on { $hosts }. To finish either change, run `quorate node readdress`
 note-relocation-interrupted = the change of names or addresses is incomplete, and the moved hosts may be stopped. No data was removed. To finish it, run the same command again

@@ -228,6 +228,7 @@ note-relocation-kubernetes = { $hosts } 上的所有 Pod 都会重启。请更�
 note-relocation-outage = 更改名称或地址需要停止这些主机，这会造成服务中断。如可接受，请加上 --force。原因：{ $why }
 note-relocation-outage-accepted = 停止这些主机会造成服务中断，直到命令结束
 note-relocation-needed = 集群文件更改了 { $hosts } 的名称或地址，`apply` 无法完成此操作。请运行 `quorate node readdress`，或恢复原来的值
+note-relocation-pending = 该文件更改了 { $hosts } 的地址，但此命令使用已部署的地址。如果机器已经迁移，请运行 `quorate node readdress`
 note-relocation-rename-needed = 集群文件将 { $former } 重命名为 { $host }，`apply` 无法完成此操作。请运行 `quorate node rename { $former } { $host }`，或恢复原来的名称
 note-relocation-incomplete = { $hosts } 的名称或地址变更尚未完成。这两种变更都可以通过运行 `quorate node readdress` 完成
 note-relocation-interrupted = 名称或地址变更尚未完成，被迁移的主机可能处于停止状态。没有删除任何数据。要完成变更，请再次运行同一命令
