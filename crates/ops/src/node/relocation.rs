@@ -53,7 +53,12 @@ pub async fn rename(
         (None, Some(_)) => file.clone(),
         (None, None) => file.require_hosts(std::slice::from_ref(host)).map(|()| file.clone())?,
     };
-    boxed(|| relocate(session, file, &next, options)).await
+    let report = boxed(|| relocate(session, file, &next, options)).await?;
+    // If another machine prepared the host, this machine's pin still has the former name, and a later move would miss it.
+    if let Some(target) = next.targets.get().into_iter().flatten().find(|target| target.host == name.as_str()) {
+        pins(&next)?.follow(target, host.as_str()).map_err(runner::Error::from)?;
+    }
+    Ok(report)
 }
 
 async fn relocate(
