@@ -32,6 +32,7 @@ note-ssh-config-tried = also failed with { $settings } from the settings for { $
 note-ssh-config-unused = also failed without this file, with only the cluster file's settings: { $error }
 note-ssh-config-overridden = { $settings } was not used, because the cluster file takes precedence. To use it, remove `user`, `port` or `keyFile` from `ssh` there
 note-ssh-config-skipped = { $settings } was not tried: it applies to every host, and this host has been reached without it. To use it, name the host in a `Host` line
+note-ssh-config-no-settings = no settings apply to { $host } ({ $address }). To use a key from this file, add that name or address to a `Host` line with `IdentityFile`
 note-ssh-config-unusable = the file was ignored: { $error }
 note-ssh-config-no-client = reading it requires the `ssh` command; install the OpenSSH client
 note-ssh-config-writable = any user can modify it; run `chmod 600 { $path }`

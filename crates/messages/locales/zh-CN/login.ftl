@@ -32,6 +32,7 @@ note-ssh-config-tried = 使用 { $alias } 的设置 { $settings }（其余设置
 note-ssh-config-unused = 不使用此文件、仅使用集群文件的设置同样失败：{ $error }
 note-ssh-config-overridden = 未使用 { $settings }，因为集群文件优先。如需使用，请从集群文件的 `ssh` 中删除 `user`、`port` 或 `keyFile`
 note-ssh-config-skipped = 未尝试 { $settings }：它适用于所有主机，而此主机以前无需它即可连接。如需使用，请在 `Host` 行中写明此主机
+note-ssh-config-no-settings = 没有适用于 { $host }（{ $address }）的设置。如需使用此文件中的密钥，请将该名称或地址加入带有 `IdentityFile` 的 `Host` 行
 note-ssh-config-unusable = 已忽略此文件：{ $error }
 note-ssh-config-no-client = 读取它需要 `ssh` 命令；请安装 OpenSSH 客户端
 note-ssh-config-writable = 任何用户都可以修改它；请运行 `chmod 600 { $path }`

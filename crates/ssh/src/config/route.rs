@@ -86,8 +86,15 @@ impl Target {
         let Auth::Unavailable(error) = &self.auth else { return Ok(()) };
         let error = Error::clone(error);
         let Some(fallback) = &self.routing.fallback else { return Err(error) };
-        let Offer { specific, common, remarks } = fallback.offer(self).await;
-        if specific.is_empty() && common.is_none() { Err(fallback.explained(self, error, remarks)) } else { Ok(()) }
+        let Offer { specific, common, mut remarks } = fallback.offer(self).await;
+        if !specific.is_empty() || common.is_some() {
+            return Ok(());
+        }
+        // The file may cover all other hosts, for example after this one was renamed.
+        if remarks.is_empty() {
+            remarks.push(Note::new("ssh-config-no-settings").with("host", &self.host).with("address", self.address));
+        }
+        Err(fallback.explained(self, error, remarks))
     }
 }
 
