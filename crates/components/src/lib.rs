@@ -80,6 +80,7 @@ pub use etcd::{
 pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, configuration as gateway_configuration};
 pub use kubernetes::manifests::attach as attach_manifests;
+pub use link::primary_link_probe;
 pub use model::places;
 pub use overview::{
     after, after_everywhere, after_the_push, behind, by_id, capabilities, console_clash, export, external_balancer,

@@ -154,7 +154,22 @@ impl Replicas<'_> {
         let left = |component: &str, other: &HostName| other != host && works(component, other);
         let rules = capabilities(cluster);
         let loses = rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &left));
-        if loses { Note::new("db-fate-loses-etcd") } else { self.fate(host) }
+        if loses {
+            return Note::new("db-fate-loses-etcd");
+        }
+        let has_link = |other: &HostName| {
+            let probe = cluster.host(other).and_then(|other| crate::primary_link_probe(cluster, other));
+            probe.is_none_or(|probe| works(&probe.component, other))
+        };
+        let fate = self.fate(host);
+        let heir = fate.args.get("heir").map(|heir| HostName::from(heir.as_str()));
+        let Some(heir) = heir.filter(|heir| !has_link(heir)) else { return fate };
+        // Replicas follow no host during a failover, so a running server is enough.
+        let mut running = self.all().filter(|(_, status)| status.is_some_and(|status| status.server.up));
+        match running.find(|(other, _)| *other != host && has_link(other)) {
+            Some((other, _)) => Note::new("db-fate-hands-on").with("heir", heir).with("other", other),
+            None => Note::new("db-fate-no-link").with("heir", heir),
+        }
     }
 }
 

@@ -8,7 +8,7 @@ use net::probes::ProbeResult;
 use nix::ifaddrs::{InterfaceAddress, getifaddrs};
 use nix::net::if_::InterfaceFlags;
 use wire::link::{LinkState, ROUTE};
-use wire::{AGENT_PORT, Note};
+use wire::{AGENT_PORT, Note, code};
 
 /// Short, because lease holders query the agent between two renewals.
 const LIMIT: Duration = Duration::from_millis(500);
@@ -40,7 +40,7 @@ pub fn state(address: IpAddr) -> LinkState {
 
 pub fn probe(address: IpAddr) -> ProbeResult {
     let state = state(address);
-    let doubt = state.unconfirmed.then(|| Note::new("link-unconfirmed").with("address", address));
+    let doubt = state.unconfirmed.then(|| Note::new(code::LINK_UNCONFIRMED).with("address", address));
     state.failure.map_or(ProbeResult { note: doubt, ..ProbeResult::good() }, |it| ProbeResult::bad(it.note(address)))
 }
 

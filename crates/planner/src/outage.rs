@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use components::{AFFECTED, Capability, Losses, Requirement, Rule, Subject, is_part, requirements};
 use model::{Cluster, HostName};
-use wire::{BY_WAY_OF, Note};
+use wire::{BY_WAY_OF, Note, code};
 
 use crate::guard::with_dependents;
 use crate::health::ClusterReports;
@@ -78,13 +78,19 @@ pub fn describe(note: Note, subjects: &BTreeSet<Subject>) -> Note {
 pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[HostName]) -> Result<(), Box<Refusal>> {
     let stopped = [hosts, in_maintenance].concat();
     crate::leases::guard(seen, &|_, host| stopped.contains(host)).map_err(Refusal::busy)?;
+    // If a silent link failure cannot be located, the only working link may be that of a stopped host.
+    let is_in_doubt =
+        |c: &str, h: &HostName| is_unconfirmed(seen, c, h) && stopped.iter().any(|host| is_unconfirmed(seen, c, host));
     let is_lost = |rule: &Rule| {
         let settled = seen.effective(rule);
         // Copies that are behind each other still serve together, until one of them goes.
         let leaves = rule.leaves();
         let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && stopped.contains(h));
         let then = |c: &str, h: &HostName| {
-            !stopped.contains(h) && has_a_way(seen, c, h) && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
+            !stopped.contains(h)
+                && !is_in_doubt(c, h)
+                && has_a_way(seen, c, h)
+                && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
         };
         settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
     };
@@ -95,8 +101,9 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
     }
     let subjects = with_dependents(seen.cluster, &lost.iter().map(|r| &r.subject).collect::<Vec<_>>(), &is_lost);
     let leaves: Vec<_> = lost.iter().flat_map(|r| r.rule.leaves()).collect();
-    let down =
-        |h: &&model::Host| !stopped.contains(&h.name) && leaves.iter().any(|(c, l)| **l == h.name && !seen.up(c, l));
+    let down = |h: &&model::Host| {
+        !stopped.contains(&h.name) && leaves.iter().any(|(c, l)| **l == h.name && (!seen.up(c, l) || is_in_doubt(c, l)))
+    };
     let down: Vec<_> = seen.cluster.hosts.iter().filter(down).map(|h| h.name.as_str()).collect();
     let down = if down.is_empty() { "none".to_owned() } else { down.join(", ") };
     let note = describe(Note::new("stop-loses"), &subjects).with("down", down);
@@ -115,6 +122,12 @@ fn is_replicated(requirement: &Requirement) -> bool {
     let members = leaves.iter().filter(|(leaf, _)| is_part(leaf, requirement.component));
     let members: BTreeSet<_> = members.map(|(_, host)| *host).chain(requirement.rule.contenders()).collect();
     requirement.stateful && members.len() > 1
+}
+
+/// Whether `component` is a link on which the host reaches no peer, and no third host shows whose link has failed.
+fn is_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
+    let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
+    reports.filter_map(|r| r.note.as_ref()).any(|note| note.code == code::LINK_UNCONFIRMED)
 }
 
 /// An asynchronous replica cannot take over while the synchronous one does not work.

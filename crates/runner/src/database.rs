@@ -93,13 +93,25 @@ pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> DatabaseHealth {
     DatabaseHealth { capability, components, transfers }
 }
 
+/// The database hosts whose link for the primary's virtual IP is down.
+pub(crate) async fn lost_links(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName> {
+    let members = cluster.database_members();
+    let request = |host: &HostName| {
+        let member = members.iter().find(|member| member.name == *host)?;
+        components::primary_link_probe(cluster, member).map(|probe| call::probe(vec![probe]))
+    };
+    let reports = fleet::successes(fleet::ask(&fleet.links, ANSWER, request).await);
+    reports.into_iter().filter(|(_, reports)| reports.iter().any(|report| !report.ok)).map(|(host, _)| host).collect()
+}
+
 /// The primary and the host that it can hand over to, also right after another switchover.
 pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
     let maintained = maintenance_list::peek(fleet).await;
+    let lost = lost_links(cluster, fleet).await;
     let begun = Instant::now();
     loop {
         let (told, _) = statuses(cluster, fleet).await;
-        let replicas = Replicas::new(cluster, &told).with_maintenance(&maintained);
+        let replicas = Replicas::new(cluster, &told).with_maintenance(&maintained).with_lost_links(&lost);
         match replicas.switchover(to) {
             Err(refusal) if replicas.settles(&refusal) && begun.elapsed() < SETTLING => {}
             decided => return decided,

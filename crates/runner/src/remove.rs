@@ -232,7 +232,9 @@ pub(crate) async fn hand_over(
 ) -> Result<(), Error> {
     let maintained = maintenance_list::peek(fleet).await;
     let (told, _) = database::statuses(removal.before, fleet).await;
-    let heir = Replicas::new(removal.before, &told).with_maintenance(&maintained).heir(host, removal.hosts)?;
+    let lost = database::lost_links(removal.before, fleet).await;
+    let replicas = Replicas::new(removal.before, &told).with_maintenance(&maintained).with_lost_links(&lost);
+    let heir = replicas.heir(host, removal.hosts)?;
     let Some(heir) = heir else { return Ok(()) };
     tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
     database::order(fleet, host, Ask::Switchover { to: Some(heir.to_string()) }).await?;

@@ -61,6 +61,16 @@ pub(crate) fn monitored(cluster: &Cluster, host: &Host) -> Vec<MonitoredLink> {
     links
 }
 
+/// The probe of the service link on which a member of a replicated database would hold the primary's virtual IP.
+pub fn primary_link_probe(cluster: &Cluster, host: &Host) -> Option<Probe> {
+    let (_, vip) = mode::primary_vip(cluster)?;
+    cluster.service_link(host, vip.address).map(link_probe)
+}
+
+fn link_probe(ServiceLink { network, address }: ServiceLink<'_>) -> Probe {
+    probe(&link_leaf(&network.name), &format!("link-{}", network.name), ProbeKind::Link { address })
+}
+
 /// The agents probe each other on every service network.
 pub(crate) fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let opening = |link: ServiceLink<'_>| {
@@ -147,10 +157,7 @@ impl FailureModel for Links {
 
 impl Monitoring for Links {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let of = |ServiceLink { network, address }: ServiceLink<'_>| {
-            probe(&link_leaf(&network.name), &format!("link-{}", network.name), ProbeKind::Link { address })
-        };
-        cluster.service_links(host).into_iter().map(of).collect()
+        cluster.service_links(host).into_iter().map(link_probe).collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {

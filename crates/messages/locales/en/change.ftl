@@ -165,6 +165,7 @@ note-maintenance-yields = this host is in maintenance and yields its active role
 note-host-maintenance = { $host } is in maintenance (since { $since }, by { $by }): it takes no active roles, and member-down alerts are silenced. When it is back, run `quorate maintenance exit { $host }`
 note-db-switchover-to = cluster file { $host } not found. To specify the new primary, use `--to { $host }`
 note-db-successor-rests = { $host } cannot become the primary: it is in maintenance or drained. Run `quorate { $ends } { $host }` first
+note-db-successor-link-down = { $host } cannot become the primary: its link to the service network is down, so clients could not reach it. Run `quorate status` for the cause, and repair the link first
 maintenance-ended-too = { $hosts } has also left maintenance: its alerts are active again, and rolling restarts may rely on it.
 note-stop-has-backups = { $host } holds the backup directory: backups and restores are unavailable while it is stopped.
 note-host-drained = { $host } is drained (since { $since }, by { $by }): it takes no active roles. To undo this, run `quorate node undrain { $host }`

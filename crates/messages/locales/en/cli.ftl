@@ -110,6 +110,7 @@ apply-resumed = the previous run was interrupted during { $step } (started at { 
 
 db-record = epoch { $epoch }: { $primary } is primary; synchronous: { $sync }
 db-record-last = epoch { $epoch }: no host accepts writes; the last primary was { $primary }, synchronous: { $sync }
+db-record-unreachable = epoch { $epoch }: the last known primary, { $primary }, could not be queried; synchronous: { $sync }
 db-nobody = none (writes are acknowledged by the primary only)
 db-nobody-waits = none (writes block until a replica acknowledges them)
 db-column-host = HOST

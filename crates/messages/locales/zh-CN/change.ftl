@@ -162,6 +162,7 @@ note-maintenance-yields = 此主机处于维护模式，活动角色由其他主
 note-host-maintenance = { $host } 自 { $since } 起处于维护模式（{ $by }）：不承担活动角色，成员故障告警已静默。恢复后请运行：`quorate maintenance exit { $host }`
 note-db-switchover-to = 没有名为 { $host } 的文件。新的主库请用 `--to { $host }` 指定
 note-db-successor-rests = { $host } 正在维护或已排空，不能成为主库。请先运行 `quorate { $ends } { $host }`
+note-db-successor-link-down = { $host } 的业务网络链路已中断，客户端无法访问它，因此不能成为主库。请运行 `quorate status` 查看原因，并先修复链路
 maintenance-ended-too = { $hosts } 原本处于维护模式，现已一并结束：告警会重新计入它，其他主机的重启也可能依赖它。
 note-stop-has-backups = 备份存放在 { $host } 的目录中：它关机期间，无法备份，也无法恢复。
 note-host-drained = { $host } 自 { $since } 起已排空（{ $by }）：不承担活动角色。如需撤销，请运行 `quorate node undrain { $host }`

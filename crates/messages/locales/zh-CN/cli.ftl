@@ -107,6 +107,7 @@ apply-resumed = 上一次运行在 { $step }（开始于 { $at }）中途被打�
 
 db-record = 第 { $epoch } 任期：{ $primary } 为主库；同步从库：{ $sync }
 db-record-last = 第 { $epoch } 任期：没有主机接受写入；上一任主库是 { $primary }；同步从库：{ $sync }
+db-record-unreachable = 第 { $epoch } 任期：无法查询最后已知的主库 { $primary }；同步从库：{ $sync }
 db-nobody = 无（写入仅由主库自己确认）
 db-nobody-waits = 无（写入等待从库确认）
 db-column-host = 主机

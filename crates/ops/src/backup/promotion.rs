@@ -87,7 +87,9 @@ async fn switch_back(client: &Client<'_>, promoted: &HostName, former: &HostName
         if !runner::database::statuses(&file.cluster, fleet).await.0.contains_key(promoted) {
             return;
         }
-        if Instant::now() >= deadline || why.code == code::DB_SUCCESSOR_RESTS {
+        if Instant::now() >= deadline
+            || [code::DB_SUCCESSOR_RESTS, code::DB_SUCCESSOR_LINK_DOWN].contains(&why.code.as_str())
+        {
             let note = Note::new("restore-lead-stays").with("host", promoted).with("before", former);
             return session.report(Level::Progress, note);
         }

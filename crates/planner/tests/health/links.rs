@@ -27,3 +27,17 @@ fn the_guard_keeps_the_last_host_with_a_link() {
     assert_eq!(without_links(&["node3"]).guard("vip", "node1"), "go on");
     assert!(without_links(&["node2", "node3"]).guard("vip", "node1").starts_with("guard-refused"));
 }
+
+#[test]
+fn a_host_that_may_have_the_only_working_link_is_not_safe_to_stop() {
+    let doubt = |probed: Probed, host: &str| probed.noted("link/service", host, wire::code::LINK_UNCONFIRMED);
+    let unlocated = doubt(doubt(without_links(&["node3"]), "node1"), "node2");
+    for (probed, host, is_safe) in [
+        (&without_links(&["node3"]), "node2", true),
+        (&unlocated, "node1", false),
+        (&unlocated, "node2", false),
+        (&unlocated, "node3", true),
+    ] {
+        assert_eq!(planner::guard::without(probed.seen(), &[host.into()]).is_ok(), is_safe, "{host}");
+    }
+}

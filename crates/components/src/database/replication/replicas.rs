@@ -18,6 +18,7 @@ pub struct Replicas<'a> {
     blocks: bool,
     told: &'a BTreeMap<HostName, Status>,
     maintained: &'a [Maintained],
+    lost_links: &'a [HostName],
 }
 
 impl<'a> Replicas<'a> {
@@ -26,13 +27,19 @@ impl<'a> Replicas<'a> {
         let hosts = cluster.database_members().iter().map(|h| h.name.clone()).collect();
         let mode = cluster.database.as_ref().map(|d| &d.mode);
         let blocks = matches!(mode, Some(DatabaseMode::Replication(r)) if r.on_replica_loss == OnReplicaLoss::Block);
-        Self { hosts, blocks, told, maintained: &[] }
+        Self { hosts, blocks, told, maintained: &[], lost_links: &[] }
     }
 
     /// Adds the hosts that are in maintenance or drained. Their agents hand the primary role on as soon as they get it.
     #[must_use]
     pub fn with_maintenance(self, maintained: &'a [Maintained]) -> Self {
         Self { maintained, ..self }
+    }
+
+    /// Adds the hosts whose link for the primary's virtual IP is down. Clients cannot reach them.
+    #[must_use]
+    pub fn with_lost_links(self, lost_links: &'a [HostName]) -> Self {
+        Self { lost_links, ..self }
     }
 
     fn maintenance_of(&self, host: &HostName) -> Option<&'a Maintained> {
@@ -60,6 +67,22 @@ impl<'a> Replicas<'a> {
         self.told.iter().find(|(_, s)| s.state == MemberState::Primary).map(|(host, _)| host)
     }
 
+    /// The last primary, if it did not answer but its replicas still receive from it, as when only its SSH path has failed.
+    fn unreachable_primary(&self) -> Option<&'a str> {
+        let record = self.record()?;
+        let keeps_following = |host: &HostName| self.follows(host) || !record.sync.contains(&host.0);
+        let is_followed = self.told.keys().any(|host| self.follows(host)) && self.told.keys().all(keeps_following);
+        (is_followed && self.told.keys().all(|host| host.0 != record.primary)).then_some(record.primary.as_str())
+    }
+
+    /// The error of a command that needs the primary, if no host has answered as the primary.
+    pub fn missing_primary(&self) -> Note {
+        match self.unreachable_primary() {
+            Some(host) => Note::new("db-primary-unreachable").with("host", host),
+            None => Note::new("db-no-primary"),
+        }
+    }
+
     /// Whether a host follows the present primary, receiving and applying.
     pub fn follows(&self, host: &HostName) -> bool {
         let primary = self.record().map(|r| &r.primary);
@@ -78,7 +101,8 @@ impl<'a> Replicas<'a> {
         let synchronous = self.record().into_iter().flat_map(|r| &r.sync).map(|h| HostName::from(h.as_str()));
         let others = synchronous.chain(self.hosts.iter().cloned());
         let candidates = others.filter(|other| !leaving.contains(other) && self.follows(other));
-        let heir = candidates.min_by_key(|other| self.maintenance_of(other).is_some());
+        let heir =
+            candidates.min_by_key(|other| (self.lost_links.contains(other), self.maintenance_of(other).is_some()));
         heir.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
     }
 
@@ -108,7 +132,7 @@ impl<'a> Replicas<'a> {
     /// what it received.
     fn succession(&self, last: &HostName, record: &RecordSummary) -> Note {
         let synchronous = || record.sync.iter().filter_map(|h| self.told.get_key_value(&HostName(h.clone())));
-        if self.primary() != Some(last) {
+        if self.primary() != Some(last) && self.unreachable_primary().is_none() {
             // It is lost already, or shut: there is nobody to follow, and who has everything says so by what it does.
             let eligible = |s: &Status| s.server.up && s.why.as_deref() != Some("not-eligible");
             let able =
@@ -132,13 +156,11 @@ impl<'a> Replicas<'a> {
 
     /// The primary, and the host it is to hand over to.
     pub fn switchover(&self, to: Option<&str>) -> Result<(HostName, HostName), Note> {
-        let primary = self.primary().ok_or_else(|| Note::new("db-no-primary"))?;
+        let primary = self.primary().ok_or_else(|| self.missing_primary())?;
         let record = self.record().ok_or_else(|| Note::new("db-no-primary"))?;
         let to = match to {
             Some(name) => self.member(name)?,
-            None => {
-                record.sync.first().map(|h| HostName(h.clone())).ok_or_else(|| Note::new(code::DB_NO_SYNCHRONOUS))?
-            }
+            None => self.default_successor(record).ok_or_else(|| Note::new(code::DB_NO_SYNCHRONOUS))?,
         };
         if to == *primary {
             return Err(Note::new("db-already-primary").with("host", &to));
@@ -146,6 +168,9 @@ impl<'a> Replicas<'a> {
         if let Some(entry) = self.maintenance_of(&to) {
             let ends = if entry.quiet { "maintenance exit" } else { "node undrain" };
             return Err(Note::new(code::DB_SUCCESSOR_RESTS).with("host", &to).with("ends", ends));
+        }
+        if self.lost_links.contains(&to) && !self.lost_links.contains(primary) {
+            return Err(Note::new(code::DB_SUCCESSOR_LINK_DOWN).with("host", &to));
         }
         let refusal = Note::new(code::DB_DOES_NOT_FOLLOW).with("host", &to).with("primary", primary);
         let unfit = self.told.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
@@ -156,6 +181,18 @@ impl<'a> Replicas<'a> {
             return Err(refusal.with("cause", "other"));
         }
         Ok((primary.clone(), to))
+    }
+
+    /// The synchronous replica, unless clients can reach only another one.
+    fn default_successor(&self, record: &RecordSummary) -> Option<HostName> {
+        let synchronous = HostName(record.sync.first()?.clone());
+        if !self.lost_links.contains(&synchronous) {
+            return Some(synchronous);
+        }
+        let is_fit = |host: &&HostName| {
+            self.follows(host) && !self.lost_links.contains(host) && self.maintenance_of(host).is_none()
+        };
+        Some(self.hosts.iter().find(is_fit).cloned().unwrap_or(synchronous))
     }
 
     /// Whether a refused switchover may be possible in a moment: after a change of the primary, replicas turn to the new one.
@@ -207,7 +244,7 @@ impl<'a> Replicas<'a> {
     /// The host whose data may be thrown away and copied again.
     pub fn reinit(&self, host: &str) -> Result<HostName, Note> {
         let host = self.member(host)?;
-        let source = self.source().ok_or_else(|| Note::new("db-no-primary"))?;
+        let source = self.source().ok_or_else(|| self.missing_primary())?;
         if *source == host || self.record().is_some_and(|r| r.primary == host.0) {
             return Err(Note::new("db-reinit-primary").with("host", &host));
         }

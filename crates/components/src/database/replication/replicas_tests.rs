@@ -33,7 +33,13 @@ fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<Ho
 }
 
 fn replicas(told: &BTreeMap<HostName, Status>) -> Replicas<'_> {
-    Replicas { hosts: ["a", "b", "c"].map(HostName::from).to_vec(), blocks: false, told, maintained: &[] }
+    Replicas {
+        hosts: ["a", "b", "c"].map(HostName::from).to_vec(),
+        blocks: false,
+        told,
+        maintained: &[],
+        lost_links: &[],
+    }
 }
 
 const A: (&str, MemberState, &str, &str) = ("a", MemberState::Primary, "", "0-1-9");
@@ -110,7 +116,7 @@ fn orders_that_would_do_harm_are_refused() {
     assert_eq!(lost.force(None), Ok("b".into()));
     assert_eq!(lost.force(Some("c")), Ok("c".into()));
     assert_eq!(lost.force(Some("a")).map_err(code), Err("db-host-silent".into()));
-    assert_eq!(lost.reinit("c").map_err(code), Err("db-no-primary".into()));
+    assert_eq!(lost.reinit("c").map_err(code), Err("db-primary-unreachable".into()));
 
     // Shut until somebody has everything: a copy is what it waits for.
     let mut waits = told(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
@@ -221,5 +227,62 @@ fn a_refused_switchover_reports_the_fault_of_the_replica() {
         let refusal = replicas(&told).switchover(Some("c")).unwrap_err();
         assert_eq!(refusal.code, "db-does-not-follow");
         assert_eq!(refusal.inner("why"), Some(Note::new(code)));
+    }
+}
+
+#[test]
+fn a_primary_that_its_replicas_follow_is_not_called_lost() {
+    for (connected, fate, refusal) in [
+        (true, "db-fate-takes-over heir=b", "db-primary-unreachable host=a"),
+        (false, "db-fate-taking-over heir=b host=a", "db-no-primary"),
+    ] {
+        let mut told = told(&[B, C], &["b"]);
+        told.get_mut(&"b".into()).unwrap().server.io = connected;
+        assert_eq!(replicas(&told).fate(&"a".into()).to_string(), fate);
+        assert_eq!(replicas(&told).switchover(None).unwrap_err().to_string(), refusal);
+    }
+}
+
+#[test]
+fn planned_switchovers_avoid_hosts_without_their_service_link() {
+    let told = told(&[A, B, C], &["b"]);
+    let cases: [(&[&str], _, _); 5] = [
+        (&["b"], None, Ok("c")),
+        (&["b"], Some("b"), Err(code::DB_SUCCESSOR_LINK_DOWN)),
+        (&["b", "c"], None, Err(code::DB_SUCCESSOR_LINK_DOWN)),
+        (&["c"], None, Ok("b")),
+        // Clients do not reach the present primary either.
+        (&["a", "b", "c"], None, Ok("b")),
+    ];
+    for (down, to, expected) in cases {
+        let lost: Vec<_> = down.iter().map(|host| HostName::from(*host)).collect();
+        let chosen =
+            replicas(&told).with_lost_links(&lost).switchover(to).map(|(_, to)| to.0).map_err(|note| note.code);
+        assert_eq!(chosen, expected.map(str::to_owned).map_err(str::to_owned), "{down:?}");
+    }
+    let lost = [HostName::from("b")];
+    assert_eq!(replicas(&told).with_lost_links(&lost).heir(&"a".into(), &["a".into()]), Ok(Some("c".into())));
+}
+
+#[test]
+fn a_takeover_serves_clients_only_with_a_service_link() {
+    let cluster = model::parse(include_str!("../../../../../examples/networks.yaml")).unwrap();
+    let members = [
+        ("node1", MemberState::Primary, "", "0-1-9"),
+        ("node2", MemberState::Following, "node1", "0-1-9"),
+        ("node3", MemberState::Following, "node1", "0-1-9"),
+    ];
+    let mut told = told(&members, &["node2"]);
+    for status in told.values_mut() {
+        status.record = Some(RecordSummary { epoch: 7, primary: "node1".into(), sync: vec!["node2".into()] });
+    }
+    let cases: [(&[&str], _); 3] = [
+        (&["node3"], "db-fate-takes-over heir=node2"),
+        (&["node2"], "db-fate-hands-on heir=node2 other=node3"),
+        (&["node2", "node3"], "db-fate-no-link heir=node2"),
+    ];
+    for (down, expected) in cases {
+        let works = |component: &str, host: &HostName| component != "link/service" || !down.contains(&host.as_str());
+        assert_eq!(Replicas::new(&cluster, &told).if_lost(&"node1".into(), &cluster, &works).to_string(), expected);
     }
 }

@@ -118,7 +118,13 @@ fn replication(ReplicationStatus { primary, record, hosts, blocks }: &Replicatio
         };
         let arguments = [("epoch", record.epoch.to_string()), ("primary", record.primary.clone()), ("sync", sync)];
         let leads = primary.as_ref().is_some_and(|primary| primary.0 == record.primary);
-        println!("{}\n", printable(&texts.get(if leads { "db-record" } else { "db-record-last" }, &arguments)));
+        let is_silent = hosts.iter().any(|(host, replica)| host.0 == record.primary && replica.status.is_none());
+        let summary = match (leads, is_silent) {
+            (true, _) => "db-record",
+            (false, true) => "db-record-unreachable",
+            (false, false) => "db-record-last",
+        };
+        println!("{}\n", printable(&texts.get(summary, &arguments)));
     }
     let alone = if *blocks { "db-role-primary-waits" } else { "db-role-primary-alone" };
     let rows = hosts.iter().map(|(host, replica)| {

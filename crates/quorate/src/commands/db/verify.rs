@@ -54,7 +54,7 @@ async fn verify_replicas(
 ) -> Result<ExitCode, Failure> {
     let (statuses, _) = statuses(cluster, fleet).await;
     let members = Replicas::new(cluster, &statuses);
-    let primary = members.primary().ok_or_else(|| Failure::failed(Note::new("db-no-primary")))?;
+    let primary = members.primary().ok_or_else(|| Failure::failed(members.missing_primary()))?;
     let replicas: Vec<_> = members.all().map(|(host, _)| host).filter(|host| *host != primary).collect();
     let reachable = |host: &HostName| statuses.contains_key(host);
     for host in replicas.iter().filter(|host| reachable(host)) {
