@@ -31,7 +31,8 @@ def measure(kind: type[Tool], program: Path, hosts: int, noops: int) -> Deployme
     logs = RESULTS / "logs"
     logs.mkdir(parents=True, exist_ok=True)
     result = deployment(kind, program, f"bench{os.getpid()}", hosts, noops, logs, f"scale-{hosts}-{kind.name}")
-    shown = "  ".join(f"{what} {value:.2f}" for what, value in figures(result).items())
+    compared = figures(result) if kind is Quorate else {"no changes (s)": result.noop}
+    shown = "  ".join(f"{what} {value:.2f}" for what, value in compared.items())
     print(f"{kind.name:8}{hosts:4} hosts  {shown}  load before {result.load:.1f}", flush=True)
     return result
 

@@ -6,6 +6,7 @@ etcd and Galera are asked on the hosts, the virtual IP and the platform's page a
 import socket
 import time
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from urllib.error import URLError
 
@@ -110,4 +111,5 @@ def fingerprint(lab: Lab) -> dict[str, str]:
         "find /etc -xdev -type f -printf '%p %i %s %T@\\n' | sort; "
         f"systemctl show --property=Id,ActiveEnterTimestampMonotonic,UnitFileState {' '.join(UNITS)}"
     )
-    return {host: lab.run(host, "sh", "-c", look).stdout for host in lab.hosts}
+    with ThreadPoolExecutor(4) as pool:
+        return dict(zip(lab.hosts, pool.map(lambda host: lab.run(host, "sh", "-c", look).stdout, lab.hosts)))

@@ -114,10 +114,20 @@ class Pyinfra(Baseline):
         path = work / "lab.json"
         path.write_text(json.dumps(described))
         self.env |= {"BENCH_LAB": str(path), "PYTHONDONTWRITEBYTECODE": "1"}
+        self.has_foundation = False
 
     def apply(self, log: Path) -> Run:
-        deploys = ["deploy.py", "compute.py"] if len(self.lab.hosts) > FOUNDATION else ["deploy.py"]
-        command = [str(HERE / ".venv/bin/pyinfra"), "-y", "inventory.py", *deploys]
+        if len(self.lab.hosts) <= FOUNDATION:
+            return self._run(["deploy.py"], log)
+        if not self.has_foundation:
+            # Among 100 hosts, an etcd member missed its start timeout. Only runs without changes are compared.
+            members = [f"--limit={address}" for address in list(self.lab.hosts.values())[:FOUNDATION]]
+            self._run(["deploy.py", *members], log.with_suffix(".foundation.log")).expect_success()
+            self.has_foundation = True
+        return self._run(["deploy.py", "compute.py"], log)
+
+    def _run(self, arguments: list[str], log: Path) -> Run:
+        command = [str(HERE / ".venv/bin/pyinfra"), "-y", "inventory.py", *arguments]
         return measured(command, env=self.env, cwd=HERE / "pyinfra", log=log, limit=self.limit)
 
     def changes(self, run: Run) -> None:
