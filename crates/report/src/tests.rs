@@ -226,6 +226,10 @@ fn drills_have_whole_pages_in_both_languages() {
         assert!(passed.contains("verdict good"));
         let nothing = drill_page::page(&report(vec![]), &texts);
         assert!(nothing.contains("verdict warning") && nothing.contains(&texts.plain("page-drill-incomplete")));
+        assert_eq!(
+            drill_page::summary::verdict(&report(vec![]), &texts).to_string(),
+            texts.plain("page-drill-incomplete")
+        );
     }
 }
 

@@ -14,7 +14,6 @@ drill-undone = fault cleared; waiting for the cluster to recover
 drill-whole = recovered
 drill-as-predicted = as predicted
 drill-not-as-predicted = not as predicted
-drill-failed = Some results differ from the prediction
 drill-columns = predicted / observed (downtime)
 drill-late-reads = stale reads: { $count }; this was predicted for this database
 drill-gaps = { $capability }: downtime p50 { $p50 }, max { $max } over { counted-trials } in which it was predicted to stay available

@@ -14,7 +14,6 @@ drill-undone = 故障已清除；等待集群恢复正常
 drill-whole = 已恢复正常
 drill-as-predicted = 与预测一致
 drill-not-as-predicted = 与预测不一致
-drill-failed = 有结果与预测不符
 drill-columns = 预测 / 观察（服务中断时间）
 drill-late-reads = 读到旧数据：{ $count } 次；对这种数据库已事先预测
 drill-gaps = { $capability }：在预测可用的 { $trials } 次测试中，服务中断时间 p50 为 { $p50 }，最长 { $max }

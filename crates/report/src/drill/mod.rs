@@ -57,13 +57,18 @@ impl Counts {
     }
 }
 
-fn verdict(report: &Report, texts: &Texts) -> Markup {
-    let counts = Counts::of(report);
-    let (tone, headline) = match (report.passed(), counts.failed) {
+/// The message that sums up a drill, for the page and for the terminal.
+fn headline(report: &Report) -> (Tone, &'static str) {
+    match (report.passed(), Counts::of(report).failed) {
         (true, _) => (Tone::Good, "page-drill-passed"),
         (false, 0) => (Tone::Warning, "page-drill-incomplete"),
         (false, _) => (Tone::Bad, "page-drill-failed"),
-    };
+    }
+}
+
+fn verdict(report: &Report, texts: &Texts) -> Markup {
+    let counts = Counts::of(report);
+    let (tone, headline) = headline(report);
     let numbers = [
         ("passed", counts.passed.to_string()),
         ("failed", counts.failed.to_string()),

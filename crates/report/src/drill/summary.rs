@@ -93,6 +93,6 @@ pub fn findings(report: &Report, texts: &Texts) -> Vec<Line> {
 }
 
 pub fn verdict(report: &Report, texts: &Texts) -> Line {
-    let (tone, id) = if report.passed() { (Tone::Good, "page-drill-passed") } else { (Tone::Bad, "drill-failed") };
+    let (tone, id) = super::headline(report);
     Line::new(tone, id, &[], texts)
 }
