@@ -62,7 +62,16 @@ fn join(demo: &Demo) {
 
     // With dm-verity, the emulator would hash the whole image, and then every block that an engine reads.
     demo.sh(ARM, "ln -s /dev/null /etc/systemd/system/quorate-engines@.service");
-    demo.change_emulated(&[&replace[..], &["--engines", arm_image().to_str().unwrap()]].concat());
+    let arm_image = arm_image();
+    let replace = [&replace[..], &["--engines", arm_image.to_str().unwrap()]].concat();
+    // node3 stays while the emulated etcd member misses its health checks. The same command then resumes.
+    eventually("node3 is replaced", LIMIT * 3, || {
+        let ended = demo.run(&replace);
+        let is_joining = ended.stderr.says(msg!("note-node-not-joined"));
+        assert!(is_joining || [0, 3].contains(&ended.code), "exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
+        !is_joining
+    });
+    wait_until_healthy(demo);
     wait_for_rows(demo, ARM, "platform", 1);
     assert_eq!(sql(demo, ARM, "SELECT @@version_compile_machine"), "aarch64\n");
     let members = demo.sh(ARM, &format!("PATH=/opt/quorate/bin:$PATH {ETCDCTL} member list"));
