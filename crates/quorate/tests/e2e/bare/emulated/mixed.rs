@@ -45,6 +45,14 @@ fn wait_until_healthy(demo: &Demo) {
     eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
 }
 
+/// A switchover is refused while the emulated host's agent misses its time limits.
+fn make_primary(demo: &Demo, host: &str) {
+    eventually(&format!("{host} is the primary"), LIMIT, || {
+        demo.run(&["db", "switchover", "--to", host]);
+        demo.try_sh(host, "PATH=/opt/quorate/bin:$PATH mariadb -NBe 'SELECT @@read_only'").1 == "0\n"
+    });
+}
+
 /// etcd needs an odd number of members, so the ARM host takes the place of a third x86-64 host.
 fn join(demo: &Demo) {
     demo.run(&["apply", "--yes", "--engines", image().to_str().unwrap()]).expect(0);
@@ -92,14 +100,11 @@ fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
         assert!(status.says(msg!("note-status-engines-of", architecture = architecture)), "{status}");
     }
 
-    wait_until_healthy(&demo);
-    demo.run(&["db", "switchover", "--to", ARM]).expect(0);
-    assert_eq!(sql(&demo, ARM, "SELECT @@read_only"), "0\n");
+    make_primary(&demo, ARM);
     insert(&demo, ARM, 2);
     wait_for_rows(&demo, "node1", "platform", 2);
     // A backup leaves the emulator no time to renew the primary's lease.
-    wait_until_healthy(&demo);
-    demo.run(&["db", "switchover", "--to", "node1"]).expect(0);
+    make_primary(&demo, "node1");
 
     demo.sh(ARM, "mkdir /mnt/backup");
     demo.add_backups("schemas:", "backup: { to: { directory: { path: /mnt/backup, host: node4 } } }\n    schemas:");
