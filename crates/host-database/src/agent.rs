@@ -26,6 +26,11 @@ pub fn replication() -> Option<Replication> {
     json_file::read::<Part>(components::AGENT_CONFIGURATION)?.replication
 }
 
+/// This host's name in the cluster file.
+pub fn host_name() -> Option<String> {
+    json_file::read::<Config>(components::AGENT_CONFIGURATION).map(|config| config.host)
+}
+
 /// The Galera members in the cluster file's order, rotated so that this host is first. Empty on other hosts.
 pub(crate) fn galera_members() -> Vec<Writer> {
     let Some(Config { host, mut writers, .. }) = json_file::read(components::AGENT_CONFIGURATION) else {

@@ -9,11 +9,11 @@ use std::fs;
 const LAYERS: &[&[&str]] = &[
     &["model", "secret", "signer", "textfile", "without-lab"],
     &["wire"],
-    &["backup", "engine-image", "failover", "net", "pki", "ssh"],
+    &["backup", "engine-image", "failover", "import", "net", "pki", "ssh"],
     &["bundle", "components"],
     &["host-system", "lab", "messages", "survival"],
     &["builder", "host-database", "host-etcd", "host-kubernetes", "host-registry", "notify", "planner"],
-    &["history", "host-backup", "host-service", "host-storage", "runner"],
+    &["history", "host-backup", "host-import", "host-service", "host-storage", "runner"],
     &["drill", "host"],
     &["agent", "report"],
     &["ops"],

@@ -50,13 +50,27 @@ fn handshake_pause(failing_for: Duration) -> Duration {
     (failing_for / 2).min(MAX_HANDSHAKE_PAUSE)
 }
 
+/// The bounds of a session.
+#[derive(Clone, Copy, Debug)]
+pub struct Limits {
+    pub connect: Duration,
+    /// For each read and write.
+    pub io: Duration,
+    /// The largest statement or row, in bytes.
+    pub packet: usize,
+}
+
 /// Logs in; every wait for the server is bounded. Also says whether the session is encrypted.
 pub(crate) fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn, bool), ExternalTrouble> {
+    connect_within(server, Limits { connect: limit, io: limit, packet: 1 << 20 })
+}
+
+pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalTrouble> {
     let mut failure = ExternalTrouble::Unreachable(format!("{} has no address", server.host));
     // A name may lead to several addresses, of which the first that answers is taken.
     for address in net::web::look_up(&server.host, command::SHORT).unwrap_or_default() {
         let address = SocketAddr::new(address, server.port);
-        match with_handshake_backoff(address, Instant::now(), || log_in(server, address, limit)) {
+        match with_handshake_backoff(address, Instant::now(), || log_in(server, address, limits)) {
             Err(ExternalTrouble::Unreachable(why)) => failure = ExternalTrouble::Unreachable(why),
             decided => return decided,
         }
@@ -82,7 +96,7 @@ fn with_handshake_backoff<T>(
     result
 }
 
-fn log_in(server: &ExternalServer, address: SocketAddr, limit: Duration) -> Result<(Conn, bool), ExternalTrouble> {
+fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Result<(Conn, bool), ExternalTrouble> {
     let options = || {
         OptsBuilder::new()
             .ip_or_hostname(Some(address.ip().to_string()))
@@ -90,10 +104,10 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limit: Duration) -> Resu
             .user(Some(&server.user))
             .pass(server.password.as_ref().map(Secret::expose))
             .prefer_socket(false)
-            .tcp_connect_timeout(Some(limit))
-            .read_timeout(Some(limit))
-            .write_timeout(Some(limit))
-            .max_allowed_packet(Some(1 << 20))
+            .tcp_connect_timeout(Some(limits.connect))
+            .read_timeout(Some(limits.io))
+            .write_timeout(Some(limits.io))
+            .max_allowed_packet(Some(limits.packet))
     };
     let plain = || PLAIN.lock().unwrap_or_else(PoisonError::into_inner);
     let known_plain = plain().get(&address).is_some_and(|since| since.elapsed() < PLAIN_FOR);

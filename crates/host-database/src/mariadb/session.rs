@@ -94,6 +94,12 @@ pub struct Session {
     uses: u32,
 }
 
+impl From<Conn> for Session {
+    fn from(connection: Conn) -> Self {
+        Self { connection, uses: 0 }
+    }
+}
+
 impl Session {
     /// Connects as the operating system's user of this process; by the [`Reserve`], if there is one, where clients have
     /// taken all other connections.
@@ -106,6 +112,11 @@ impl Session {
 
     /// The same with the server behind another socket.
     pub fn open_at(socket: &str, limit: Duration) -> Result<Self, Trouble> {
+        Self::open_with_packet(socket, limit, 1 << 20)
+    }
+
+    /// The same for statements and rows of up to `packet` bytes.
+    pub fn open_with_packet(socket: &str, limit: Duration, packet: usize) -> Result<Self, Trouble> {
         let options = OptsBuilder::new()
             .socket(Some(socket))
             .user(account())
@@ -113,8 +124,17 @@ impl Session {
             .read_timeout(Some(limit))
             .write_timeout(Some(limit))
             // Given here, it is not asked of the server, which might refuse to say.
-            .max_allowed_packet(Some(1 << 20));
-        Ok(Self { connection: Conn::new(options)?, uses: 0 })
+            .max_allowed_packet(Some(packet));
+        Ok(Conn::new(options)?.into())
+    }
+
+    /// The library's connection, for streamed results and bulk loads.
+    pub fn connection(&mut self) -> &mut Conn {
+        &mut self.connection
+    }
+
+    pub fn into_connection(self) -> Conn {
+        self.connection
     }
 
     /// The session that is kept for one thing after the other, none of which leaves anything in it: opened when there is

@@ -1,5 +1,6 @@
 //! Messages about the database.
 
 pub mod external;
+pub mod import;
 pub mod replication;
 pub mod time_zone;

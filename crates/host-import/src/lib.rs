@@ -1,0 +1,24 @@
+//! Imports another server's data, or a dump, into this host's database.
+//!
+//! The data grows in staging schemas that no client uses, and gets its final names in one statement. The state of an import
+//! is a record in the database itself, so the worker on any database host can continue it.
+
+mod catalog;
+mod control;
+mod cutover;
+mod follow;
+mod lease;
+mod load;
+mod publish;
+mod record;
+mod requests;
+mod rows;
+mod source;
+mod staging;
+mod target;
+mod unit;
+mod worker;
+
+pub use requests::answer;
+pub use target::Target;
+pub use worker::{run as run_worker, serve};

@@ -1,0 +1,137 @@
+//! The server that is imported: sessions, binary log positions and consistent snapshots.
+
+use std::thread::sleep;
+use std::time::Duration;
+
+use host_database::mariadb::external::{Limits, connect_within};
+use host_database::mariadb::{Session, Trouble};
+use host_system::Error;
+use wire::database::external::ExternalServer;
+use wire::database::import::Position;
+use wire::{ExternalTrouble, Note};
+
+use crate::target::PACKET;
+
+pub(crate) const UNREACHABLE: &str = "import-job-source-unreachable";
+/// A table without a primary key is compared in one query. TCP keepalive notices a lost host earlier.
+const LONG: Duration = Duration::from_secs(24 * 3600);
+const SHORT: Duration = Duration::from_secs(20);
+const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, \
+     sql_quote_show_create = 1, sql_select_limit = 18446744073709551615, sql_big_selects = 1, wait_timeout = 604800, \
+     net_write_timeout = 3600";
+/// Not every version has these.
+const OPTIONAL_SETTINGS: [&str; 5] = [
+    "SET SESSION max_execution_time = 0",
+    "SET SESSION max_statement_time = 0",
+    "SET SESSION idle_transaction_timeout = 0",
+    "SET SESSION information_schema_stats_expiry = 0",
+    "SET SESSION show_gipk_in_create_table_and_information_schema = 1",
+];
+/// The source's writers wait behind a global read lock that is itself waiting for a long query.
+const LOCK_WAIT_SECONDS: u32 = 1;
+const LOCK_ATTEMPTS: u32 = 10;
+const LOCK_PAUSE: Duration = Duration::from_secs(3);
+
+/// A session for long queries.
+pub(crate) fn open(server: &ExternalServer) -> Result<Session, Error> {
+    open_within(server, LONG)
+}
+
+/// A session that gives up soon on an unresponsive server.
+pub(crate) fn open_short(server: &ExternalServer) -> Result<Session, Error> {
+    open_within(server, SHORT)
+}
+
+fn open_within(server: &ExternalServer, io: Duration) -> Result<Session, Error> {
+    let limits = Limits { connect: Duration::from_secs(5), io, packet: PACKET };
+    let (connection, _) = connect_within(server, limits).map_err(|trouble| login_error(server, &trouble))?;
+    let mut session = Session::from(connection);
+    session.change(SETTINGS).map_err(error)?;
+    for setting in OPTIONAL_SETTINGS {
+        match session.change(setting) {
+            Ok(_) | Err(Trouble::Refused(_)) => {}
+            Err(trouble) => return Err(error(trouble)),
+        }
+    }
+    Ok(session)
+}
+
+fn login_error(server: &ExternalServer, trouble: &ExternalTrouble) -> Error {
+    let note = match trouble {
+        ExternalTrouble::Unreachable(why) => Note::new(UNREACHABLE).with("error", why),
+        ExternalTrouble::Denied(why) | ExternalTrouble::NotFromHere(why) | ExternalTrouble::Refused(why) => {
+            Note::new("import-job-source-login").with("user", &server.user).with("error", why)
+        }
+        ExternalTrouble::TlsHandshake(why) => Note::new("import-job-source-tls").with("error", why),
+        ExternalTrouble::TlsNotOffered => Note::new("import-job-source-no-tls"),
+        ExternalTrouble::AuthPlugin(_) => trouble.note(&server.place(), &server.user),
+    };
+    Error::Noted(note)
+}
+
+/// Attributes a failed statement to the source. `?` alone would blame the local server.
+pub(crate) fn error(trouble: impl Into<Trouble>) -> Error {
+    Error::Noted(match trouble.into() {
+        Trouble::Silent(why) => Note::new(UNREACHABLE).with("error", why),
+        trouble => Note::new("import-job-source-error").with("error", trouble),
+    })
+}
+
+/// The end of the binary log; `None` if there is no log.
+pub(crate) fn position(session: &mut Session) -> Result<Option<Position>, Error> {
+    // MySQL 8.4 knows only the second form.
+    let rows = session.named("SHOW MASTER STATUS").or_else(|first| match first {
+        Trouble::Refused(why) if why.starts_with("1064 ") => session.named("SHOW BINARY LOG STATUS"),
+        first => Err(first),
+    });
+    Ok(rows.map_err(error)?.first().and_then(|row| {
+        Some(Position { file: row.get("file")?.clone(), offset: row.get("position")?.parse().ok()? })
+    }))
+}
+
+/// Blocks all commits on the source until the session ends or unlocks.
+pub(crate) fn lock(session: &mut Session) -> Result<(), Error> {
+    session.change(&format!("SET SESSION lock_wait_timeout = {LOCK_WAIT_SECONDS}")).map_err(error)?;
+    for _ in 0..LOCK_ATTEMPTS {
+        match session.change("FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK") {
+            Ok(_) => return Ok(()),
+            Err(Trouble::Refused(why)) if why.starts_with("1205 ") => sleep(LOCK_PAUSE),
+            Err(trouble) => return Err(error(trouble)),
+        }
+    }
+    Err(Error::Noted(Note::new("import-job-source-busy")))
+}
+
+/// Sessions that all see the same state of the transactional tables.
+pub(crate) struct Snapshot {
+    pub sessions: Vec<Session>,
+    /// Only if it was asked for.
+    pub position: Option<Position>,
+}
+
+impl Snapshot {
+    /// Locks the source for a moment. An account that may not lock it gets one session and no position.
+    pub fn take(server: &ExternalServer, jobs: usize, with_position: bool) -> Result<Self, Error> {
+        let mut sessions = open_all(server, jobs)?;
+        let mut holder = open_short(server)?;
+        match lock(&mut holder) {
+            Ok(()) => {}
+            Err(error) if !with_position && error.note().code != UNREACHABLE => sessions.truncate(1),
+            Err(error) => return Err(error),
+        }
+        sessions.iter_mut().try_for_each(begin)?;
+        let position = if with_position { position(&mut holder)? } else { None };
+        // Fails if the lock was lost together with the session.
+        holder.change("UNLOCK TABLES").map_err(error)?;
+        Ok(Self { sessions, position })
+    }
+}
+
+pub(crate) fn open_all(server: &ExternalServer, jobs: usize) -> Result<Vec<Session>, Error> {
+    (0..jobs).map(|_| open(server)).collect()
+}
+
+fn begin(session: &mut Session) -> Result<(), Error> {
+    session.change("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ").map_err(error)?;
+    session.change("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY").map(drop).map_err(error)
+}

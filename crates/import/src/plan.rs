@@ -1,0 +1,57 @@
+//! What an import creates in the cluster's database.
+
+use secret::Secret;
+use serde::{Deserialize, Serialize};
+use wire::database::import::{Check, Object, TableId};
+
+/// Every statement is valid on the target, and uses the final schema names.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Plan {
+    pub check: Check,
+    pub schemas: Vec<PlannedSchema>,
+    /// Roles come first.
+    pub accounts: Vec<PlannedAccount>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct PlannedSchema {
+    pub name: String,
+    pub charset: Option<String>,
+    pub collation: Option<String>,
+    pub tables: Vec<PlannedTable>,
+    pub objects: Vec<Object>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct PlannedTable {
+    pub name: String,
+    /// Without the `AUTO_INCREMENT` option, so that it changes only with the structure.
+    pub create: String,
+    pub auto_increment: Option<u64>,
+    pub data_bytes: u64,
+    /// Whether a snapshot of the source includes the table. MyISAM tables and sequences change underneath it.
+    pub is_transactional: bool,
+    /// The tables that its foreign keys refer to.
+    pub parents: Vec<TableId>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct PlannedAccount {
+    pub user: String,
+    pub host: String,
+    /// `CREATE USER IF NOT EXISTS` or `CREATE ROLE IF NOT EXISTS`, followed by the grants. They can be repeated.
+    pub statements: Vec<Secret>,
+}
+
+impl Plan {
+    pub fn tables(&self) -> impl Iterator<Item = (TableId, &PlannedTable)> {
+        self.schemas.iter().flat_map(|schema| {
+            let id = |table: &PlannedTable| TableId { schema: schema.name.clone(), table: table.name.clone() };
+            schema.tables.iter().map(move |table| (id(table), table))
+        })
+    }
+}
