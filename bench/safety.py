@@ -1,13 +1,12 @@
 #!/usr/bin/env python3
-"""What a database that loses nothing costs: transactions per second of sysbench's oltp_write_only through the database's
-virtual IP, for semi-synchronous replication and for Galera behind HAProxy as Quorate deploys them, and for asynchronous
-replication beside them, which it does not deploy.
+"""Write throughput of each database mode, on a fast and on a slow disk.
 
-Asynchronous means here: the same servers with the same files, whose primary has been told not to wait for the replica's
-acknowledgement (`SET GLOBAL rpl_semi_sync_master_enabled = 0`). The agents would switch it on again, so they are ended for
-this part, with their gate and their address: the client then talks to the primary's own address on the same host. So that
-this changes nothing but the wait, the semi-synchronous database is measured in this way too; and once more with replicas
-that do not flush what they receive (`sync_relay_log = 0`), which says how much of the cost that is."""
+Runs sysbench's oltp_write_only through the database's virtual IP against `replication` with both values of `durability`,
+and against Galera behind HAProxy.
+
+The baseline is asynchronous replication, which Quorate does not deploy: the same servers, with a primary that does not wait
+for acknowledgements and replicas that do not flush their relay logs. The agents would undo that, so they are stopped and
+the client connects to the primary's own address."""
 
 import argparse
 import json
@@ -18,17 +17,19 @@ import sys
 import tempfile
 import time
 from dataclasses import asdict, dataclass
+from functools import partial
+from itertools import product
 from pathlib import Path
 from statistics import median
 
+from measure import slow_disk
 from measure.cluster import DATABASE_VIP, cluster_file
 from measure.lab import Lab
 from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-SEMI, ALONE, LAX, ASYNC, GALERA = (
-    "semi-synchronous, as deployed", "semi-synchronous, agents ended", "semi-synchronous, replicas do not flush",
-    "asynchronous", "Galera, as deployed")
+ASYNC, GALERA = "asynchronous", "galera"
+DISK, MEMORY = "replicaDisk", "replicaMemory"
 TABLES, ROWS = 4, 10_000
 
 
@@ -83,9 +84,12 @@ class Deployed:
         self.program, self.folder, self.lab = program, folder, lab
         self.environment = environment(folder)
         self.file = folder / "cluster.yaml"
-        self.file.write_text(cluster_file(lab, database))
-        self.call("apply", "--yes", "--accept-new-host-keys")
+        self.apply(database)
         self.password = self.call("secret", "show", "platform").strip()
+
+    def apply(self, database: dict) -> None:
+        self.file.write_text(cluster_file(self.lab, database))
+        self.call("apply", "--yes", "--accept-new-host-keys")
         self.settle()
 
     def call(self, *words: str, fine=(0,)) -> str:
@@ -114,6 +118,11 @@ class Deployed:
         told = dict(line.split("\t") for line in self.sql(primary, "SHOW STATUS LIKE 'Rpl_semi_sync_master%tx'").splitlines())
         return int(told["Rpl_semi_sync_master_yes_tx"]), int(told["Rpl_semi_sync_master_no_tx"])
 
+    def backlog(self, primary: str) -> int:
+        """The number of transactions that the slowest replica has not applied."""
+        sequence = {host: int(self.sql(host, "SELECT @@gtid_binlog_pos").rsplit("-", 1)[1]) for host in self.lab.hosts}
+        return sequence[primary] - min(sequence.values())
+
     def end_agents(self):
         """The servers go on as they are: by their files the agents' end is not theirs."""
         for host in self.lab.hosts:
@@ -132,33 +141,31 @@ def replication(program: str, chosen, folder: Path, lab: Lab, note):
     client.call("prepare")
     database.settle()
     client.round(max(chosen.threads))
-    for _ in range(chosen.rounds):
-        for threads in chosen.threads:
-            note(SEMI, threads, client.round(threads))
+
+    def measure(mode: str, primary: str) -> None:
+        before = database.waited(primary)
+        for _ in range(chosen.rounds):
+            for threads in chosen.threads:
+                note(mode, threads, client.round(threads))
+        backlog = database.backlog(primary)
+        confirmed, unconfirmed = (now - then for now, then in zip(database.waited(primary), before))
+        summary = f"{mode}: {confirmed} commits were confirmed by a replica, {unconfirmed} were not"
+        if confirmed if mode == ASYNC else (unconfirmed or not confirmed):
+            raise Failed(summary)
+        print(f"{summary}; the slowest replica ended {backlog} transactions behind", flush=True)
+
+    for durability in (DISK, MEMORY):
+        database.apply({"replication": {"durability": durability}})
+        measure(durability, database.primary())
     database.settle()
     primary = database.primary()
     database.end_agents()
     client.address = lab.hosts[primary]
-    replicas = [host for host in lab.hosts if host != primary]
-    # Asynchronous last: it leaves replicas that are behind, for whom a commit that waits would have to wait first.
-    for name, on, flushed in [(ALONE, 1, 1), (LAX, 1, 0), (ASYNC, 0, 1)]:
-        database.sql(primary, f"SET GLOBAL rpl_semi_sync_master_enabled = {on}")
-        for host in replicas:
-            database.sql(host, f"SET GLOBAL sync_relay_log = {flushed}")
-        before = database.waited(primary)
-        for _ in range(chosen.rounds):
-            for threads in chosen.threads:
-                note(name, threads, client.round(threads))
-        confirmed, unconfirmed = (now - then for now, then in zip(database.waited(primary), before))
-        if confirmed == 0 if on else confirmed:
-            raise Failed(f"{name}: {confirmed} commits were confirmed by a replica, {unconfirmed} were not")
-        print(f"{name}: {confirmed} commits were confirmed by a replica, {unconfirmed} were not", flush=True)
-    written = database.sql(primary, "SELECT @@gtid_binlog_pos")
-    for host in replicas:
-        if database.sql(host, "SHOW STATUS LIKE 'Slave_running'").split()[-1] != "ON":
+    database.sql(primary, "SET GLOBAL rpl_semi_sync_master_enabled = 0")
+    measure(ASYNC, primary)
+    for host in lab.hosts:
+        if host != primary and database.sql(host, "SHOW STATUS LIKE 'Slave_running'").split()[-1] != "ON":
             raise Failed(f"{host} does not follow")
-        behind = int(written.rsplit("-", 1)[1]) - int(database.sql(host, "SELECT @@gtid_slave_pos").rsplit("-", 1)[1])
-        print(f"{ASYNC}: {host} was {behind} transactions behind at the end", flush=True)
 
 
 def galera(program: str, chosen, folder: Path, lab: Lab, note):
@@ -189,32 +196,42 @@ def main() -> int:
     parser.add_argument("--seconds", type=int, default=20, help="of each round")
     parser.add_argument("--threads", type=lambda text: [int(t) for t in text.split(",")], default=[1, 16],
                         help="clients at a time, such as 1,16")
+    parser.add_argument("--flush-delays", type=lambda text: [float(t) for t in text.split(",")], default=[0, 2],
+                        metavar="MS", help="milliseconds to add to each flush of the servers, one run each, such as 0,2")
     parser.add_argument("--quorate", default=str(PROGRAM), metavar="PATH")
     chosen = parser.parse_args()
     program = str(Path(chosen.quorate).absolute())
-    seen: dict[tuple[str, int], list[Round]] = {}
+    seen: dict[tuple[float, str, int], list[Round]] = {}
 
-    def note(mode: str, threads: int, found: Round):
-        seen.setdefault((mode, threads), []).append(found)
-        print(f"{mode:<40} {threads:>3} clients  {found.per_second:>7.1f}/s  p95 {found.p95_ms:.1f} ms  "
+    def note(delay: float, mode: str, threads: int, found: Round):
+        seen.setdefault((delay, mode, threads), []).append(found)
+        print(f"+{delay:g} ms {mode:<14} {threads:>3} clients  {found.per_second:>7.1f}/s  p95 {found.p95_ms:.1f} ms  "
               f"busy {found.busy:.0%}, waiting {found.waiting:.0%}", flush=True)
 
     load = os.getloadavg()
-    for name, measure in (("bench-safety-r", replication), ("bench-safety-g", galera)):
-        with tempfile.TemporaryDirectory(dir="/var/tmp") as made, Lab(Path(program), name, 3) as lab:
-            flush = flush_ms(Path(made))
-            measure(program, chosen, Path(made), lab, note)
-    print("\n| | clients | transactions/s | beside asynchronous | p95 | processors busy |\n|---|--:|--:|--:|--:|--:|")
-    for mode in (ASYNC, LAX, ALONE, SEMI, GALERA):
-        for threads in chosen.threads:
-            rounds = seen[mode, threads]
-            rate = median(r.per_second for r in rounds)
-            ratio = rate / median(r.per_second for r in seen[ASYNC, threads])
-            late, busy = median(r.p95_ms for r in rounds), median(r.busy for r in rounds)
-            print(f"| {mode} | {threads} | {rate:.0f} | {ratio:.2f} | {late:.1f} ms | {busy:.0%} |")
+    for delay in chosen.flush_delays:
+        for name, measure in (("bench-safety-r", replication), ("bench-safety-g", galera)):
+            with tempfile.TemporaryDirectory(dir="/var/tmp") as made, Lab(Path(program), name, 3) as lab:
+                flush = flush_ms(Path(made))
+                if delay:
+                    slow_disk.install(lab, Path(made), delay)
+                measure(program, chosen, Path(made), lab, partial(note, delay))
+                if delay:
+                    slow_disk.verify(lab)
+    print("\n| added to each flush | mode | clients | transactions/s | relative to asynchronous | p95 | processors busy |")
+    print("|--:|---|--:|--:|--:|--:|--:|")
+    for delay, mode, threads in product(chosen.flush_delays, (ASYNC, MEMORY, DISK, GALERA), chosen.threads):
+        rounds = seen[delay, mode, threads]
+        rate = median(r.per_second for r in rounds)
+        ratio = rate / median(r.per_second for r in seen[delay, ASYNC, threads])
+        late, busy = median(r.p95_ms for r in rounds), median(r.busy for r in rounds)
+        print(f"| {delay:g} ms | {mode} | {threads} | {rate:.0f} | {ratio:.2f} | {late:.1f} ms | {busy:.0%} |")
     print(f"\nmedians of {chosen.rounds} rounds of {chosen.seconds} s; a flush of this machine's disk took {flush:.2f} ms; "
           f"load before: {load[0]:.1f}; {os.cpu_count()} processors carry client, hosts and all three servers")
-    kept = [{"mode": mode, "clients": threads, "rounds": [asdict(r) for r in rounds]} for (mode, threads), rounds in seen.items()]
+    kept = [
+        {"flushDelayMs": delay, "mode": mode, "clients": threads, "rounds": [asdict(r) for r in rounds]}
+        for (delay, mode, threads), rounds in seen.items()
+    ]
     keep("safety", {"flushMs": flush, "load": load, "seen": kept})
     return 0
 
