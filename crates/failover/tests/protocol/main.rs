@@ -2,6 +2,7 @@
 //! world; and agents that break a rule, each of which is caught.
 
 mod bad_data;
+mod durability;
 mod exhaustive;
 mod mutants;
 mod scenarios;

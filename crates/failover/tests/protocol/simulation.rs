@@ -389,7 +389,7 @@ pub fn tell_failure(start: &World, seed: u64, plan: &Plan) -> Option<String> {
 }
 
 /// How many seeds, and from which on.
-fn seeds() -> std::ops::Range<u64> {
+pub fn seeds() -> std::ops::Range<u64> {
     let number = |name: &str, default| std::env::var(name).ok().and_then(|v| v.parse().ok()).unwrap_or(default);
     let first = number("FAILOVER_SEED", 0);
     first..first + number("FAILOVER_SEEDS", 2000)

@@ -28,6 +28,10 @@ impl Ledger {
         self.acked.extend(writes);
     }
 
+    pub fn writes(&self) -> &[Write] {
+        &self.acked
+    }
+
     pub fn acked(&self) -> usize {
         self.acked.len()
     }

@@ -60,6 +60,7 @@ impl World {
             Fault::Alter(host) => self.hosts[host].disk.altered = true,
             Fault::PowerOff(host) => {
                 self.end_process(host, dice);
+                self.drop_page_cache(host, dice);
                 self.hosts[host].powered = false;
                 self.end_agent(host);
                 let h = &mut self.hosts[host];

@@ -7,6 +7,7 @@
 pub mod agent;
 pub mod check;
 pub mod fault;
+pub mod relay;
 pub mod server;
 pub mod store;
 mod stream;
@@ -207,6 +208,8 @@ pub struct World {
     pub clients: bool,
     /// Leases last as long as they should.
     pub clocks: bool,
+    /// `None`: no relay log survives a restart. The invariants must hold even then.
+    pub durability: Option<relay::Durability>,
     pub ops: Vec<Op>,
     /// Asked for and not yet given a time: with the delay that it has at least.
     pub fresh: Vec<(What, Duration)>,
@@ -227,6 +230,7 @@ impl World {
                     engine: 0,
                     altered: false,
                     copies_from: None,
+                    relay: None,
                 },
                 process: None,
                 processes: 0,
@@ -247,6 +251,7 @@ impl World {
             ledger: Ledger::default(),
             clients: true,
             clocks: true,
+            durability: None,
             ops: vec![],
             fresh: vec![],
             next_stream: 0,
@@ -400,7 +405,8 @@ impl World {
                 let h = &mut self.hosts[host];
                 if h.process.is_none() && fate != Fate::Lost {
                     self.next_instance += 1;
-                    if !h.disk.recover(*role) {
+                    let role = h.disk.replay(*role);
+                    if !h.disk.recover(role) {
                         return self.answer(host, life, Event::Served { task, ended: Ended::Uncut });
                     }
                     h.processes += 1;
@@ -431,7 +437,8 @@ impl World {
                     let h = &mut self.hosts[host];
                     h.rebuilds += 1;
                     let engine = copied.len();
-                    h.disk = Disk { data: instance, log: copied, engine, altered: false, copies_from: None };
+                    h.disk =
+                        Disk { data: instance, log: copied, engine, altered: false, copies_from: None, relay: None };
                     true
                 } else {
                     false
@@ -453,6 +460,9 @@ impl World {
                         }
                         let outcome = carry_out(&task, now, &mut h.disk, process, || instance, index);
                         self.answered(host, &outcome.answered);
+                        if outcome.done {
+                            self.mark_relay(host, &task);
+                        }
                         outcome.done
                     }
                     None => false,
@@ -491,6 +501,7 @@ impl World {
         let h = &mut self.hosts[host];
         if let Some(process) = h.process.take() {
             h.disk.end(&process, dice.is_multiple_of(2));
+            h.disk.keep_relay(&process);
         }
         for stream in &mut self.streams {
             stream.source_end &= stream.from != host;

@@ -35,6 +35,8 @@ pub struct Disk {
     /// A table was changed behind what is prepared.
     pub altered: bool,
     pub copies_from: Option<usize>,
+    /// Present while the relay log is marked as holding acknowledged writes: the part that the last process did not apply.
+    pub relay: Option<Vec<Write>>,
 }
 
 /// What one process remembers.
