@@ -424,6 +424,8 @@ pub struct Replication {
     pub max_connections: u32,
     pub timing: Timing,
     pub on_replica_loss: OnReplicaLoss,
+    #[serde(default, skip_serializing_if = "Durability::is_default")]
+    pub durability: Durability,
     /// How far a replica may be behind that is still read from, in seconds.
     pub max_lag_s: u32,
 }
@@ -449,6 +451,35 @@ impl Timing {
             Self::Safe => "safe",
             Self::Fast => "fast",
         }
+    }
+}
+
+/// Where the synchronous replica stores a write before it acknowledges it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Durability {
+    /// On its disk.
+    #[default]
+    ReplicaDisk,
+    /// In its operating system's memory.
+    ReplicaMemory,
+}
+
+impl Durability {
+    /// Every choice.
+    pub const ALL: [Self; 2] = [Self::ReplicaDisk, Self::ReplicaMemory];
+
+    /// The choice as it is written in the file.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::ReplicaDisk => "replicaDisk",
+            Self::ReplicaMemory => "replicaMemory",
+        }
+    }
+
+    /// Whether serialized settings omit it.
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
     }
 }
 

@@ -44,6 +44,9 @@ pub struct Survey {
     /// Where both sides of a network partition would go on writing.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub split_brains: Vec<Note>,
+    /// The failures that lose acknowledged writes because of a setting.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub data_loss_risks: Vec<Note>,
 }
 
 /// What one capability survives.
@@ -117,6 +120,7 @@ fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Surv
         single_points,
         cuts: domain_cuts_without(cluster, &question.without.iter().cloned().collect()),
         split_brains: components::all().iter().flat_map(|c| c.failure_model().split_brains(cluster)).collect(),
+        data_loss_risks: components::all().iter().flat_map(|c| c.failure_model().data_loss_risks(cluster)).collect(),
     })
 }
 

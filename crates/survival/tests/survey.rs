@@ -53,6 +53,15 @@ fn of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
     survey.capabilities.iter().find(|c| c.capability == capability).unwrap()
 }
 
+#[test]
+fn only_replica_memory_is_reported_as_a_data_loss_risk() {
+    for (durability, expected) in [("replicaDisk", &[][..]), ("replicaMemory", &["replication-memory-risk"])] {
+        let cluster = changed("replication", "timing: safe ", &format!("durability: {durability} "));
+        let risks = without(&cluster, &[]).data_loss_risks;
+        assert_eq!(risks.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(), expected);
+    }
+}
+
 /// Hosts that each do everything, one rack each.
 fn alike(count: usize) -> Cluster {
     let host = |n: usize| {

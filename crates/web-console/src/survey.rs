@@ -120,6 +120,7 @@ pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<
         capabilities: survey.capabilities.iter().map(outlook).collect(),
         single_points: by_loss.into_iter().map(single_point).collect(),
         split_brains: survey.split_brains.iter().map(|note| Message::of(note, texts)).collect(),
+        data_loss_risks: survey.data_loss_risks.iter().map(|note| Message::of(note, texts)).collect(),
     })
 }
 

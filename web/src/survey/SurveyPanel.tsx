@@ -105,13 +105,18 @@ function SinglePoint({ point }: { point: SinglePointView }) {
 /** Renders its own `Panel`s: failure tolerance with availability, and single points of failure with remedies. */
 export const SurveyPanel = memo(function SurveyPanel({ survey, baseline }: SurveyPanelProps) {
   const { t } = useTranslation('views');
-  const { capabilities, singlePoints, splitBrains } = survey;
+  const { capabilities, dataLossRisks, singlePoints, splitBrains } = survey;
   const columns = [t('column.capability'), t('survey.result'), t('survey.tolerance'), t('survey.availability')];
   return (
     <Stack>
       {splitBrains.length > 0 && (
         <Notice tone="bad" title={t('survey.splitBrain')}>
           <MessageList messages={splitBrains} />
+        </Notice>
+      )}
+      {dataLossRisks.length > 0 && (
+        <Notice tone="warning" title={t('survey.dataLoss')}>
+          <MessageList messages={dataLossRisks} />
         </Notice>
       )}
       <Panel title={t('tolerance.title')} description={t('survey.description')} flush>

@@ -32,6 +32,8 @@ const ALIVE: Duration = Duration::from_millis(500);
 /// Between two answers on the board when nothing changes.
 const PUBLISH: Duration = Duration::from_millis(200);
 
+/// Between two attempts to apply the durability setting.
+const RECONFIGURE: Duration = Duration::from_secs(2);
 /// Between two attempts to hand the lead to a host that others reach.
 const HAND_OVER: Duration = Duration::from_secs(10);
 
@@ -445,7 +447,19 @@ fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>, Er
     let (sender, tasks) = channel::<Task>();
     let (inbox, look) = (inbox.clone(), look.clone());
     worker::start("server", move || {
-        while let Ok(task) = tasks.recv() {
+        // On this lane, so that it cannot interleave with a task that changes the replica's role.
+        let mut configured = false;
+        loop {
+            configured = configured
+                || work
+                    .apply_durability()
+                    .inspect_err(|error| tracing::warn!(%error, "cannot apply the durability setting yet"))
+                    .is_ok();
+            let task = match tasks.recv_timeout(RECONFIGURE) {
+                Ok(task) => task,
+                Err(RecvTimeoutError::Timeout) => continue,
+                Err(RecvTimeoutError::Disconnected) => return,
+            };
             let since = clock::now();
             let done = work.run(&task);
             let took_ms = clock::now().saturating_sub(since).as_millis();

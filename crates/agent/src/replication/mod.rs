@@ -131,7 +131,8 @@ fn tasks(config: &Replication, site: Site, gate: Gate) -> Tasks {
     let certificates = PathBuf::from(components::server::CERTIFICATES);
     // Where the configuration names none, the first one is as good: nobody else is told it.
     let server_id = config.server_ids.get(&config.settings.me).copied().unwrap_or(1);
-    Tasks { site, gate, server_id, certificates, copy_port: config.copy_port, trust: trust(config) }
+    let sync_relay_log = config.durability == model::Durability::ReplicaDisk;
+    Tasks { site, gate, server_id, certificates, copy_port: config.copy_port, trust: trust(config), sync_relay_log }
 }
 
 fn vips(config: &Replication) -> Vec<host_system::vip::Vip> {

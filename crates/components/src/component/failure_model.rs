@@ -24,6 +24,11 @@ pub trait FailureModel: markers::FailureModel {
         vec![]
     }
 
+    /// The failures that lose acknowledged writes because the cluster file trades durability for speed.
+    fn data_loss_risks(&self, cluster: &Cluster) -> Vec<Note> {
+        vec![]
+    }
+
     /// The faults that drills inject into one of its [parts](super::Component::parts), usually [`unit_failures`]. The part
     /// counts as down on that host while a fault lasts; a killed unit is down until systemd has restarted it.
     fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {

@@ -110,6 +110,8 @@ impl Access {
 pub struct Replication {
     /// The protocol's own settings.
     pub settings: Settings,
+    #[serde(default, skip_serializing_if = "model::Durability::is_default")]
+    pub durability: model::Durability,
     /// Each database host's `server_id`.
     pub server_ids: BTreeMap<String, u32>,
     /// Where each database host's server and agent are reached by the others.

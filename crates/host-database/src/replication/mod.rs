@@ -14,6 +14,7 @@ mod instance;
 pub mod piloted;
 mod place;
 mod probe;
+mod relay;
 mod relief;
 mod server;
 mod stale;

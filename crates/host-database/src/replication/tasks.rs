@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::PathBuf;
 use std::time::Duration;
-use std::{fs, io};
 
 use failover::{Position, Task};
 use host_system::tls::Trust;
 use host_system::{Error, clock, processes};
 
-use super::{Donor, Gate, Site, accounts, copy, divergence, events, filter, instance, place, server, upgrade};
+use super::{Donor, Gate, Site, accounts, copy, divergence, events, filter, instance, place, relay, server, upgrade};
 use crate::mariadb::{Session, Trouble, literal, quote};
 
 /// For statements that wait for threads to end.
@@ -28,11 +27,6 @@ const AS_REPLICA: u32 = 1 << 31;
 /// A connection without a heartbeat for so long is recreated; the source gives one twice a second.
 const SILENCE: u32 = 2;
 
-/// What a replica has received is on disk before it is confirmed: each event is flushed, about a dozen to a transaction.
-const RELAY_SYNCED: &str = "SET GLOBAL sync_relay_log = 1";
-/// A replica that confirms nothing need not, and could not catch up with a busy primary if it did.
-const RELAY_UNSYNCED: &str = "SET GLOBAL sync_relay_log = 10000";
-
 /// Works on one server.
 #[derive(Clone, Debug)]
 pub struct Tasks {
@@ -45,6 +39,8 @@ pub struct Tasks {
     /// Where copies of the data are asked for, and with which certificate.
     pub copy_port: u16,
     pub trust: Trust,
+    /// Whether the synchronous replica flushes a write before it acknowledges it.
+    pub sync_relay_log: bool,
 }
 
 impl Tasks {
@@ -69,6 +65,19 @@ impl Tasks {
         }
     }
 
+    /// Applies the configured durability to a replica that was already synchronous when the agent started.
+    pub fn apply_durability(&self) -> Result<(), Error> {
+        if !processes::runs(&self.site.unit) {
+            return Ok(());
+        }
+        let mut session = open()?;
+        let acknowledges = session.first::<u8>("SELECT @@GLOBAL.rpl_semi_sync_slave_enabled").map_err(sql_error)?;
+        if acknowledges == Some(1) {
+            relay::protect(&mut session, &self.site.data_dir, self.sync_relay_log)?;
+        }
+        Ok(())
+    }
+
     fn start(&self, role: failover::Role) -> Result<(), Error> {
         copy::repair(&self.site.data_dir)?;
         if place::identity(&self.site.data_dir).is_none() {
@@ -79,14 +88,32 @@ impl Tasks {
             );
             return Err(Error::Damaged(said));
         }
-        server::start(&self.site.unit, role)?;
-        if role == failover::Role::Replica {
+        let replays = relay::is_marked(&self.site.data_dir);
+        if replays {
+            relay::forget_positions(&self.site.data_dir)?;
+        }
+        // A synchronous replica keeps its binary log's tail: the relay log may no longer have those transactions.
+        server::start(&self.site.unit, if replays { failover::Role::Primary } else { role })?;
+        if replays || role == failover::Role::Replica {
             open_emptied()?;
-        } else {
+        }
+        if replays {
+            self.replay()?;
+        }
+        if role == failover::Role::Primary {
             // Here at the latest, for no replica can connect without; later, a commit may have to wait for one.
             accounts::provide(&self.site).map_err(sql_error)?;
         }
         Ok(())
+    }
+
+    fn replay(&self) -> Result<(), Error> {
+        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.server_id ^ AS_REPLICA))?;
+        // The primary normally has the same transactions, so a failure must not keep this host from following it.
+        if let Err(error) = relay::replay(&self.site.data_dir) {
+            tracing::error!(%error, "cannot apply the relay log; a forced failover to this host may lose acknowledged writes");
+        }
+        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.server_id))
     }
 
     fn follow(&self, host: &str) -> Result<(), Error> {
@@ -110,7 +137,10 @@ impl Tasks {
         sql(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
         sql(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 0")?;
         sql(&mut session, &format!("SET GLOBAL server_id = {}", self.server_id ^ AS_REPLICA))?;
-        sql(&mut session, RELAY_UNSYNCED)?;
+        relay::unmark(&self.site.data_dir)?;
+        sql(&mut session, relay::UNSYNCED)?;
+        // A replay turns it off.
+        sql(&mut session, "SET GLOBAL slave_parallel_mode = 'conservative'")?;
         self.own_position(&mut session)?;
         sql(&mut session, &format!("SET GLOBAL slave_net_timeout = {SILENCE}"))?;
         // What was received goes with the change of the source in any case. After a loss of power the files about it may
@@ -118,6 +148,7 @@ impl Tasks {
         // for ever.
         sql(&mut session, "RESET SLAVE")?;
         sql(&mut session, &self.change_master(address))?;
+        sql(&mut session, relay::LIMIT_SIZE)?;
         if let Some(filter) = status(&mut session)?.as_ref().and_then(filter::of) {
             return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
         }
@@ -187,13 +218,15 @@ impl Tasks {
             return Err(Error::Sql("the replication SQL thread is not running".to_owned()));
         }
         if on {
-            // Whatever it confirms from now on is on disk, and so is all that came before.
-            sql(&mut session, RELAY_SYNCED)?;
-            flush_received(&mut session)?;
+            relay::protect(&mut session, &self.site.data_dir, self.sync_relay_log)?;
         }
         sql(&mut session, &format!("SET GLOBAL rpl_semi_sync_slave_enabled = {}", u8::from(on)))?;
         start_io(&mut session, true)?;
-        if on { Ok(()) } else { sql(&mut session, RELAY_UNSYNCED) }
+        if !on {
+            sql(&mut session, relay::UNSYNCED)?;
+            relay::unmark(&self.site.data_dir)?;
+        }
+        Ok(())
     }
 
     fn detach(&self) -> Result<(), Error> {
@@ -203,6 +236,7 @@ impl Tasks {
         self.gate.unblock_sources()?;
         stopped?;
         sql(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
+        relay::unmark(&self.site.data_dir)?;
         sql(&mut session, "RESET SLAVE ALL")?;
         divergence::clear(&self.site.data_dir)
     }
@@ -265,28 +299,6 @@ fn confirm(received: &Position) -> Result<(), Error> {
         }
     }
     Ok(())
-}
-
-/// Flushes what was received so far.
-fn flush_received(session: &mut Session) -> Result<(), Error> {
-    let base: Option<String> = session.first("SELECT @@GLOBAL.relay_log_basename").map_err(sql_error)?.flatten();
-    let base = base.map(PathBuf::from).unwrap_or_default();
-    let (Some(directory), Some(name)) = (base.parent(), base.file_name()) else { return Ok(()) };
-    let name = name.to_string_lossy();
-    let flush = || -> io::Result<()> {
-        for entry in fs::read_dir(directory)? {
-            let entry = entry?;
-            if entry.file_name().to_string_lossy().starts_with(&*name) {
-                match fs::File::open(entry.path()).and_then(|file| file.sync_data()) {
-                    // What was applied is removed meanwhile.
-                    Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                    flushed => flushed?,
-                }
-            }
-        }
-        fs::File::open(directory)?.sync_all()
-    };
-    flush().map_err(Error::file("flushing the relay logs in", directory))
 }
 
 /// What runs of a replica.
@@ -409,6 +421,7 @@ mod tests {
             certificates: "/etc/quorate/mariadb".into(),
             copy_port: 9347,
             trust: Trust { ca: "ca".into(), certificate: "c".into(), key: "k".into() },
+            sync_relay_log: true,
         };
         let statement = tasks.change_master("10.0.0.2".parse().unwrap());
         for part in [

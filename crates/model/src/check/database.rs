@@ -8,8 +8,8 @@ use crate::charset::Charset;
 use crate::database_tls::DatabaseTls;
 use crate::problem::Problem;
 use crate::types::{
-    DATABASE_PORT, Database, DatabaseMode, Galera, HostName, OnReplicaLoss, Replication, Role, Schema, Timing,
-    server_id,
+    DATABASE_PORT, Database, DatabaseMode, Durability, Galera, HostName, OnReplicaLoss, Replication, Role, Schema,
+    Timing, server_id,
 };
 use crate::types::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 use crate::yaml::At;
@@ -181,7 +181,8 @@ fn replication(raw: &raw::Replication, found: &mut Findings) -> Replication {
     let timing = choice("timing", raw.timing.as_ref(), &Timing::ALL, Timing::word, found);
     let on_replica_loss =
         choice("onReplicaLoss", raw.on_replica_loss.as_ref(), &OnReplicaLoss::ALL, OnReplicaLoss::word, found);
-    Replication { buffer_pool_mib, max_connections, timing, on_replica_loss, max_lag_s }
+    let durability = choice("durability", raw.durability.as_ref(), &Durability::ALL, Durability::word, found);
+    Replication { buffer_pool_mib, max_connections, timing, on_replica_loss, durability, max_lag_s }
 }
 
 /// One of a few words; the default where none is given.

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use super::{Backup, Hidden, Scalar, SecretSource, forms};
 use crate::charset::Charset;
 use crate::database_tls::DatabaseTls;
-use crate::types::{OnReplicaLoss, Timing};
+use crate::types::{Durability, OnReplicaLoss, Timing};
 use crate::yaml::At;
 
 /// The platform's database: exactly one of single, galera, replication and external.
@@ -98,6 +98,14 @@ pub(crate) struct Replication {
     /// Example: `block`
     #[schemars(with = "Option<OnReplicaLoss>")]
     pub on_replica_loss: Option<At<String>>,
+    /// Where the synchronous replica stores a write before it is acknowledged. `replicaMemory` is much faster, but loses
+    /// recent writes if that replica loses power and the primary is also lost permanently.
+    ///
+    /// Default: `replicaDisk`
+    /// Example: `replicaMemory`
+    /// See: docs/database.md#trade-durability-for-throughput
+    #[schemars(with = "Option<Durability>")]
+    pub durability: Option<At<String>>,
     /// Maximum replication lag of a replica that serves `database-read`, 1 to 86400. A replica with unknown lag serves
     /// no reads.
     ///

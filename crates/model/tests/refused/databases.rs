@@ -17,7 +17,7 @@ fn databases() {
     case(
         &[("galera: {}", "replication: { mode: semi }")],
         &[
-            "14:30 unknown-key expected=bufferPoolMib, maxConnections, timing, onReplicaLoss, maxLagSeconds key=mode nearest=none",
+            "14:30 unknown-key expected=bufferPoolMib, maxConnections, timing, onReplicaLoss, durability, maxLagSeconds key=mode nearest=none",
         ],
     );
     case(&[("galera: {}", "single: {}")], &["14:23 single-count count=3"]);
@@ -72,6 +72,12 @@ fn databases() {
 
 #[test]
 fn settings_of_replication() {
+    case(
+        &[("galera: {}", "replication: { durability: replicaMemry }")],
+        &[
+            "14:42 unknown-choice expected=replicaDisk, replicaMemory key=durability nearest=replicaMemory value=replicaMemry",
+        ],
+    );
     case(
         &[("galera: {}", "replication: { timing: quick, onReplicaLoss: blok, maxConnections: 1 }")],
         &[

@@ -57,6 +57,8 @@ pub struct ReplicationStatus {
     pub primary: Option<HostName>,
     pub record: Option<RecordSummary>,
     pub hosts: BTreeMap<HostName, Replica>,
+    /// The setting in the cluster file.
+    pub durability: model::Durability,
     /// Whether writes wait while there is no synchronous replica.
     #[serde(skip)]
     pub blocks: bool,
@@ -180,7 +182,13 @@ async fn replication(
         (host.clone(), Replica { status: status.cloned(), silent: silent.get(host).cloned(), if_lost: if_lost(host) })
     });
     let (primary, hosts) = (replicas.primary().cloned(), hosts.collect());
-    let status = ReplicationStatus { primary, record: record.cloned(), hosts, blocks: replicas.blocks() };
+    let status = ReplicationStatus {
+        primary,
+        record: record.cloned(),
+        hosts,
+        durability: replicas.durability(),
+        blocks: replicas.blocks(),
+    };
     (Topology::Replication(status), silent)
 }
 
@@ -322,7 +330,13 @@ mod tests {
         let replica = Replica { status: None, silent: None, if_lost: Note::new("db-fate-no-failover") };
         let hosts = [("node1".into(), replica)].into();
         let status = DatabaseStatus {
-            topology: Topology::Replication(ReplicationStatus { primary: None, record: None, hosts, blocks: false }),
+            topology: Topology::Replication(ReplicationStatus {
+                primary: None,
+                record: None,
+                hosts,
+                durability: model::Durability::default(),
+                blocks: false,
+            }),
             state: State::Lost,
             margin: None,
             notes: vec![],

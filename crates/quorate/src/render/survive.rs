@@ -36,6 +36,9 @@ pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
     for note in &survey.split_brains {
         println!("{BAD}✘{BAD:#} {}", texts.note(note));
     }
+    for note in &survey.data_loss_risks {
+        println!("{WARN}!{WARN:#} {}", texts.note(note));
+    }
     cuts(survey, texts);
 }
 

@@ -43,6 +43,7 @@ mod diagnostics;
 mod distant;
 mod drift;
 mod drill;
+mod durability;
 mod earlier;
 mod events;
 mod evidence;

@@ -59,6 +59,16 @@ fn nothing_acknowledged_is_lost_with_a_primarys_power() {
     assert!(testimony.acknowledged().get(EMULATED).is_some_and(|n| *n > 20), "it was under load");
     testimony.assert_true();
     reset(&demo);
+    lose_the_replicas_power_and_the_primary(&mut demo);
+}
+
+/// The replica's relay log is the only remaining copy of the last acknowledged writes.
+fn lose_the_replicas_power_and_the_primary(demo: &mut Demo) {
+    demo.hold_writes_in_relay_log(OTHER, EMULATED, 10);
+    demo.lab.kill(OTHER).unwrap();
+    demo.lab.kill(EMULATED).unwrap();
+    demo.lab.start(EMULATED).unwrap();
+    demo.force_without_loss(EMULATED, 10);
 }
 
 /// A host whose systemd stands still feeds its watchdog no more, is reset, and comes back as a replica. It loses what it had

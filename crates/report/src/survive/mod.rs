@@ -26,7 +26,7 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
     };
     let single = html! {
         (verdict::single_points(survey, texts))
-        @for note in &survey.split_brains { p { strong { (texts.note(note)) } } }
+        @for note in survey.split_brains.iter().chain(&survey.data_loss_risks) { p { strong { (texts.note(note)) } } }
     };
     let mut sections: Vec<(&str, &str, Markup)> = vec![
         ("single", "page-heading-single", single),

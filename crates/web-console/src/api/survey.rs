@@ -23,6 +23,7 @@ pub struct SurveyView {
     pub capabilities: Vec<CapabilityOutlook>,
     pub single_points: Vec<SinglePointView>,
     pub split_brains: Vec<Message>,
+    pub data_loss_risks: Vec<Message>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]

@@ -114,6 +114,7 @@ export default {
     noSinglePoints: 'None. No single failure takes down a working capability.',
     takesDown: 'Its failure takes down: {{capabilities}}',
     splitBrain: 'Split-brain risk',
+    dataLoss: 'Data loss risk',
   },
   topology: {
     description: 'Endpoints, the hosts that hold them, and the hosts by failure domain.',

@@ -114,6 +114,7 @@ export default {
     noSinglePoints: '没有。任何单一故障都不会导致可用的功能中断。',
     takesDown: '故障将导致以下功能不可用：{{capabilities}}',
     splitBrain: '脑裂风险',
+    dataLoss: '数据丢失风险',
   },
   topology: {
     description: '各端点及其持有者，以及按故障域分组的主机。',

@@ -12,7 +12,7 @@ use std::path::Path;
 
 use failover::Settings;
 use minijinja::context;
-use model::{Cluster, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
+use model::{Cluster, Durability, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
 use wire::database::replication::{RECORD_KEY, REPORT_KEYS, ROLE_FILE, Status};
 use wire::reach::Choice;
 use wire::relocation::HostMove;
@@ -207,6 +207,11 @@ impl FailureModel for Replication {
         given(cluster).into_iter().map(|capability| (capability, Capability::Coordination)).collect()
     }
 
+    fn data_loss_risks(&self, cluster: &Cluster) -> Vec<Note> {
+        let in_memory = mode::replication(cluster).is_some_and(|it| it.durability == Durability::ReplicaMemory);
+        Vec::from_iter(in_memory.then(|| Note::new("replication-memory-risk")))
+    }
+
     fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         // Not stopped: the agent starts a stopped server again, and what undoes the stop would start it in no role.
         let unit = || UNIT.to_owned();
@@ -268,6 +273,7 @@ pub(crate) fn of_agent(at: At<'_>) -> Option<agent_config::Replication> {
     };
     Some(agent_config::Replication {
         settings,
+        durability: chosen.durability,
         server_ids: members.iter().map(|h| (h.name.to_string(), h.server_id())).collect(),
         addresses: members.iter().map(|h| (h.name.to_string(), h.address)).collect(),
         etcd: etcd_access(at.cluster),

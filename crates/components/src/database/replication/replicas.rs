@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use model::{Cluster, DatabaseMode, HostName, OnReplicaLoss};
+use model::{Cluster, DatabaseMode, Durability, HostName, OnReplicaLoss};
 use wire::database::replication::{MemberState, ROLLED_BACK, RecordSummary, Status};
 use wire::maintenance::Maintained;
 use wire::{Note, code};
@@ -16,6 +16,7 @@ pub struct Replicas<'a> {
     hosts: Vec<HostName>,
     /// Whether writes wait where no replica is left.
     blocks: bool,
+    durability: Durability,
     told: &'a BTreeMap<HostName, Status>,
     maintained: &'a [Maintained],
     lost_links: &'a [HostName],
@@ -27,7 +28,8 @@ impl<'a> Replicas<'a> {
         let hosts = cluster.database_members().iter().map(|h| h.name.clone()).collect();
         let mode = cluster.database.as_ref().map(|d| &d.mode);
         let blocks = matches!(mode, Some(DatabaseMode::Replication(r)) if r.on_replica_loss == OnReplicaLoss::Block);
-        Self { hosts, blocks, told, maintained: &[], lost_links: &[] }
+        let durability = crate::database::mode::replication(cluster).map(|it| it.durability).unwrap_or_default();
+        Self { hosts, blocks, durability, told, maintained: &[], lost_links: &[] }
     }
 
     /// Adds the hosts that are in maintenance or drained. Their agents hand the primary role on as soon as they get it.
@@ -49,6 +51,11 @@ impl<'a> Replicas<'a> {
     /// Whether writes wait where no replica is left; otherwise the primary goes on alone.
     pub fn blocks(&self) -> bool {
         self.blocks
+    }
+
+    /// The setting in the cluster file.
+    pub fn durability(&self) -> Durability {
+        self.durability
     }
 
     /// Every database host with what it told, in the order of the file.

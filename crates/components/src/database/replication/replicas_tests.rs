@@ -34,6 +34,7 @@ fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<Ho
 
 fn replicas(told: &BTreeMap<HostName, Status>) -> Replicas<'_> {
     Replicas {
+        durability: Durability::default(),
         hosts: ["a", "b", "c"].map(HostName::from).to_vec(),
         blocks: false,
         told,

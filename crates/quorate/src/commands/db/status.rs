@@ -109,7 +109,7 @@ fn state(state: ServerState, texts: &Texts) -> String {
     })
 }
 
-fn replication(ReplicationStatus { primary, record, hosts, blocks }: &ReplicationStatus, texts: &Texts) {
+fn replication(ReplicationStatus { primary, record, hosts, durability, blocks }: &ReplicationStatus, texts: &Texts) {
     if let Some(record) = record {
         let sync = match (record.sync.is_empty(), blocks) {
             (false, _) => record.sync.join(", "),
@@ -124,7 +124,11 @@ fn replication(ReplicationStatus { primary, record, hosts, blocks }: &Replicatio
             (false, true) => "db-record-unreachable",
             (false, false) => "db-record-last",
         };
-        println!("{}\n", printable(&texts.get(summary, &arguments)));
+        let durability = match durability {
+            model::Durability::ReplicaDisk => "db-durability-disk",
+            model::Durability::ReplicaMemory => "db-durability-memory",
+        };
+        println!("{}\n{}\n", printable(&texts.get(summary, &arguments)), texts.plain(durability));
     }
     let alone = if *blocks { "db-role-primary-waits" } else { "db-role-primary-alone" };
     let rows = hosts.iter().map(|(host, replica)| {

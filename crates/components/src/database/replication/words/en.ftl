@@ -8,6 +8,7 @@ watch-replication-unwatched = the agent on a database host is not responding, so
 note-replication-agent-silent = the agent is not reporting the database state ({ $error }), so this host cannot take part in a failover. Check `journalctl -u quorate-agent`, then run `quorate apply`
 note-replication-primary-shut = this host is the primary but is not accepting writes yet. If this persists, check `journalctl -u quorate-agent`
 note-replication-asynchronous = there is no synchronous replica: new writes are stored on this host only (blocked with `onReplicaLoss: block`), and no other host can be promoted. Bring the other database hosts online
+note-replication-memory-risk = with `durability: replicaMemory`, recent acknowledged writes are lost if the synchronous replica loses power and the primary is also lost permanently, as when its disk does not survive a site power outage. `replicaDisk` prevents this, at a lower write throughput
 note-replication-no-etcd = this agent cannot reach etcd: without etcd quorum, the primary stops accepting writes before its lease expires. Check etcd with `quorate status`
 note-replication-changes = a change of primary is in progress ({ $why }). If this persists, check `journalctl -u quorate-agent`
 note-replication-fenced = this host has fenced its database ({ $why }) to prevent split-brain; it will rejoin automatically

@@ -8,6 +8,7 @@ watch-replication-unwatched = 有数据库主机的 agent 无响应：该主机�
 note-replication-agent-silent = agent 没有报告数据库的状态（{ $error }）：该主机无法参与故障切换；请查看 `journalctl -u quorate-agent` 并运行 `quorate apply`
 note-replication-primary-shut = 该主机是主库，但尚不可写；若持续如此，请查看 `journalctl -u quorate-agent`
 note-replication-asynchronous = 没有同步从库：现在写入的数据只在该主机上（`onReplicaLoss: block` 时写入会等待），也只有它可以担任主库；请恢复其他数据库主机
+note-replication-memory-risk = 使用 `durability: replicaMemory` 时，如果同步从库断电且主库永久丢失（例如机房断电后主库磁盘损坏），最近已确认的写入会丢失。`replicaDisk` 可避免这种情况，但写入吞吐量较低
 note-replication-no-etcd = 该 agent 无法连接 etcd：没有 etcd 多数派，主库会在租约到期前停止写入；请用 `quorate status` 查看 etcd
 note-replication-changes = 正在切换主库（{ $why }）：稍候即可；若持续如此，请查看 `journalctl -u quorate-agent`
 note-replication-fenced = 该主机已隔离自己的数据库（{ $why }），以免发生脑裂；它会自行恢复

@@ -1,0 +1,216 @@
+//! The synchronous replica's relay log, which is the second copy of an acknowledged write until the replica has applied it.
+//!
+//! With GTIDs, MariaDB deletes the relay log when replication resumes after a restart. The agent therefore marks a relay log
+//! that holds acknowledged writes, and applies it at the next start.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+use std::{fs, io};
+
+use failover::Position;
+use host_system::{Error, store};
+
+use super::filter;
+use crate::mariadb::{Session, Trouble, literal};
+
+/// In the data directory, so that it survives a power loss and disappears when the data is replaced.
+const MARKER: &str = "quorate-relay-acknowledged";
+/// MariaDB rarely flushes these files. After a power loss they can be empty or name deleted logs.
+const POSITION_FILES: [&str; 2] = ["master.info", "relay-log.info"];
+/// The source during a replay. It is no host's address, so the agent never starts to receive from it.
+const NO_SOURCE: &str = "relay-log.invalid";
+/// The offset of a log's first event.
+const FIRST_EVENT: u64 = 4;
+/// The number of events that one query lists.
+const PAGE: usize = 4096;
+const QUERY_LIMIT: Duration = Duration::from_secs(60);
+const POLL: Duration = Duration::from_millis(50);
+
+/// Flushes every event. MariaDB cannot flush only the events that it acknowledges.
+const SYNCED: &str = "SET GLOBAL sync_relay_log = 1";
+/// MariaDB's default. An asynchronous replica that flushed every event could not catch up with a busy primary.
+pub(super) const UNSYNCED: &str = "SET GLOBAL sync_relay_log = 10000";
+/// Bounds the search for the first unapplied transaction.
+pub(super) const LIMIT_SIZE: &str = "SET GLOBAL max_relay_log_size = 67108864";
+
+/// Whether the relay log can hold acknowledged writes.
+pub(super) fn is_marked(data: &Path) -> bool {
+    data.join(MARKER).exists()
+}
+
+/// Prepares the relay log for acknowledged writes. If `synced`, all earlier and later events are on disk.
+pub(super) fn protect(session: &mut Session, data: &Path, synced: bool) -> Result<(), Error> {
+    if !is_marked(data) {
+        store::replace(&data.join(MARKER), b"", 0o644)?;
+    }
+    session.change(if synced { SYNCED } else { UNSYNCED })?;
+    if synced {
+        let index = index_path(session)?;
+        flush(&index).map_err(Error::file("flushing the relay logs of", &index))?;
+    }
+    Ok(())
+}
+
+/// Ends [`protect`], before the relay log is discarded or after the replica has stopped acknowledging.
+pub(super) fn unmark(data: &Path) -> Result<(), Error> {
+    if !is_marked(data) {
+        return Ok(());
+    }
+    store::remove_if_present(&data.join(MARKER))?;
+    fs::File::open(data).and_then(|directory| directory.sync_all()).map_err(Error::file("flushing", data))
+}
+
+/// Prepares the stopped server for [`replay`].
+pub(super) fn forget_positions(data: &Path) -> Result<(), Error> {
+    POSITION_FILES.iter().try_for_each(|name| store::remove_if_present(&data.join(name)))
+}
+
+/// Applies the complete transactions of the relay log that the server has not committed, then deletes the log.
+///
+/// The server must have just started, and must not have the server ID with which it writes.
+pub(super) fn replay(data: &Path) -> Result<(), Error> {
+    // Listed events include whole statements.
+    let mut session = Session::open_for_large_rows(QUERY_LIMIT)?;
+    let index = index_path(&mut session)?;
+    let files = log_names(&index).map_err(Error::file("reading", &index))?;
+    if let Some(first) = files.first() {
+        // The server opens its relay logs only once it has a source.
+        seek(&mut session, first, FIRST_EVENT)?;
+        let before = committed(&mut session)?;
+        if let Some((file, offset)) = first_unapplied(&mut session, &files, &before)? {
+            seek(&mut session, file, offset)?;
+            let stopped_by = apply(&mut session)?;
+            let after = committed(&mut session)?;
+            tracing::info!(%before, %after, ?stopped_by, "applied the relay log of the previous server process");
+        }
+    }
+    unmark(data)?;
+    session.change("RESET SLAVE")?;
+    Ok(())
+}
+
+/// Runs the applier to the end of the relay log. Returns its error number if it stopped earlier, as it does at an event
+/// that a power loss cut short.
+fn apply(session: &mut Session) -> Result<Option<String>, Error> {
+    if let Some(filter) = filter::of(&replica_status(session)?) {
+        return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
+    }
+    // A parallel applier reports the end of the log before its workers have committed.
+    session.change("SET GLOBAL slave_parallel_mode = 'none'")?;
+    session.change("START SLAVE SQL_THREAD")?;
+    let stopped_by = loop {
+        let mut status = replica_status(session)?;
+        if status.get("slave_sql_running").is_none_or(|running| running != "Yes") {
+            break status.remove("last_sql_errno");
+        }
+        if status.get("slave_sql_running_state").is_some_and(|state| state.contains("has read all relay log")) {
+            break None;
+        }
+        std::thread::sleep(POLL);
+    };
+    // Rolls back a transaction whose end was never received.
+    session.change("STOP SLAVE")?;
+    Ok(stopped_by)
+}
+
+/// The file and offset of the first transaction after `committed`.
+fn first_unapplied<'f>(
+    session: &mut Session,
+    files: &'f [String],
+    committed: &Position,
+) -> Result<Option<(&'f str, u64)>, Trouble> {
+    /// File, offset, type, server ID, offset on the source, description.
+    type Event = (String, u64, String, u64, u64, Option<Vec<u8>>);
+    let is_unapplied = |(_, _, kind, _, _, description): &&Event| {
+        kind == "Gtid" && description.as_deref().and_then(gtid_of).is_some_and(|gtid| !committed.covers(&gtid))
+    };
+    for file in files {
+        // Each page begins with the last event of the previous one.
+        let (mut from, mut page) = (FIRST_EVENT, PAGE);
+        while page > 1 {
+            let query = format!("SHOW RELAYLOG EVENTS IN {} FROM {from} LIMIT {page}", literal(file));
+            let events: Vec<Event> = match session.rows(&query) {
+                // A damaged event fails its whole page, so smaller pages approach it.
+                Err(Trouble::Refused(_)) => {
+                    page /= 2;
+                    continue;
+                }
+                events => events?,
+            };
+            if let Some((_, offset, ..)) = events.iter().find(is_unapplied) {
+                return Ok(Some((file.as_str(), *offset)));
+            }
+            let Some((_, offset, ..)) = events.get(page - 1) else { break };
+            from = *offset;
+        }
+    }
+    Ok(None)
+}
+
+/// Parses the description of a GTID event, such as `BEGIN GTID 0-1-42 cid=7`.
+fn gtid_of(description: &[u8]) -> Option<Position> {
+    std::str::from_utf8(description).ok()?.split(' ').skip_while(|word| *word != "GTID").nth(1)?.parse().ok()
+}
+
+/// Positions the applier. Only a replica without GTID positioning keeps its relay log when it starts.
+fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), Trouble> {
+    let statement = format!(
+        "CHANGE MASTER TO MASTER_HOST = '{NO_SOURCE}', MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, RELAY_LOG_POS = {offset}",
+        literal(file)
+    );
+    session.change(&statement).map(drop)
+}
+
+fn committed(session: &mut Session) -> Result<Position, Error> {
+    let query = "SELECT CONCAT_WS(',', @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_slave_pos)";
+    let both: String = session.first(query)?.unwrap_or_default();
+    both.parse::<Position>().map_err(|error| Error::Sql(error.to_string()))
+}
+
+fn replica_status(session: &mut Session) -> Result<BTreeMap<String, String>, Trouble> {
+    Ok(session.named("SHOW SLAVE STATUS")?.into_iter().next().unwrap_or_default())
+}
+
+/// The file that lists the relay logs.
+fn index_path(session: &mut Session) -> Result<PathBuf, Error> {
+    let path: Option<String> = session.first("SELECT @@GLOBAL.relay_log_index")?.flatten();
+    path.map(PathBuf::from).ok_or_else(|| Error::Sql("the server has no relay log".to_owned()))
+}
+
+/// The names of the relay logs, oldest first.
+fn log_names(index: &Path) -> io::Result<Vec<String>> {
+    let name = |line: &str| Some(Path::new(line).file_name()?.to_str()?.to_owned());
+    Ok(fs::read_to_string(index)?.lines().filter_map(name).collect())
+}
+
+/// Flushes the relay logs, their index and their directory.
+fn flush(index: &Path) -> io::Result<()> {
+    let (Some(directory), Some(stem)) = (index.parent(), index.file_stem()) else { return Ok(()) };
+    for entry in fs::read_dir(directory)? {
+        let path = entry?.path();
+        if path.file_stem() == Some(stem) {
+            match fs::File::open(&path).and_then(|file| file.sync_data()) {
+                // The server deletes the logs that it has applied.
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                flushed => flushed?,
+            }
+        }
+    }
+    fs::File::open(directory)?.sync_all()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_form_of_gtid_event_is_parsed() {
+        for description in
+            ["GTID 0-7-42", "BEGIN GTID 0-7-42", "BEGIN GTID 0-7-42 cid=9", "XA START X'61',X'',1 GTID 0-7-42"]
+        {
+            assert_eq!(gtid_of(description.as_bytes()), Some(Position::at(7, 42)), "{description}");
+        }
+        assert_eq!(gtid_of(b"COMMIT /* xid=42 */"), None);
+    }
+}
