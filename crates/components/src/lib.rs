@@ -97,7 +97,7 @@ pub use reach::export::Balancer;
 pub use reach::{Published, gateways_of};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
 pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
-pub use shared::addresses::HOSTS_FILE;
+pub use shared::addresses::{HOSTS_FILE, address as endpoint_address, endpoint_name};
 pub use shared::credentials::agent_certificate;
 pub use shared::ids::{FENCE, LEFTOVERS, LINK, MOUNT, SERVICE, TIME, VIP, service_leaf};
 pub use shared::links::link_to;

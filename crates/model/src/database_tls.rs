@@ -27,6 +27,15 @@ impl DatabaseTls {
         }
     }
 
+    /// Whether a session must (`true`) or must not (`false`) use TLS. `None` leaves it to the server.
+    pub const fn is_required(self) -> Option<bool> {
+        match self {
+            Self::Preferred => None,
+            Self::Required => Some(true),
+            Self::Disabled => Some(false),
+        }
+    }
+
     pub(crate) fn is_preferred(&self) -> bool {
         *self == Self::Preferred
     }

@@ -83,6 +83,10 @@ pub enum Phase {
     RestoreAsPrimary {
         host: HostName,
     },
+    /// A worker on the writer imports a database. Cancellation only ends the wait for it.
+    WatchImport,
+    /// The rows of a dump are sent to the writer. Cancellation rolls the import back.
+    LoadDump,
     /// etcd's data is replaced. Cancellation takes effect afterwards.
     RestoreEtcd,
     /// Cancellation takes effect at once; a later push resumes the transfer.

@@ -24,6 +24,7 @@ pub mod files;
 mod frontend;
 pub mod handover;
 pub mod history;
+pub mod import;
 pub mod kubeconfig;
 pub mod logs;
 pub mod maintenance;

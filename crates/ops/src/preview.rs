@@ -64,6 +64,7 @@ pub enum Section {
     Tolerance(Box<Tolerance>),
     /// How a bundle differs from the one that the bootstrap pair serves.
     Content(bundle::Difference),
+    ImportCheck(Box<crate::import::Checked>),
     Trials {
         predictions: Vec<Prediction>,
         not_tested: Vec<NotTested>,
@@ -108,7 +109,7 @@ pub enum Question {
     RestartService(String),
     /// Proceed although the preview announces an outage.
     AcceptOutage,
-    /// Force a failover, or discard a replica's data.
+    /// Force a failover, discard a replica's data, or start, complete or abort an import.
     ChangeDatabase,
     /// Load a backup into the live database.
     LoadBackup,

@@ -442,6 +442,7 @@ fn of_loads(report: &ProbeReport) -> Vec<Note> {
         (components::RESTORE_ORPHANS, "restore-left-empty"),
         (RESTORE_REPLACED, "restore-left-replaced"),
         (RESTORE_UNDER_WAY, "restore-under-way"),
+        (wire::database::import::UNFINISHED, "import-unfinished"),
     ];
     let told = |(reading, code)| Some(Note::new(code).with("what", report.readings.get(reading)?));
     let failed = report.readings.get(RESTORE_FAILED).and_then(|text| serde_json::from_str(text).ok());

@@ -179,6 +179,8 @@ pub enum ProbeKind {
     },
     /// What loads of backups left in the local MariaDB when they were cut off: never a failure.
     CutOffLoads,
+    /// Reads whether an import into the local MariaDB is unfinished: never a failure.
+    Import,
     /// Reads the UTC offsets of the local MariaDB: never a failure.
     TimeZone,
     /// `/etc/hosts` leads each of these names to its address, and to no other.

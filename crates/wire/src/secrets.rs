@@ -164,6 +164,7 @@ impl Probe {
             | ProbeKind::Delegated { path: _, kind: _ }
             | ProbeKind::Schemas { names: _ }
             | ProbeKind::CutOffLoads
+            | ProbeKind::Import
             | ProbeKind::TimeZone
             | ProbeKind::Reached { agent: _, choices: _, theirs: _ }
             | ProbeKind::Holds { address: _ } => false,

@@ -189,6 +189,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
             ProbeKind::Reached { .. }
                 | ProbeKind::Schemas { .. }
                 | ProbeKind::CutOffLoads
+                | ProbeKind::Import
                 | ProbeKind::TimeZone
                 | ProbeKind::Interface { .. }
         );

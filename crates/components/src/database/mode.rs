@@ -1,6 +1,6 @@
 //! The kind of database that the cluster file selects, and its members.
 
-use model::{Cluster, DatabaseMode, DatabaseTls, Endpoint, Host, Through};
+use model::{Cluster, DatabaseMode, Endpoint, Host, Through};
 use wire::ExternalServer;
 
 pub(crate) fn galera(cluster: &Cluster) -> Option<&model::Galera> {
@@ -52,11 +52,7 @@ pub(super) fn maxscale_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
 pub(crate) fn external(cluster: &Cluster) -> Option<ExternalServer> {
     match cluster.database.as_ref().map(|d| &d.mode) {
         Some(DatabaseMode::External { host, port, user, tls, .. }) => {
-            let tls = match tls {
-                DatabaseTls::Preferred => None,
-                DatabaseTls::Required => Some(true),
-                DatabaseTls::Disabled => Some(false),
-            };
+            let tls = tls.is_required();
             Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), tls, password: None })
         }
         _ => None,

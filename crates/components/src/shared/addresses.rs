@@ -22,7 +22,7 @@ pub(crate) fn known_as(cluster: &Cluster, endpoint: &Endpoint) -> String {
 }
 
 /// The address or name at which clients reach an endpoint.
-pub(crate) fn address(cluster: &Cluster, endpoint: &Endpoint) -> String {
+pub fn address(cluster: &Cluster, endpoint: &Endpoint) -> String {
     match &endpoint.kind {
         EndpointKind::Vip(vip) => vip.address.to_string(),
         EndpointKind::External { address: name } | EndpointKind::Dns { name } => name.clone(),

@@ -6,6 +6,7 @@
 mod director;
 mod expected;
 pub(crate) mod haproxy;
+mod import;
 mod reached;
 
 use host_backup::probe;
@@ -67,6 +68,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Schemas { names } => schemas::there(names),
         ProbeKind::TimeZone => mariadb::time_zone::probe(),
         ProbeKind::CutOffLoads => host_backup::loads_cut_off(),
+        ProbeKind::Import => import::unfinished(),
         ProbeKind::Names { addresses } => names::lead_to(addresses),
         ProbeKind::NameListed { name } if names::is_listed(&name.to_ascii_lowercase()) => ProbeResult::good(),
         ProbeKind::NameListed { name } => ProbeResult::bad(Note::new("names-missing").with("names", name)),
@@ -93,6 +95,8 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
     match kind {
         // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
         ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
+        // The probe of the server reports that it hangs.
+        ProbeKind::Import => ProbeResult::good(),
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
         _ => (NETWORK.timed_out)(kind),
     }

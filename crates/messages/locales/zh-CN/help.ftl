@@ -140,7 +140,7 @@ help-drill--soak = 随机故障演练的时长（分钟），每次注入一到�
 help-drill--seed = 随机种子，用于复现故障序列
 help-drill--hold = 故障持续的秒数：默认 15，有共享存储或通过 DNS 切换的火种节点时 20
 help-drill--interval = 每个客户端两次请求之间至少间隔的毫秒数。间隔越长，负载越小，中断时间也越不精确
-help-db = 管理数据库：状态、主从切换、备份、恢复
+help-db = 管理数据库：状态、主从切换、备份、恢复、导入
 help-db-after =
     示例：
       # 把主库切换到 node2
@@ -174,6 +174,33 @@ help-db-restore--table = 将此表导入其所属的线上库，命名为 TABLE_
 help-db-restore--under = 以此名称导入库或表，保留现有的库或表
 help-db-restore--replace = 先创建全量备份，再覆盖线上的库或表
 help-db-restore--key = 集群和本机都没有密钥时，用于解密备份的密钥文件
+help-db-import = 导入运行中的 MySQL 或 MariaDB 服务器，或导入转储文件
+help-db-import-after =
+    示例：
+      # 列出无法原样迁移的内容
+      quorate db import --from mover@10.0.0.5 --check
+      # 复制并持续同步该服务器，然后割接应用
+      quorate db import --from mover@10.0.0.5
+      quorate db cutover
+      # 导入单个库的转储文件
+      quorate db import --dump shop.sql.gz --as shop
+help-db-import--from = 要导入的 MySQL 或 MariaDB 服务器，填写数据库主机访问它所用的地址。默认用户为 root，端口为 3306
+help-db-import--password-env = 从此环境变量读取源库密码，不再提示输入
+help-db-import--password-file = 从此文件的第一行读取源库密码，不再提示输入
+help-db-import--tls = 连接源库时是否使用 TLS；默认在源库支持时使用
+help-db-import--dump = 导入本机上的 SQL 转储文件，可以是压缩文件
+help-db-import--schema-as = 转储文件未指明库名时使用的库名
+help-db-import--schema = 只导入此库；可多次使用。默认为所有应用库
+help-db-import--check = 只列出无法原样迁移的内容；导入会被拒绝时退出码为 1
+help-db-import--replace = 替换非空的库
+help-db-import--once = 立即发布一份快照，不持续同步，也不停止源库的写入
+help-db-import--skip-accounts = 不导入账号和权限
+help-db-import--jobs = 并行连接数；默认取决于数据库主机的 CPU 数
+help-db-import--status = 显示当前或上一次导入
+help-db-import--abort = 中止未完成的导入，并删除其暂存数据
+help-db-cutover = 割接：停止源库写入，追平、校验并发布数据，完成导入
+help-db-cutover--verify-all = 停写期间再比较一遍所有表；停写时间会变长
+help-db-cutover--source-lost = 源库永久丢失时发布已复制的数据；尚未复制的写入会丢失
 help-secret = 显示自动生成的密码；轮换密码、密钥和 CA
 help-secret-after =
     示例：

@@ -38,6 +38,9 @@ pub struct DatabaseStatus {
     pub problems: Vec<(HostName, Note)>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub transfers: Vec<Note>,
+    /// The import that has not finished yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub import: Option<wire::database::import::Status>,
     /// The database hosts that did not answer. The topology has the same notes.
     #[serde(skip)]
     pub unreachable: BTreeMap<HostName, Note>,
@@ -121,7 +124,10 @@ pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseSta
     let (applied, mut fleet) = session.connect_applied(file, Required::AnyHost, super::LIMITS).await?;
     let cluster = &applied.cluster;
     let mode = &cluster.database.as_ref().ok_or_else(|| Failure::input(Note::new("db-not-configured")))?.mode;
-    let DatabaseHealth { capability, components, transfers } = runner::database::health(cluster, &mut fleet).await;
+    let connections = fleet.clone();
+    let (health, import) =
+        tokio::join!(runner::database::health(cluster, &mut fleet), crate::import::unfinished(cluster, &connections));
+    let DatabaseHealth { capability, components, transfers } = health;
     let (state, margin, notes) = capability.map_or((State::Lost, None, vec![]), |it| (it.state, it.margin, it.notes));
     let (topology, unreachable) = match mode {
         DatabaseMode::Replication(_) => replication(cluster, &fleet, &components, &notes).await,
@@ -136,7 +142,7 @@ pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseSta
     let unserved = if state == State::Lost { notes.clone() } else { vec![] };
     // As in `status`, a failed member counts even if the failure tolerance is unchanged.
     let state = if problems.is_empty() && unreachable.is_empty() { state } else { state.max(State::Degraded) };
-    Ok(DatabaseStatus { topology, state, margin, notes, unserved, problems, transfers, unreachable })
+    Ok(DatabaseStatus { topology, state, margin, notes, unserved, problems, transfers, import, unreachable })
 }
 
 /// Several probes of a host can fail for one reason. A joiner that accepts no connections yet needs no repair.
@@ -343,6 +349,7 @@ mod tests {
             unserved: vec![],
             problems: vec![],
             transfers: vec![],
+            import: None,
             unreachable: BTreeMap::new(),
         };
         let expected = serde_json::json!({

@@ -18,9 +18,8 @@ use wire::note::FILE_KEY;
 use wire::{ClusterState, Note, code};
 
 pub use self::kubernetes::{FileProblems, check_kubernetes_files};
-use self::source::read_secret;
-pub(crate) use self::source::ssh_target;
 pub use self::source::ssh_targets;
+pub(crate) use self::source::{read_secret, ssh_target};
 use crate::failure::Failure;
 use crate::files;
 use crate::frontend::SecretOrigin;

@@ -86,7 +86,7 @@ pub enum Command {
     /// Run a command as root on a host
     #[command(after_help = examples::EXEC)]
     Exec(ExecArgs),
-    /// Manage the database: status, switchover, backup, restore
+    /// Manage the database: status, switchover, backup, restore, import
     #[command(after_help = examples::DB)]
     Db(DbArgs),
     /// Save and restore etcd snapshots

@@ -8,6 +8,7 @@ pub mod failure;
 pub mod file;
 pub mod history;
 mod host_groups;
+pub mod import;
 pub mod instances;
 pub mod next;
 pub mod pager;

@@ -3,7 +3,7 @@
 use messages::Texts;
 use ops::{Level, Message, Preview, Section, Tolerance};
 
-use super::{BOLD, WARN, drill, plan, registry, survive};
+use super::{BOLD, WARN, drill, import, plan, registry, survive};
 
 /// With `json`, standard output is reserved for the result. Returns `false` if the details of a plan were left out.
 pub fn show(preview: &Preview, json: bool, details: bool, texts: &Texts) -> bool {
@@ -11,6 +11,8 @@ pub fn show(preview: &Preview, json: bool, details: bool, texts: &Texts) -> bool
     for section in &preview.sections {
         match section {
             Section::Message(it) => message(it, json, texts),
+            Section::ImportCheck(it) if json => import::check(it, texts).iter().for_each(|line| eprintln!("{line}")),
+            Section::ImportCheck(it) => import::check(it, texts).iter().for_each(|line| println!("{line}")),
             _ if json => {}
             Section::Title(note) => println!("{BOLD}{}{BOLD:#}", texts.note(note)),
             Section::Separator => println!(),

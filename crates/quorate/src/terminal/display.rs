@@ -34,7 +34,7 @@ struct State {
 
 /// Whether Ctrl-C must not simply kill the process in this phase.
 pub fn handles_ctrl_c(phase: &Phase) -> bool {
-    matches!(phase, Phase::Run | Phase::Push) || stop_message(phase).is_some()
+    matches!(phase, Phase::Run | Phase::Push | Phase::WatchImport) || stop_message(phase).is_some()
 }
 
 /// The message that says what follows a cancellation in this phase.
@@ -44,6 +44,7 @@ pub fn stop_message(phase: &Phase) -> Option<(&'static str, String)> {
         Phase::RemoveHosts => ("node-remove-stopping", String::new()),
         Phase::RotateCa => ("authority-stopping", String::new()),
         Phase::RestoreEtcd => ("snapshot-finishing", String::new()),
+        Phase::LoadDump => ("import-stopping-load", String::new()),
         Phase::Drill => ("drill-stopping", String::new()),
         Phase::Backup { host } => ("backup-goes-on", host.to_string()),
         Phase::RestoreAsPrimary { host } => ("restore-needs-lead", host.to_string()),
@@ -65,10 +66,14 @@ impl Display {
         match event {
             Event::PhaseStarted(phase) => state.start(phase, self.json),
             Event::PhaseEnded(phase) => state.end(phase),
-            Event::Message(message) => match &state.backup {
-                Some(backup) => backup.suspend(|| render::preview::message(message, self.json, texts)),
-                None => render::preview::message(message, self.json, texts),
-            },
+            Event::Message(message) => {
+                let print = || render::preview::message(message, self.json, texts);
+                match (&state.backup, &state.transfers) {
+                    (Some(backup), _) => backup.suspend(print),
+                    (None, Some(transfers)) => transfers.suspend(print),
+                    (None, None) => print(),
+                }
+            }
             Event::Preview(preview) => drop(render::preview::show(preview, self.json, self.details, texts)),
             Event::Unhealthy(health) => render::status::show(health, texts),
             Event::Executing(_) => {}

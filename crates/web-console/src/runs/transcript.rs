@@ -121,8 +121,8 @@ impl Transcript {
                 Section::Trials { predictions, not_tested } => {
                     self.entries.push(Entry::Drill(DrillProgress::new(predictions, not_tested)));
                 }
-                // No operation of the console pushes a bundle.
-                Section::Separator | Section::Content(_) => {}
+                // No operation of the console pushes a bundle or imports a database.
+                Section::Separator | Section::Content(_) | Section::ImportCheck(_) => {}
             }
         }
     }
@@ -311,6 +311,7 @@ fn named(phase: &Phase, texts: &Texts) -> Named {
         Phase::ListBackups => ("list-backups", None),
         Phase::Backup { host } => ("backup", Some(host)),
         Phase::RestoreAsPrimary { host } => ("restore-as-primary", Some(host)),
+        Phase::WatchImport | Phase::LoadDump => ("import", None),
         Phase::RestoreEtcd => ("restore-etcd", None),
         Phase::Push => ("push", None),
         Phase::Drill => ("drill", None),

@@ -1,6 +1,7 @@
 //! `quorate db`: everything that is done to the database by hand. One file per subcommand.
 
 mod backup;
+mod import;
 mod orders;
 mod restore;
 mod search;
@@ -37,6 +38,11 @@ pub enum DbAction {
     Search(search::SearchArgs),
     /// Restore a backup or a point in time into a scratch instance, and optionally load schemas or tables from it
     Restore(restore::RestoreArgs),
+    /// Import a running MySQL or MariaDB server, or a dump
+    #[command(after_help = import::EXAMPLES)]
+    Import(Box<import::ImportArgs>),
+    /// Complete an import: stop writes on the source, catch up, verify and publish the data
+    Cutover(import::CutoverArgs),
 }
 
 pub async fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -49,5 +55,7 @@ pub async fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         DbAction::Backup(args) => backup::run(&args, texts).await,
         DbAction::Search(args) => search::run(&args, texts).await,
         DbAction::Restore(args) => restore::run(&args, texts).await,
+        DbAction::Import(args) => import::import(&args, texts).await,
+        DbAction::Cutover(args) => import::cutover(&args, texts).await,
     }
 }

@@ -51,7 +51,8 @@ fn show(status: &DatabaseStatus, texts: &Texts) {
         if text.starts_with(host.as_str()) { text } else { format!("{host}: {text}") }
     };
     let of_hosts = status.unreachable.iter().chain(troubled.map(|(host, note)| (host, note))).map(of_host);
-    let said = of_hosts.chain(status.notes.iter().chain(&status.transfers).map(|note| texts.note(note)));
+    let import = status.import.as_ref().map(ops::import::summary);
+    let said = of_hosts.chain(status.notes.iter().chain(&status.transfers).chain(&import).map(|note| texts.note(note)));
     for (number, line) in said.collect::<Vec<_>>().iter().flat_map(|text| text.lines()).enumerate() {
         println!("{}{}", if number == 0 { "\n" } else { "" }, printable(line));
     }

@@ -5,7 +5,7 @@ mod status;
 
 pub use catalog::{Account, Catalog, Flavor, Object, ObjectKind, Schema, SourceServer, Table, TableId};
 use serde::{Deserialize, Serialize};
-pub use status::{Outcome, Phase, Position, Progress, Stage, Status};
+pub use status::{Outcome, Phase, Position, Progress, Stage, Status, UNFINISHED};
 
 use super::external::ExternalServer;
 use crate::Note;

@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 use super::TableId;
 use crate::Note;
 
+/// The probe reading with the source of an unfinished import.
+pub const UNFINISHED: &str = "importUnfinished";
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Phase {

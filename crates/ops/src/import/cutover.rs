@@ -1,0 +1,215 @@
+//! Stops writes on the source of an import, and publishes its data.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use components::Replicas;
+use model::{Cluster, DatabaseMode, HostName};
+use runner::transfers::Reporter;
+use wire::Note;
+use wire::database::import::{Order, Phase, Status};
+use wire::database::replication;
+
+use super::Imported;
+use super::client::Client;
+use super::describe::{deferred_tables, is_worker_alive, summary};
+use super::monitor::Goal;
+use super::watch::watch;
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::frontend::Event;
+use crate::preview::{Level, Preview, Question};
+use crate::session::{Session, boxed};
+
+const REPLICA_LIMIT: Duration = Duration::from_secs(120);
+const REPLICA_PAUSE: Duration = Duration::from_millis(500);
+/// A replica with less lag takes over without a noticeable delay.
+const CAUGHT_UP_MS: u64 = 2000;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub struct CutoverOptions {
+    /// Compares every table once more while writes are stopped.
+    pub verify_all: bool,
+    /// Publishes the staged data without contacting the source.
+    pub source_lost: bool,
+}
+
+pub async fn cutover(session: &Session, file: &ClusterFile, options: CutoverOptions) -> Result<Imported, Failure> {
+    let mut client = Client::connect(session, file).await?;
+    let status = client.find_writer().await?.1.ok_or_else(nothing_to_cut_over)?;
+    let status = match next_step(&status, options) {
+        Step::Nothing => return Err(nothing_to_cut_over()),
+        Step::Report => {
+            session.report(Level::Notice, Note::new("import-cutover-done-before"));
+            status
+        }
+        Step::Attach => boxed(|| attach(&mut client, status)).await?,
+        Step::AwaitCopy => {
+            session.report(Level::Progress, Note::new("import-awaits-copy"));
+            let status = boxed(|| watch(&mut client, status, Goal::Staged)).await?;
+            if status.phase == Phase::Done { status } else { boxed(|| begin(&mut client, status, options)).await? }
+        }
+        Step::Begin => boxed(|| begin(&mut client, status, options)).await?,
+    };
+    Ok(Imported::new(&client.file.cluster, status))
+}
+
+fn nothing_to_cut_over() -> Failure {
+    Failure::input(Note::new("import-nothing-to-cut-over"))
+}
+
+#[derive(Debug, PartialEq, Eq)]
+enum Step {
+    Nothing,
+    Report,
+    Attach,
+    AwaitCopy,
+    Begin,
+}
+
+fn next_step(status: &Status, options: CutoverOptions) -> Step {
+    match status.phase {
+        Phase::Publishing => Step::Attach,
+        Phase::Aborting | Phase::Aborted => Step::Nothing,
+        _ if status.is_dump => Step::Nothing,
+        Phase::Done => Step::Report,
+        // The writer decides whether the staged data is complete enough.
+        _ if options.source_lost => Step::Begin,
+        Phase::Verifying | Phase::CuttingOver => Step::Attach,
+        _ if status.has_order => Step::Attach,
+        Phase::Copying => Step::AwaitCopy,
+        Phase::Following => Step::Begin,
+    }
+}
+
+async fn attach(client: &mut Client<'_>, mut status: Status) -> Result<Status, Failure> {
+    client.session.report(Level::Progress, Note::new("import-attaching").with_note("summary", &summary(&status)));
+    if status.has_failed {
+        status = client.order(&status.id, Order::Retry).await?;
+    }
+    finish(client, status).await
+}
+
+async fn begin(client: &mut Client<'_>, status: Status, options: CutoverOptions) -> Result<Status, Failure> {
+    let is_protected = await_replica(client).await;
+    // The lag has changed meanwhile.
+    let status = client.find_writer().await?.1.filter(|now| now.id == status.id).ok_or_else(nothing_to_cut_over)?;
+    let mut preview = preview(&status, options);
+    preview.add_cautions((!is_protected).then(|| Note::new("import-no-replica")));
+    client.session.confirm(&preview, Question::ChangeDatabase, Note::new("import-declined")).await?;
+    let order = if options.source_lost { Order::Publish } else { Order::Cutover { verify_all: options.verify_all } };
+    let status = client.order(&status.id, order).await?;
+    finish(client, status).await
+}
+
+async fn finish(client: &mut Client<'_>, status: Status) -> Result<Status, Failure> {
+    if !status.phase.is_finished() && !is_worker_alive(&status) {
+        client.start_workers(&status.id).await?;
+    }
+    watch(client, status, Goal::Published).await
+}
+
+fn preview(status: &Status, options: CutoverOptions) -> Preview {
+    let mut preview = Preview::of(Level::Info, summary(status));
+    let schemas = wire::text::printable(&status.schemas.join(", ")).into_owned();
+    preview.add(Level::Info, Note::new("import-schemas").with("names", schemas));
+    deferred_tables(&status.deferred).into_iter().for_each(|note| preview.add(Level::Info, note));
+    let naming_source = |note: Note| note.with("source", &status.source);
+    if options.source_lost {
+        preview.add(Level::Paragraph, naming_source(Note::new("import-will-publish")));
+        let position = status.position.as_ref().map(|at| Note::new("import-loses-after").with("position", at));
+        let deferred = (position.is_some() && !status.deferred.is_empty()).then(|| Note::new("import-loses-deferred"));
+        preview.add_cautions([position.unwrap_or_else(|| Note::new("import-loses-since-copy"))]);
+        preview.add_cautions(deferred.into_iter().chain([naming_source(Note::new("import-keep-source-off"))]));
+        return preview;
+    }
+    match (options.verify_all, status.downtime_seconds) {
+        (true, _) => preview.add(Level::Info, Note::new("import-pause-verify-all")),
+        (false, Some(seconds)) => preview.add(Level::Info, Note::new("import-pause").with("seconds", seconds)),
+        (false, None) => {}
+    }
+    preview.add(Level::Paragraph, naming_source(Note::new("import-will-cut-over")));
+    preview.add_cautions([naming_source(Note::new("import-cutover-warning"))]);
+    preview.add_cautions(status.error.iter().map(|error| Note::new("import-last-error").with_note("error", error)));
+    preview
+}
+
+/// Waits until a replicated database could fail over with the imported data, and returns whether it can.
+async fn await_replica(client: &Client<'_>) -> bool {
+    let (session, cluster, begun) = (client.session, &client.file.cluster, Instant::now());
+    if !matches!(cluster.database.as_ref().map(|database| &database.mode), Some(DatabaseMode::Replication(_))) {
+        return true;
+    }
+    let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
+    loop {
+        let (members, _) = runner::database::statuses(cluster, &client.fleet).await;
+        let lag_ms = synchronous_lag_ms(cluster, &members);
+        if lag_ms.is_some_and(|lag| lag < CAUGHT_UP_MS) {
+            return true;
+        }
+        if members.len() < 2 || begun.elapsed() >= REPLICA_LIMIT || session.is_cancelled() {
+            return false;
+        }
+        progress.update(vec![match lag_ms {
+            Some(lag) => Note::new("import-awaits-replica-lag").with("seconds", lag / 1000),
+            None => Note::new("import-awaits-replica").with("seconds", begun.elapsed().as_secs()),
+        }]);
+        tokio::time::sleep(REPLICA_PAUSE).await;
+    }
+}
+
+/// `None` without a synchronous replica that follows the primary.
+fn synchronous_lag_ms(cluster: &Cluster, members: &BTreeMap<HostName, replication::Status>) -> Option<u64> {
+    let replicas = Replicas::new(cluster, members);
+    let synchronous = &replicas.record()?.sync;
+    let following = members.iter().filter(|(host, _)| synchronous.contains(&host.0) && replicas.follows(host));
+    following.filter_map(|(_, status)| status.server.lag_ms).min()
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::database::import::{Position, TableId};
+
+    use super::*;
+    use crate::preview::Section;
+
+    const LOST: CutoverOptions = CutoverOptions { verify_all: false, source_lost: true };
+
+    #[test]
+    fn a_repeated_cutover_attaches_or_reports() {
+        let (usual, server) = (CutoverOptions::default(), |phase| Status { phase, ..Status::default() });
+        let dump = |phase| Status { is_dump: true, ..server(phase) };
+        for (status, options, expected) in [
+            (server(Phase::Following), usual, Step::Begin),
+            (server(Phase::Copying), usual, Step::AwaitCopy),
+            (server(Phase::Copying), LOST, Step::Begin),
+            (Status { has_order: true, ..server(Phase::Following) }, usual, Step::Attach),
+            (server(Phase::CuttingOver), usual, Step::Attach),
+            (server(Phase::Publishing), LOST, Step::Attach),
+            (server(Phase::Done), LOST, Step::Report),
+            (server(Phase::Aborting), usual, Step::Nothing),
+            (dump(Phase::Copying), LOST, Step::Nothing),
+            (dump(Phase::Publishing), usual, Step::Attach),
+        ] {
+            assert_eq!(next_step(&status, options), expected, "{status:?} {options:?}");
+        }
+    }
+
+    #[test]
+    fn the_preview_without_a_source_names_the_lost_writes() {
+        let position = Some(Position { file: "binlog.000002".into(), offset: 4 });
+        let deferred = vec![TableId { schema: "shop".into(), table: "log".into() }];
+        for (position, deferred, expected) in [
+            (position.clone(), vec![], vec!["import-loses-after"]),
+            (position, deferred.clone(), vec!["import-loses-after", "import-loses-deferred"]),
+            (None, deferred, vec!["import-loses-since-copy"]),
+        ] {
+            let sections = preview(&Status { position, deferred, ..Status::default() }, LOST).sections;
+            let losses = sections.iter().filter_map(|section| match section {
+                Section::Message(it) if it.note.code.starts_with("import-loses-") => Some(it.note.code.as_str()),
+                _ => None,
+            });
+            assert_eq!(losses.collect::<Vec<_>>(), expected);
+        }
+    }
+}

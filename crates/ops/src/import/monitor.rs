@@ -1,0 +1,208 @@
+//! Decides from successive statuses whether to keep waiting for an import. It does no I/O.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use wire::Note;
+use wire::database::import::{Phase, Position, Stage, Status};
+
+use super::describe::is_worker_alive;
+
+/// An error that lasts this long without any progress needs the operator.
+const ERROR_LIMIT: Duration = Duration::from_secs(300);
+/// An error that returns within this time has not gone away.
+const ERROR_GAP: Duration = Duration::from_secs(60);
+/// Without a writer, or without a worker's heartbeat.
+pub(super) const SILENCE_LIMIT: Duration = Duration::from_secs(90);
+const RATE_WINDOW: Duration = Duration::from_secs(10);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Goal {
+    /// The import waits for its cutover, or is done.
+    Staged,
+    /// The order to cut over or to publish has been carried out.
+    Published,
+    Aborted,
+    /// Another command's work has ended, in any way.
+    Idle,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Waiting,
+    Reached,
+    Aborted,
+    /// It was completed before the order to abort took effect.
+    Completed,
+    /// The worker has given up, or has dropped the order.
+    Failed,
+    ErrorPersists,
+    NoWorker,
+}
+
+/// Times count from the start of the wait.
+pub(super) struct Monitor {
+    goal: Goal,
+    last_heartbeat: Duration,
+    error: Option<Episode>,
+    /// The furthest that the worker has come. Retries that fail at the same point are no progress.
+    furthest: (u64, Option<Position>),
+    /// The recent byte counts of the current pass over the rows.
+    samples: VecDeque<(Duration, u64)>,
+}
+
+struct Episode {
+    code: String,
+    since: Duration,
+    last_seen: Duration,
+}
+
+impl Monitor {
+    pub fn new(goal: Goal) -> Self {
+        Self { goal, last_heartbeat: Duration::ZERO, error: None, furthest: (0, None), samples: VecDeque::new() }
+    }
+
+    pub fn observe(&mut self, status: &Status, now: Duration) -> Verdict {
+        if is_worker_alive(status) {
+            self.last_heartbeat = now;
+        }
+        self.sample(status, now);
+        let error_lasted = self.track_error(status, now);
+        let is_idle = !status.has_order;
+        match (self.goal, status.phase) {
+            (Goal::Aborted | Goal::Idle, Phase::Aborted) => Verdict::Reached,
+            (_, Phase::Aborted) => Verdict::Aborted,
+            (Goal::Aborted, Phase::Done) => Verdict::Completed,
+            (_, Phase::Done) => Verdict::Reached,
+            _ if status.has_failed => Verdict::Failed,
+            (Goal::Published, Phase::Copying | Phase::Following) if is_idle => Verdict::Failed,
+            (Goal::Staged | Goal::Idle, Phase::Following)
+                if is_idle && status.error.is_none() && is_worker_alive(status) =>
+            {
+                Verdict::Reached
+            }
+            _ if self.silence(now) >= SILENCE_LIMIT => Verdict::NoWorker,
+            _ if error_lasted >= ERROR_LIMIT => Verdict::ErrorPersists,
+            _ => Verdict::Waiting,
+        }
+    }
+
+    /// The time since a worker was last seen alive.
+    pub fn silence(&self, now: Duration) -> Duration {
+        now.saturating_sub(self.last_heartbeat)
+    }
+
+    /// In bytes per second.
+    pub fn rate(&self) -> Option<u64> {
+        let ((from, first), (to, last)) = (self.samples.front()?, self.samples.back()?);
+        let ms = u64::try_from(to.saturating_sub(*from).as_millis()).ok().filter(|ms| *ms >= 2000)?;
+        Some((last - first).saturating_mul(1000) / ms)
+    }
+
+    fn sample(&mut self, status: &Status, now: Duration) {
+        let bytes = status.progress.bytes;
+        self.samples.retain(|(at, earlier)| *earlier <= bytes && now.saturating_sub(*at) <= RATE_WINDOW);
+        if status.progress.stage == Stage::Rows {
+            self.samples.push_back((now, bytes));
+        } else {
+            self.samples.clear();
+        }
+    }
+
+    /// How long the present error has lasted without progress.
+    fn track_error(&mut self, status: &Status, now: Duration) -> Duration {
+        let (bytes, position) = &mut self.furthest;
+        let has_moved = status.position.is_some() && status.position != *position;
+        if has_moved || status.progress.bytes > *bytes {
+            *bytes = status.progress.bytes.max(*bytes);
+            position.clone_from(&status.position);
+            self.error = None;
+        }
+        let Some(Note { code, .. }) = &status.error else { return Duration::ZERO };
+        let continues = |episode: &Episode| episode.code == *code && now.saturating_sub(episode.last_seen) < ERROR_GAP;
+        let since = self.error.take().filter(continues).map_or(now, |episode| episode.since);
+        self.error = Some(Episode { code: code.clone(), since, last_seen: now });
+        now.saturating_sub(since)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::database::import::Progress;
+
+    use super::*;
+
+    fn in_phase(phase: Phase) -> Status {
+        Status { phase, worker: Some(("node1".into(), 1)), ..Status::default() }
+    }
+
+    fn copied(bytes: u64, error: Option<&str>) -> Status {
+        let progress = Progress { stage: Stage::Rows, bytes, ..Progress::default() };
+        Status { progress, error: error.map(Note::new), ..in_phase(Phase::Copying) }
+    }
+
+    /// The first verdict other than `Waiting` within an hour, with its second.
+    fn first_verdict(status_at: impl Fn(u64) -> Status) -> Option<(u64, Verdict)> {
+        let mut monitor = Monitor::new(Goal::Staged);
+        let mut verdicts = (0..3600).map(|at| (at, monitor.observe(&status_at(at), Duration::from_secs(at))));
+        verdicts.find(|(_, verdict)| *verdict != Verdict::Waiting)
+    }
+
+    #[test]
+    fn each_goal_ends_in_its_own_phases() {
+        let following = || in_phase(Phase::Following);
+        let ordered = || Status { has_order: true, ..following() };
+        let troubled = || Status { error: Some(Note::new("error")), ..following() };
+        for (goal, status, expected) in [
+            (Goal::Staged, in_phase(Phase::Copying), Verdict::Waiting),
+            (Goal::Staged, following(), Verdict::Reached),
+            (Goal::Staged, Status { worker: None, ..following() }, Verdict::Waiting),
+            (Goal::Staged, troubled(), Verdict::Waiting),
+            (Goal::Staged, ordered(), Verdict::Waiting),
+            (Goal::Staged, in_phase(Phase::Done), Verdict::Reached),
+            (Goal::Staged, in_phase(Phase::Aborted), Verdict::Aborted),
+            (Goal::Staged, Status { has_failed: true, ..following() }, Verdict::Failed),
+            (Goal::Published, ordered(), Verdict::Waiting),
+            (Goal::Published, troubled(), Verdict::Failed),
+            (Goal::Published, following(), Verdict::Failed),
+            (Goal::Published, in_phase(Phase::Publishing), Verdict::Waiting),
+            (Goal::Published, in_phase(Phase::Done), Verdict::Reached),
+            (Goal::Aborted, following(), Verdict::Waiting),
+            (Goal::Aborted, in_phase(Phase::Aborted), Verdict::Reached),
+            (Goal::Aborted, in_phase(Phase::Done), Verdict::Completed),
+            (Goal::Idle, in_phase(Phase::Aborting), Verdict::Waiting),
+            (Goal::Idle, in_phase(Phase::Aborted), Verdict::Reached),
+        ] {
+            assert_eq!(Monitor::new(goal).observe(&status, Duration::ZERO), expected, "{goal:?} {status:?}");
+        }
+    }
+
+    #[test]
+    fn only_an_error_without_progress_ends_the_wait() {
+        let persists = Some((300, Verdict::ErrorPersists));
+        assert_eq!(first_verdict(|_| copied(0, Some("a"))), persists);
+        assert_eq!(first_verdict(|at| copied(0, (at % 10 == 0).then_some("a"))), persists, "cleared for each retry");
+        assert_eq!(first_verdict(|at| copied(at % 10, Some("a"))), Some((309, Verdict::ErrorPersists)), "same point");
+        assert_eq!(first_verdict(|at| copied(at, Some("a"))), None, "the retry advances");
+        assert_eq!(first_verdict(|at| copied(0, (at % 100 == 0).then_some("a"))), None, "separate incidents");
+        assert_eq!(first_verdict(|at| copied(0, Some(if at % 400 < 200 { "a" } else { "b" }))), None, "other errors");
+    }
+
+    #[test]
+    fn a_missing_worker_ends_the_wait() {
+        assert_eq!(first_verdict(|_| Status::default()), Some((90, Verdict::NoWorker)));
+        let silent_for = |seconds| Status { worker: Some(("node1".into(), seconds)), ..Status::default() };
+        assert_eq!(first_verdict(silent_for), Some((109, Verdict::NoWorker)));
+        assert_eq!(first_verdict(|at| silent_for(at % 60)), None);
+    }
+
+    #[test]
+    fn the_rate_covers_only_the_current_pass() {
+        let mut monitor = Monitor::new(Goal::Staged);
+        let rates = [(0, 100), (1, 200), (2, 300), (3, 0), (5, 40)].map(|(at, bytes)| {
+            monitor.observe(&copied(bytes, None), Duration::from_secs(at));
+            monitor.rate()
+        });
+        assert_eq!(rates, [None, None, Some(100), None, Some(20)]);
+    }
+}

@@ -1,0 +1,115 @@
+//! The server or the dump that the operator names.
+
+use std::net::{IpAddr, Ipv6Addr};
+use std::path::PathBuf;
+
+use model::{DatabaseTls, SecretSource};
+use wire::{ExternalServer, Note};
+
+use crate::failure::Failure;
+use crate::frontend::SecretOrigin;
+use crate::secrets::read_secret;
+use crate::session::Session;
+
+const DEFAULT_USER: &str = "root";
+
+#[derive(Clone, Debug)]
+pub enum Source {
+    Server {
+        address: ServerAddress,
+        password: SecretSource,
+        tls: DatabaseTls,
+    },
+    Dump {
+        path: PathBuf,
+        /// For a dump that names no schema.
+        schema_as: Option<String>,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ServerAddress {
+    pub user: String,
+    pub host: String,
+    pub port: u16,
+}
+
+impl ServerAddress {
+    /// Parses `[USER@]HOST[:PORT]`. Errors never repeat the text, which may contain a password.
+    pub fn parse(text: &str) -> Result<Self, Failure> {
+        let (user, place) = text.rsplit_once('@').unwrap_or((DEFAULT_USER, text));
+        if user.contains(':') && !user.contains("://") {
+            return Err(Failure::input(Note::new("import-password-in-address")));
+        }
+        match host_and_port(place).filter(|_| !user.is_empty() && !user.contains(':')) {
+            Some((host, port)) => Ok(Self { user: user.to_owned(), host: host.to_owned(), port }),
+            None => Err(Failure::input(Note::new("import-bad-address"))),
+        }
+    }
+
+    pub(super) fn is_loopback(&self) -> bool {
+        self.host.eq_ignore_ascii_case("localhost") || self.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+    }
+
+    /// Reads the password, which may prompt.
+    pub(super) fn login(
+        &self,
+        session: &Session,
+        cluster: &str,
+        password: &SecretSource,
+        tls: DatabaseTls,
+    ) -> Result<ExternalServer, Failure> {
+        let origin = SecretOrigin { cluster, key: "import", repetition: 0 };
+        let password = read_secret(session, password, origin).map_err(|error| match password {
+            SecretSource::Prompt(_) => Failure::input(Note::new("import-needs-password")),
+            _ => Failure::input(error),
+        })?;
+        let (host, user) = (self.host.clone(), self.user.clone());
+        Ok(ExternalServer { host, port: self.port, user, tls: tls.is_required(), password: Some(password) })
+    }
+}
+
+fn host_and_port(place: &str) -> Option<(&str, u16)> {
+    let is_ipv6 = |host: &str| host.parse::<Ipv6Addr>().is_ok();
+    if is_ipv6(place) {
+        return Some((place, model::DATABASE_PORT));
+    }
+    let (host, port) = match place.rsplit_once(':').filter(|_| !place.ends_with(']')) {
+        Some((host, port)) => (host, port.parse().ok().filter(|port: &u16| *port != 0)?),
+        None => (place, model::DATABASE_PORT),
+    };
+    let is_name = !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
+    let bracketed = host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).filter(|host| is_ipv6(host));
+    Some((bracketed.or(is_name.then_some(host))?, port))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_has_a_default_user_and_port() {
+        for (text, user, host, port, is_loopback) in [
+            ("db1.example.com", "root", "db1.example.com", 3306, false),
+            ("mover@10.0.0.5:3307", "mover", "10.0.0.5", 3307, false),
+            ("mover@tenant@LocalHost", "mover@tenant", "LocalHost", 3306, true),
+            ("127.0.0.2:1", "root", "127.0.0.2", 1, true),
+            ("::1", "root", "::1", 3306, true),
+            ("[fd00::5]", "root", "fd00::5", 3306, false),
+            ("mover@[fd00::5]:3307", "mover", "fd00::5", 3307, false),
+        ] {
+            let address = ServerAddress::parse(text).unwrap();
+            assert_eq!(address, ServerAddress { user: user.into(), host: host.into(), port }, "{text}");
+            assert_eq!(address.is_loopback(), is_loopback, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_bad_address_is_refused_without_being_repeated() {
+        let bad = ["", "@db", "root@", "db:", "db:0", "db:65536", "db:x", "db/shop", "a b", "[db]", "mysql://root@db"];
+        let cases = bad.into_iter().map(|text| (text, "import-bad-address"));
+        for (text, code) in cases.chain([("root:hunter2@db", "import-password-in-address")]) {
+            assert_eq!(ServerAddress::parse(text).unwrap_err().note(), Some(&Note::new(code)), "{text}");
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! Waits for the worker and reports its progress, across failovers and lost connections.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use runner::transfers::Reporter;
+use wire::Note;
+use wire::database::import::{Phase, Status};
+
+use super::client::Client;
+use super::describe::activity;
+use super::monitor::{Goal, Monitor, SILENCE_LIMIT, Verdict};
+use crate::failure::Failure;
+use crate::frontend::{self, Event};
+use crate::preview::Level;
+use crate::session::boxed;
+
+const PAUSE: Duration = Duration::from_millis(400);
+/// After this, the writer is assumed to have no worker, as when it was offline at the start of the import.
+const REVIVE_AFTER: Duration = Duration::from_secs(10);
+
+/// Waits for `goal`, starting from the `known` status. Cancellation only ends the wait.
+pub(super) async fn watch(client: &mut Client<'_>, known: Status, goal: Goal) -> Result<Status, Failure> {
+    let session = client.session;
+    let detached = Note::new("import-detached").with_note("remedy", &remedy(&known, goal));
+    let watching = async {
+        tokio::select! {
+            result = boxed(|| follow(client, known, goal)) => result,
+            () = session.cancellation.cancelled() => Err(Failure::cancelled(detached)),
+        }
+    };
+    session.phase(frontend::Phase::WatchImport, watching).await
+}
+
+async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Result<Status, Failure> {
+    let (session, begun) = (client.session, Instant::now());
+    let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
+    let (mut monitor, mut last_answer) = (Monitor::new(goal), begun);
+    let (mut shown_errors, mut revived) = (BTreeSet::new(), BTreeSet::new());
+    loop {
+        let (writer, status) = match client.poll().await {
+            Ok((writer, Some(status))) if status.id == known.id => (writer, status),
+            Ok(_) => return Err(Note::new("import-superseded").into()),
+            Err(error) if last_answer.elapsed() >= SILENCE_LIMIT => {
+                return Err(failure(Note::new("import-lost-sight"), &known, goal).after(error.into()));
+            }
+            Err(_) => {
+                progress.update(vec![Note::new("import-waiting-for-writer")]);
+                tokio::time::sleep(PAUSE).await;
+                continue;
+            }
+        };
+        last_answer = Instant::now();
+        let ending = match monitor.observe(&status, begun.elapsed()) {
+            Verdict::Waiting => None,
+            Verdict::Reached => return Ok(status),
+            Verdict::Aborted => return Err(after_error(Note::new("import-was-aborted").into(), &status)),
+            Verdict::Completed => return Err(Note::new("import-completed-meanwhile").into()),
+            Verdict::Failed if goal == Goal::Published && !status.is_dump => Some(Note::new("import-cutover-failed")),
+            Verdict::Failed => Some(Note::new("import-failed")),
+            Verdict::ErrorPersists => Some(Note::new("import-error-persists")),
+            Verdict::NoWorker => Some(Note::new("import-no-worker").with("host", &writer)),
+        };
+        if let Some(note) = ending {
+            return Err(after_error(failure(note, &status, goal), &status));
+        }
+        if let Some(error) = &status.error
+            && shown_errors.insert(error.clone())
+        {
+            session.report(Level::Warning, Note::new("import-retrying").with_note("error", error));
+        }
+        if status.is_source_stopped && !known.is_source_stopped {
+            session.report(Level::Progress, Note::new("import-source-stopped").with("source", &status.source));
+        }
+        if monitor.silence(begun.elapsed()) >= REVIVE_AFTER
+            && revived.insert(writer.clone())
+            && let Err(error) = client.start_worker(&writer, &status.id).await
+        {
+            session.report(Level::Warning, error.to_note());
+        }
+        progress.update(vec![activity(&status, monitor.rate())]);
+        known = status;
+        tokio::time::sleep(PAUSE).await;
+    }
+}
+
+fn failure(note: Note, status: &Status, goal: Goal) -> Failure {
+    let source = if status.is_source_stopped { "stopped" } else { "running" };
+    note.with("writes", source).with_note("remedy", &remedy(status, goal)).into()
+}
+
+fn after_error(failure: Failure, status: &Status) -> Failure {
+    match &status.error {
+        Some(error) => failure.after(error.clone().into()),
+        None => failure,
+    }
+}
+
+/// How to resume or abort an import that has stopped.
+pub fn resumption(status: &Status) -> Note {
+    remedy(status, Goal::Staged)
+}
+
+fn remedy(status: &Status, goal: Goal) -> Note {
+    match goal {
+        _ if status.phase == Phase::Aborting => Note::new("import-resume-abort"),
+        Goal::Aborted => Note::new("import-resume-abort"),
+        _ if status.phase == Phase::Publishing => Note::new("import-resume-publication"),
+        Goal::Published if !status.is_dump => Note::new("import-resume-cutover"),
+        _ => Note::new("import-resume"),
+    }
+}
