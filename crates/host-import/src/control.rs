@@ -7,6 +7,8 @@ use host_system::Error;
 use wire::Note;
 use wire::database::import::{Progress, Stage};
 
+pub(crate) const INTERRUPTED: &str = "import-job-interrupted";
+
 #[derive(Default)]
 pub(crate) struct Control {
     is_cancelled: AtomicBool,
@@ -24,7 +26,7 @@ impl Control {
 
     /// Fails once the import was aborted or the lease was lost. Long work calls it before each change.
     pub fn checkpoint(&self) -> Result<(), Error> {
-        if self.is_cancelled() { Err(Error::Noted(Note::new("import-job-interrupted"))) } else { Ok(()) }
+        if self.is_cancelled() { Err(Error::Noted(Note::new(INTERRUPTED))) } else { Ok(()) }
     }
 
     pub fn begin(&self, stage: Stage, total_tables: u64, total_bytes: u64) {

@@ -1,7 +1,7 @@
 //! The server that is imported: sessions, binary log positions and consistent snapshots.
 
 use std::thread::sleep;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use host_database::mariadb::external::{Limits, connect_within};
 use host_database::mariadb::{Session, Trouble};
@@ -10,6 +10,7 @@ use wire::database::external::ExternalServer;
 use wire::database::import::Position;
 use wire::{ExternalTrouble, Note};
 
+use crate::record::Cursor;
 use crate::target::PACKET;
 
 pub(crate) const UNREACHABLE: &str = "import-job-source-unreachable";
@@ -77,20 +78,31 @@ pub(crate) fn error(trouble: impl Into<Trouble>) -> Error {
     })
 }
 
+/// Tells servers apart, in case the address is a virtual IP that moves between them.
+pub(crate) fn identity(session: &mut Session) -> Result<String, Error> {
+    Ok(session.first("SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id)").map_err(error)?.unwrap_or_default())
+}
+
 /// The end of the binary log; `None` if there is no log.
-pub(crate) fn position(session: &mut Session) -> Result<Option<Position>, Error> {
+pub(crate) fn cursor(session: &mut Session) -> Result<Option<Cursor>, Error> {
+    let server = identity(session)?;
+    Ok(position(session)?.map(|position| Cursor { server, position }))
+}
+
+fn position(session: &mut Session) -> Result<Option<Position>, Error> {
     // MySQL 8.4 knows only the second form.
     let rows = session.named("SHOW MASTER STATUS").or_else(|first| match first {
         Trouble::Refused(why) if why.starts_with("1064 ") => session.named("SHOW BINARY LOG STATUS"),
         first => Err(first),
     });
-    Ok(rows.map_err(error)?.first().and_then(|row| {
-        Some(Position { file: row.get("file")?.clone(), offset: row.get("position")?.parse().ok()? })
-    }))
+    Ok(rows
+        .map_err(error)?
+        .first()
+        .and_then(|row| Some(Position { file: row.get("file")?.clone(), offset: row.get("position")?.parse().ok()? })))
 }
 
 /// Blocks all commits on the source until the session ends or unlocks.
-pub(crate) fn lock(session: &mut Session) -> Result<(), Error> {
+fn lock(session: &mut Session) -> Result<(), Error> {
     session.change(&format!("SET SESSION lock_wait_timeout = {LOCK_WAIT_SECONDS}")).map_err(error)?;
     for _ in 0..LOCK_ATTEMPTS {
         match session.change("FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK") {
@@ -106,7 +118,8 @@ pub(crate) fn lock(session: &mut Session) -> Result<(), Error> {
 pub(crate) struct Snapshot {
     pub sessions: Vec<Session>,
     /// Only if it was asked for.
-    pub position: Option<Position>,
+    pub cursor: Option<Cursor>,
+    pub taken: Instant,
 }
 
 impl Snapshot {
@@ -120,10 +133,10 @@ impl Snapshot {
             Err(error) => return Err(error),
         }
         sessions.iter_mut().try_for_each(begin)?;
-        let position = if with_position { position(&mut holder)? } else { None };
+        let cursor = if with_position { cursor(&mut holder)? } else { None };
         // Fails if the lock was lost together with the session.
         holder.change("UNLOCK TABLES").map_err(error)?;
-        Ok(Self { sessions, position })
+        Ok(Self { sessions, cursor, taken: Instant::now() })
     }
 }
 

@@ -79,7 +79,11 @@ impl Target {
 
     /// A demotion sets `read_only` and then ends all sessions, so one check after the login is enough.
     fn require_writable(&self, mut session: Session) -> Result<Session, Error> {
-        if session.writable()? { Ok(session) } else { Err(Error::Noted(Note::new(NOT_WRITER).with("host", &self.host))) }
+        if session.writable()? {
+            Ok(session)
+        } else {
+            Err(Error::Noted(Note::new(NOT_WRITER).with("host", &self.host)))
+        }
     }
 }
 

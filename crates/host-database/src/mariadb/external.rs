@@ -19,6 +19,8 @@ use super::{first, found, rows, sql, takes_writes};
 
 /// For each wait of a look.
 pub(crate) const LIMIT: Duration = Duration::from_secs(3);
+/// Notices a lost server during a long query.
+const KEEPALIVE_MS: u32 = 15_000;
 /// Statements of which the quickest counts as the round trip: one that met a busy moment says nothing of the distance.
 const SAMPLES: usize = 5;
 /// What servers say to a wrong name or password (1044, 1045, 1698, and 3118 where the account is locked).
@@ -105,6 +107,7 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
             .pass(server.password.as_ref().map(Secret::expose))
             .prefer_socket(false)
             .tcp_connect_timeout(Some(limits.connect))
+            .tcp_keepalive_time_ms(Some(KEEPALIVE_MS))
             .read_timeout(Some(limits.io))
             .write_timeout(Some(limits.io))
             .max_allowed_packet(Some(limits.packet))

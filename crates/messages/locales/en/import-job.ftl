@@ -1,0 +1,32 @@
+## The worker of a database import, and its record.
+
+note-import-job-not-deployed = this host has no agent configuration. Run `quorate apply` first
+note-import-job-not-writer = { $host } is no longer the database's writer. Run the command again
+note-import-job-interrupted = the import was aborted or continues on another host. Check it with `quorate db import --status`
+note-import-job-unknown = the database has no record of this import. Check it with `quorate db import --status`
+note-import-job-record-damaged = cannot read the import's record in quorate.import ({ $error }). Use the Quorate release that started the import
+note-import-job-unfinished = the import from { $source } has not finished. Complete it with `quorate db cutover`, or remove it with `quorate db import --abort`
+note-import-job-aborted = the import was aborted. Start it again with `quorate db import`
+note-import-job-too-late = cannot abort the import: its data is already being published. Check it with `quorate db import --status`
+note-import-job-incomplete = cannot publish the import: some tables are only partly copied. Bring the source back so that the copy can finish, or run `quorate db import --abort`
+note-import-job-no-cutover = this import has no cutover: it is published as soon as it is complete. Check it with `quorate db import --status`
+note-import-job-still-copying = cannot cut over: the first copy has not finished. Check it with `quorate db import --status`
+note-import-job-no-credentials = { $host } does not have the source's credentials. Run the same `quorate db import` command again
+note-import-job-load-interrupted = the load of the dump was interrupted and rolled back. Run `quorate db import` again
+note-import-job-check-failed = the import's check failed: { $error }
+note-import-job-source-unreachable = the source is unreachable from the database host ({ $error }). Check that it is running, and that every database host can connect to it
+note-import-job-source-login = cannot log in to the source as `{ $user }` ({ $error }). Check the password, and that the account may connect from every database host
+note-import-job-source-tls = the TLS handshake with the source failed ({ $error }). Quorate needs TLS 1.3, or TLS 1.2 with ECDHE; many MySQL 5.7 builds offer neither. On a trusted network, pass `--tls disabled`
+note-import-job-source-no-tls = the source does not offer TLS. Enable it there, or omit `--tls required`
+note-import-job-source-error = a query on the source failed: { $error }
+note-import-job-source-busy = cannot take a snapshot of the source: a long query or a table lock blocks the brief global read lock. Find it with SHOW PROCESSLIST, and try again after it has ended
+note-import-job-source-replicates = cannot cut over: the source replicates from another server, whose writes would not be stopped. Stop writes on that server, let the source catch up, run STOP SLAVE (or STOP REPLICA) on the source, then run `quorate db cutover` again
+note-import-job-source-clustered = cannot cut over: the source has other cluster members, whose writes would not be stopped. Shut them down one at a time, then run `quorate db cutover` again
+note-import-job-cannot-freeze = cannot stop writes on the source: { $error }. The account needs SUPER and PROCESS (on MariaDB also READ_ONLY ADMIN and CONNECTION ADMIN), and no client may hold a table lock. Then run `quorate db cutover` again
+note-import-job-cannot-catch-up = cannot cut over: the source writes faster than the cluster applies its changes. Reduce the load, then run `quorate db cutover` again
+note-import-job-longer-pause = the cutover was cancelled before writes were stopped: the source keeps making changes that cannot be followed, such as schema changes or statement-based writes. The pause would take about { $seconds } s. To accept that, run `quorate db cutover` again
+note-import-job-source-written = the cutover was cancelled: an administrator wrote to the source after it was made read-only. Stop that client, then run `quorate db cutover` again
+note-import-job-written-after-cutover = the source's binary log has grown since the cutover, and the cluster does not have those changes. Stop the clients that write as an administrator, and inspect the log
+note-import-job-freeze-not-persistent = the source will accept writes again if it restarts. Shut it down, or point all applications to the cluster before that
+note-import-job-still-frozen = the source may still be read-only ({ $error }). Run there: { $sql }
+note-import-job-repaired = these tables differed from the source although their changes were followed, and were copied again: { $tables }

@@ -1,0 +1,32 @@
+## 数据库导入的工作进程及其记录。
+
+note-import-job-not-deployed = 此主机没有代理配置。请先运行 `quorate apply`
+note-import-job-not-writer = { $host } 已不再是数据库的写入节点。请重新运行该命令
+note-import-job-interrupted = 导入已中止，或已转到另一台主机继续。请用 `quorate db import --status` 查看
+note-import-job-unknown = 数据库中没有此次导入的记录。请用 `quorate db import --status` 查看
+note-import-job-record-damaged = 无法读取 quorate.import 中的导入记录（{ $error }）。请使用启动此次导入的 Quorate 版本
+note-import-job-unfinished = 来自 { $source } 的导入尚未结束。请用 `quorate db cutover` 完成，或用 `quorate db import --abort` 中止
+note-import-job-aborted = 导入已中止。请用 `quorate db import` 重新开始
+note-import-job-too-late = 无法中止导入：数据已开始发布。请用 `quorate db import --status` 查看
+note-import-job-incomplete = 无法发布导入的数据：部分表尚未复制完整。请恢复源库以完成复制，或运行 `quorate db import --abort`
+note-import-job-no-cutover = 此次导入无需割接：数据完整后即自动发布。请用 `quorate db import --status` 查看
+note-import-job-still-copying = 无法割接：首次复制尚未完成。请用 `quorate db import --status` 查看
+note-import-job-no-credentials = { $host } 没有源库的凭据。请再次运行同一条 `quorate db import` 命令
+note-import-job-load-interrupted = 转储文件的加载被中断，已回滚。请重新运行 `quorate db import`
+note-import-job-check-failed = 导入检查未通过：{ $error }
+note-import-job-source-unreachable = 数据库主机无法连接源库（{ $error }）。请确认源库正在运行，且每台数据库主机都能连接到它
+note-import-job-source-login = 无法以 `{ $user }` 登录源库（{ $error }）。请检查密码，并确认该账号可从每台数据库主机登录
+note-import-job-source-tls = 与源库的 TLS 握手失败（{ $error }）。Quorate 需要 TLS 1.3，或带 ECDHE 的 TLS 1.2；许多 MySQL 5.7 构建两者都不支持。在可信网络中可指定 `--tls disabled`
+note-import-job-source-no-tls = 源库未提供 TLS。请在源库上启用，或去掉 `--tls required`
+note-import-job-source-error = 源库上的查询失败：{ $error }
+note-import-job-source-busy = 无法为源库创建快照：长查询或表锁阻塞了短暂的全局读锁。请用 SHOW PROCESSLIST 找到它，待其结束后重试
+note-import-job-source-replicates = 无法割接：源库正从另一台服务器复制，那里的写入不会被停止。请先停止该服务器上的写入，等源库追平后在源库上运行 STOP SLAVE（或 STOP REPLICA），然后重新运行 `quorate db cutover`
+note-import-job-source-clustered = 无法割接：源库还有其他集群成员，那里的写入不会被停止。请逐个关闭这些成员，然后重新运行 `quorate db cutover`
+note-import-job-cannot-freeze = 无法停止源库的写入：{ $error }。该账号需要 SUPER 和 PROCESS 权限（MariaDB 还需要 READ_ONLY ADMIN 和 CONNECTION ADMIN），且不能有客户端持有表锁。处理后请重新运行 `quorate db cutover`
+note-import-job-cannot-catch-up = 无法割接：源库的写入速度超过了集群应用变更的速度。请降低负载，然后重新运行 `quorate db cutover`
+note-import-job-longer-pause = 割接已在停止写入前取消：源库不断产生无法跟随的变更，例如表结构变更或基于语句的写入。暂停时间约为 { $seconds } 秒。如可接受，请重新运行 `quorate db cutover`
+note-import-job-source-written = 割接已取消：源库设为只读后，仍有管理员账号写入。请停止该客户端，然后重新运行 `quorate db cutover`
+note-import-job-written-after-cutover = 割接之后源库的二进制日志仍在增长，集群中没有这些变更。请停止以管理员身份写入的客户端，并检查该日志
+note-import-job-freeze-not-persistent = 源库重启后会重新接受写入。请将其关闭，或在此之前让所有应用改连集群
+note-import-job-still-frozen = 源库可能仍为只读（{ $error }）。请在源库上运行：{ $sql }
+note-import-job-repaired = 以下表的变更虽已跟随，但内容与源库不一致，已重新复制：{ $tables }

@@ -1,0 +1,157 @@
+//! The cutover: verifies while the source still runs, so that the pause covers only what has changed since.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use host_system::Error;
+use wire::Note;
+use wire::database::import::{Order, Phase, TableId};
+
+use crate::freeze::{self, Settings};
+use crate::job::Freeze;
+use crate::record::{self, PLAN};
+use crate::requests::unix_ms;
+use crate::worker::Run;
+use crate::{publish, source};
+
+/// Writes are stopped once a round of catching up is this short.
+const CAUGHT_UP: Duration = Duration::from_millis(500);
+/// Rounds in a row that are no shorter than the shortest so far.
+const MAX_ROUNDS_WITHOUT_GAIN: u32 = 10;
+/// The time in the pause for comparisons that the announced downtime does not include.
+const BUDGET: Duration = Duration::from_secs(1);
+const MAX_REFRESHES: u32 = 2;
+
+impl Run<'_> {
+    pub fn verify(&mut self) -> Result<(), Error> {
+        freeze::require_standalone(&mut source::open_short(self.source()?)?)?;
+        self.refresh(true)?;
+        for refreshes in 0.. {
+            self.converge()?;
+            let unexpected = self.unexpectedly_stale();
+            if self.time_to_compare(&unexpected).is_some_and(|time| time <= BUDGET) {
+                break;
+            }
+            if refreshes == MAX_REFRESHES {
+                self.defer(unexpected)?;
+                let seconds = self.job.status.downtime_seconds.unwrap_or_default();
+                return Err(Error::Noted(Note::new("import-job-longer-pause").with("seconds", seconds)));
+            }
+            self.refresh(false)?;
+        }
+        let settings = Settings::read(&mut source::open_short(self.source()?)?)?;
+        self.job.freeze = Some(Freeze { resume: settings.resume(), since_unix_ms: unix_ms() });
+        self.enter(Phase::CuttingOver)
+    }
+
+    fn converge(&mut self) -> Result<(), Error> {
+        let (mut shortest, mut rounds) = (Duration::MAX, 0);
+        while shortest > CAUGHT_UP {
+            let started = Instant::now();
+            self.catch_up()?;
+            (shortest, rounds) =
+                if started.elapsed() < shortest { (started.elapsed(), 0) } else { (shortest, rounds + 1) };
+            if rounds == MAX_ROUNDS_WITHOUT_GAIN {
+                return Err(Error::Noted(Note::new("import-job-cannot-catch-up")));
+            }
+        }
+        Ok(())
+    }
+
+    /// The stale tables that the announced downtime does not account for.
+    pub fn unexpectedly_stale(&self) -> Vec<TableId> {
+        self.stale.iter().filter(|id| !self.job.status.deferred.contains(id)).cloned().collect()
+    }
+
+    /// The pause. A worker that takes over starts it again, because the source may have restarted meanwhile.
+    pub fn cut_over(&mut self) -> Result<(), Error> {
+        let server = self.source()?;
+        // MariaDB's sessions are about to be ended.
+        self.monitor = None;
+        let mut admin = source::open_short(server)?;
+        freeze::require_standalone(&mut admin)?;
+        freeze::freeze(&mut admin)?;
+        // An account without replication privileges cannot read the position.
+        let end = if self.cursor.is_some() {
+            source::cursor(&mut admin)?
+        } else {
+            source::cursor(&mut admin).unwrap_or_default()
+        };
+        self.reach(end.as_ref().filter(|_| self.cursor.is_some()))?;
+        self.follower = None;
+        self.read_definitions(false)?;
+        let extra = self.verified_in_pause();
+        self.synchronize(&mut source::open_all(server, self.jobs())?, &extra, true)?;
+        // The same session proves that the source has not restarted with its writable settings.
+        let settings = Settings::read(&mut admin)?;
+        if !settings.resume().is_empty() || (end.is_some() && source::cursor(&mut admin)? != end) {
+            return Err(Error::Noted(Note::new("import-job-source-written")));
+        }
+        if !settings.can_persist() {
+            self.job.status.outcome.notes.push(Note::new("import-job-freeze-not-persistent"));
+        }
+        self.enter(Phase::Publishing)
+    }
+
+    /// The followed tables that are compared once more: all on request, and otherwise the changed ones that fit the budget.
+    fn verified_in_pause(&self) -> BTreeSet<TableId> {
+        if self.job.order == Some(Order::Cutover { verify_all: true }) {
+            return self.tables.clone();
+        }
+        let mut changed: Vec<_> =
+            self.unverified.iter().filter_map(|id| Some((self.compare_time.get(id)?, id))).collect();
+        changed.sort();
+        let mut total = Duration::ZERO;
+        let affordable = changed.into_iter().take_while(|(time, _)| {
+            total += **time;
+            total <= BUDGET
+        });
+        affordable.map(|(_, id)| id).chain(&self.suspect).cloned().collect()
+    }
+
+    pub fn publish(&mut self) -> Result<(), Error> {
+        let (staging, replace) = (&self.staging, self.job.options.replace);
+        let notes = publish::publish(&mut self.target.open()?, staging, &self.plan, replace)?;
+        let outcome = &mut self.job.status.outcome;
+        outcome.notes.extend(notes);
+        if let Some(Freeze { resume, since_unix_ms }) = &self.job.freeze {
+            outcome.pause_ms = Some(unix_ms().saturating_sub(*since_unix_ms));
+            outcome.resume_source = (!resume.is_empty()).then(|| resume.join("; "));
+        }
+        if matches!(self.job.order, Some(Order::Cutover { .. })) && self.was_source_written() {
+            self.job.status.outcome.notes.push(Note::new("import-job-written-after-cutover"));
+        }
+        self.finish(Phase::Done)
+    }
+
+    fn was_source_written(&self) -> bool {
+        let end = self.source().and_then(source::open_short).and_then(|mut session| source::cursor(&mut session));
+        self.cursor.is_some() && end.is_ok_and(|end| end != self.cursor)
+    }
+
+    pub fn thaw(&mut self) -> Result<(), Error> {
+        let Some(Freeze { resume, .. }) = &self.job.freeze else { return Ok(()) };
+        freeze::thaw(&mut source::open_short(self.source()?)?, resume)?;
+        self.job.freeze = None;
+        self.save()
+    }
+
+    pub fn abort(&mut self) -> Result<(), Error> {
+        // An unreachable source must not keep the import from ending.
+        if let (Err(error), Some(Freeze { resume, .. })) = (self.thaw(), &self.job.freeze) {
+            let note = Note::new("import-job-still-frozen").with("sql", resume.join("; "));
+            self.job.status.outcome.notes.push(note.with_note("error", &error.note()));
+        }
+        crate::staging::remove(&mut self.target.open()?, &self.job.status.id)?;
+        self.finish(Phase::Aborted)
+    }
+
+    fn finish(&mut self, phase: Phase) -> Result<(), Error> {
+        self.job.order = None;
+        self.session.change("BEGIN")?;
+        // The plan holds password hashes.
+        record::write(&mut self.session, self.token, PLAN, &import::Plan::default())?;
+        self.enter(phase)?;
+        Ok(self.session.change("COMMIT").map(drop)?)
+    }
+}

@@ -1,0 +1,166 @@
+//! Stops and restores writes on the source. These are the only changes that an import makes there.
+
+use std::collections::BTreeMap;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use host_database::mariadb::{Session, Trouble};
+use host_system::Error;
+use wire::Note;
+
+use crate::source;
+
+/// For open commits and table locks, and for ended sessions to roll back.
+const PATIENCE: Duration = Duration::from_secs(10);
+const CLIENTS: &str = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() \
+     AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump')";
+
+/// The source's variables that decide who can write.
+pub(crate) struct Settings(BTreeMap<String, String>);
+
+impl Settings {
+    pub fn read(session: &mut Session) -> Result<Self, Error> {
+        let query = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'super_read_only', 'tx_read_only', \
+             'transaction_read_only', 'event_scheduler', 'persisted_globals_load')";
+        Ok(Self(session.rows::<(String, String)>(query).map_err(source::error)?.into_iter().collect()))
+    }
+
+    fn is(&self, name: &str, value: &str) -> bool {
+        self.0.get(name).is_some_and(|found| found == value)
+    }
+
+    fn has_super_read_only(&self) -> bool {
+        self.0.contains_key("super_read_only")
+    }
+
+    pub fn can_persist(&self) -> bool {
+        self.is("persisted_globals_load", "ON")
+    }
+
+    /// The variables to change, in order, each with its present and its new value.
+    fn changes(&self) -> Vec<(&'static str, &'static str, &'static str)> {
+        let mut changes = vec![("read_only", "OFF", "ON"), ("super_read_only", "OFF", "ON")];
+        if !self.has_super_read_only() {
+            // MariaDB's administrators ignore `read_only`, but not the default access mode of their transactions.
+            let mode =
+                if self.0.contains_key("transaction_read_only") { "transaction_read_only" } else { "tx_read_only" };
+            changes.extend([(mode, "OFF", "ON"), ("event_scheduler", "ON", "OFF")]);
+        }
+        changes.retain(|(name, present, _)| self.is(name, present));
+        changes
+    }
+
+    /// The statements that restore these settings.
+    pub fn resume(&self) -> Vec<String> {
+        let mut statements = Vec::new();
+        for (name, present, _) in self.changes().into_iter().rev() {
+            statements.push(format!("SET GLOBAL {name} = {present}"));
+            if name == "super_read_only" && self.can_persist() {
+                statements.push(format!("RESET PERSIST IF EXISTS {name}"));
+            }
+        }
+        statements
+    }
+}
+
+/// Refuses a source that receives writes from other servers, because those ignore `read_only`.
+pub(crate) fn require_standalone(session: &mut Session) -> Result<(), Error> {
+    let forms = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
+    let channels = forms.iter().find_map(|form| session.named(form).ok()).unwrap_or_default();
+    let is_running = |(name, value): (&String, &String)| {
+        (name.ends_with("_io_running") || name.ends_with("_sql_running")) && value != "No"
+    };
+    if channels.iter().flatten().any(is_running) {
+        return Err(Error::Noted(Note::new("import-job-source-replicates")));
+    }
+    let galera = session.status("wsrep\\_cluster\\_size").map_err(source::error)?;
+    let group = session.first::<u64>("SELECT COUNT(*) FROM performance_schema.replication_group_members");
+    if galera.values().filter_map(|size| size.parse().ok()).chain(group.ok().flatten()).any(|members| members > 1) {
+        return Err(Error::Noted(Note::new("import-job-source-clustered")));
+    }
+    Ok(())
+}
+
+/// Returns once no further commit is possible. It can be repeated.
+pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
+    let failed = |trouble: Trouble| match trouble {
+        Trouble::Silent(_) => source::error(trouble),
+        trouble => Error::Noted(Note::new("import-job-cannot-freeze").with("error", trouble)),
+    };
+    let settings = Settings::read(session)?;
+    session.change(&format!("SET SESSION lock_wait_timeout = {}", PATIENCE.as_secs())).map_err(failed)?;
+    for (name, _, value) in settings.changes() {
+        // A source that restarts should not accept writes again.
+        let scope = if name == "super_read_only" && settings.can_persist() { "PERSIST" } else { "GLOBAL" };
+        session.change(&format!("SET {scope} {name} = {value}")).map_err(failed)?;
+    }
+    if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(failed) }
+}
+
+/// A session keeps the access mode that it started with.
+fn end_clients(session: &mut Session) -> Result<(), Trouble> {
+    // Without the PROCESS privilege, which this needs too, the list would show only this account's sessions.
+    session.change("SHOW ENGINE INNODB STATUS")?;
+    let clients: Vec<u64> = session.column(CLIENTS)?;
+    for id in &clients {
+        match session.change(&format!("KILL CONNECTION {id}")) {
+            // It has ended by itself.
+            Err(Trouble::Refused(error)) if error.starts_with("1094 ") => {}
+            result => result.map(drop)?,
+        }
+    }
+    let started = Instant::now();
+    while session.column::<u64>(CLIENTS)?.iter().any(|id| clients.contains(id)) {
+        if started.elapsed() > PATIENCE {
+            return Err(Trouble::Refused("a client's transaction is still rolling back".to_owned()));
+        }
+        sleep(Duration::from_millis(10));
+    }
+    Ok(())
+}
+
+/// Runs the statements of [`Settings::resume`].
+pub(crate) fn thaw(session: &mut Session, resume: &[String]) -> Result<(), Error> {
+    let present = Settings::read(session)?;
+    // If the account could not stop writes, it cannot run these either.
+    if present.resume() == resume {
+        return Ok(());
+    }
+    resume.iter().try_for_each(|statement| session.change(statement).map(drop)).map_err(source::error)?;
+    // Sessions that started during the pause would stay read-only.
+    if !present.has_super_read_only()
+        && let Err(error) = end_clients(session)
+    {
+        tracing::warn!(%error, "cannot end the read-only sessions on the source");
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_changed_settings_are_restored() {
+        for (variables, expected) in [
+            (
+                "read_only=OFF super_read_only=OFF event_scheduler=ON persisted_globals_load=ON",
+                "SET GLOBAL super_read_only = OFF; RESET PERSIST IF EXISTS super_read_only; SET GLOBAL read_only = OFF",
+            ),
+            ("read_only=ON super_read_only=OFF tx_read_only=OFF", "SET GLOBAL super_read_only = OFF"),
+            ("read_only=ON super_read_only=ON persisted_globals_load=ON", ""),
+            (
+                "read_only=OFF tx_read_only=OFF event_scheduler=ON",
+                "SET GLOBAL event_scheduler = ON; SET GLOBAL tx_read_only = OFF; SET GLOBAL read_only = OFF",
+            ),
+            (
+                "read_only=ON tx_read_only=OFF transaction_read_only=OFF event_scheduler=OFF",
+                "SET GLOBAL transaction_read_only = OFF",
+            ),
+        ] {
+            let pairs = variables.split(' ').filter_map(|pair| pair.split_once('='));
+            let settings = Settings(pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect());
+            assert_eq!(settings.resume().join("; "), expected);
+        }
+    }
+}

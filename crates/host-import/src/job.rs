@@ -1,0 +1,116 @@
+//! The state of an import, and how orders and failures change it. No I/O.
+
+use serde::{Deserialize, Serialize};
+use wire::Note;
+use wire::database::import::{Options, Order, Phase, Status};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub(crate) struct Job {
+    pub status: Status,
+    pub options: Options,
+    /// A cutover or a publication that has not finished.
+    pub order: Option<Order>,
+    /// Every staged table holds a state that the source once had. False while tables are being copied.
+    pub is_complete: bool,
+    /// The last cutover failed, and `status.error` is the reason.
+    pub is_called_off: bool,
+    /// Set before writes on the source are stopped.
+    pub freeze: Option<Freeze>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub(crate) struct Freeze {
+    /// The statements that restore the source's settings.
+    pub resume: Vec<String>,
+    pub since_unix_ms: u64,
+}
+
+impl Job {
+    /// Whether the staged data is published as soon as it is complete.
+    pub fn has_no_cutover(&self) -> bool {
+        self.status.is_dump || self.options.once
+    }
+
+    /// The job after an order; `None` if the order is already being carried out.
+    pub fn ordered(&self, order: Order) -> Result<Option<Self>, Note> {
+        use Phase::{Aborted, Aborting, Copying, CuttingOver, Done, Following, Publishing, Verifying};
+        let mut next = self.clone();
+        match (order, self.status.phase) {
+            (Order::Retry, _) if self.status.has_failed => {}
+            (Order::Retry, _)
+            | (Order::Abort, Aborting | Aborted)
+            | (Order::Cutover { .. } | Order::Publish, Publishing | Done)
+            | (Order::Cutover { .. }, Verifying | CuttingOver) => return Ok(None),
+            (Order::Abort, Publishing | Done) => return Err(Note::new("import-job-too-late")),
+            (Order::Abort, _) => (next.status.phase, next.order) = (Aborting, None),
+            (_, Aborting | Aborted) => return Err(Note::new("import-job-aborted")),
+            (Order::Publish, _) if !self.is_complete => return Err(Note::new("import-job-incomplete")),
+            (Order::Publish, _) => (next.status.phase, next.order) = (Publishing, Some(order)),
+            (Order::Cutover { .. }, _) if self.has_no_cutover() => return Err(Note::new("import-job-no-cutover")),
+            (Order::Cutover { .. }, Copying) => return Err(Note::new("import-job-still-copying")),
+            (Order::Cutover { .. }, Following) => (next.status.phase, next.order) = (Verifying, Some(order)),
+        }
+        (next.status.error, next.status.has_failed, next.is_called_off) = (None, false, false);
+        Ok(Some(next))
+    }
+
+    /// Ends a cutover or a publication that has changed nothing live. The worker then restores writes on the source.
+    pub fn call_off(&mut self) {
+        if matches!(self.status.phase, Phase::Verifying | Phase::CuttingOver | Phase::Publishing) {
+            (self.status.phase, self.order, self.is_called_off) = (Phase::Following, None, true);
+        }
+    }
+
+    /// Whether the source's writes are stopped although no cutover needs that any more.
+    pub fn must_thaw(&self) -> bool {
+        self.freeze.is_some() && !matches!(self.status.phase, Phase::CuttingOver | Phase::Publishing | Phase::Done)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use Phase::*;
+
+    use super::*;
+
+    const CUTOVER: Order = Order::Cutover { verify_all: false };
+
+    fn job(phase: Phase, is_complete: bool) -> Job {
+        Job { status: Status { phase, ..Status::default() }, is_complete, ..Job::default() }
+    }
+
+    #[test]
+    fn orders_are_accepted_only_where_they_are_safe() {
+        for (phase, is_complete, order, expected) in [
+            (Following, true, CUTOVER, Ok(Some(Verifying))),
+            (Following, false, CUTOVER, Ok(Some(Verifying))),
+            (CuttingOver, true, CUTOVER, Ok(None)),
+            (Copying, false, CUTOVER, Err("import-job-still-copying")),
+            (Aborting, true, CUTOVER, Err("import-job-aborted")),
+            (Following, true, Order::Publish, Ok(Some(Publishing))),
+            (Following, false, Order::Publish, Err("import-job-incomplete")),
+            (Done, true, Order::Publish, Ok(None)),
+            (CuttingOver, true, Order::Abort, Ok(Some(Aborting))),
+            (Publishing, true, Order::Abort, Err("import-job-too-late")),
+            (Copying, false, Order::Retry, Ok(None)),
+        ] {
+            let result = job(phase, is_complete).ordered(order);
+            let result = result.map(|next| next.map(|job| job.status.phase)).map_err(|note| note.code);
+            assert_eq!(result, expected.map_err(str::to_owned), "{order:?} in {phase:?}");
+        }
+    }
+
+    #[test]
+    fn the_source_stays_stopped_only_while_the_cutover_can_still_succeed() {
+        for phase in [CuttingOver, Publishing] {
+            let mut job = Job { freeze: Some(Freeze::default()), order: Some(CUTOVER), ..job(phase, true) };
+            assert!(!job.must_thaw());
+            job.call_off();
+            assert!(job.must_thaw() && job.order.is_none());
+        }
+        assert!(!Job { freeze: Some(Freeze::default()), ..job(Done, true) }.must_thaw());
+        assert!(Job { freeze: Some(Freeze::default()), ..job(Aborting, true) }.must_thaw());
+    }
+}

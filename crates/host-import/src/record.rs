@@ -1,0 +1,170 @@
+//! The record of an import: one row of JSON for each of its parts, in a table that is replicated with the staged data.
+//!
+//! Every row has a fencing token. A new lease or an order raises it, so that the previous worker's next write fails.
+
+use host_database::mariadb::{Session, Trouble, literal};
+use host_system::Error;
+use import::Plan;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use wire::Note;
+use wire::database::import::{Order, Phase, Position, Status};
+
+use crate::control::INTERRUPTED;
+use crate::job::Job;
+use crate::lease::Holder;
+
+pub(crate) const TABLE: &str = "quorate.`import`";
+pub(crate) const JOB: &str = "job";
+pub(crate) const PLAN: &str = "plan";
+/// Changes in the same transaction as the rows that it accounts for.
+pub(crate) const POSITION: &str = "position";
+/// The staged tables that do not correspond to the position.
+pub(crate) const STALE: &str = "stale";
+pub(crate) const LEASE: &str = "lease";
+
+pub(crate) struct Row<T> {
+    pub value: T,
+    pub token: u64,
+    /// Counts the writes.
+    pub version: u64,
+    /// By the clocks of two hosts; only for display.
+    pub age_seconds: u64,
+}
+
+pub(crate) fn read<T: DeserializeOwned>(session: &mut Session, name: &str) -> Result<Option<Row<T>>, Error> {
+    select(session, name, "")
+}
+
+/// The value of a row that every record has.
+pub(crate) fn value<T: DeserializeOwned>(session: &mut Session, name: &str) -> Result<T, Error> {
+    Ok(read(session, name)?.ok_or_else(replaced)?.value)
+}
+
+fn select<T: DeserializeOwned>(session: &mut Session, name: &str, lock: &str) -> Result<Option<Row<T>>, Error> {
+    let query = format!(
+        "SELECT value, token, version, GREATEST(UNIX_TIMESTAMP() - written, 0) FROM {TABLE} WHERE name = '{name}' {lock}"
+    );
+    let (text, token, version, age_seconds): (String, _, _, _) = match session.first(&query) {
+        Ok(Some(row)) => row,
+        Ok(None) | Err(Trouble::Missing(_)) => return Ok(None),
+        Err(trouble) => return Err(trouble.into()),
+    };
+    let value = serde_json::from_str(&text)
+        .map_err(|error| Error::Noted(Note::new("import-job-record-damaged").with("error", error)))?;
+    Ok(Some(Row { value, token, version, age_seconds }))
+}
+
+/// Fails if the token is outdated.
+pub(crate) fn write(session: &mut Session, token: u64, name: &str, value: &impl Serialize) -> Result<(), Error> {
+    let changed = session.change(&format!(
+        "UPDATE {TABLE} SET value = {}, version = version + 1, written = UNIX_TIMESTAMP() \
+         WHERE name = '{name}' AND token = {token}",
+        json(value)?
+    ))?;
+    if changed == 1 { Ok(()) } else { Err(Error::Noted(Note::new(INTERRUPTED))) }
+}
+
+fn json(value: &impl Serialize) -> Result<String, Error> {
+    serde_json::to_string(value).map(|text| literal(&text)).map_err(|error| Error::Damaged(error.to_string()))
+}
+
+fn replaced() -> Error {
+    Error::Noted(Note::new("import-job-unknown"))
+}
+
+/// Runs `change` in a transaction that holds the job's row.
+pub(crate) fn with_job<T>(
+    session: &mut Session,
+    change: impl FnOnce(&mut Session, Option<Row<Job>>) -> Result<T, Error>,
+) -> Result<T, Error> {
+    session.change("BEGIN")?;
+    let result = select(session, JOB, "FOR UPDATE").and_then(|job| change(session, job));
+    let ended = session.change(if result.is_ok() { "COMMIT" } else { "ROLLBACK" });
+    let value = result?;
+    ended?;
+    Ok(value)
+}
+
+/// The job, unless another import has taken its place.
+pub(crate) fn require(job: Option<Row<Job>>, id: &str) -> Result<Row<Job>, Error> {
+    job.filter(|job| job.value.status.id == id).ok_or_else(replaced)
+}
+
+/// Replaces the record of a finished import.
+pub(crate) fn create(session: &mut Session, job: &Job, plan: &Plan, holder: Option<&Holder>) -> Result<(), Error> {
+    session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
+    session.change(&format!(
+        "CREATE TABLE IF NOT EXISTS {TABLE} (name VARCHAR(16) NOT NULL PRIMARY KEY, value LONGTEXT NOT NULL, \
+         token BIGINT UNSIGNED NOT NULL, version BIGINT UNSIGNED NOT NULL, written BIGINT NOT NULL) \
+         ENGINE=InnoDB CHARACTER SET utf8mb4"
+    ))?;
+    let tables: Vec<_> = plan.tables().map(|(id, _)| id).collect();
+    let rows = [
+        (JOB, json(job)?),
+        (PLAN, json(plan)?),
+        (POSITION, json(&None::<Cursor>)?),
+        (STALE, json(&tables)?),
+        (LEASE, json(&holder)?),
+    ];
+    with_job(session, |session, last| {
+        if let Some(last) = last.as_ref().map(|last| &last.value.status).filter(|last| !last.phase.is_finished()) {
+            return Err(Error::Noted(Note::new("import-job-unfinished").with("source", &last.source)));
+        }
+        // Of two first imports, the later one fails on the primary key.
+        let verb = if last.is_some() { "REPLACE" } else { "INSERT" };
+        let token = last.map_or(1, |last| last.token + 1);
+        for (name, value) in rows {
+            session.change(&format!("{verb} INTO {TABLE} VALUES ('{name}', {value}, {token}, 0, UNIX_TIMESTAMP())"))?;
+        }
+        Ok(())
+    })
+}
+
+/// A position, and the server whose log it refers to.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
+pub(crate) struct Cursor {
+    pub server: String,
+    pub position: Position,
+}
+
+/// The current or the last import.
+pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
+    let Some(Row { value: Job { mut status, order, freeze, .. }, .. }) = read(session, JOB)? else { return Ok(None) };
+    (status.has_order, status.is_source_stopped) = (order.is_some(), freeze.is_some());
+    status.position = value::<Option<Cursor>>(session, POSITION)?.map(|cursor| cursor.position);
+    if let Some(Row { value: Some(Holder { host, progress, .. }), age_seconds, .. }) = read(session, LEASE)? {
+        (status.worker, status.progress) = (Some((host, age_seconds)), progress);
+    }
+    Ok(Some(status))
+}
+
+/// Changes the job and interrupts the worker, which then reads it again.
+pub(crate) fn order(session: &mut Session, id: &str, order: Order) -> Result<(), Error> {
+    with_job(session, |session, job| {
+        let Row { value: job, token, .. } = require(job, id)?;
+        if let Some(next) = job.ordered(order).map_err(Error::Noted)? {
+            write(session, token, JOB, &next)?;
+            session.change(&format!("UPDATE {TABLE} SET token = token + 1 WHERE name <> '{LEASE}'"))?;
+        }
+        Ok(())
+    })
+}
+
+pub(crate) fn plan(session: &mut Session, id: &str) -> Result<Plan, Error> {
+    require(read(session, JOB)?, id)?;
+    value(session, PLAN)
+}
+
+/// Records that a dump is completely loaded.
+pub(crate) fn count_loaded(session: &mut Session, id: &str, tables: u64, rows: u64) -> Result<(), Error> {
+    with_job(session, |session, job| {
+        let Row { value: mut job, token, .. } = require(job, id)?;
+        if job.status.phase != Phase::Copying {
+            return Err(Error::Noted(Note::new("import-job-aborted")));
+        }
+        (job.status.phase, job.is_complete) = (Phase::Following, true);
+        (job.status.outcome.tables, job.status.outcome.rows) = (tables, rows);
+        write(session, token, JOB, &job)
+    })
+}

@@ -1,0 +1,181 @@
+//! Brings the staged definitions and rows to a state of the source: the first copy, every resumption, and the verification.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use host_database::mariadb::Session;
+use host_system::Error;
+use import::Plan;
+use wire::Note;
+use wire::database::import::{Severity, Stage, TableId};
+
+use crate::catalog;
+use crate::record::{self, Cursor, PLAN};
+use crate::rows::{self, Pair};
+use crate::source::{self, Snapshot};
+use crate::staging::Staging;
+use crate::worker::Run;
+
+const MAX_DEFAULT_JOBS: usize = 8;
+
+pub(crate) fn require_no_errors(plan: &Plan) -> Result<(), Error> {
+    match plan.check.findings.iter().find(|finding| finding.severity == Severity::Error) {
+        Some(finding) => Err(Error::Noted(Note::new("import-job-check-failed").with_note("error", &finding.note))),
+        None => Ok(()),
+    }
+}
+
+impl Run<'_> {
+    /// Synchronizes the stale tables with a new snapshot, and with `verify` all others too.
+    pub fn refresh(&mut self, verify: bool) -> Result<(), Error> {
+        let follows = self.plan.check.follows && !self.job.options.once;
+        // The snapshot should not stay open while a backlog is applied.
+        self.catch_up()?;
+        let mut snapshot = Snapshot::take(self.source()?, self.jobs(), follows)?;
+        self.reach(snapshot.cursor.as_ref())?;
+        // The source would keep waiting for this connection to read.
+        self.follower = None;
+        self.read_definitions(true)?;
+        let extra = if verify { self.tables.clone() } else { BTreeSet::new() };
+        self.synchronize(&mut snapshot.sessions, &extra, false)?;
+        self.refreshed = Instant::now();
+        self.up_to_date = snapshot.taken;
+        Ok(())
+    }
+
+    /// Applies the log up to its current end.
+    pub fn catch_up(&mut self) -> Result<(), Error> {
+        let asked = Instant::now();
+        let mut session = self.monitor.take().map_or_else(|| source::open_short(self.source()?), Ok)?;
+        let end = if self.cursor.is_some() {
+            source::cursor(&mut session)?
+        } else {
+            source::identity(&mut session).map(|_| None)?
+        };
+        self.monitor = Some(session);
+        self.reach(end.as_ref())?;
+        self.up_to_date = asked;
+        self.report_lag();
+        Ok(())
+    }
+
+    /// Without a log, any table may have changed.
+    pub fn reach(&mut self, end: Option<&Cursor>) -> Result<(), Error> {
+        match end {
+            Some(end) => self.follow(end),
+            None => self.mark_all_stale().and_then(|()| self.save_cursor(None)),
+        }
+    }
+
+    pub fn report_lag(&self) {
+        if self.cursor.is_some() {
+            let lag = self.up_to_date.elapsed().as_secs();
+            self.control.update(|progress| (progress.stage, progress.lag_seconds) = (Stage::Log, Some(lag)));
+        }
+    }
+
+    /// Plans again, and changes the staged definitions to match. Views and stored programs are tried out if they have
+    /// changed, or with `rehearse`.
+    pub fn read_definitions(&mut self, rehearse: bool) -> Result<(), Error> {
+        self.control.begin(Stage::Definitions, 0, 0);
+        let server = self.source()?;
+        let catalog = catalog::read(&mut source::open(server)?, server, &self.job.options)?;
+        let plan = catalog::plan(self.target, &catalog, &self.job.options, true)?;
+        require_no_errors(&plan)?;
+
+        let before: BTreeSet<_> = self.plan.tables().map(|(id, table)| (id, &table.create)).collect();
+        let changed = plan.tables().map(|(id, table)| (id, &table.create)).filter(|table| !before.contains(table));
+        // Cascades from a schema that is not imported leave no trace in the log.
+        let tables: BTreeSet<_> = plan.tables().map(|(id, _)| id).collect();
+        let orphans = plan.tables().filter(|(_, table)| table.parents.iter().any(|parent| !tables.contains(parent)));
+        let stale: Vec<_> = changed.map(|(id, _)| id).chain(orphans.map(|(id, _)| id)).collect();
+        let objects = |plan: &Plan| plan.schemas.iter().flat_map(|schema| schema.objects.clone()).collect::<Vec<_>>();
+        let rehearse = rehearse || objects(&plan) != objects(&self.plan);
+
+        // A recreated table is empty, so the record must show that first.
+        let stale = &(&self.stale | &import::connected(&plan, stale)) & &tables;
+        self.set_complete(stale.is_empty() && self.job.is_complete)?;
+        self.save_stale(stale)?;
+        record::write(&mut self.session, self.token, PLAN, &plan)?;
+        self.job.status.schemas.clone_from(&plan.check.schemas);
+        (self.staging, self.tables, self.plan) = (Staging::new(&self.job.status.id, &plan), tables, plan);
+        self.defer(self.plan.check.deferred.clone())?;
+
+        // The follower's session keeps its settings.
+        let mut session = self.target.open()?;
+        let created = self.staging.reconcile(&mut session, &self.plan)?;
+        self.mark_stale(created)?;
+        if rehearse { self.staging.rehearse(&mut session, &self.plan) } else { Ok(()) }
+    }
+
+    /// Synchronizes the stale tables and verifies the `extra` ones. `is_frozen`: the source accepts no writes.
+    pub fn synchronize(
+        &mut self,
+        sources: &mut [Session],
+        extra: &BTreeSet<TableId>,
+        is_frozen: bool,
+    ) -> Result<(), Error> {
+        let selected = self.plan.tables().filter(|(id, _)| self.stale.contains(id) || extra.contains(id));
+        let pairs = selected.filter_map(|(id, table)| {
+            let (staging_schema, is_stable) = (self.staging.schema(&id.schema)?, is_frozen || table.is_transactional);
+            Some(Pair { id, staging_schema, data_bytes: table.data_bytes, is_stable })
+        });
+        let pairs: Vec<_> = pairs.collect();
+        self.set_complete(self.stale.is_empty() && self.job.is_complete)?;
+        let report = rows::synchronize(sources, self.target, &pairs, &self.control)?;
+
+        // The log does not explain these differences. They are repaired now, but may appear again before the pause.
+        let is_followed = |id: &&TableId| !self.stale.contains(id) && !self.job.status.deferred.contains(id);
+        let diverged: Vec<_> = report.changed.iter().filter(is_followed).cloned().collect();
+        if !diverged.is_empty() {
+            let names: Vec<_> = diverged.iter().map(ToString::to_string).collect();
+            self.job.status.outcome.notes.push(Note::new("import-job-repaired").with("tables", names.join(", ")));
+            self.suspect.extend(diverged);
+        }
+        if pairs.len() == self.tables.len() {
+            (self.job.status.outcome.tables, self.job.status.outcome.rows) = (pairs.len() as u64, report.rows);
+        }
+        self.unverified.retain(|id| !pairs.iter().any(|pair| pair.id == *id));
+        self.compare_time.extend(report.compare_time);
+        self.save_stale(BTreeSet::new())?;
+        self.job.is_complete = true;
+        self.estimate_downtime();
+        self.save()
+    }
+
+    /// Leaves these tables, and those connected to them, to the pause.
+    pub fn defer(&mut self, tables: impl IntoIterator<Item = TableId>) -> Result<(), Error> {
+        let all = self.job.status.deferred.iter().cloned().chain(tables).filter(|id| self.tables.contains(id));
+        self.job.status.deferred = import::connected(&self.plan, all).into_iter().collect();
+        self.estimate_downtime();
+        self.save()
+    }
+
+    /// How long a comparison of these tables takes; `None` unless this worker has measured each.
+    pub fn time_to_compare<'t>(&self, tables: impl IntoIterator<Item = &'t TableId>) -> Option<Duration> {
+        tables.into_iter().map(|id| self.compare_time.get(id)).sum::<Option<Duration>>()
+    }
+
+    fn estimate_downtime(&mut self) {
+        let deferred = &self.job.status.deferred;
+        let objects = self.plan.check.objects;
+        let seconds = if let Some(time) = self.time_to_compare(deferred) {
+            import::downtime_seconds(0, objects) + time.as_secs()
+        } else {
+            let tables = self.plan.tables().filter(|(id, _)| deferred.contains(id));
+            import::downtime_seconds(tables.map(|(_, table)| table.data_bytes).sum(), objects)
+        };
+        self.job.status.downtime_seconds = (!self.job.has_no_cutover()).then_some(seconds);
+    }
+
+    fn set_complete(&mut self, is_complete: bool) -> Result<(), Error> {
+        if std::mem::replace(&mut self.job.is_complete, is_complete) == is_complete { Ok(()) } else { self.save() }
+    }
+
+    pub fn jobs(&self) -> usize {
+        match self.job.options.jobs {
+            0 => std::thread::available_parallelism().map_or(2, usize::from).clamp(2, MAX_DEFAULT_JOBS),
+            jobs => jobs,
+        }
+    }
+}

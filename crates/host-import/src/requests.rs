@@ -1,0 +1,89 @@
+//! Answers the CLI's requests. The work itself is left to the worker.
+
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use host_system::Error;
+use import::Plan;
+use wire::Note;
+use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Status};
+
+use crate::job::Job;
+use crate::lease::Holder;
+use crate::target::Target;
+use crate::{catalog, record, source, unit};
+
+/// `is_abandoned` tells whether the CLI has gone meanwhile.
+pub fn answer(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result<ImportReply, Error> {
+    answer_for(&Target::local()?, request, is_abandoned)
+}
+
+pub fn answer_for(
+    target: &Target,
+    request: ImportRequest,
+    is_abandoned: &dyn Fn() -> bool,
+) -> Result<ImportReply, Error> {
+    match request {
+        ImportRequest::Status => status(target),
+        ImportRequest::Check { origin, options } => {
+            Ok(ImportReply::Checked(Box::new(plan(target, &origin, &options)?.check)))
+        }
+        ImportRequest::Begin { origin, options } => {
+            let plan = plan(target, &origin, &options)?;
+            if is_abandoned() {
+                return Err(Error::Noted(Note::new("import-job-aborted")));
+            }
+            begin(target, &origin, options, &plan)?;
+            status(target)
+        }
+        ImportRequest::StartWorker { id, source } => {
+            unit::start(&unit::Assignment { id, source }).map(|()| ImportReply::Accepted)
+        }
+        ImportRequest::Order { id, order } => {
+            record::order(&mut target.writer()?, &id, order)?;
+            status(target)
+        }
+    }
+}
+
+fn status(target: &Target) -> Result<ImportReply, Error> {
+    let mut session = target.reader()?;
+    let status = record::status(&mut session)?.map(Box::new);
+    Ok(ImportReply::Status { status, is_writer: target.is_writer(&mut session)? })
+}
+
+fn plan(target: &Target, origin: &Origin, options: &Options) -> Result<Plan, Error> {
+    match origin {
+        Origin::Server(server) => {
+            let catalog = catalog::read(&mut source::open(server)?, server, options)?;
+            catalog::plan(target, &catalog, options, false)
+        }
+        Origin::Dump { catalog, .. } => catalog::plan(target, catalog, options, false),
+    }
+}
+
+fn begin(target: &Target, origin: &Origin, options: Options, plan: &Plan) -> Result<(), Error> {
+    crate::refresh::require_no_errors(plan)?;
+    let (source, is_dump) = match origin {
+        Origin::Server(server) => (server.place(), false),
+        Origin::Dump { name, .. } => (name.clone(), true),
+    };
+    let mut session = target.open()?;
+    // IDs increase even if the clock does not.
+    let last: u64 = record::status(&mut session)?.and_then(|last| last.id.parse().ok()).unwrap_or(0);
+    let status = Status {
+        id: (unix_ms() / 1000).max(last + 1).to_string(),
+        source,
+        is_dump,
+        schemas: plan.check.schemas.clone(),
+        deferred: plan.check.deferred.clone(),
+        downtime_seconds: plan.check.downtime_seconds,
+        ..Status::default()
+    };
+    let loader = is_dump.then(|| Holder::new(target, true));
+    record::create(&mut session, &Job { status, options, ..Job::default() }, plan, loader.as_ref())
+}
+
+pub(crate) fn unix_ms() -> u64 {
+    let elapsed = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX)
+}

@@ -1,0 +1,74 @@
+//! Wraps the source's row events in `BINLOG` statements. The target decodes the rows; only the address changes here.
+
+use std::io;
+use std::ops::Range;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use mysql::binlog::BinlogVersion;
+use mysql::binlog::events::{BinlogEventHeader, Event};
+
+/// In the header of every event.
+const SIZE: Range<usize> = 9..13;
+/// Table map and row events begin with the table's ID in six bytes and two bytes of flags.
+const FLAGS: usize = 6;
+const SCHEMA_LENGTH: usize = 8;
+const END_OF_STATEMENT: u8 = 1;
+
+pub(crate) fn table_id(rows: &Event) -> Option<u64> {
+    let mut id = [0; 8];
+    id[..FLAGS].copy_from_slice(rows.data().get(..FLAGS)?);
+    Some(u64::from_le_bytes(id))
+}
+
+/// Tells the target the format of the following events.
+pub(crate) fn format_statement(description: &Event) -> io::Result<String> {
+    Ok(statement(&bytes(description)?))
+}
+
+/// The table map event, with another schema.
+pub(crate) fn redirect(map: &Event, schema: &str) -> io::Result<Vec<u8>> {
+    let data = map.data();
+    let rest = data.get(SCHEMA_LENGTH).and_then(|length| data.get(SCHEMA_LENGTH + 1 + usize::from(*length)..));
+    let (Some(rest), Ok(length)) = (rest, u8::try_from(schema.len())) else { return Err(damaged()) };
+    with_data(map, &[&data[..SCHEMA_LENGTH], &[length], schema.as_bytes(), rest].concat())
+}
+
+/// Applies one row event as a statement of its own, because the source's statement may also change tables that are skipped.
+pub(crate) fn rows_statement(map: &[u8], rows: &Event) -> io::Result<String> {
+    let mut data = rows.data().to_vec();
+    *data.get_mut(FLAGS).ok_or_else(damaged)? |= END_OF_STATEMENT;
+    Ok(statement(&[map, &with_data(rows, &data)?].concat()))
+}
+
+fn with_data(event: &Event, data: &[u8]) -> io::Result<Vec<u8>> {
+    // The library calculates the checksum anew, so this verifies the received one.
+    let mut bytes = bytes(event)?;
+    let checksum = event.checksum();
+    if checksum.is_some_and(|checksum| !bytes.ends_with(&checksum)) {
+        return Err(damaged());
+    }
+    bytes.truncate(BinlogEventHeader::LEN);
+    bytes.extend(data);
+    let size = u32::try_from(bytes.len() + checksum.map_or(0, |checksum| checksum.len())).map_err(|_| damaged())?;
+    bytes[SIZE].copy_from_slice(&size.to_le_bytes());
+    if checksum.is_some() {
+        let mut crc = flate2::Crc::new();
+        crc.update(&bytes);
+        bytes.extend(crc.sum().to_le_bytes());
+    }
+    Ok(bytes)
+}
+
+fn bytes(event: &Event) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    event.write(BinlogVersion::Version4, &mut bytes).map(|()| bytes)
+}
+
+fn statement(events: &[u8]) -> String {
+    format!("BINLOG '{}'", STANDARD.encode(events))
+}
+
+fn damaged() -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, "a binary log event is damaged")
+}

@@ -1,0 +1,229 @@
+//! The daemon that runs on every database host during an import. Only the one on the writer works.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use host_database::mariadb::Session;
+use host_system::Error;
+use import::Plan;
+use wire::Note;
+use wire::database::external::ExternalServer;
+use wire::database::import::{Phase, TableId};
+
+use crate::control::{Control, INTERRUPTED};
+use crate::follow::Follower;
+use crate::job::Job;
+use crate::lease::{Lease, Observer};
+use crate::record::{self, Cursor, JOB, LEASE, PLAN, POSITION, STALE};
+use crate::source::UNREACHABLE;
+use crate::staging::Staging;
+use crate::target::{self, NOT_WRITER, Target};
+use crate::{publish, unit};
+
+const POLL: Duration = Duration::from_millis(250);
+const STANDBY_POLL: Duration = Duration::from_secs(1);
+const RETRY_PAUSE: Duration = Duration::from_secs(2);
+/// Errors in a row, other than outages, after which the worker waits for the operator.
+const MAX_FAILURES: u32 = 3;
+/// Each refresh locks the source for a moment.
+const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
+/// The local server has failed or changed its role. The next worker continues in the same phase.
+const HANDOVERS: [&str; 4] = [INTERRUPTED, NOT_WRITER, "database-silent", "galera-not-primary"];
+
+pub fn run() -> Result<(), Error> {
+    if let Some(assignment) = unit::load()? {
+        serve(&Target::local()?, &assignment.id, assignment.source.as_ref());
+    }
+    unit::remove()
+}
+
+/// Returns when the import has ended.
+pub fn serve(target: &Target, id: &str, source: Option<&ExternalServer>) {
+    let (mut observer, mut last_error) = (Observer::default(), None);
+    loop {
+        let error = match take_turn(target, id, source, &mut observer) {
+            Ok(true) => return,
+            Ok(false) => None,
+            // An order is waiting.
+            Err(error) if error.note().code == INTERRUPTED => continue,
+            Err(error) => Some(error.to_string()),
+        };
+        if let Some(error) = error.as_ref().filter(|_| error != last_error) {
+            tracing::warn!(error, "the import waits for the local database");
+        }
+        last_error = error;
+        sleep(STANDBY_POLL);
+    }
+}
+
+/// Works if this host can get the lease. Returns whether the import has ended.
+fn take_turn(
+    target: &Target,
+    id: &str,
+    source: Option<&ExternalServer>,
+    observer: &mut Observer,
+) -> Result<bool, Error> {
+    let mut session = target.reader()?;
+    let is_writer = target.is_writer(&mut session)?;
+    match record::read::<Job>(&mut session, JOB)?.map(|job| job.value.status) {
+        Some(status) if status.id == id && status.phase.is_finished() => return Ok(true),
+        Some(status) if status.id == id => {}
+        // A replica may not have received the record yet.
+        other => return Ok(is_writer || other.is_some_and(|other| other.id.as_str() > id)),
+    }
+    let Some(seen) = record::read(&mut session, LEASE)?.filter(|_| is_writer) else { return Ok(false) };
+    if !observer.may_take(&seen, &target.host, !target::is_galera(&mut session)?, Instant::now()) {
+        return Ok(false);
+    }
+    drop(session);
+    let Some(lease) = Lease::take(target, id, seen.version, false)? else { return Ok(false) };
+    Run::load(target, source, &lease)?.drive().map(|()| true)
+}
+
+/// The work under one lease.
+pub(crate) struct Run<'w> {
+    pub target: &'w Target,
+    source: Option<&'w ExternalServer>,
+    pub token: u64,
+    pub control: Arc<Control>,
+    /// For the record and the row events.
+    pub session: Session,
+    pub job: Job,
+    pub plan: Plan,
+    pub staging: Staging,
+    pub tables: BTreeSet<TableId>,
+    pub cursor: Option<Cursor>,
+    pub stale: BTreeSet<TableId>,
+    pub follower: Option<Follower>,
+    /// Asks the source for the end of its log.
+    pub monitor: Option<Session>,
+    /// Tables that the log has changed since their last comparison.
+    pub unverified: BTreeSet<TableId>,
+    /// Tables that differed although they were followed.
+    pub suspect: BTreeSet<TableId>,
+    /// Tables for which the target has rejected an event. A second rejection defers them.
+    pub rejected: BTreeSet<TableId>,
+    pub compare_time: BTreeMap<TableId, Duration>,
+    pub refreshed: Instant,
+    pub up_to_date: Instant,
+}
+
+impl<'w> Run<'w> {
+    fn load(target: &'w Target, source: Option<&'w ExternalServer>, lease: &Lease) -> Result<Self, Error> {
+        let mut session = target.open()?;
+        let (job, plan): (Job, Plan) = (record::value(&mut session, JOB)?, record::value(&mut session, PLAN)?);
+        Ok(Self {
+            target,
+            source,
+            token: lease.token,
+            control: lease.control(),
+            staging: Staging::new(&job.status.id, &plan),
+            tables: plan.tables().map(|(id, _)| id).collect(),
+            cursor: record::value(&mut session, POSITION)?,
+            stale: record::value(&mut session, STALE)?,
+            session,
+            job,
+            plan,
+            follower: None,
+            monitor: None,
+            unverified: BTreeSet::new(),
+            suspect: BTreeSet::new(),
+            rejected: BTreeSet::new(),
+            compare_time: BTreeMap::new(),
+            refreshed: Instant::now(),
+            up_to_date: Instant::now(),
+        })
+    }
+
+    fn drive(&mut self) -> Result<(), Error> {
+        let mut failures = 0;
+        while !self.job.status.phase.is_finished() {
+            self.control.checkpoint()?;
+            match self.advance() {
+                Ok(()) => failures = 0,
+                Err(error) if HANDOVERS.contains(&error.note().code.as_str()) => return Err(error),
+                Err(error) => {
+                    failures += u32::from(error.note().code != UNREACHABLE);
+                    self.fail(&error, failures >= MAX_FAILURES)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn advance(&mut self) -> Result<(), Error> {
+        match self.job.status.phase {
+            Phase::Aborting => self.abort(),
+            _ if self.job.must_thaw() => self.thaw(),
+            _ if self.job.status.has_failed => {
+                sleep(POLL);
+                Ok(())
+            }
+            // This worker has the lease, so the loader is gone.
+            Phase::Copying if self.job.status.is_dump => {
+                self.job.status.outcome.notes.push(Note::new("import-job-load-interrupted"));
+                self.enter(Phase::Aborting)
+            }
+            Phase::Copying => self.refresh(false).and_then(|()| self.enter(Phase::Following)),
+            Phase::Following if self.job.has_no_cutover() => self.enter(Phase::Publishing),
+            Phase::Following => self.keep_up(),
+            Phase::Verifying => self.verify(),
+            Phase::CuttingOver => self.cut_over(),
+            Phase::Publishing => self.publish(),
+            Phase::Done | Phase::Aborted => Ok(()),
+        }
+    }
+
+    fn keep_up(&mut self) -> Result<(), Error> {
+        self.catch_up()?;
+        let is_due = !self.unexpectedly_stale().is_empty() && self.refreshed.elapsed() > REFRESH_INTERVAL;
+        if is_due || !self.job.is_complete {
+            self.refresh(false)?;
+        }
+        // The reason for a failed cutover stays until the next order.
+        if !self.job.is_called_off && self.job.status.error.take().is_some() {
+            self.save()?;
+        }
+        sleep(if self.cursor.is_some() { POLL } else { STANDBY_POLL });
+        Ok(())
+    }
+
+    /// Records an error. If that fails too, the next lease starts from the record.
+    fn fail(&mut self, error: &Error, is_final: bool) -> Result<(), Error> {
+        tracing::warn!(%error, "a step of the import failed");
+        (self.follower, self.monitor) = (None, None);
+        // The new session has no open transaction, and the record shows which of the step's writes took effect.
+        self.session = self.target.open()?;
+        self.job = record::value(&mut self.session, JOB)?;
+        let phase = self.job.status.phase;
+        let is_committed = phase == Phase::Publishing && publish::has_begun(&mut self.session, &self.staging)?;
+        if !is_committed {
+            self.job.call_off();
+        }
+        let is_stuck = phase == Phase::Publishing && self.job.has_no_cutover();
+        self.job.status.has_failed = !is_committed && phase != Phase::Aborting && (is_final || is_stuck);
+        self.job.status.error = Some(error.note());
+        self.save()?;
+        // The source's clients are waiting.
+        if phase == self.job.status.phase {
+            sleep(RETRY_PAUSE);
+        }
+        Ok(())
+    }
+
+    pub fn source(&self) -> Result<&'w ExternalServer, Error> {
+        self.source.ok_or_else(|| Error::Noted(Note::new("import-job-no-credentials").with("host", &self.target.host)))
+    }
+
+    pub fn enter(&mut self, phase: Phase) -> Result<(), Error> {
+        tracing::info!(?phase, "the import enters a new phase");
+        (self.job.status.phase, self.job.status.error) = (phase, None);
+        self.save()
+    }
+
+    pub fn save(&mut self) -> Result<(), Error> {
+        record::write(&mut self.session, self.token, JOB, &self.job)
+    }
+}
