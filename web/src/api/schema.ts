@@ -903,6 +903,7 @@ export interface components {
         /** @description The result of `quorate survive --without`. */
         SurveyView: {
             capabilities: components["schemas"]["CapabilityOutlook"][];
+            dataLossRisks: components["schemas"]["Message"][];
             singlePoints: components["schemas"]["SinglePointView"][];
             splitBrains: components["schemas"]["Message"][];
             without: string[];
