@@ -60,7 +60,7 @@ impl Run<'_> {
 
     /// The stale tables that the announced downtime does not account for.
     pub fn unexpectedly_stale(&self) -> Vec<TableId> {
-        self.stale.iter().filter(|id| !self.job.status.deferred.contains(id)).cloned().collect()
+        self.stale.iter().filter(|id| !self.is_deferred(id)).cloned().collect()
     }
 
     /// The pause. A worker that takes over starts it again, because the source may have restarted meanwhile.

@@ -98,11 +98,7 @@ impl Run<'_> {
     pub fn follow(&mut self, end: &Cursor) -> Result<(), Error> {
         loop {
             let Err(setback) = self.try_follow(end) else { return Ok(()) };
-            // A failed event may have rolled back the whole batch. The new session also starts without one.
-            self.follower = None;
-            self.session = self.target.open()?;
-            self.stale = record::value(&mut self.session, STALE)?;
-            self.cursor = record::value(&mut self.session, POSITION)?;
+            self.reload()?;
             match setback {
                 Setback::Rejected(table, error) => {
                     tracing::warn!(%table, error, "cannot apply a change; the table will be synchronized");
@@ -227,7 +223,7 @@ impl Run<'_> {
         if self.stale.contains(table) {
             return Ok(());
         }
-        if self.job.status.deferred.contains(table) {
+        if self.is_deferred(table) {
             return Ok(self.mark_stale([table.clone()])?);
         }
         self.unverified.insert(table.clone());

@@ -125,7 +125,7 @@ impl Run<'_> {
         let report = rows::synchronize(sources, self.target, &pairs, &self.control)?;
 
         // The log does not explain these differences. They are repaired now, but may appear again before the pause.
-        let is_followed = |id: &&TableId| !self.stale.contains(id) && !self.job.status.deferred.contains(id);
+        let is_followed = |id: &&TableId| !self.stale.contains(id) && !self.is_deferred(id);
         let diverged: Vec<_> = report.changed.iter().filter(is_followed).cloned().collect();
         if !diverged.is_empty() {
             let names: Vec<_> = diverged.iter().map(ToString::to_string).collect();
@@ -162,7 +162,7 @@ impl Run<'_> {
         let seconds = if let Some(time) = self.time_to_compare(deferred) {
             import::downtime_seconds(0, objects) + time.as_secs()
         } else {
-            let tables = self.plan.tables().filter(|(id, _)| deferred.contains(id));
+            let tables = self.plan.tables().filter(|(id, _)| self.is_deferred(id));
             import::downtime_seconds(tables.map(|(_, table)| table.data_bytes).sum(), objects)
         };
         self.job.status.downtime_seconds = (!self.job.has_no_cutover()).then_some(seconds);

@@ -75,7 +75,7 @@ fn begin(target: &Target, origin: &Origin, options: Options, plan: &Plan) -> Res
         source,
         is_dump,
         schemas: plan.check.schemas.clone(),
-        deferred: plan.check.deferred.clone(),
+        deferred: import::connected(plan, plan.check.deferred.clone()).into_iter().collect(),
         downtime_seconds: plan.check.downtime_seconds,
         ..Status::default()
     };

@@ -193,10 +193,7 @@ impl<'w> Run<'w> {
     /// Records an error. If that fails too, the next lease starts from the record.
     fn fail(&mut self, error: &Error, is_final: bool) -> Result<(), Error> {
         tracing::warn!(%error, "a step of the import failed");
-        (self.follower, self.monitor) = (None, None);
-        // The new session has no open transaction, and the record shows which of the step's writes took effect.
-        self.session = self.target.open()?;
-        self.job = record::value(&mut self.session, JOB)?;
+        self.reload()?;
         let phase = self.job.status.phase;
         let is_committed = phase == Phase::Publishing && publish::has_begun(&mut self.session, &self.staging)?;
         if !is_committed {
@@ -211,6 +208,20 @@ impl<'w> Run<'w> {
             sleep(RETRY_PAUSE);
         }
         Ok(())
+    }
+
+    /// Rolls back an open transaction, and learns from the record which writes of a failed step took effect.
+    pub fn reload(&mut self) -> Result<(), Error> {
+        (self.follower, self.monitor) = (None, None);
+        self.session = self.target.open()?;
+        self.job = record::value(&mut self.session, JOB)?;
+        self.stale = record::value(&mut self.session, STALE)?;
+        self.cursor = record::value(&mut self.session, POSITION)?;
+        Ok(())
+    }
+
+    pub fn is_deferred(&self, table: &TableId) -> bool {
+        self.job.status.deferred.binary_search(table).is_ok()
     }
 
     pub fn source(&self) -> Result<&'w ExternalServer, Error> {
