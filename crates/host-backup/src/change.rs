@@ -7,6 +7,7 @@
 
 use std::time::{Duration, Instant};
 
+use host_database::mariadb::keys::Key;
 use host_database::mariadb::{SOCKET, Session, Trouble, literal, quote};
 use host_system::Error;
 use serde::{Deserialize, Serialize};
@@ -14,7 +15,6 @@ use wire::Note;
 use wire::backup::{Load, Restored, Until};
 
 use super::code::{Code, Place};
-use super::keys::Key;
 use super::live;
 use super::staged::{Left, Phase, Staged};
 
@@ -278,7 +278,7 @@ impl Change {
                 home.code(session)?.become_in(session, (&home.schema, kinds), &home.before, &home.after)?;
             }
         }
-        self.keys.iter().chain(&self.gone_keys).try_for_each(|key| key.ensure(session))
+        Ok(self.keys.iter().chain(&self.gone_keys).try_for_each(|key| key.ensure(session))?)
     }
 }
 

@@ -14,7 +14,6 @@ mod files;
 mod floats;
 mod grants;
 mod history;
-mod keys;
 mod leftovers;
 mod live;
 mod load;

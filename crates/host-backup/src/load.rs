@@ -6,6 +6,7 @@
 use std::io;
 use std::process::Stdio;
 
+use host_database::mariadb::keys::Key;
 use host_database::mariadb::{SOCKET, Session, literal, quote};
 use host_database::replication::restore_events;
 use host_system::Error;
@@ -17,7 +18,6 @@ use super::change::{Asked, Change, Home, Move, Numbered, recover};
 use super::check::rows;
 use super::code::{Code, Place};
 use super::context::Context;
-use super::keys::Key;
 use super::progress::{self, Counted};
 use super::scratch::Scratch;
 use super::staged::{Alive, Staged};

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use host_database::mariadb::keys::Key;
 use host_database::mariadb::{Session, literal, quote};
 use host_system::Error;
 use wire::Note;
@@ -13,7 +14,6 @@ use wire::backup::LoadTable;
 
 use super::change::{Home, Move};
 use super::code::{Code, Place};
-use super::keys::Key;
 use super::load::{Part, Ready, charset, numbered};
 use super::scratch::Scratch;
 

@@ -9,6 +9,7 @@ pub mod external_probe;
 mod files;
 pub mod inherited;
 mod initialize;
+pub mod keys;
 mod login;
 pub mod neighbours;
 mod option_files;

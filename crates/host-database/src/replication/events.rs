@@ -234,7 +234,7 @@ pub fn hand_over(session: &mut Session) -> Result<(), Trouble> {
 }
 
 /// Keeps the states of this server's own events for the next primary; whether there is a place for them.
-pub(super) fn remember(session: &mut Session) -> Result<bool, Trouble> {
+pub fn remember(session: &mut Session) -> Result<bool, Trouble> {
     let kept = match kept(session) {
         Err(Trouble::Missing(_)) => return Ok(false),
         other => other?,

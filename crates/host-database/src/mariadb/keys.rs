@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use host_database::mariadb::{Session, literal, quote};
-use host_system::Error;
 use serde::{Deserialize, Serialize};
 use wire::backup::Dangling;
 
+use super::{Session, Trouble, literal, quote};
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Key {
+pub struct Key {
     pub schema: String,
     pub table: String,
     pub name: String,
@@ -27,7 +27,7 @@ type Column = (String, String, String, String, String, String, String, String, S
 
 impl Key {
     /// The keys that fulfil a condition on `k`, which is `information_schema.key_column_usage`.
-    pub fn read(session: &mut Session, condition: &str) -> Result<Vec<Self>, Error> {
+    pub fn read(session: &mut Session, condition: &str) -> Result<Vec<Self>, Trouble> {
         let columns: Vec<Column> = session.rows(&format!(
             "SELECT k.table_schema, k.table_name, k.constraint_name, k.column_name, k.referenced_table_schema, \
              k.referenced_table_name, k.referenced_column_name, r.update_rule, r.delete_rule \
@@ -40,19 +40,19 @@ impl Key {
     }
 
     /// The keys of these tables of a schema.
-    pub fn of(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Error> {
+    pub fn of(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Trouble> {
         let (schema, tables) = (literal(schema), list(tables));
         Self::read(session, &format!("k.table_schema = {schema} AND k.table_name IN ({tables})"))
     }
 
     /// The keys that refer to these tables of a schema.
-    pub fn into(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Error> {
+    pub fn into(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Trouble> {
         let (schema, tables) = (literal(schema), list(tables));
         Self::read(session, &format!("k.referenced_table_schema = {schema} AND k.referenced_table_name IN ({tables})"))
     }
 
     /// Sees to it that the key is there and leads where it should. Rows are not looked at.
-    pub fn ensure(&self, session: &mut Session) -> Result<(), Error> {
+    pub fn ensure(&self, session: &mut Session) -> Result<(), Trouble> {
         let present = Self::of(session, &self.schema, std::slice::from_ref(&self.table))?;
         let present = present.into_iter().find(|k| k.name == self.name);
         if present.as_ref() == Some(self) {
@@ -78,14 +78,14 @@ impl Key {
         Ok(())
     }
 
-    pub fn drop_from(&self, session: &mut Session) -> Result<(), Error> {
+    pub fn drop_from(&self, session: &mut Session) -> Result<(), Trouble> {
         let (table, name) = (format!("{}.{}", quote(&self.schema), quote(&self.table)), quote(&self.name));
         session.change(&format!("ALTER TABLE {table} DROP FOREIGN KEY {name}"))?;
         Ok(())
     }
 
     /// Rows that refer to what is not there.
-    pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, Error> {
+    pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, Trouble> {
         let pairs = self.columns.iter().zip(&self.to_columns);
         let pairs: Vec<_> = pairs.map(|(c, p)| format!("c.{} = p.{}", quote(c), quote(p))).collect();
         let given: Vec<_> = self.columns.iter().map(|c| format!("c.{} IS NOT NULL", quote(c))).collect();
