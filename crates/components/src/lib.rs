@@ -103,7 +103,7 @@ pub use shared::ids::{FENCE, LEFTOVERS, LINK, MOUNT, SERVICE, TIME, VIP, service
 pub use shared::links::link_to;
 pub use shared::memo::memoized;
 pub use shared::services::runs as service_runs;
-pub use shared::units::{AGENT as AGENT_UNIT, GATEWAY as GATEWAY_UNIT};
+pub use shared::units::{AGENT as AGENT_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT};
 pub use shared::{agent_config, directory, plain_file, render};
 pub use singleton::keeper::served_by;
 pub use singleton::site::Site as OnceSite;

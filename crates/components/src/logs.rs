@@ -32,7 +32,11 @@ pub fn sources(cluster: &Cluster) -> Vec<LogSource> {
             let alone = service.map(|service| Cluster { services: vec![service.clone()], ..cluster.clone() });
             let of_host = |host: &Host| {
                 let resources = resources(*component, alone.as_ref().unwrap_or(cluster), host);
-                let units: BTreeSet<_> = resources.iter().filter_map(unit).map(str::to_owned).collect();
+                let mut units: BTreeSet<_> = resources.iter().filter_map(unit).map(str::to_owned).collect();
+                // An import installs its worker outside of any plan.
+                if component.data_unit() == Some(crate::server::UNIT) {
+                    units.insert(crate::IMPORT_UNIT.to_owned());
+                }
                 (!units.is_empty()).then(|| (host.name.clone(), units))
             };
             let units: Units = hosts.into_iter().filter_map(of_host).collect();
@@ -110,6 +114,7 @@ mod tests {
             (Some("service"), 3, "quorate-service-etcd.service", "etcd.service"),
             (Some("galera"), 3, "mariadb.service", "etcd.service"),
             (Some("mariadb"), 3, "mariadb.service", "etcd.service"),
+            (Some("quorate-import"), 3, "quorate-import.service", "mariadb.service"),
             (Some("vip"), 3, "keepalived.service", "etcd.service"),
             (None, 3, "quorate-agent.service", "ssh.service"),
         ] {

@@ -26,4 +26,5 @@ mod worker;
 
 pub use requests::{answer, answer_for};
 pub use target::Target;
+pub use unit::uninstall as uninstall_worker;
 pub use worker::{run as run_worker, serve};

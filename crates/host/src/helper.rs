@@ -255,6 +255,9 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
                 host_storage::glusterfs::peers::ensure_current,
             )?))
         }
+        Request::Import(request) => {
+            Reply::Import(Box::new(host_import::answer(request, &|| connection.ended.load(Ordering::SeqCst))?))
+        }
         Request::Snapshot(request) => Reply::Snapshot(snapshot(request)?),
         Request::EnginesHeld { digest } => {
             let (bytes, whole) = image::held(&digest)?;

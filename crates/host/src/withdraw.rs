@@ -35,6 +35,8 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     }
     // What a drill has broken is to end with the cluster, and the orders to undo it need this directory.
     faults::undo_all(store)?;
+    // An import's worker is not in the manifest, because it normally removes itself.
+    host_import::uninstall_worker()?;
     // Units first: nothing may run while its files go.
     let (units, rest): (Vec<_>, Vec<_>) = manifest.entries.into_iter().partition(|e| e.key.starts_with("unit:"));
     // The agent before all: it would start again what it keeps running.
@@ -84,6 +86,10 @@ pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
     let Some(entry) = entry else { return Ok(false) };
     if key.strip_prefix("file:").is_some_and(|path| path.starts_with(unit::DIRECTORY)) {
         unit::note_change()?;
+    }
+    // Without a local server, the worker would never learn that its import has ended.
+    if key.strip_prefix("unit:") == Some(mariadb::UNIT) {
+        host_import::uninstall_worker()?;
     }
     if let Some(package) = components::installed::declared_by(key) {
         image::forget(store, package)?;

@@ -8,6 +8,7 @@ use ::backup::Maker;
 use model::HostName;
 use secret::Secret;
 use wire::database::external::{Rows, Statement};
+use wire::database::import::{ImportReply, ImportRequest};
 use wire::database::replication::{self, Status, Verification};
 use wire::history::{Event, HistoryReply, HistoryRequest, Index};
 use wire::logs::{LogPage, LogRequest};
@@ -115,6 +116,7 @@ calls! {
     pub verify_tables(): VerifyTables => Verified(verification) -> Verification = verification;
     pub sql(statement: Statement): Sql[statement] => Rows(rows) -> Option<Rows> = rows;
     pub backup(request: BackupRequest): Backup[request] => Backup(reply) -> BackupReply = *reply;
+    pub import(request: ImportRequest): Import[request] => Import(reply) -> ImportReply = *reply;
 
     pub snapshot_load(take_or_open: SnapshotRequest): Snapshot[take_or_open]
         => Snapshot(SnapshotReply::Kept { bytes, warning, .. }) -> (u64, Option<Note>) = (bytes, warning);

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use wire::backup::BackupRequest;
+use wire::database::import::ImportRequest;
 use wire::database::replication;
 use wire::{Request, registry};
 
@@ -49,6 +50,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::EnginesExport { .. }
         | Request::Engines { ahead: true, .. }
         | Request::Database(replication::Ask::Status {})
+        | Request::Import(ImportRequest::Status | ImportRequest::Check { .. })
         | Request::Bootstrap(Look | Catalogue(_) | Uploads)
         | Request::Backup(
             BackupRequest::Maker

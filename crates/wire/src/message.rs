@@ -5,6 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use serde::{Deserialize, Serialize};
 
 use crate::backup::{BackupReply, BackupRequest};
+use crate::database::import::{ImportReply, ImportRequest};
 use crate::database::replication::{Ask, Told, Verification};
 use crate::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use crate::facts::{FactQuery, Facts};
@@ -109,6 +110,8 @@ pub enum Request {
     VerifyTables,
     /// Make, list or restore backups of the database.
     Backup(BackupRequest),
+    /// Check, start or control an import into the database.
+    Import(ImportRequest),
     /// Take a snapshot of etcd, or pass one on.
     Snapshot(SnapshotRequest),
     /// How much of an image of the engines the host has.
@@ -229,6 +232,7 @@ pub enum Reply {
     Database(Told),
     Verified(Verification),
     Backup(Box<BackupReply>),
+    Import(Box<ImportReply>),
     Snapshot(SnapshotReply),
     /// What the host has of an image, and whether it is unpacked.
     Engines {

@@ -2,6 +2,7 @@
 //! on one host at a time.
 
 use wire::Note;
+use wire::database::import::STAGING_PREFIX;
 use wire::query::{self, Output, Query};
 
 use super::server::SYSTEM_SCHEMAS;
@@ -22,7 +23,7 @@ impl Tables {
     pub fn query(self) -> Query<Output> {
         let statement = format!(
             "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_type = 'BASE TABLE' \
-             AND {} AND table_schema NOT IN ('{}') ORDER BY 1 LIMIT {}",
+             AND {} AND table_schema NOT IN ('{}') AND INSTR(table_schema, '{STAGING_PREFIX}') <> 1 ORDER BY 1 LIMIT {}",
             self.engines,
             SYSTEM_SCHEMAS.join("', '"),
             NAMED + 1

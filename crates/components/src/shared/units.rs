@@ -1,6 +1,8 @@
 //! The systemd units that a component other than their owner refers to.
 
 pub const AGENT: &str = "quorate-agent.service";
+/// Exists only during `quorate db import`, on the database hosts.
+pub const IMPORT: &str = "quorate-import.service";
 pub const TIME: &str = "quorate-time.service";
 pub const BALANCER: &str = "haproxy.service";
 /// Not the database's balancer, which ends its sessions with each reload.

@@ -1,0 +1,11 @@
+note-import-publish-table-rejected = the cluster's database cannot create the table { $table }: { $error }. Change or drop the table on the source, or leave its schema out with --schema, and run the import again
+note-import-publish-object-rejected = the cluster's database cannot create { $kind } { $name }: { $error }. Rewrite it for MariaDB or drop it on the source, or leave its schema out with --schema, and run the import again
+note-import-publish-begun = the import's data is already being published, so it cannot be copied again. Run the same command again to complete the publication
+note-import-publish-not-staged = cannot publish the import: the copy of { $table } is missing or has an outdated definition. Run `quorate db import` again to copy it
+note-import-publish-occupied = cannot publish the import: the schema { $schema } has gained contents since the check. Remove them and try again, or run `quorate db import --abort` and import with --replace
+note-import-publish-referenced = cannot publish the import: { $table } has a foreign key to { $parent }, which would be replaced and is not in the imported data. Drop that foreign key, and try again
+note-import-publish-unreadable = cannot publish the import: { $kind } { $name } would be replaced, and its definition cannot be saved: { $error }. Save and drop it yourself, and try again
+note-import-publish-locked = cannot publish the import: a transaction or a backup held a lock in the cluster's database for more than { $seconds } s. Let it finish or stop the clients of the replaced schemas, and try again
+note-import-publish-object-failed = { $kind } { $name } was not created: { $error }. If your applications need it, create it yourself
+note-import-publish-account-failed = the account { $account } is incomplete: { $error }. Compare its `SHOW GRANTS` with the source, and add what is missing
+note-import-publish-kept = the previous tables of { $schema } are kept in the schema { $kept }, and the definitions of its views, routines, triggers and events in the table quorate_definitions there. When you no longer need them, run `DROP DATABASE { $kept }`

@@ -1,0 +1,11 @@
+note-import-publish-table-rejected = 集群的数据库无法创建表 { $table }：{ $error }。请在源库修改或删除该表，或用 --schema 排除它所在的库，然后重新导入
+note-import-publish-object-rejected = 集群的数据库无法创建 { $kind } { $name }：{ $error }。请在源库将其改写为 MariaDB 支持的形式或将其删除，或用 --schema 排除它所在的库，然后重新导入
+note-import-publish-begun = 导入的数据已开始发布，不能再重新复制。请再次运行同一命令以完成发布
+note-import-publish-not-staged = 无法发布导入的数据：{ $table } 的副本不存在或其定义已过期。请再次运行 `quorate db import` 来复制它
+note-import-publish-occupied = 无法发布导入的数据：库 { $schema } 在检查之后有了内容。请移除这些内容后重试，或运行 `quorate db import --abort`，再加上 --replace 重新导入
+note-import-publish-referenced = 无法发布导入的数据：{ $table } 有指向 { $parent } 的外键，而后者将被替换且不在导入的数据中。请删除该外键后重试
+note-import-publish-unreadable = 无法发布导入的数据：{ $kind } { $name } 将被替换，但无法保存其定义：{ $error }。请自行保存并删除它，然后重试
+note-import-publish-locked = 无法发布导入的数据：某个事务或备份在集群的数据库中持锁超过 { $seconds } 秒。请等待其结束，或停止被替换库的客户端，然后重试
+note-import-publish-object-failed = 未能创建 { $kind } { $name }：{ $error }。如果应用需要它，请自行创建
+note-import-publish-account-failed = 账号 { $account } 不完整：{ $error }。请将其 `SHOW GRANTS` 的结果与源库对比，并补齐缺少的部分
+note-import-publish-kept = { $schema } 原有的表保留在库 { $kept } 中，其视图、存储程序、触发器和事件的定义保存在该库的 quorate_definitions 表中。不再需要时，请运行 `DROP DATABASE { $kept }`

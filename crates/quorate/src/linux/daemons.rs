@@ -51,6 +51,9 @@ pub enum HostCommand {
         #[arg(value_enum)]
         work: BackupWork,
     },
+    /// Carry out a database import while this host is the writer
+    #[command(hide = true)]
+    ImportWorker,
     /// Bring the host's Galera member back after a full outage
     #[command(hide = true)]
     GaleraRecover {
@@ -107,6 +110,11 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         }
         HostCommand::Backup { work: BackupWork::Snapshots } => Ok(host_backup::snapshots_here()),
         HostCommand::Backup { work: BackupWork::Ship } => Ok(host_backup::ship_here()),
+        HostCommand::ImportWorker => {
+            log();
+            host_import::run_worker().map_err(|e| Failure::failed(e.to_string()))?;
+            Ok(ExitCode::SUCCESS)
+        }
         HostCommand::GaleraRecover { config } => {
             log();
             agent::recover::run(&config).map_err(|e| Failure::failed(e.to_string()))?;

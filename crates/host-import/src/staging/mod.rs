@@ -1,0 +1,228 @@
+//! The staging schemas, in which an import's tables grow out of the clients' sight.
+
+pub(crate) mod contents;
+pub(crate) mod execute;
+mod rehearse;
+pub(crate) mod rewrite;
+pub(crate) mod state;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use host_database::mariadb::{Session, literal, quote};
+use host_system::Error;
+use host_system::store::hex;
+use import::lexer::rename_schemas;
+use import::{Plan, PlannedSchema, PlannedTable};
+use sha2::{Digest, Sha256};
+use wire::Note;
+use wire::database::import::{STAGING_PREFIX, TableId};
+
+use self::contents::Contents;
+use self::execute::{qualified, rejection, without_key_checks};
+use self::state::State;
+use crate::publish::replaced;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Staging {
+    id: String,
+    /// The final names.
+    schemas: BTreeSet<String>,
+}
+
+impl Staging {
+    pub fn new(id: &str, plan: &Plan) -> Self {
+        Self { id: id.to_owned(), schemas: plan.schemas.iter().map(|schema| schema.name.clone()).collect() }
+    }
+
+    pub fn id(&self) -> &str {
+        &self.id
+    }
+
+    /// The unquoted name of a schema's staging schema; `None` if the schema is not imported.
+    pub fn schema(&self, name: &str) -> Option<String> {
+        self.schemas.contains(name).then(|| self.name_of(name))
+    }
+
+    pub fn name_of(&self, schema: &str) -> String {
+        format!("{}{}", prefix(&self.id), digest(schema))
+    }
+
+    /// Makes the staged tables those of the plan, and returns the ones that it created. The others keep their rows.
+    pub fn reconcile(&self, session: &mut Session, plan: &Plan) -> Result<Vec<TableId>, Error> {
+        let state = State::staged(&self.id);
+        if State::published(&self.id).exists(session)? {
+            return Err(Error::Noted(Note::new("import-publish-begun")));
+        }
+        state.create(session)?;
+        without_key_checks(session, |session| {
+            let missing = self.missing(session, plan)?;
+            // Before the tables change, so that an interruption cannot leave a fingerprint on another definition.
+            state.delete(session, missing.iter().map(fingerprint_key))?;
+            self.prune(session, plan, &missing)?;
+            let created: Vec<_> = plan.tables().filter(|(id, _)| missing.contains(id)).collect();
+            for (id, table) in &created {
+                self.create_table(session, id, table)?;
+            }
+            state.write(session, created.iter().map(|(id, table)| (fingerprint_key(id), digest(&table.create))))?;
+            // Leaves fewer for the cutover's pause.
+            self.raise_counters(session, plan)?;
+            Ok(created.into_iter().map(|(id, _)| id).collect())
+        })
+    }
+
+    /// The tables of the plan that are not staged with its definition.
+    pub fn missing(&self, session: &mut Session, plan: &Plan) -> Result<BTreeSet<TableId>, Error> {
+        let fingerprints = State::staged(&self.id).read(session)?;
+        let mut missing = BTreeSet::new();
+        for schema in &plan.schemas {
+            let staged = Contents::tables_of(session, &self.name_of(&schema.name))?;
+            for table in &schema.tables {
+                let id = TableId { schema: schema.name.clone(), table: table.name.clone() };
+                let is_current = fingerprints.get(&fingerprint_key(&id)) == Some(&digest(&table.create));
+                if !is_current || !staged.has_table(&table.name) {
+                    missing.insert(id);
+                }
+            }
+        }
+        Ok(missing)
+    }
+
+    /// Keeps the source's deleted and skipped `AUTO_INCREMENT` values from being used again.
+    pub fn raise_counters(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
+        for schema in &plan.schemas {
+            let name = self.name_of(&schema.name);
+            let staged = Contents::tables_of(session, &name)?;
+            let counters: Vec<(String, u64)> = session.rows(&format!(
+                "SELECT table_name, auto_increment FROM information_schema.tables \
+                 WHERE table_schema = {} AND auto_increment IS NOT NULL",
+                literal(&name)
+            ))?;
+            let counters: BTreeMap<_, _> = counters.into_iter().collect();
+            for table in &schema.tables {
+                if let (Some(wanted), Some(now)) = (table.auto_increment, counters.get(&staged.fold(&table.name)))
+                    && *now < wanted
+                {
+                    session
+                        .change(&format!("ALTER TABLE {} AUTO_INCREMENT = {wanted}", qualified(&name, &table.name)))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Leaves exactly the plan's schemas, with only the tables that are current.
+    fn prune(&self, session: &mut Session, plan: &Plan, missing: &BTreeSet<TableId>) -> Result<(), Error> {
+        let mut unused = contents::schemas_with_prefix(session, &prefix(&self.id))?;
+        for schema in &plan.schemas {
+            let name = self.name_of(&schema.name);
+            if !unused.remove(&name) {
+                set_defaults(session, &name, schema)?;
+                continue;
+            }
+            let staged = Contents::of(session, &name)?;
+            // What an interrupted rehearsal has left.
+            staged.objects.iter().try_for_each(|object| object.drop_from(session, &name))?;
+            let is_current = |table: &&PlannedTable| {
+                !missing.contains(&TableId { schema: schema.name.clone(), table: table.name.clone() })
+            };
+            let current: BTreeSet<_> =
+                schema.tables.iter().filter(is_current).map(|table| staged.fold(&table.name)).collect();
+            execute::drop_tables(session, &name, staged.tables.difference(&current))?;
+        }
+        drop_schemas(session, &unused)
+    }
+
+    fn create_table(&self, session: &mut Session, id: &TableId, table: &PlannedTable) -> Result<(), Error> {
+        let (create, _) = rewrite::split_sequence_defaults(&table.create);
+        let create = rewrite::with_auto_increment(&create, table.auto_increment);
+        session.change(&format!("USE {}", quote(&self.name_of(&id.schema))))?;
+        let Err(trouble) = session.change(&rename_schemas(&create, |schema| self.schema(schema))) else {
+            return Ok(());
+        };
+        Err(Error::Noted(
+            Note::new("import-publish-table-rejected").with("table", id).with("error", rejection(trouble)?),
+        ))
+    }
+}
+
+/// Drops an import's staging schemas. Data that its publication has replaced stays.
+pub(crate) fn remove(session: &mut Session, id: &str) -> Result<(), Error> {
+    let schemas = contents::schemas_with_prefix(session, &prefix(id))?;
+    without_key_checks(session, |session| drop_schemas(session, &schemas))?;
+    let state = State::staged(id);
+    if state.exists(session)? {
+        replaced::discard_preparation(session, id)?;
+        state.remove(session)?;
+    }
+    Ok(())
+}
+
+/// Creates the schema `name`, or alters it, so that it has the planned character set and collation.
+pub(crate) fn set_defaults(session: &mut Session, name: &str, planned: &PlannedSchema) -> Result<(), Error> {
+    let present: Option<(String, String)> = session.first(&format!(
+        "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
+         WHERE schema_name = {}",
+        literal(name)
+    ))?;
+    let verb = match (present, &planned.charset, &planned.collation) {
+        (None, ..) => "CREATE",
+        (Some((_, collation)), _, Some(wanted)) if collation != *wanted => "ALTER",
+        (Some((charset, _)), Some(wanted), None) if charset != *wanted => "ALTER",
+        _ => return Ok(()),
+    };
+    let option = |keyword: &str, value: Option<&str>| {
+        value.map(|value| format!(" {keyword} {}", quote(value))).unwrap_or_default()
+    };
+    let options =
+        option("CHARACTER SET", planned.charset.as_deref()) + &option("COLLATE", planned.collation.as_deref());
+    session.change(&format!("{verb} DATABASE {}{options}", quote(name)))?;
+    Ok(())
+}
+
+/// The name that a table has while its triggers are created.
+pub(crate) fn hidden_name(table: &str) -> String {
+    format!("quorate_new_{}", digest(table))
+}
+
+/// Short and plain enough to be a part of any identifier.
+pub(crate) fn digest(text: &str) -> String {
+    hex(&Sha256::digest(text)[..8])
+}
+
+fn prefix(id: &str) -> String {
+    format!("{STAGING_PREFIX}{id}_")
+}
+
+fn fingerprint_key(id: &TableId) -> String {
+    digest(&qualified(&id.schema, &id.table))
+}
+
+fn drop_schemas(session: &mut Session, schemas: &BTreeSet<String>) -> Result<(), Error> {
+    for schema in schemas {
+        session.change(&format!("DROP DATABASE IF EXISTS {}", quote(schema)))?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn staging(id: &str, names: &[&str]) -> Staging {
+        let schema = |name: &&str| PlannedSchema { name: (*name).to_owned(), ..PlannedSchema::default() };
+        Staging::new(id, &Plan { schemas: names.iter().map(schema).collect(), ..Plan::default() })
+    }
+
+    #[test]
+    fn a_staging_name_depends_only_on_the_import_and_the_schema() {
+        let long = "库".repeat(64);
+        let all = staging("20270102193000", &["a", "shop", "Shop", &long]);
+        assert_eq!(all.schema("shop"), staging("20270102193000", &["shop"]).schema("shop"));
+        assert_ne!(all.schema("shop"), all.schema("Shop"));
+        assert_eq!(all.schema("other"), None);
+        assert!(all.schema(&long).is_some_and(|name| name.is_ascii() && name.len() <= 64));
+        // Another build must find the schemas of a running import.
+        assert_eq!(staging("7", &["a"]).schema("a").unwrap(), "quorate_import_7_ca978112ca1bbdca");
+        assert!(!staging("71", &["a"]).name_of("a").starts_with(&prefix("7")));
+    }
+}

@@ -1,0 +1,127 @@
+//! Proves, long before the cutover, that the target accepts the views, routines, triggers and events.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use host_database::mariadb::{Session, Trouble};
+use host_system::Error;
+use import::lexer::{self, Kind};
+use import::{Plan, PlannedSchema};
+use wire::Note;
+use wire::database::import::{Object, ObjectKind};
+
+use super::contents::Contents;
+use super::execute::{create_object, drop_tables, qualified, rejection, run_until_stable};
+use super::{Staging, hidden_name, rewrite};
+
+/// An unknown column, and a view or definer outside the import that is broken or missing.
+const DANGLING: [&str; 3] = ["1054 ", "1356 ", "1449 "];
+const UNKNOWN_FUNCTION: &str = "1305 ";
+
+/// The names of the tables, views and routines in each schema.
+type Names<'p> = BTreeMap<&'p str, BTreeSet<&'p str>>;
+
+impl Staging {
+    /// Creates each object in the staging schemas, and drops it again. Triggers are created on empty copies of their tables,
+    /// and events disabled, so that an interruption leaves nothing that could fire.
+    pub fn rehearse(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
+        let mut objects: Vec<_> =
+            plan.schemas.iter().flat_map(|schema| schema.objects.iter().map(move |object| (schema, object))).collect();
+        objects.sort_by_key(|(_, object)| object.kind);
+        let names: Names<'_> = plan.schemas.iter().map(|schema| (schema.name.as_str(), names_in(schema))).collect();
+
+        self.clear_rehearsal(session, plan)?;
+        let rejected = run_until_stable(session, objects, |session, (schema, object)| {
+            self.try_object(session, &names, schema, object)
+        });
+        let cleared = self.clear_rehearsal(session, plan);
+        let fatal = rejected?.into_iter().find(|((_, object), trouble)| !is_dangling_view(object, trouble));
+        let Some(((schema, object), trouble)) = fatal else { return cleared };
+        let note = Note::new("import-publish-object-rejected")
+            .with("kind", rewrite::keyword(object.kind))
+            .with("name", format!("{}.{}", schema.name, object.name));
+        Err(Error::Noted(note.with("error", rejection(trouble)?.replace(&self.name_of(&schema.name), &schema.name))))
+    }
+
+    fn try_object(
+        &self,
+        session: &mut Session,
+        names: &Names<'_>,
+        schema: &PlannedSchema,
+        object: &Object,
+    ) -> Result<(), Trouble> {
+        let staged = self.name_of(&schema.name);
+        let table = rewrite::trigger_table(schema, object).map(|table| (&table.name, hidden_name(&table.name)));
+        if let Some((table, copy)) = &table {
+            let (table, copy) = (qualified(&staged, table), qualified(&staged, copy));
+            session.change(&format!("CREATE TABLE IF NOT EXISTS {copy} LIKE {table}"))?;
+        }
+        let staged_schema = |schema: &str, name: &str| names.get(schema)?.contains(name).then(|| self.name_of(schema));
+        let statement = rewrite::for_rehearsal(object, table.as_ref().map(|(_, copy)| copy.as_str()), staged_schema);
+        create_object(session, &staged, object, statement.as_deref())?;
+        if object.kind == ObjectKind::Function {
+            // A view that calls it would need the definer, whose account is created only at publication.
+            session.change(&format!("ALTER FUNCTION {} SQL SECURITY INVOKER", qualified(&staged, &object.name)))?;
+        }
+        Ok(())
+    }
+
+    fn clear_rehearsal(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
+        for schema in plan.schemas.iter().filter(|schema| !schema.objects.is_empty()) {
+            let name = self.name_of(&schema.name);
+            let staged = Contents::of(session, &name)?;
+            let copies: BTreeSet<_> = schema.tables.iter().map(|table| hidden_name(&table.name)).collect();
+            // Their triggers go with them.
+            drop_tables(session, &name, staged.tables.intersection(&copies))?;
+            let mut others = staged.objects.iter().filter(|object| object.table.is_none());
+            others.try_for_each(|object| object.drop_from(session, &name))?;
+        }
+        Ok(())
+    }
+}
+
+fn names_in(schema: &PlannedSchema) -> BTreeSet<&str> {
+    let is_referable = |object: &&Object| matches!(object.kind, ObjectKind::View | ObjectKind::Function);
+    let objects = schema.objects.iter().filter(is_referable).map(|object| object.name.as_str());
+    schema.tables.iter().map(|table| table.name.as_str()).chain(objects).collect()
+}
+
+/// Whether a view refers to something that is gone or not imported. Publication reports those, and continues.
+fn is_dangling_view(object: &Object, trouble: &Trouble) -> bool {
+    // A server prints a stored function's name in backticks. A bare one is a built-in function that MariaDB lacks.
+    let names_stored_function = |reason: &str| {
+        lexer::code(&object.create).windows(2).any(|pair| {
+            let is_named = |name: String| reason.contains(&format!(".{name} "));
+            pair[0].kind == Kind::Identifier && pair[1].is("(") && pair[0].name().is_some_and(is_named)
+        })
+    };
+    object.kind == ObjectKind::View
+        && match trouble {
+            Trouble::Missing(_) | Trouble::Denied(_) => true,
+            Trouble::Refused(reason) if reason.starts_with(UNKNOWN_FUNCTION) => names_stored_function(reason),
+            Trouble::Refused(reason) => DANGLING.iter().any(|code| reason.starts_with(code)),
+            _ => false,
+        }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_broken_view_is_tolerated_and_an_incompatible_one_is_not() {
+        let refused = |reason: &str| Trouble::Refused(reason.to_owned());
+        for (kind, trouble, is_tolerated) in [
+            (ObjectKind::View, Trouble::Missing("Table 'other.t' doesn't exist".into()), true),
+            (ObjectKind::View, refused("1054 Unknown column 'a'"), true),
+            (ObjectKind::View, refused("1305 FUNCTION shop.gone does not exist"), true),
+            (ObjectKind::View, refused("1305 FUNCTION shop.regexp_like does not exist"), false),
+            (ObjectKind::View, refused("1064 You have an error in your SQL syntax"), false),
+            (ObjectKind::Trigger, refused("1054 Unknown column 'a'"), false),
+        ] {
+            let create = "CREATE VIEW `v` AS select `gone`(1), regexp_like(`a`,'b') AS `regexp_like`".to_owned();
+            let object =
+                Object { kind, name: "v".into(), create, sql_mode: None, time_zone: None, collation_connection: None };
+            assert_eq!(is_dangling_view(&object, &trouble), is_tolerated, "{trouble}");
+        }
+    }
+}

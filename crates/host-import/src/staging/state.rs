@@ -1,0 +1,88 @@
+//! What staging and publication must remember, in a table of names and values that fails over with the data.
+//!
+//! The table is renamed by the statement that makes the first live change, so its name tells whether publication has begun.
+//! It outlives the staging schemas, so that a completed publication can be repeated; the next import drops it.
+
+use std::collections::BTreeMap;
+
+use components::server::OWN_SCHEMA;
+use host_database::mariadb::{Session, Trouble, literal, quote};
+
+use super::contents::Contents;
+use super::execute::{drop_tables, qualified};
+
+const PREFIX: &str = "import_";
+const PUBLISHED: &str = "_published";
+
+pub(crate) struct State {
+    table: String,
+}
+
+impl State {
+    pub fn staged(id: &str) -> Self {
+        Self { table: format!("{PREFIX}{id}_staged") }
+    }
+
+    pub fn published(id: &str) -> Self {
+        Self { table: format!("{PREFIX}{id}{PUBLISHED}") }
+    }
+
+    pub fn name(&self) -> String {
+        qualified(OWN_SCHEMA, &self.table)
+    }
+
+    pub fn exists(&self, session: &mut Session) -> Result<bool, Trouble> {
+        // Unlike a look into `information_schema`, this waits for a RENAME whose client has died.
+        match session.change(&format!("SELECT 1 FROM {} LIMIT 0", self.name())) {
+            Ok(_) => Ok(true),
+            Err(Trouble::Missing(_)) => Ok(false),
+            Err(trouble) => Err(trouble),
+        }
+    }
+
+    pub fn create(&self, session: &mut Session) -> Result<(), Trouble> {
+        if self.exists(session)? {
+            return Ok(());
+        }
+        session.change(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(OWN_SCHEMA)))?;
+        let own = Contents::tables_of(session, OWN_SCHEMA)?;
+        let earlier = own.tables.iter().filter(|table| table.starts_with(PREFIX) && table.ends_with(PUBLISHED));
+        drop_tables(session, OWN_SCHEMA, earlier)?;
+        let columns = "name VARCHAR(64) NOT NULL PRIMARY KEY, value LONGTEXT NOT NULL";
+        let options = "ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
+        session.change(&format!("CREATE TABLE {} ({columns}) {options}", self.name())).map(drop)
+    }
+
+    pub fn remove(&self, session: &mut Session) -> Result<(), Trouble> {
+        drop_tables(session, OWN_SCHEMA, [&self.table])
+    }
+
+    /// Empty if the table does not exist.
+    pub fn read(&self, session: &mut Session) -> Result<BTreeMap<String, String>, Trouble> {
+        match session.rows::<(String, String)>(&format!("SELECT name, value FROM {}", self.name())) {
+            Err(Trouble::Missing(_)) => Ok(BTreeMap::new()),
+            rows => Ok(rows?.into_iter().collect()),
+        }
+    }
+
+    pub fn write(
+        &self,
+        session: &mut Session,
+        rows: impl IntoIterator<Item = (String, String)>,
+    ) -> Result<(), Trouble> {
+        let rows: Vec<_> =
+            rows.into_iter().map(|(name, value)| format!("({}, {})", literal(&name), literal(&value))).collect();
+        if !rows.is_empty() {
+            session.change(&format!("REPLACE INTO {} (name, value) VALUES {}", self.name(), rows.join(", ")))?;
+        }
+        Ok(())
+    }
+
+    pub fn delete(&self, session: &mut Session, names: impl IntoIterator<Item = String>) -> Result<(), Trouble> {
+        let names: Vec<_> = names.into_iter().map(|name| literal(&name)).collect();
+        if !names.is_empty() {
+            session.change(&format!("DELETE FROM {} WHERE name IN ({})", self.name(), names.join(", ")))?;
+        }
+        Ok(())
+    }
+}

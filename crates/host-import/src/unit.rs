@@ -1,0 +1,82 @@
+//! The worker's systemd unit, and the file that tells it which import to carry out.
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use components::IMPORT_UNIT;
+use host_system::resources::{program, unit};
+use host_system::store::{self, Store};
+use host_system::{Error, command, systemd};
+use serde::{Deserialize, Serialize};
+use wire::STATE_DIR;
+use wire::database::external::ExternalServer;
+
+/// In the state directory, whose files only root can read.
+const ASSIGNMENT: &str = "import.json";
+const WANTS: &str = "/etc/systemd/system/multi-user.target.wants";
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Assignment {
+    pub id: String,
+    /// With the password; `None` for a dump.
+    pub source: Option<ExternalServer>,
+}
+
+/// Runs the worker now and after every boot. One that runs with the same assignment and binary is not disturbed.
+pub(crate) fn start(assignment: &Assignment) -> Result<(), Error> {
+    // The binary that other units run is updated only by `apply`, and may not understand this build's record.
+    let text = render(&program::running()?);
+    let is_current = load().is_ok_and(|stored| stored.as_ref() == Some(assignment))
+        && std::fs::read_to_string(path()).is_ok_and(|installed| installed == text);
+    let state = systemd::unit(IMPORT_UNIT);
+    if is_current && state.enabled && state.active == "active" {
+        return Ok(());
+    }
+    // First, so that an interruption cannot leave an old worker running with files that look current.
+    stop()?;
+    Store::new(STATE_DIR).write(ASSIGNMENT, assignment)?;
+    store::replace(&path(), text.as_bytes(), 0o644)?;
+    unit::enable(IMPORT_UNIT, true)?;
+    File::open(WANTS).and_then(|directory| directory.sync_all()).map_err(Error::file("cannot sync", WANTS))?;
+    systemd::reload()?;
+    unit::systemctl("start", IMPORT_UNIT)
+}
+
+pub(crate) fn load() -> Result<Option<Assignment>, Error> {
+    Store::new(STATE_DIR).read(ASSIGNMENT)
+}
+
+/// Deletes the credentials and the unit without stopping it: the caller is the worker, which then exits.
+pub(crate) fn remove() -> Result<(), Error> {
+    store::remove_if_present(&Path::new(STATE_DIR).join(ASSIGNMENT))?;
+    store::remove_if_present(&Path::new(WANTS).join(IMPORT_UNIT))?;
+    if path().exists() {
+        store::remove_if_present(&path())?;
+        systemd::reload()?;
+    }
+    Ok(())
+}
+
+/// Stops and removes the worker, if this host has one.
+pub fn uninstall() -> Result<(), Error> {
+    stop()?;
+    remove()
+}
+
+fn stop() -> Result<(), Error> {
+    if path().exists() && systemd::unit(IMPORT_UNIT).active != "inactive" {
+        unit::systemctl("stop", IMPORT_UNIT)?;
+        command::run("systemctl", &["reset-failed", IMPORT_UNIT], command::SHORT)?;
+    }
+    Ok(())
+}
+
+fn path() -> PathBuf {
+    Path::new(unit::DIRECTORY).join(IMPORT_UNIT)
+}
+
+fn render(program: &Path) -> String {
+    include_str!("quorate-import.service")
+        .replace("@STATE_DIR@", STATE_DIR)
+        .replace("@PROGRAM@", &program.to_string_lossy())
+}
