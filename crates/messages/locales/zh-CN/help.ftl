@@ -179,7 +179,7 @@ help-db-import-after =
     示例：
       # 列出无法原样迁移的内容
       quorate db import --from mover@10.0.0.5 --check
-      # 复制并持续同步该服务器，然后割接应用
+      # 复制并跟随该服务器，然后割接应用
       quorate db import --from mover@10.0.0.5
       quorate db cutover
       # 导入单个库的转储文件
@@ -193,7 +193,7 @@ help-db-import--schema-as = 转储文件未指明库名时使用的库名
 help-db-import--schema = 只导入此库；可多次使用。默认为所有应用库
 help-db-import--check = 只列出无法原样迁移的内容；导入会被拒绝时退出码为 1
 help-db-import--replace = 替换非空的库
-help-db-import--once = 立即发布一份快照，不持续同步，也不停止源库的写入
+help-db-import--once = 立即发布一份快照，不跟随源库，也不停止其写入
 help-db-import--skip-accounts = 不导入账号和权限
 help-db-import--jobs = 并行连接数；默认取决于数据库主机的 CPU 数
 help-db-import--status = 显示当前或上一次导入

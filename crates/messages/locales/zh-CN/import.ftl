@@ -18,8 +18,8 @@ note-import-source = 来源：{ $source }
 note-import-source-version = 来源：{ $source }（版本 { $version }）
 note-import-schemas = 库：{ $names }
 note-import-contents = 内容：{ $tables } 张表（约 { $size }），{ $objects } 个视图和存储程序，{ $accounts } 个账号
-note-import-follows = 源库的变更：持续同步，直到割接
-note-import-cannot-follow = 源库的变更：无法持续同步，割接时将在停写期间比较所有表
+note-import-follows = 源库的变更：持续跟随，直到割接
+note-import-cannot-follow = 源库的变更：无法跟随，割接时将在停写期间比较所有表
 note-import-deferred = 延后同步的表，在停写期间更新（{ $tables } 张）：{ $names }
 note-import-pause = 预计割接时停写：约 { $seconds } 秒
 note-import-pause-verify-all = 预计割接时停写：比较一遍所有表所需的时间（--verify-all）
@@ -43,8 +43,8 @@ note-import-attaching =
     { $summary }
     接续此导入。它沿用开始时的选项。
 note-import-keeps-login = 无法验证源库的登录信息，因此导入继续使用已保存的凭据：{ $error }
-note-import-worker-not-started = 无法在 { $host } 上启动导入进程：{ $error }
-note-import-standby-not-started = 无法在 { $host } 上启动导入进程：{ $error }。如果该主机成为写节点，请重新运行同一条 `quorate db import` 命令
+note-import-worker-not-started = 无法在 { $host } 上启动工作进程：{ $error }
+note-import-standby-not-started = 无法在 { $host } 上启动工作进程：{ $error }。如果该主机成为写节点，请重新运行同一条 `quorate db import` 命令
 note-import-not-running = 导入没有在运行。{ $remedy }
 
 ## 状态与进度
@@ -56,7 +56,7 @@ note-import-state-copying = 正在复制数据：{ $done }/{ $tables } 张表，
 note-import-state-comparing = 正在比较数据：{ $done }/{ $tables } 张表，{ $amount }
 note-import-amount-at-rate = { $amount }，{ $rate }/s
 note-import-state-log = 正在追赶源库，落后 { $seconds } 秒
-note-import-state-following = 正在持续同步源库，落后 { $seconds } 秒；可以割接
+note-import-state-following = 正在跟随源库，落后 { $seconds } 秒；可以割接
 note-import-state-ready = 已复制；可以割接
 note-import-state-loading = 正在加载转储文件
 note-import-state-publishing = 正在发布数据
@@ -64,10 +64,10 @@ note-import-state-done = 已完成
 note-import-state-aborting = 正在删除暂存数据
 note-import-state-aborted = 已中止
 note-import-state-failed = 已失败，详见 `quorate db import --status`
-note-import-state-no-worker = 已停滞，因为没有导入进程在运行；详见 `quorate db import --status`
+note-import-state-no-worker = 已停滞，因为工作进程没有运行；详见 `quorate db import --status`
 note-import-state-troubled = { $state }（发生过错误，详见 `quorate db import --status`）
 note-import-position = 源库二进制日志位点：{ $position }
-note-import-worker = 导入进程：{ $host }，最近一次心跳在 { $seconds } 秒前
+note-import-worker = 工作进程：{ $host }，最近一次心跳在 { $seconds } 秒前
 note-import-last-error = 最近的错误：{ $error }
 note-import-source-stopped = { $source } 已停止写入。
 import-none = 此集群没有导入过数据库。
@@ -94,7 +94,7 @@ note-import-cutover-failed = 割接失败。{ $writes ->
        *[running] 此导入目前没有阻止源库写入。
     }{ $remedy }
 note-import-error-persists = 导入已有 5 分钟没有进展，仍在集群上重试。{ import-writes-and-remedy }
-note-import-no-worker = { $host } 上的导入进程没有响应。请用 `quorate exec { $host } journalctl -u quorate-import` 查看。{ import-writes-and-remedy }
+note-import-no-worker = { $host } 上的工作进程没有响应。请用 `quorate exec { $host } journalctl -u quorate-import` 查看。{ import-writes-and-remedy }
 note-import-lost-sight = 无法获取导入进度；数据库产生写节点后导入会继续。{ import-writes-and-remedy }
 note-import-was-aborted = 导入已被中止，其暂存数据已删除。如需重新开始，请指定来源运行 `quorate db import`
 note-import-completed-meanwhile = 导入在中止生效之前已经完成。详见 `quorate db import --status`
@@ -129,7 +129,7 @@ note-import-keep-source-off = { $source } 不会被设为只读。如果它恢�
 
 ## 结果
 
-note-import-following = 已复制并校验 { $source }。集群正在持续同步其变更。
+note-import-following = 已复制并校验 { $source }。集群正在跟随其变更。
 note-import-staged = 已复制并校验 { $source }。此后的变更将在割接时复制。
 import-next-cutover = 准备好迁移应用后，请运行 `quorate db cutover`。在此之前，请让应用继续使用源库。
 note-import-published = 已从 { $source } 导入 { $names }。

@@ -18,6 +18,9 @@ pub async fn abort(session: &Session, file: &ClusterFile) -> Result<Option<Statu
     let Some(status) = client.find_writer().await?.1.filter(|status| !status.phase.is_finished()) else {
         return Ok(None);
     };
+    if status.phase == Phase::Publishing {
+        return Err(Note::new("import-job-too-late").into());
+    }
     if status.phase != Phase::Aborting {
         let mut preview = Preview::of(Level::Info, summary(&status));
         preview.add(Level::Info, Note::new("import-abort-warning"));

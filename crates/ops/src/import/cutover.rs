@@ -46,7 +46,7 @@ pub async fn cutover(session: &Session, file: &ClusterFile, options: CutoverOpti
         Step::Attach => boxed(|| attach(&mut client, status)).await?,
         Step::AwaitCopy => {
             session.report(Level::Progress, Note::new("import-awaits-copy"));
-            let status = boxed(|| watch(&mut client, status, Goal::Staged)).await?;
+            let status = boxed(|| watch(&mut client, status, Goal::Imported)).await?;
             if status.phase == Phase::Done { status } else { boxed(|| begin(&mut client, status, options)).await? }
         }
         Step::Begin => boxed(|| begin(&mut client, status, options)).await?,
@@ -106,7 +106,7 @@ async fn finish(client: &mut Client<'_>, status: Status) -> Result<Status, Failu
     if !status.phase.is_finished() && !is_worker_alive(&status) {
         client.start_workers(&status.id).await?;
     }
-    watch(client, status, Goal::Published).await
+    watch(client, status, Goal::CutOver).await
 }
 
 fn preview(status: &Status, options: CutoverOptions) -> Preview {

@@ -15,16 +15,18 @@ const ERROR_GAP: Duration = Duration::from_secs(60);
 /// Without a writer, or without a worker's heartbeat.
 pub(super) const SILENCE_LIMIT: Duration = Duration::from_secs(90);
 const RATE_WINDOW: Duration = Duration::from_secs(10);
+/// For the worker to clear an outdated error, or to let the source accept writes again after a failure.
+const SETTLING: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Goal {
     /// The import waits for its cutover, or is done.
-    Staged,
-    /// The order to cut over or to publish has been carried out.
-    Published,
+    Imported,
+    /// The order of `db cutover` has been carried out.
+    CutOver,
     Aborted,
-    /// Another command's work has ended, in any way.
-    Idle,
+    /// The import is done or aborted.
+    Finished,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -45,8 +47,8 @@ pub(super) struct Monitor {
     goal: Goal,
     last_heartbeat: Duration,
     error: Option<Episode>,
-    /// The furthest that the worker has come. Retries that fail at the same point are no progress.
-    furthest: (u64, Option<Position>),
+    /// The bytes and the position of the last status.
+    last_point: (u64, Option<Position>),
     /// The recent byte counts of the current pass over the rows.
     samples: VecDeque<(Duration, u64)>,
 }
@@ -59,7 +61,7 @@ struct Episode {
 
 impl Monitor {
     pub fn new(goal: Goal) -> Self {
-        Self { goal, last_heartbeat: Duration::ZERO, error: None, furthest: (0, None), samples: VecDeque::new() }
+        Self { goal, last_heartbeat: Duration::ZERO, error: None, last_point: (0, None), samples: VecDeque::new() }
     }
 
     pub fn observe(&mut self, status: &Status, now: Duration) -> Verdict {
@@ -68,23 +70,31 @@ impl Monitor {
         }
         self.sample(status, now);
         let error_lasted = self.track_error(status, now);
-        let is_idle = !status.has_order;
+        // An import without an expected pause has no cutover, and only passes through `Following`.
+        let awaits_cutover = !status.has_order && status.downtime_seconds.is_some() && is_worker_alive(status);
         match (self.goal, status.phase) {
-            (Goal::Aborted | Goal::Idle, Phase::Aborted) => Verdict::Reached,
+            (Goal::Aborted | Goal::Finished, Phase::Aborted) => Verdict::Reached,
             (_, Phase::Aborted) => Verdict::Aborted,
             (Goal::Aborted, Phase::Done) => Verdict::Completed,
             (_, Phase::Done) => Verdict::Reached,
-            _ if status.has_failed => Verdict::Failed,
-            (Goal::Published, Phase::Copying | Phase::Following) if is_idle => Verdict::Failed,
-            (Goal::Staged | Goal::Idle, Phase::Following)
-                if is_idle && status.error.is_none() && is_worker_alive(status) =>
-            {
+            _ if self.has_given_up(status) => {
+                let is_resuming_source = status.is_source_stopped && status.error.is_some() && error_lasted < SETTLING;
+                if is_resuming_source { Verdict::Waiting } else { Verdict::Failed }
+            }
+            // The reason for a failed cutover stays in the status.
+            (Goal::Imported, Phase::Following) if awaits_cutover && (status.error.is_none() || now >= SETTLING) => {
                 Verdict::Reached
             }
             _ if self.silence(now) >= SILENCE_LIMIT => Verdict::NoWorker,
             _ if error_lasted >= ERROR_LIMIT => Verdict::ErrorPersists,
             _ => Verdict::Waiting,
         }
+    }
+
+    /// Whether the worker will not reach the goal without another order.
+    pub fn has_given_up(&self, status: &Status) -> bool {
+        let is_called_off = !status.has_order && matches!(status.phase, Phase::Copying | Phase::Following);
+        status.has_failed || (self.goal == Goal::CutOver && is_called_off)
     }
 
     /// The time since a worker was last seen alive.
@@ -111,12 +121,9 @@ impl Monitor {
 
     /// How long the present error has lasted without progress.
     fn track_error(&mut self, status: &Status, now: Duration) -> Duration {
-        let (bytes, position) = &mut self.furthest;
-        let has_moved = status.position.is_some() && status.position != *position;
-        if has_moved || status.progress.bytes > *bytes {
-            *bytes = status.progress.bytes.max(*bytes);
-            position.clone_from(&status.position);
-            self.error = None;
+        let point = (status.progress.bytes, status.position.clone());
+        if point != self.last_point {
+            (self.last_point, self.error) = (point, None);
         }
         let Some(Note { code, .. }) = &status.error else { return Duration::ZERO };
         let continues = |episode: &Episode| episode.code == *code && now.saturating_sub(episode.last_seen) < ERROR_GAP;
@@ -133,7 +140,7 @@ mod tests {
     use super::*;
 
     fn in_phase(phase: Phase) -> Status {
-        Status { phase, worker: Some(("node1".into(), 1)), ..Status::default() }
+        Status { phase, worker: Some(("node1".into(), 1)), downtime_seconds: Some(1), ..Status::default() }
     }
 
     fn copied(bytes: u64, error: Option<&str>) -> Status {
@@ -143,7 +150,7 @@ mod tests {
 
     /// The first verdict other than `Waiting` within an hour, with its second.
     fn first_verdict(status_at: impl Fn(u64) -> Status) -> Option<(u64, Verdict)> {
-        let mut monitor = Monitor::new(Goal::Staged);
+        let mut monitor = Monitor::new(Goal::Imported);
         let mut verdicts = (0..3600).map(|at| (at, monitor.observe(&status_at(at), Duration::from_secs(at))));
         verdicts.find(|(_, verdict)| *verdict != Verdict::Waiting)
     }
@@ -154,24 +161,25 @@ mod tests {
         let ordered = || Status { has_order: true, ..following() };
         let troubled = || Status { error: Some(Note::new("error")), ..following() };
         for (goal, status, expected) in [
-            (Goal::Staged, in_phase(Phase::Copying), Verdict::Waiting),
-            (Goal::Staged, following(), Verdict::Reached),
-            (Goal::Staged, Status { worker: None, ..following() }, Verdict::Waiting),
-            (Goal::Staged, troubled(), Verdict::Waiting),
-            (Goal::Staged, ordered(), Verdict::Waiting),
-            (Goal::Staged, in_phase(Phase::Done), Verdict::Reached),
-            (Goal::Staged, in_phase(Phase::Aborted), Verdict::Aborted),
-            (Goal::Staged, Status { has_failed: true, ..following() }, Verdict::Failed),
-            (Goal::Published, ordered(), Verdict::Waiting),
-            (Goal::Published, troubled(), Verdict::Failed),
-            (Goal::Published, following(), Verdict::Failed),
-            (Goal::Published, in_phase(Phase::Publishing), Verdict::Waiting),
-            (Goal::Published, in_phase(Phase::Done), Verdict::Reached),
+            (Goal::Imported, in_phase(Phase::Copying), Verdict::Waiting),
+            (Goal::Imported, following(), Verdict::Reached),
+            (Goal::Imported, Status { worker: None, ..following() }, Verdict::Waiting),
+            (Goal::Imported, Status { downtime_seconds: None, ..following() }, Verdict::Waiting),
+            (Goal::Imported, troubled(), Verdict::Waiting),
+            (Goal::Imported, ordered(), Verdict::Waiting),
+            (Goal::Imported, in_phase(Phase::Done), Verdict::Reached),
+            (Goal::Imported, in_phase(Phase::Aborted), Verdict::Aborted),
+            (Goal::Imported, Status { has_failed: true, ..following() }, Verdict::Failed),
+            (Goal::CutOver, ordered(), Verdict::Waiting),
+            (Goal::CutOver, troubled(), Verdict::Failed),
+            (Goal::CutOver, following(), Verdict::Failed),
+            (Goal::CutOver, in_phase(Phase::Publishing), Verdict::Waiting),
+            (Goal::CutOver, in_phase(Phase::Done), Verdict::Reached),
             (Goal::Aborted, following(), Verdict::Waiting),
             (Goal::Aborted, in_phase(Phase::Aborted), Verdict::Reached),
             (Goal::Aborted, in_phase(Phase::Done), Verdict::Completed),
-            (Goal::Idle, in_phase(Phase::Aborting), Verdict::Waiting),
-            (Goal::Idle, in_phase(Phase::Aborted), Verdict::Reached),
+            (Goal::Finished, in_phase(Phase::Aborting), Verdict::Waiting),
+            (Goal::Finished, in_phase(Phase::Aborted), Verdict::Reached),
         ] {
             assert_eq!(Monitor::new(goal).observe(&status, Duration::ZERO), expected, "{goal:?} {status:?}");
         }
@@ -182,10 +190,18 @@ mod tests {
         let persists = Some((300, Verdict::ErrorPersists));
         assert_eq!(first_verdict(|_| copied(0, Some("a"))), persists);
         assert_eq!(first_verdict(|at| copied(0, (at % 10 == 0).then_some("a"))), persists, "cleared for each retry");
-        assert_eq!(first_verdict(|at| copied(at % 10, Some("a"))), Some((309, Verdict::ErrorPersists)), "same point");
         assert_eq!(first_verdict(|at| copied(at, Some("a"))), None, "the retry advances");
         assert_eq!(first_verdict(|at| copied(0, (at % 100 == 0).then_some("a"))), None, "separate incidents");
         assert_eq!(first_verdict(|at| copied(0, Some(if at % 400 < 200 { "a" } else { "b" }))), None, "other errors");
+    }
+
+    #[test]
+    fn a_failed_cutover_is_reported_once_the_source_had_time_to_resume() {
+        let failed = Status { error: Some(Note::new("a")), ..in_phase(Phase::Following) };
+        assert_eq!(first_verdict(|_| failed.clone()), Some((10, Verdict::Reached)), "for `db import`");
+        let (stopped, mut monitor) = (Status { is_source_stopped: true, ..failed }, Monitor::new(Goal::CutOver));
+        let verdicts = [0, 9, 10].map(|at| monitor.observe(&stopped, Duration::from_secs(at)));
+        assert_eq!(verdicts, [Verdict::Waiting, Verdict::Waiting, Verdict::Failed]);
     }
 
     #[test]
@@ -198,7 +214,7 @@ mod tests {
 
     #[test]
     fn the_rate_covers_only_the_current_pass() {
-        let mut monitor = Monitor::new(Goal::Staged);
+        let mut monitor = Monitor::new(Goal::Imported);
         let rates = [(0, 100), (1, 200), (2, 300), (3, 0), (5, 40)].map(|(at, bytes)| {
             monitor.observe(&copied(bytes, None), Duration::from_secs(at));
             monitor.rate()

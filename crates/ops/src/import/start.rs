@@ -48,7 +48,7 @@ pub async fn import(session: &Session, file: &ClusterFile, options: &ImportOptio
     // An interrupted dump is rolled back, and then loaded anew.
     if let Some(ending) = last.take_if(|last| last.phase == Phase::Aborting || job.is_loaded_by(last)) {
         session.report(Level::Progress, Note::new("import-awaits-earlier").with("source", &ending.source));
-        boxed(|| watch(&mut client, ending, Goal::Idle)).await?;
+        boxed(|| watch(&mut client, ending, Goal::Finished)).await?;
         (writer, last) = client.find_writer().await?;
     }
     let status = match last {
@@ -156,7 +156,7 @@ async fn begin(client: &mut Client<'_>, job: &Job, writer: &HostName) -> Result<
     let status = session.phase(frontend::Phase::WatchImport, starting).await?;
     match &job.dump {
         Some(scanned) => load(client, status, scanned).await,
-        None => watch(client, status, Goal::Staged).await,
+        None => watch(client, status, Goal::Imported).await,
     }
 }
 
@@ -175,7 +175,8 @@ async fn load(client: &mut Client<'_>, status: Status, scanned: &Scanned) -> Res
         }
     };
     let Err(cause) = session.phase(frontend::Phase::LoadDump, loading).await else {
-        return publish(client, &status.id).await;
+        let status = client.order(&status.id, Order::Publish).await?;
+        return watch(client, status, Goal::Imported).await;
     };
     // The helper keeps the load's sessions until its connection is closed.
     client.fleet = runner::Fleet::default();
@@ -186,11 +187,6 @@ async fn load(client: &mut Client<'_>, status: Status, scanned: &Scanned) -> Res
         Err(error) => Note::new("import-load-left").with_note("error", &error.to_note()),
     };
     Err(Failure::new(cause.kind, note).after(cause))
-}
-
-async fn publish(client: &mut Client<'_>, id: &str) -> Result<Status, Failure> {
-    let status = client.order(id, Order::Publish).await?;
-    watch(client, status, Goal::Published).await
 }
 
 async fn attach(client: &mut Client<'_>, job: &Job, writer: &HostName, mut status: Status) -> Result<Status, Failure> {
@@ -211,14 +207,10 @@ async fn attach(client: &mut Client<'_>, job: &Job, writer: &HostName, mut statu
         }
     }
     start_workers(client, &status).await?;
-    if status.has_failed || (status.error.is_some() && !status.has_order) {
+    if status.has_failed {
         status = client.order(&status.id, Order::Retry).await?;
     }
-    if status.is_dump && status.phase == Phase::Following && !status.has_order {
-        return publish(client, &status.id).await;
-    }
-    let goal = if status.is_dump { Goal::Published } else { Goal::Staged };
-    watch(client, status, goal).await
+    watch(client, status, Goal::Imported).await
 }
 
 #[cfg(test)]

@@ -56,7 +56,7 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
             Verdict::Reached => return Ok(status),
             Verdict::Aborted => return Err(after_error(Note::new("import-was-aborted").into(), &status)),
             Verdict::Completed => return Err(Note::new("import-completed-meanwhile").into()),
-            Verdict::Failed if goal == Goal::Published && !status.is_dump => Some(Note::new("import-cutover-failed")),
+            Verdict::Failed if goal == Goal::CutOver => Some(Note::new("import-cutover-failed")),
             Verdict::Failed => Some(Note::new("import-failed")),
             Verdict::ErrorPersists => Some(Note::new("import-error-persists")),
             Verdict::NoWorker => Some(Note::new("import-no-worker").with("host", &writer)),
@@ -65,6 +65,7 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
             return Err(after_error(failure(note, &status, goal), &status));
         }
         if let Some(error) = &status.error
+            && !monitor.has_given_up(&status)
             && shown_errors.insert(error.clone())
         {
             session.report(Level::Warning, Note::new("import-retrying").with_note("error", error));
@@ -98,7 +99,7 @@ fn after_error(failure: Failure, status: &Status) -> Failure {
 
 /// How to resume or abort an import that has stopped.
 pub fn resumption(status: &Status) -> Note {
-    remedy(status, Goal::Staged)
+    remedy(status, Goal::Imported)
 }
 
 fn remedy(status: &Status, goal: Goal) -> Note {
@@ -106,7 +107,7 @@ fn remedy(status: &Status, goal: Goal) -> Note {
         _ if status.phase == Phase::Aborting => Note::new("import-resume-abort"),
         Goal::Aborted => Note::new("import-resume-abort"),
         _ if status.phase == Phase::Publishing => Note::new("import-resume-publication"),
-        Goal::Published if !status.is_dump => Note::new("import-resume-cutover"),
+        Goal::CutOver => Note::new("import-resume-cutover"),
         _ => Note::new("import-resume"),
     }
 }

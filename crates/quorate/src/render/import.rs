@@ -90,9 +90,7 @@ pub fn status(status: Option<&Status>, texts: &Texts) {
         );
     }
     notes.iter().for_each(|note| print(note, texts));
-    if let Some(error) = &status.error {
-        println!("{}", marked(WARN, '!', &Note::new("import-last-error").with_note("error", error), texts));
-    }
+    last_error(status, texts);
     if status.phase == Phase::Done {
         outcome(status, texts);
         way_back(status, texts);
@@ -110,7 +108,14 @@ pub fn aborted(status: Option<&Status>, texts: &Texts) {
 pub fn imported(Imported { status, endpoint, has_backups }: &Imported, texts: &Texts) {
     let success = |note: Note| println!("{}", marked(GOOD, '✔', &note.with("source", &status.source), texts));
     if status.phase != Phase::Done {
-        success(if status.position.is_some() { Note::new("import-following") } else { Note::new("import-staged") });
+        match (&status.error, &status.position) {
+            (Some(_), _) => {
+                print(&summary(status), texts);
+                last_error(status, texts);
+            }
+            (None, Some(_)) => success(Note::new("import-following")),
+            (None, None) => success(Note::new("import-staged")),
+        }
         pause(status.downtime_seconds).iter().for_each(|note| print(note, texts));
         return println!("{}", texts.plain("import-next-cutover"));
     }
@@ -125,6 +130,12 @@ pub fn imported(Imported { status, endpoint, has_backups }: &Imported, texts: &T
         println!("{}", texts.plain("import-next-backup"));
     }
     way_back(status, texts);
+}
+
+fn last_error(status: &Status, texts: &Texts) {
+    if let Some(error) = &status.error {
+        println!("{}", marked(WARN, '!', &Note::new("import-last-error").with_note("error", error), texts));
+    }
 }
 
 fn outcome(status: &Status, texts: &Texts) {
