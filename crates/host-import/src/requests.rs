@@ -36,6 +36,8 @@ pub fn answer_for(
             status(target)
         }
         ImportRequest::StartWorker { id, source } => {
+            // An operator without the source's password can still restart the worker.
+            let source = source.or_else(|| unit::load().ok()?.filter(|stored| stored.id == id)?.source);
             unit::start(&unit::Assignment { id, source }).map(|()| ImportReply::Accepted)
         }
         ImportRequest::Order { id, order } => {

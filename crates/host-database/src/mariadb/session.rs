@@ -112,16 +112,12 @@ impl Session {
 
     /// The same with the server behind another socket.
     pub fn open_at(socket: &str, limit: Duration) -> Result<Self, Trouble> {
-        Self::open_socket(socket, limit, 1 << 20)
+        Self::open_with_packet(socket, limit, 1 << 20)
     }
 
     /// A local session that accepts rows of any size that the server can send.
     pub fn open_for_large_rows(limit: Duration) -> Result<Self, Trouble> {
-        Self::open_socket(SOCKET, limit, 1 << 30)
-    }
-
-    fn open_socket(socket: &str, limit: Duration, max_packet: usize) -> Result<Self, Trouble> {
-        Self::open_with_packet(socket, limit, 1 << 20)
+        Self::open_with_packet(SOCKET, limit, 1 << 30)
     }
 
     /// The same for statements and rows of up to `packet` bytes.
@@ -244,7 +240,7 @@ impl Session {
             .tcp_connect_timeout(Some(limit))
             .read_timeout(Some(limit))
             .write_timeout(Some(limit))
-            .max_allowed_packet(Some(max_packet));
+            .max_allowed_packet(Some(1 << 20));
         Ok(Self { connection: Conn::new(options)?, uses: 0 })
     }
 }
