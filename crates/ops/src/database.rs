@@ -1,6 +1,7 @@
 //! The status of the database, and switchover, forced failover and reinitialization of a replicated one.
 
 pub mod status;
+pub mod verify;
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;

@@ -23,7 +23,7 @@ use wire::database::replication::Verification;
 use super::divergence::{Divergence, Outcome, is_majority, vote};
 use super::{Membership, Status, writer};
 use crate::agent;
-use crate::mariadb::checksum::{self, ATTEMPTS, Checksum, MAX_LOCKED_ROWS, TIMEOUT, Table};
+use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, MAX_LOCKED_ROWS, TIMEOUT, Table};
 use crate::mariadb::{Session, Trouble};
 
 /// Clients would wait for the lock about as long as the comparison without locks took.
@@ -172,7 +172,7 @@ impl<'c> Comparison<'c> {
                 return Err(Trouble::Silent("the comparison was cancelled".to_owned()));
             }
             let started = Instant::now();
-            let through = table.chunk_end(&mut self.members[reference].session, after.as_ref())?;
+            let through = table.chunk_end(&mut self.members[reference].session, after.as_ref(), CHUNK_ROWS)?;
             let query = table.checksum_query(after.as_ref(), through.as_ref());
             outcome = outcome.max(self.compare_chunk(&table, &query)?);
             if through.is_none() || outcome > Outcome::Skipped {

@@ -1,12 +1,17 @@
 //! SQL for table checksums. A table is split into chunks by its primary key, so that every query is short.
+//!
+//! One process sends the same query to every server that it compares, and stores no checksums. Releases can therefore change
+//! the formula. The queries give the same result on MySQL and MariaDB.
 
 use std::time::Duration;
 
 use components::server::OWN_SCHEMA;
+use wire::database::import::STAGING_PREFIX;
 
+use super::columns::{Column, Origin};
 use super::{SYSTEM_SCHEMAS, Session, Trouble, literal, quote};
 
-const CHUNK_ROWS: u32 = 2000;
+pub(crate) const CHUNK_ROWS: u64 = 2000;
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(40);
 /// A comparison never waits for a row lock, so it cannot cause a deadlock. If another server hangs, the locks are released
 /// after `idle_transaction_timeout`.
@@ -20,7 +25,7 @@ pub(crate) const MAX_LOCKED_ROWS: u64 = 50_000;
 const UNKNOWN_COLUMN: &str = "1054 ";
 
 /// Row count and checksum; `None` if the table or a column is missing.
-pub(crate) type Checksum = Option<(u64, String)>;
+pub(crate) type Checksum = Option<(u64, u128)>;
 
 pub(crate) fn prepare(session: &mut Session) -> Result<(), Trouble> {
     session.change(SETTINGS)?;
@@ -29,12 +34,13 @@ pub(crate) fn prepare(session: &mut Session) -> Result<(), Trouble> {
 }
 
 /// A query for the schema, the name and one more `column` of the application tables that use one of the `engines`.
+/// An import's staging schemas are omitted: it empties and drops their tables, and verifies them itself.
 pub(crate) fn list_tables(column: &str, engines: &str) -> String {
     let excluded: Vec<_> = SYSTEM_SCHEMAS.into_iter().chain([OWN_SCHEMA]).map(literal).collect();
     format!(
         "SELECT TABLE_SCHEMA, TABLE_NAME, {column} FROM information_schema.TABLES \
          WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND ENGINE IN ({engines}) \
-         AND TABLE_SCHEMA NOT IN ({}) ORDER BY 1, 2",
+         AND TABLE_SCHEMA NOT IN ({}) AND INSTR(TABLE_SCHEMA, '{STAGING_PREFIX}') <> 1 ORDER BY 1, 2",
         excluded.join(", ")
     )
 }
@@ -54,102 +60,150 @@ pub(crate) fn with_time_limit(query: &str) -> String {
 }
 
 /// SQL literals for the leading columns of a primary key.
-pub(crate) type Key = Vec<String>;
+pub type Key = Vec<String>;
 
-pub(crate) struct Table {
+#[derive(Clone, Debug)]
+pub struct Table {
     /// Quoted and qualified.
-    name: String,
+    pub name: String,
     /// Selects the table in `information_schema`.
-    filter: String,
-    columns: Vec<String>,
-    /// The leading primary key columns, each with an expression that formats its value as a literal.
-    key: Vec<(String, String)>,
+    pub filter: String,
+    /// The compared columns.
+    pub columns: Vec<Column>,
+    /// The leading primary key columns that can delimit chunks.
+    pub key: Vec<Column>,
 }
 
 impl Table {
-    pub fn describe(session: &mut Session, schema: &str, table: &str) -> Result<Self, Trouble> {
+    /// Without generated columns, which need not be deterministic.
+    pub(crate) fn describe(session: &mut Session, schema: &str, table: &str) -> Result<Self, Trouble> {
+        let mut table = Self::describe_all(session, schema, table)?;
+        table.columns.retain(|column| column.origin == Origin::Written);
+        Ok(table)
+    }
+
+    /// A missing table has no columns.
+    pub fn describe_all(session: &mut Session, schema: &str, table: &str) -> Result<Self, Trouble> {
         let filter = format!("TABLE_SCHEMA = {} AND TABLE_NAME = {}", literal(schema), literal(table));
-        // Generated columns need not be deterministic.
-        let columns: Vec<(String, String)> = session.rows(&format!(
-            "SELECT COLUMN_NAME, DATA_TYPE FROM information_schema.COLUMNS WHERE {filter} AND IS_GENERATED = 'NEVER'"
-        ))?;
-        let key: Vec<String> = session.column(&format!(
-            "SELECT COLUMN_NAME FROM information_schema.STATISTICS \
+        let columns = Column::list(session, &filter)?;
+        let parts: Vec<KeyPart> = session.rows(&format!(
+            "SELECT COLUMN_NAME, COLLATION, SUB_PART FROM information_schema.STATISTICS \
              WHERE {filter} AND INDEX_NAME = 'PRIMARY' ORDER BY SEQ_IN_INDEX"
         ))?;
-        let key = key.iter().map_while(|name| {
-            let (_, data_type) = columns.iter().find(|(column, _)| column == name)?;
-            Some((quote(name), literal_expression(&quote(name), data_type)?))
-        });
-        Ok(Self {
-            name: format!("{}.{}", quote(schema), quote(table)),
-            filter,
-            key: key.collect(),
-            columns: columns.iter().map(|(name, _)| quote(name)).collect(),
-        })
+        let key = chunk_key(&parts, &columns);
+        Ok(Self { name: format!("{}.{}", quote(schema), quote(table)), filter, columns, key })
     }
 
     /// The number of compared columns.
-    pub fn width(&self) -> usize {
+    pub(crate) fn width(&self) -> usize {
         self.columns.len()
     }
 
-    pub fn is_innodb_condition(&self) -> String {
+    pub(crate) fn is_innodb_condition(&self) -> String {
         format!("EXISTS (SELECT 1 FROM information_schema.TABLES WHERE {} AND ENGINE = 'InnoDB')", self.filter)
     }
 
-    /// The last key of the chunk that follows `after`; `None` for the final chunk.
-    pub fn chunk_end(&self, session: &mut Session, after: Option<&Key>) -> Result<Option<Key>, Trouble> {
+    /// The table in a `FROM` clause. It includes the history if the period of the row versions is compared.
+    pub fn all_rows(&self) -> String {
+        let has_history = self.columns.iter().any(|column| column.origin == Origin::RowEnd);
+        format!("{}{}", self.name, if has_history { " FOR SYSTEM_TIME ALL" } else { "" })
+    }
+
+    /// The last key of the chunk of about `rows` rows that follows `after`; `None` for the final chunk.
+    pub fn chunk_end(&self, session: &mut Session, after: Option<&Key>, rows: u64) -> Result<Option<Key>, Trouble> {
         if self.key.is_empty() {
             return Ok(None);
         }
-        let (columns, literals): (Vec<_>, Vec<_>) = self.key.iter().cloned().unzip();
+        let literals: Vec<_> = self.key.iter().filter_map(Column::literal_expression).collect();
+        let columns: Vec<_> = self.key.iter().map(|column| column.name.as_str()).collect();
+        // The subquery keeps the server from formatting the skipped rows.
         let end: Option<String> = session.first(&format!(
-            "SELECT CONCAT_WS(',', {}) FROM {} WHERE {} ORDER BY {} LIMIT {CHUNK_ROWS}, 1",
+            "SELECT CONCAT_WS(',', {}) FROM (SELECT {columns} FROM {} WHERE {} ORDER BY {columns} LIMIT {rows}, 1) AS k",
             literals.join(", "),
             self.name,
             self.range(after, None),
-            columns.join(", ")
+            columns = columns.join(", ")
         ))?;
         Ok(end.map(|end| end.split(',').map(str::to_owned).collect::<Key>()).filter(|end| Some(end) != after))
     }
 
-    /// A query for a chunk's row count and checksum.
+    /// Whether `second` follows `first` in this table's order. Keys from a copy with other collations need not.
+    pub fn is_ascending(&self, session: &mut Session, first: &Key, second: &Key) -> Result<bool, Trouble> {
+        let row = self.key.iter().zip(second).map(|(column, it)| format!("{} AS {}", column.sortable(it), column.name));
+        let query =
+            format!("SELECT {} FROM (SELECT {}) AS k", self.greater_than(first), Vec::from_iter(row).join(", "));
+        Ok(session.first::<Option<bool>>(&query)? == Some(Some(true)))
+    }
+
+    /// A query for a chunk's row count and checksum. The checksums of several chunks add up to that of their union.
     pub fn checksum_query(&self, after: Option<&Key>, through: Option<&Key>) -> String {
-        let columns: Vec<_> = self.columns.iter().map(|column| format!("IFNULL(CRC32({column}), -1)")).collect();
+        let digests: Vec<_> = self.columns.iter().map(Column::digest).collect();
+        // CRC32 is linear, so the same change in two rows could cancel out. Hashing its decimal digits prevents that.
         format!(
-            "SELECT SQL_NO_CACHE COUNT(*), IFNULL(SUM(CRC32(CONCAT_WS(',', {}))), 0) FROM {} WHERE {}",
-            columns.join(", "),
-            self.name,
+            "SELECT SQL_NO_CACHE COUNT(*), IFNULL(SUM(CRC32(CRC32(CONCAT_WS(',', {})))), 0) FROM {} WHERE {}",
+            digests.join(", "),
+            self.all_rows(),
             self.range(after, through)
         )
     }
 
-    fn range(&self, after: Option<&Key>, through: Option<&Key>) -> String {
+    /// The condition that selects a chunk.
+    pub fn range(&self, after: Option<&Key>, through: Option<&Key>) -> String {
         let lower = after.map_or_else(|| "TRUE".to_owned(), |key| self.greater_than(key));
         through.map_or_else(|| lower.clone(), |key| format!("{lower} AND NOT {}", self.greater_than(key)))
     }
 
     /// MariaDB does not use an index for `(a, b) > (1, 2)`.
     fn greater_than(&self, key: &Key) -> String {
-        self.key.iter().zip(key).rev().fold(String::new(), |rest, ((column, _), value)| {
+        self.key.iter().zip(key).rev().fold(String::new(), |rest, (Column { name, .. }, value)| {
             if rest.is_empty() {
-                format!("({column} > {value})")
+                format!("({name} > {value})")
             } else {
-                format!("({column} > {value} OR ({column} = {value} AND {rest}))")
+                format!("({name} > {value} OR ({name} = {value} AND {rest}))")
             }
         })
     }
 }
 
-/// Text is hex-encoded, so row contents never become SQL. `None` for types whose literals sort differently from the index.
-fn literal_expression(column: &str, data_type: &str) -> Option<String> {
-    Some(match data_type {
-        "tinyint" | "smallint" | "mediumint" | "int" | "bigint" | "decimal" | "year" => format!("{column} + 0"),
-        "binary" | "varbinary" => format!("CONCAT('x''', HEX({column}), '''')"),
-        "char" | "varchar" | "date" | "datetime" | "timestamp" | "time" | "uuid" | "inet4" | "inet6" => {
-            format!("CONCAT('_utf8mb4 x''', HEX(CAST({column} AS CHAR CHARACTER SET utf8mb4)), '''')")
+/// A column of a primary key, its direction, and the length of its indexed prefix.
+type KeyPart = (String, Option<String>, Option<u64>);
+
+/// Ends where the index no longer provides the order, because the server would sort the table for every chunk.
+fn chunk_key(parts: &[KeyPart], columns: &[Column]) -> Vec<Column> {
+    let usable = |(name, direction, prefix): &KeyPart| {
+        let column = columns.iter().find(|column| column.name == quote(name))?;
+        let is_ordered = direction.is_some() && *direction == parts[0].1 && prefix.is_none();
+        (is_ordered && column.origin == Origin::Written && column.literal_expression().is_some())
+            .then(|| column.clone())
+    };
+    parts.iter().map_while(usable).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn chunks_use_the_key_columns_that_the_index_orders() {
+        let columns = [("a", "int"), ("b", "varchar"), ("c", "enum")].map(|(name, data_type)| Column {
+            name: quote(name),
+            data_type: data_type.to_owned(),
+            charset: None,
+            collation: None,
+            is_nullable: false,
+            origin: Origin::Written,
+        });
+        let part = |name: &str, direction: &str| (name.to_owned(), Some(direction.to_owned()), None);
+        for (case, parts, expected) in [
+            ("ascending", vec![part("a", "A"), part("b", "A")], 2),
+            ("descending", vec![part("a", "D"), part("b", "D")], 2),
+            ("mixed", vec![part("a", "A"), part("b", "D")], 1),
+            ("enum", vec![part("a", "A"), part("c", "A"), part("b", "A")], 1),
+            ("prefix", vec![("b".to_owned(), Some("A".to_owned()), Some(8)), part("a", "A")], 0),
+            ("hash", vec![("a".to_owned(), None, None)], 0),
+            ("no key", vec![], 0),
+        ] {
+            assert_eq!(chunk_key(&parts, &columns).len(), expected, "{case}");
         }
-        _ => return None,
-    })
+    }
 }

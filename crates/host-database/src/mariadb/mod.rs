@@ -1,7 +1,8 @@
 //! A MariaDB server on this host, whether alone, in Galera or replicated: questions over its socket, its schemas and
 //! accounts, its settings, what its files tell. And databases elsewhere that somebody else keeps.
 
-pub(crate) mod checksum;
+pub mod checksum;
+pub mod columns;
 mod complaint;
 pub mod connections;
 pub mod external;

@@ -13,7 +13,7 @@ use host_system::Error;
 use wire::database::replication::Verification;
 
 use super::{divergence, source_login};
-use crate::mariadb::checksum::{self, ATTEMPTS, Checksum, MAX_LOCKED_ROWS, TIMEOUT, Table};
+use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, MAX_LOCKED_ROWS, TIMEOUT, Table};
 use crate::mariadb::{Session, Trouble, literal};
 
 const CATCH_UP: Duration = Duration::from_secs(20);
@@ -88,7 +88,7 @@ impl Comparison {
         let (mut after, mut outcome) = (None, Outcome::Identical);
         loop {
             let started = Instant::now();
-            let through = table.chunk_end(&mut self.primary, after.as_ref())?;
+            let through = table.chunk_end(&mut self.primary, after.as_ref(), CHUNK_ROWS)?;
             let query = table.checksum_query(after.as_ref(), through.as_ref());
             outcome = outcome.max(self.compare_chunk(&query, has_row_locks)?);
             if through.is_none() || outcome == Outcome::Different {

@@ -51,6 +51,7 @@ watch-galera-diverged = a Galera member's tables differ from other members', or 
 note-galera-rows-differ = these tables differ from those of the majority of members: { $tables }. If this member is still the writer, clients see its rows: move that role with `quorate node drain HOST`. Otherwise it creates no backups. Export any rows you need, then resync this member: see “Repair a diverged Galera member” in docs/database.md
 note-galera-writer-hands-over = this member is handing the writer role to an intact member such as { $host }, because its own rows may differ
 note-galera-rows-disputed = these tables differ between the members, and no version has a majority: { $tables }. Bring all members online and run `quorate db verify`. If this persists, choose the data to keep: see “Repair a diverged Galera member” in docs/database.md
+note-galera-verify-repair = to replace all data on { $host } with a copy from another member, stop MariaDB on every member that differs, and then run on { $host }: `systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb`. Rows that only this member has are lost
 note-galera-verify-identical = tables identical to the majority's: { $count }
 note-galera-verify-no-member = this host is not configured as a Galera member. Run `quorate apply`
 note-galera-verify-no-login = cannot query the database on { $host } ({ $error }). Check `quorate status`; if access is denied, run `quorate apply`

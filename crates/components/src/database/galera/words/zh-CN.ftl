@@ -51,6 +51,7 @@ watch-galera-diverged = 有 Galera 成员的表与其他成员不一致，或曾
 note-galera-rows-differ = 以下表与多数成员不一致：{ $tables }。如果此成员仍是写节点，客户端读到的就是它的数据，请用 `quorate node drain HOST` 转移该角色；否则它不会创建备份。请先导出需要的行，再重新同步此成员：参见 docs/zh-CN/database.md 的“修复不一致的 Galera 成员”
 note-galera-writer-hands-over = 此成员的数据可能不一致，正在把写节点角色交给数据完好的成员（如 { $host }）
 note-galera-rows-disputed = 以下表在成员之间不一致，且没有任何版本占多数：{ $tables }。请让所有成员上线，再运行 `quorate db verify`。若仍然如此，请决定保留哪份数据：参见 docs/zh-CN/database.md 的“修复不一致的 Galera 成员”
+note-galera-verify-repair = 若要用其他成员的副本替换 { $host } 上的全部数据，请先停止所有不一致成员上的 MariaDB，再在 { $host } 上运行：`systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb`。只存在于该成员上的数据行会丢失
 note-galera-verify-identical = 与多数成员一致的表：{ $count }
 note-galera-verify-no-member = 此主机尚未配置为 Galera 成员。请运行 `quorate apply`
 note-galera-verify-no-login = 无法查询 { $host } 上的数据库（{ $error }）。请查看 `quorate status`；若访问被拒绝，请运行 `quorate apply`

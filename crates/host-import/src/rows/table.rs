@@ -1,0 +1,203 @@
+//! The synchronization of one table, which several threads can share.
+
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use host_database::mariadb::Trouble;
+use host_database::mariadb::checksum::Table;
+use host_system::Error;
+use wire::Note;
+
+use super::chunks::{self, Chunk, Cursor, Range, Sum};
+use super::definition::{Definition, Kind};
+use super::transfer::transfer;
+use super::workers::{Worker, lock, target_error};
+use super::{Pair, Report};
+use crate::source;
+
+pub(super) struct TableSync<'p> {
+    pub pair: &'p Pair,
+    tables: Definition,
+    /// An empty table is filled while it is scanned.
+    was_empty: bool,
+    cursor: Mutex<Cursor>,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    /// As they were before any change.
+    chunks: Vec<Chunk>,
+    compare_time: Duration,
+    reported_bytes: u64,
+    is_changed: bool,
+    /// Whether a chunk still differed after it was copied.
+    has_mismatch: bool,
+    /// The first warning of a load. It may be harmless, or explain a mismatch.
+    warning: Option<String>,
+}
+
+impl State {
+    fn source_sum(&self) -> Sum {
+        chunks::total(self.chunks.iter().map(|chunk| chunk.source))
+    }
+}
+
+impl<'p> TableSync<'p> {
+    pub fn prepare(worker: &mut Worker<'_>, pair: &'p Pair) -> Result<Self, Error> {
+        let tables = Definition::read(worker, pair)?;
+        let row = worker.target.first::<u8>(&format!("SELECT 1 FROM {} LIMIT 1", tables.target.all_rows()));
+        let was_empty = row.map_err(|trouble| target_error(&pair.id, trouble))?.is_none();
+        Ok(Self { pair, tables, was_empty, cursor: Mutex::default(), state: Mutex::default() })
+    }
+
+    /// Compares chunks until none is left. The thread that completes the scan finishes the table, or else returns the chunks
+    /// to replace.
+    pub fn scan(&self, worker: &mut Worker<'_>) -> Result<Vec<Chunk>, Error> {
+        loop {
+            let mut cursor = lock(&self.cursor);
+            let started = Instant::now();
+            let Some(range) = cursor.next(worker, &self.pair.id, &self.tables)? else { return Ok(Vec::new()) };
+            drop(cursor);
+            let source = range.sum(worker.source, &self.tables.source).map_err(source::error)?;
+            let target = if self.was_empty { (0, 0) } else { self.target_sum(worker, &range)? };
+            lock(&self.state).compare_time += started.elapsed();
+            let chunk = Chunk { range, source, target };
+            if source == target {
+                self.advance(worker, source.0);
+            } else if self.was_empty {
+                self.copy(worker, &chunk)?;
+            }
+            let scanned = {
+                let mut state = lock(&self.state);
+                state.chunks.push(chunk);
+                state.chunks.len()
+            };
+            if lock(&self.cursor).total() == Some(scanned) {
+                let outdated = if self.was_empty { Vec::new() } else { chunks::outdated(&lock(&self.state).chunks) };
+                if outdated.is_empty() {
+                    self.finish(worker)?;
+                }
+                return Ok(outdated);
+            }
+        }
+    }
+
+    /// Deletes the target's rows in these chunks, in small transactions.
+    pub fn delete(&self, worker: &mut Worker<'_>, outdated: &[Chunk]) -> Result<(), Error> {
+        let (table, limit) = (&self.tables.target, self.tables.chunk_rows());
+        let mut change =
+            |statement: &str| worker.shared.write(&mut worker.target, &self.pair.id, |target| target.change(statement));
+        let rows = |chunks: &[Chunk]| chunks::total(chunks.iter().map(|chunk| chunk.target)).0;
+        let is_everything = rows(outdated) == rows(&lock(&self.state).chunks);
+        match self.tables.kind {
+            Kind::Sequence => return Ok(()),
+            // Without a key, a replica would scan the table for each deleted row.
+            Kind::Table if is_everything && (table.key.is_empty() || rows(outdated) > 2 * limit) => {
+                return change(&format!("TRUNCATE TABLE {}", table.name)).map(drop);
+            }
+            Kind::Table | Kind::Versioned => {}
+        }
+        for chunk in outdated.iter().filter(|chunk| chunk.target.0 > 0) {
+            let statement = format!("DELETE FROM {} WHERE {} LIMIT {limit}", table.name, chunk.range.condition(table));
+            let mut deleted = limit;
+            while deleted == limit {
+                deleted = change(&statement)?;
+                if self.tables.kind == Kind::Versioned {
+                    change(&format!("DELETE HISTORY FROM {}", table.name))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Copies a chunk that the target lacks, and compares it.
+    pub fn copy(&self, worker: &mut Worker<'_>, chunk: &Chunk) -> Result<(), Error> {
+        let warning = transfer(worker, &self.pair.id, &self.tables, &chunk.range)?;
+        let started = Instant::now();
+        let is_equal = self.target_sum(worker, &chunk.range)? == chunk.source;
+        self.advance(worker, chunk.source.0);
+        let mut state = lock(&self.state);
+        state.is_changed = true;
+        state.has_mismatch |= !is_equal;
+        state.warning = state.warning.take().or(warning);
+        if self.was_empty {
+            state.compare_time += started.elapsed();
+        }
+        Ok(())
+    }
+
+    /// Fails unless the two tables are equal now.
+    pub fn finish(&self, worker: &mut Worker<'_>) -> Result<(), Error> {
+        // No other thread uses the table any longer.
+        let mut state = lock(&self.state);
+        let (expected, whole) = (state.source_sum(), Range::default());
+        if state.has_mismatch
+            && (self.pair.is_stable || state.warning.is_some())
+            && self.target_sum(worker, &whole)? != expected
+            && (self.pair.is_stable
+                || whole.sum(worker.source, &self.tables.source).map_err(source::error)? == expected)
+        {
+            return Err(self.explain_mismatch(worker, state.warning.as_deref())?);
+        }
+        if self.pair.is_stable && state.chunks.len() > 1 && !self.tables.has_integer_key() {
+            let started = Instant::now();
+            self.check_coverage(worker, expected.0)?;
+            state.compare_time += started.elapsed();
+        }
+        worker.shared.advance(1, self.pair.data_bytes - state.reported_bytes);
+        state.reported_bytes = self.pair.data_bytes;
+        Ok(())
+    }
+
+    pub fn add_to(&self, report: &mut Report) {
+        let state = lock(&self.state);
+        report.rows += state.source_sum().0;
+        report.changed.extend(state.is_changed.then(|| self.pair.id.clone()));
+        report.compare_time.insert(self.pair.id.clone(), state.compare_time);
+    }
+
+    /// If an index sorts a value differently than a comparison does, the value may belong to no chunk.
+    fn check_coverage(&self, worker: &mut Worker<'_>, rows: u64) -> Result<(), Error> {
+        let count = |table: &Table| format!("SELECT COUNT(*) FROM {}", table.name);
+        let source = worker.source.first::<u64>(&count(&self.tables.source)).map_err(source::error)?;
+        let target = worker.target.first::<u64>(&count(&self.tables.target)).map_err(|it| self.error(it))?;
+        if source == Some(rows) && target == Some(rows) {
+            return Ok(());
+        }
+        let note = Note::new("import-rows-uncovered").with("table", &self.pair.id).with("rows", rows);
+        Err(Error::Noted(note.with("source", source.unwrap_or(0)).with("target", target.unwrap_or(0))))
+    }
+
+    /// Compares each column separately.
+    fn explain_mismatch(&self, worker: &mut Worker<'_>, warning: Option<&str>) -> Result<Error, Error> {
+        let (mut different, whole) = (Vec::new(), Range::default());
+        // The history is visible only if the period is among the columns.
+        for column in self.tables.source.columns.iter().filter(|_| self.tables.kind != Kind::Versioned) {
+            worker.shared.checkpoint()?;
+            let only = |table: &Table| Table { columns: vec![column.clone()], ..table.clone() };
+            let source = whole.sum(worker.source, &only(&self.tables.source)).map_err(source::error)?;
+            if whole.sum(&mut worker.target, &only(&self.tables.target)).map_err(|it| self.error(it))? != source {
+                different.push(column.name.as_str());
+            }
+        }
+        let columns = if different.is_empty() { "-".to_owned() } else { different.join(", ") };
+        let note = Note::new("import-rows-mismatch").with("table", &self.pair.id).with("columns", columns);
+        Ok(Error::Noted(note.with("warning", warning.unwrap_or("-"))))
+    }
+
+    fn target_sum(&self, worker: &mut Worker<'_>, range: &Range) -> Result<Sum, Error> {
+        range.sum(&mut worker.target, &self.tables.target).map_err(|trouble| self.error(trouble))
+    }
+
+    fn advance(&self, worker: &Worker<'_>, rows: u64) {
+        let mut state = lock(&self.state);
+        let bytes = rows.saturating_mul(self.tables.row_bytes).min(self.pair.data_bytes - state.reported_bytes);
+        state.reported_bytes += bytes;
+        worker.shared.advance(0, bytes);
+    }
+
+    fn error(&self, trouble: Trouble) -> Error {
+        target_error(&self.pair.id, trouble)
+    }
+}

@@ -1,0 +1,92 @@
+//! Streams a chunk from the source into the target, in small transactions.
+//!
+//! Rows are sent with MariaDB's bulk execution of a prepared `INSERT`. Unlike `LOAD DATA LOCAL`, it needs no escaping, fails on
+//! a duplicate key, and does not take the table's `AUTO_INCREMENT` lock, so threads can share a table.
+
+use host_database::mariadb::columns::{Column, Origin};
+use host_database::mariadb::{Session, Trouble};
+use host_system::Error;
+use mysql::prelude::Queryable;
+use mysql::{Params, Value};
+use wire::database::import::TableId;
+
+use super::chunks::Range;
+use super::definition::{Definition, Kind};
+use super::workers::{Worker, target_error};
+use crate::source;
+
+/// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row has its own.
+pub(super) const TRANSACTION_BYTES: usize = 4 << 20;
+/// Parameters are stored without a conversion.
+const BINARY: &str = "SET character_set_client = binary, character_set_connection = binary";
+const TEXT: &str = "SET NAMES utf8mb4";
+const INSERT_HISTORY: &str = "SET SESSION system_versioning_insert_history = 1";
+/// The server's largest timestamp.
+const END_OF_TIME: &str = "IFNULL(FROM_UNIXTIME(4294967295.999999), FROM_UNIXTIME(2147483647.999999))";
+
+/// Returns the first warning. The target is not in strict mode, which would reject an ENUM's error value, so only the
+/// comparison tells whether a warning matters.
+pub(super) fn transfer(
+    worker: &mut Worker<'_>,
+    id: &TableId,
+    tables: &Definition,
+    range: &Range,
+) -> Result<Option<String>, Error> {
+    let Worker { source: reader, target, shared } = worker;
+    let set = |target: &mut Session, settings: &str| target.change(settings).map_err(|it| target_error(id, it));
+    if tables.kind == Kind::Versioned {
+        set(target, INSERT_HISTORY)?;
+    }
+    set(target, BINARY)?;
+    let statement = insert_statement(&tables.target.name, &tables.copied);
+    let values: Vec<_> = tables.copied.iter().map(Column::exact_value).collect();
+    let (table, condition) = (tables.source.all_rows(), range.condition(&tables.source));
+    let query = format!("SELECT SQL_NO_CACHE {} FROM {table} WHERE {condition}", values.join(", "));
+    let mut rows = reader.connection().query_iter(query).map_err(source::error)?;
+    let (mut batch, mut warning) = (Vec::new(), None);
+    loop {
+        let mut bytes = 0;
+        while bytes < TRANSACTION_BYTES {
+            let Some(row) = rows.next() else { break };
+            let row = row.map_err(source::error)?.unwrap();
+            bytes += row.iter().map(size).sum::<usize>();
+            batch.push(row);
+        }
+        if !batch.is_empty() {
+            let next = shared.write(target, id, |target| insert(target, &statement, &batch))?;
+            warning = warning.or(next);
+            batch.clear();
+        }
+        if bytes < TRANSACTION_BYTES {
+            return set(target, TEXT).map(|_| warning);
+        }
+    }
+}
+
+/// In memory.
+fn size(value: &Value) -> usize {
+    size_of::<Value>() + if let Value::Bytes(bytes) = value { bytes.len() } else { 0 }
+}
+
+fn insert(target: &mut Session, statement: &str, rows: &[Vec<Value>]) -> Result<Option<String>, Trouble> {
+    target.connection().exec_batch(statement, rows.iter().cloned().map(Params::Positional))?;
+    if target.connection().warnings() == 0 {
+        return Ok(None);
+    }
+    let warning: Option<(String, u32, Vec<u8>)> = target.first("SHOW WARNINGS LIMIT 1")?;
+    Ok(warning.map(|(_, code, text)| format!("{code} {}", String::from_utf8_lossy(&text))))
+}
+
+/// Its parameters are the texts of [`Column::exact_value`].
+fn insert_statement(table: &str, columns: &[Column]) -> String {
+    let parameter = |column: &Column| match column.data_type.as_str() {
+        _ if column.origin == Origin::RowEnd => format!("IFNULL(?, {END_OF_TIME})"),
+        "bit" | "enum" | "set" => "CAST(? AS UNSIGNED)".to_owned(),
+        // These types would take a binary string for their packed form.
+        "uuid" | "inet4" | "inet6" => "CONVERT(? USING ascii)".to_owned(),
+        _ => "?".to_owned(),
+    };
+    let names: Vec<_> = columns.iter().map(|column| column.name.as_str()).collect();
+    let parameters: Vec<_> = columns.iter().map(parameter).collect();
+    format!("INSERT INTO {table} ({}) VALUES ({})", names.join(", "), parameters.join(", "))
+}
