@@ -10,7 +10,7 @@ use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Status
 use crate::job::Job;
 use crate::lease::Holder;
 use crate::target::Target;
-use crate::{catalog, record, source, unit};
+use crate::{catalog, load, record, source, unit};
 
 /// `is_abandoned` tells whether the CLI has gone meanwhile.
 pub fn answer(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result<ImportReply, Error> {
@@ -40,6 +40,7 @@ pub fn answer_for(
             let source = source.or_else(|| unit::load().ok()?.filter(|stored| stored.id == id)?.source);
             unit::start(&unit::Assignment { id, source }).map(|()| ImportReply::Accepted)
         }
+        ImportRequest::Dump(request) => load::answer(target, request, is_abandoned).map(|()| ImportReply::Accepted),
         ImportRequest::Order { id, order } => {
             record::order(&mut target.writer()?, &id, order)?;
             status(target)

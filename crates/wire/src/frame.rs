@@ -1,9 +1,10 @@
-//! The framing of messages: a four-byte big-endian length, then that many bytes of JSON. A piece of an image or of a blob
+//! The framing of messages: a four-byte big-endian length, then that many bytes of JSON. A piece of an image, a blob or a dump
 //! follows its request as it is, behind a zero byte, which JSON never has.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::database::import::ImportRequest;
 use crate::registry::Ask;
 use crate::{Envelope, Request};
 
@@ -58,6 +59,7 @@ pub fn decode_request(head: &[u8], tail: Vec<u8>) -> Result<Envelope<Request>, F
 fn piece(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
     match &mut request.body {
         Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) => Some(data),
+        Request::Import(ImportRequest::Dump(request)) => request.payload(),
         _ => None,
     }
 }
@@ -94,6 +96,20 @@ mod tests {
             };
             let (head, tail) = encode_request(message.clone()).unwrap();
             assert_eq!(head.iter().position(|byte| *byte == 0), Some(head.len() - 1));
+            assert_eq!(decode_request(&head, tail).unwrap(), message);
+        }
+    }
+
+    #[test]
+    fn the_rows_of_a_dump_follow_their_request() {
+        use crate::database::import::{Batch, DumpRequest};
+        let batch = Box::new(Batch { values: b"('\0')".to_vec(), ..Batch::default() });
+        for request in
+            [DumpRequest::Part { number: 1, data: batch.values.clone() }, DumpRequest::Insert { number: 1, batch }]
+        {
+            let message = Envelope { id: 7, body: Request::Import(ImportRequest::Dump(request)) };
+            let (head, tail) = encode_request(message.clone()).unwrap();
+            assert_eq!(tail, b"('\0')");
             assert_eq!(decode_request(&head, tail).unwrap(), message);
         }
     }

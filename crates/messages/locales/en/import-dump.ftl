@@ -1,0 +1,62 @@
+# Reading and loading a dump file for `quorate db import`.
+
+note-import-dump-checking = checking the dump: { $amount }
+note-import-dump-loading = loading the dump: { $amount }
+
+note-import-dump-invalid = cannot import { $file }: { $problem }
+note-import-dump-invalid-line = cannot import { $file }, line { $line }: { $problem }
+
+## The file
+
+note-import-dump-unreadable = the file cannot be read: { $error }
+note-import-dump-directory = it is a directory, not an SQL file. The output of mydumper, MySQL Shell or XtraBackup must be restored to a server; then import that server with `--from`
+note-import-dump-pipe = it is a pipe or a device, but a dump is read twice: it is checked before it is loaded. Save it to a file, which may be compressed
+note-import-dump-archive = it is a { $format } file. Extract the SQL file from it. That file may be compressed once, with gzip, zstd, xz or bzip2
+note-import-dump-binary = it is a binary or encrypted file, not an SQL dump. Create a dump with `mysqldump --single-transaction --routines --events --databases NAME`
+note-import-dump-utf16 = it is in UTF-16, as PowerShell writes the output of `mysqldump > FILE`. That conversion damages binary values and text outside ASCII, and cannot be reversed. Create the dump again with `mysqldump --result-file=FILE`
+note-import-dump-damaged = the compressed data is damaged or truncated: { $error }. Copy or create the dump again
+note-import-dump-changed = the file has changed while it was being imported. Wait until it is complete, and run the command again
+note-import-dump-empty = it contains no tables, views or routines of an application schema
+
+## Truncation
+
+note-import-dump-cut-stream = the dump is truncated: its compressed data ends early. Copy or create it again
+note-import-dump-cut-statement = the dump is truncated: it ends inside the statement or row that starts here. Copy or create it again
+note-import-dump-no-trailer = the dump is truncated: it lacks the final comment “Dump completed”. Copy or create it again
+note-import-dump-no-end = the dump is truncated: it lacks the final statements that commit its transaction or restore its settings. Copy or create it again
+note-import-dump-tool-failed = the dump tool has failed, so the dump is incomplete. Fix the cause and create it again: { $message }
+
+## Statements
+
+note-import-dump-unsupported = `{ $statement }` is not a statement that a dump may contain. Remove it from the file, and run it yourself after the import if it is needed
+note-import-dump-not-literal = an INSERT may contain only rows of literal values, without functions, expressions or further clauses. Create the dump with mysqldump, or import the server with `--from`
+note-import-dump-table-query = a table definition may not contain a query, read a file or be followed by another statement. Create the dump with mysqldump, or import the server with `--from`
+note-import-dump-encoding = the text is not valid in the dump's character set, or that character set is not supported. Create the dump with `--default-character-set=utf8mb4`
+note-import-dump-too-large = a statement or row is larger than { $limit } MiB, or lacks its closing quote or delimiter. Check the file at this line
+note-import-dump-no-table = table { $table } is not defined before it is used. The dump must contain table definitions, so create it without `--no-create-info`
+note-import-dump-no-column = table { $table } has no column { $column }. Create the dump again, without `--dump-history`
+note-import-dump-value-count = a row of { $table } does not fit its columns (values: { $values }, columns: { $columns }). Create the dump again
+note-import-dump-redefined = { $name } is dropped, emptied or created again after the dump has defined it. If the file joins several dumps of the same schema, import only one of them
+
+## Schemas
+
+note-import-dump-no-schema = the dump does not name its schema. Name one with `--as SCHEMA`
+note-import-dump-names-schema = `--as` is only for a dump that names no schema, but this one names { $schema }. Omit `--as`
+note-import-dump-schema-missing = it contains no schema { $schema }. Its schemas are: { $schemas }
+
+## Warnings
+
+note-import-dump-completeness-unknown = The dump has no end marker, so a truncation between two statements cannot be detected. Compare the file's size with the original.
+note-import-dump-accounts = The accounts and grants in the dump are not imported. Declare them in the cluster file, or import the running server with `--from`.
+note-import-dump-omits-objects = The dump was created without { $options }, so it lacks any such objects of the source. If the application uses them, create the dump again with these options.
+note-import-dump-float = Dump tools round FLOAT values to six digits, so these tables may differ from the source: { $tables }. An import with `--from` copies the exact values.
+note-import-dump-history = The dump contains only the current rows of these system-versioned tables, without their history: { $tables }.
+note-import-dump-assumed-utc = The dump does not state its time zone. It looks like the output of `mysqldump --compact`, so the TIMESTAMP values in these tables are read as UTC: { $tables }. If it was created with `--skip-tz-utc`, create it again without that option.
+note-import-dump-no-zone = The dump does not state its time zone, so the TIMESTAMP values in these tables are read in the zone of the cluster's database: { $tables }. If the source uses another zone, add a first line such as `SET time_zone = '+08:00';` to the dump.
+
+## Loading
+
+note-import-dump-object-syntax = the definition of { $name } in the dump is not a single valid MariaDB statement. Correct or remove it. The server reports: { $error }
+note-import-dump-rows-rejected = cannot load the rows of { $table } that start at line { $line } of the dump: { $error }. Correct the row or the table's definition, and import the dump again
+note-import-dump-rows-altered = the server would change a value in the rows of { $table } that start at line { $line } of the dump: { $error }. Correct the row or the table's definition, and import the dump again
+note-import-dump-row-count = the number of rows in { $table } is { $found } after the load, but { $expected } in the dump. Check that its storage engine keeps rows and that no client writes to the staging schemas, and import the dump again

@@ -1,0 +1,62 @@
+# `quorate db import` 读取和加载转储文件。
+
+note-import-dump-checking = 正在检查转储文件：{ $amount }
+note-import-dump-loading = 正在加载转储文件：{ $amount }
+
+note-import-dump-invalid = 无法导入 { $file }：{ $problem }
+note-import-dump-invalid-line = 无法导入 { $file }（第 { $line } 行）：{ $problem }
+
+## 文件
+
+note-import-dump-unreadable = 无法读取文件：{ $error }
+note-import-dump-directory = 这是目录，不是 SQL 文件。mydumper、MySQL Shell 或 XtraBackup 的输出需先恢复到一台服务器，再用 `--from` 导入该服务器
+note-import-dump-pipe = 这是管道或设备，而转储文件需要读取两遍：先检查，再加载。请将其保存为文件，可以压缩
+note-import-dump-archive = 这是 { $format } 文件。请从中解压出 SQL 文件。该文件可以用 gzip、zstd、xz 或 bzip2 压缩一次
+note-import-dump-binary = 这是二进制文件或加密文件，不是 SQL 转储。请用 `mysqldump --single-transaction --routines --events --databases NAME` 创建转储
+note-import-dump-utf16 = 文件是 UTF-16 编码，PowerShell 执行 `mysqldump > FILE` 时会这样写入。这种转换会损坏二进制值和非 ASCII 文本，且无法还原。请用 `mysqldump --result-file=FILE` 重新创建转储
+note-import-dump-damaged = 压缩数据已损坏或被截断：{ $error }。请重新复制或创建转储
+note-import-dump-changed = 文件在导入期间发生了变化。请等文件写完后再运行此命令
+note-import-dump-empty = 其中没有任何应用库的表、视图或存储例程
+
+## 截断
+
+note-import-dump-cut-stream = 转储文件被截断：压缩数据提前结束。请重新复制或创建
+note-import-dump-cut-statement = 转储文件被截断：从此处开始的语句或行没有结束。请重新复制或创建
+note-import-dump-no-trailer = 转储文件被截断：缺少结尾的注释“Dump completed”。请重新复制或创建
+note-import-dump-no-end = 转储文件被截断：缺少结尾用于提交事务或恢复设置的语句。请重新复制或创建
+note-import-dump-tool-failed = 转储工具运行失败，转储不完整。请排除原因后重新创建：{ $message }
+
+## 语句
+
+note-import-dump-unsupported = `{ $statement }` 不是转储文件中允许出现的语句。请将其从文件中删除；如有需要，请在导入后自行执行
+note-import-dump-not-literal = INSERT 只能包含由字面值组成的行，不能包含函数、表达式或其他子句。请用 mysqldump 创建转储，或用 `--from` 导入服务器
+note-import-dump-table-query = 表定义不能包含查询、读取文件或附带其他语句。请用 mysqldump 创建转储，或用 `--from` 导入服务器
+note-import-dump-encoding = 文本不符合转储文件的字符集，或该字符集不受支持。请使用 `--default-character-set=utf8mb4` 创建转储
+note-import-dump-too-large = 语句或行超过 { $limit } MiB，或缺少结束的引号或分隔符。请检查文件的这一行
+note-import-dump-no-table = 表 { $table } 在使用前没有定义。转储文件必须包含表定义，创建时请勿使用 `--no-create-info`
+note-import-dump-no-column = 表 { $table } 没有列 { $column }。请重新创建转储，且不要使用 `--dump-history`
+note-import-dump-value-count = { $table } 的一行与其列不匹配（值：{ $values } 个，列：{ $columns } 个）。请重新创建转储
+note-import-dump-redefined = 转储文件定义 { $name } 之后又将其删除、清空或重新创建。如果文件由同一个库的多份转储拼接而成，请只导入其中一份
+
+## 库
+
+note-import-dump-no-schema = 转储文件没有指明库名。请用 `--as SCHEMA` 指定
+note-import-dump-names-schema = `--as` 仅用于没有指明库名的转储文件，而此文件指明了 { $schema }。请去掉 `--as`
+note-import-dump-schema-missing = 其中没有库 { $schema }。文件中的库有：{ $schemas }
+
+## 警告
+
+note-import-dump-completeness-unknown = 转储文件没有结束标记，因此无法发现恰好位于两条语句之间的截断。请将文件大小与原文件比较。
+note-import-dump-accounts = 转储文件中的账号和授权不会被导入。请在集群文件中声明它们，或用 `--from` 导入运行中的服务器。
+note-import-dump-omits-objects = 创建转储时没有使用 { $options }，因此其中不含源库的这类对象。如果应用使用了它们，请加上这些选项重新创建转储。
+note-import-dump-float = 转储工具会将 FLOAT 值舍入到六位有效数字，因此这些表可能与源库不同：{ $tables }。使用 `--from` 导入可复制精确值。
+note-import-dump-history = 转储文件只包含这些系统版本表的当前行，不含其历史：{ $tables }。
+note-import-dump-assumed-utc = 转储文件没有指明时区。它看起来是 `mysqldump --compact` 的输出，因此这些表的 TIMESTAMP 值按 UTC 读取：{ $tables }。如果创建时使用了 `--skip-tz-utc`，请去掉该选项重新创建。
+note-import-dump-no-zone = 转储文件没有指明时区，因此这些表的 TIMESTAMP 值按集群数据库的时区读取：{ $tables }。如果源库使用其他时区，请在转储文件开头加一行，例如 `SET time_zone = '+08:00';`。
+
+## 加载
+
+note-import-dump-object-syntax = 转储文件中 { $name } 的定义不是一条有效的 MariaDB 语句。请修正或删除它。服务器报告：{ $error }
+note-import-dump-rows-rejected = 无法加载 { $table } 从转储文件第 { $line } 行开始的数据：{ $error }。请修正该行数据或表定义，然后重新导入
+note-import-dump-rows-altered = 服务器会改变 { $table } 从转储文件第 { $line } 行开始的数据中的某个值：{ $error }。请修正该行数据或表定义，然后重新导入
+note-import-dump-row-count = 加载后 { $table } 有 { $found } 行，而转储文件中有 { $expected } 行。请确认其存储引擎会保存数据，且没有客户端写入暂存库，然后重新导入

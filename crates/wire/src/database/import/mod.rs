@@ -1,9 +1,11 @@
 //! Importing another server's data, or a dump, into the cluster's database.
 
 mod catalog;
+mod dump;
 mod status;
 
 pub use catalog::{Account, Catalog, Flavor, Object, ObjectKind, Schema, SourceServer, Table, TableId};
+pub use dump::{Batch, DumpRequest, InsertHead};
 use serde::{Deserialize, Serialize};
 pub use status::{Outcome, Phase, Position, Progress, Stage, Status, UNFINISHED};
 
@@ -24,6 +26,8 @@ pub enum ImportRequest {
     Begin { origin: Origin, options: Options },
     /// For every database host, after `Begin`: stores the source's credentials and starts the worker.
     StartWorker { id: String, source: Option<ExternalServer> },
+    /// For the writer, after `Begin`: loads the rows of a dump.
+    Dump(DumpRequest),
     /// For the writer: instructs the worker. Answered with the status.
     Order { id: String, order: Order },
 }

@@ -1,0 +1,167 @@
+//! Loads the rows of a dump, which the CLI sends in batches, into the staging schemas.
+
+mod insert;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_system::Error;
+use import::Plan;
+use wire::Note;
+use wire::database::import::{Batch, DumpRequest, Stage, TableId};
+
+use crate::lease::Lease;
+use crate::record;
+use crate::staging::Staging;
+use crate::target::Target;
+
+const HOLD_PAUSE: Duration = Duration::from_millis(100);
+/// Tables arrive in any order. Unique keys stay checked, because a converted collation may make two values equal, and
+/// notes stay enabled, because a rounded number causes only a note.
+const SETTINGS: &str = "SET SESSION foreign_key_checks = 0, unique_checks = 1, check_constraint_checks = 1, \
+     sql_notes = 1, max_error_count = 65535";
+const SYNTAX_ERROR: &str = "1064 ";
+
+/// The load of this process's connection, which spans many requests.
+static LOAD: Mutex<Option<Arc<Load>>> = Mutex::new(None);
+
+pub(crate) fn answer(target: &Target, request: DumpRequest, is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
+    let current = || lock(&LOAD).clone().ok_or_else(|| Error::Noted(Note::new("import-job-aborted")));
+    match request {
+        DumpRequest::Open { id } => {
+            let load = Load::open(target, id)?;
+            *lock(&LOAD) = (!is_abandoned()).then(|| Arc::new(load));
+            Ok(())
+        }
+        DumpRequest::Hold => hold(is_abandoned),
+        DumpRequest::Part { number, data } => {
+            lock(&current()?.parts).entry(number).or_default().extend(data);
+            Ok(())
+        }
+        DumpRequest::Insert { number, batch } => current()?.insert(number, *batch),
+        DumpRequest::Close { rows } => {
+            let closed = current()?.close(&rows, is_abandoned);
+            end();
+            closed
+        }
+    }
+}
+
+/// The lease is released once the requests in progress have finished.
+fn end() {
+    let load = lock(&LOAD).take();
+    drop(load);
+}
+
+fn hold(is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
+    loop {
+        let Some(control) = lock(&LOAD).as_ref().map(|load| load.lease.control()) else { return Ok(()) };
+        if is_abandoned() {
+            control.cancel();
+        }
+        control.checkpoint().inspect_err(|_| end())?;
+        std::thread::sleep(HOLD_PAUSE);
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+struct Load {
+    id: String,
+    target: Target,
+    staging: Staging,
+    tables: Vec<TableId>,
+    /// There are as many sessions as the CLI has had batches in progress.
+    idle: Mutex<Vec<Session>>,
+    parts: Mutex<BTreeMap<u64, Vec<u8>>>,
+    lease: Lease,
+}
+
+impl Load {
+    fn open(target: &Target, id: String) -> Result<Self, Error> {
+        let lease = Lease::for_load(target, &id)?;
+        let mut session = target.open()?;
+        let plan = record::plan(&mut session, &id)?;
+        let staging = Staging::new(&id, &plan);
+        staging.reconcile(&mut session, &plan)?;
+        require_single_statements(&mut target.open()?, &staging, &plan)?;
+        lease.control().checkpoint()?;
+        staging.rehearse(&mut session, &plan)?;
+        let tables: Vec<_> = plan.tables().map(|(id, _)| id).collect();
+        lease.control().begin(Stage::Rows, tables.len() as u64, plan.check.bytes);
+        Ok(Self { id, target: target.clone(), staging, tables, idle: Mutex::default(), parts: Mutex::default(), lease })
+    }
+
+    fn insert(&self, number: u64, mut batch: Batch) -> Result<(), Error> {
+        if let Some(mut values) = lock(&self.parts).remove(&number) {
+            values.append(&mut batch.values);
+            batch.values = values;
+        }
+        let (control, bytes) = (self.lease.control(), batch.values.len() as u64);
+        let idle = lock(&self.idle).pop();
+        let mut session = idle.map_or_else(|| self.connect(), Ok)?;
+        control.checkpoint()?;
+        insert::run(&mut session, &self.staged(&batch.head.table)?, batch)?;
+        control.advance(0, bytes);
+        lock(&self.idle).push(session);
+        Ok(())
+    }
+
+    fn connect(&self) -> Result<Session, Error> {
+        let mut session = self.target.open()?;
+        session.change(SETTINGS)?;
+        Ok(session)
+    }
+
+    fn close(&self, rows: &[(TableId, u64)], is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
+        let (mut session, control) = (self.target.open()?, self.lease.control());
+        let counts: BTreeMap<_, _> = rows.iter().map(|(table, rows)| (table, *rows)).collect();
+        for table in &self.tables {
+            if is_abandoned() {
+                control.cancel();
+            }
+            control.checkpoint()?;
+            let expected = counts.get(table).copied().unwrap_or(0);
+            let found: u64 = session.first(&format!("SELECT COUNT(*) FROM {}", self.staged(table)?))?.unwrap_or(0);
+            if found != expected {
+                let note = Note::new("import-dump-row-count").with("table", table);
+                return Err(Error::Noted(note.with("expected", expected).with("found", found)));
+            }
+            control.advance(1, 0);
+        }
+        record::count_loaded(&mut session, &self.id, self.tables.len() as u64, counts.values().sum())
+    }
+
+    /// The quoted name of a table in its staging schema.
+    fn staged(&self, table: &TableId) -> Result<String, Error> {
+        let unplanned = || Error::Noted(Note::new("import-dump-no-table").with("table", table));
+        Ok(format!("{}.{}", quote(&self.staging.schema(&table.schema).ok_or_else(unplanned)?), quote(&table.table)))
+    }
+}
+
+/// Only the server's parser knows where a stored program ends. Sessions run every statement in a text, but `PREPARE`
+/// rejects a second one, and runs none.
+fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
+    for schema in &plan.schemas {
+        let Some(staged) = staging.schema(&schema.name) else { continue };
+        session.change(&format!("USE {}", quote(&staged)))?;
+        for object in schema.objects.iter().filter(|object| object.create.contains(';')) {
+            let sql_mode = object.sql_mode.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
+            session.change(&format!("SET @definition = {}, SESSION sql_mode = {sql_mode}", literal(&object.create)))?;
+            match session.change("PREPARE definition FROM @definition") {
+                Err(Trouble::Refused(error)) if error.starts_with(SYNTAX_ERROR) => {
+                    let note = Note::new("import-dump-object-syntax").with("error", error);
+                    return Err(Error::Noted(note.with("name", format!("{}.{}", schema.name, object.name))));
+                }
+                // The rehearsal reports other faults of the definition.
+                Ok(_) | Err(Trouble::Refused(_) | Trouble::Missing(_) | Trouble::Denied(_)) => {}
+                Err(trouble) => return Err(trouble.into()),
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,74 @@
+//! MariaDB's sequences. The catalog holds one as the server stores it: as a table with a single row.
+
+use super::cursor::Cursor;
+use crate::lexer;
+
+pub(super) const COLUMNS: [&str; 8] = [
+    "next_not_cached_value",
+    "minimum_value",
+    "maximum_value",
+    "start_value",
+    "increment",
+    "cache_size",
+    "cycle_option",
+    "cycle_count",
+];
+
+#[derive(Clone, Debug)]
+pub(super) struct Sequence {
+    data_type: String,
+    engine: String,
+    /// In the order of [`COLUMNS`].
+    values: [i128; 8],
+}
+
+impl Sequence {
+    /// Reads the options as `SHOW CREATE SEQUENCE` prints them.
+    pub fn parse(mut rest: Cursor<'_, '_>) -> Option<Self> {
+        let mut data_type = "bigint(21)".to_owned();
+        if rest.eat("AS") {
+            data_type = word(&mut rest)? + if rest.eat("UNSIGNED") { " unsigned" } else { "" };
+        }
+        let mut option = |name: &str| rest.eat(name).then(|| integer(&mut rest)).flatten();
+        let (start, minimum, maximum) = (option("START WITH")?, option("MINVALUE")?, option("MAXVALUE")?);
+        let increment = option("INCREMENT BY")?;
+        let cache = option("CACHE").or_else(|| rest.eat("NOCACHE").then_some(0))?;
+        let cycles = rest.eat("CYCLE");
+        rest.eat("NOCYCLE");
+        let engine = if rest.eat("ENGINE =") { word(&mut rest)? } else { "InnoDB".to_owned() };
+        let values = [start, minimum, maximum, start, increment, cache, i128::from(cycles), 0];
+        (rest.0.is_empty() || rest.sees("COMMENT")).then_some(Self { data_type, engine, values })
+    }
+
+    /// Applies the arguments of `SETVAL` that follow the name.
+    pub fn set(&mut self, mut arguments: Cursor<'_, '_>) -> Option<()> {
+        let next = arguments.eat(",").then(|| integer(&mut arguments))??;
+        (arguments.eat(", 0") && arguments.0.is_empty()).then(|| self.values[0] = next)
+    }
+
+    pub fn create(&self, name: &str) -> String {
+        let own = self.data_type.as_str();
+        let types = [own, own, own, own, "bigint(21)", "bigint(21) unsigned", "tinyint(1) unsigned", "bigint(21)"];
+        let columns: Vec<_> =
+            COLUMNS.iter().zip(types).map(|(name, kind)| format!("`{name}` {kind} NOT NULL")).collect();
+        format!(
+            "CREATE TABLE {} (\n  {}\n) ENGINE={} SEQUENCE=1",
+            lexer::quote(name),
+            columns.join(",\n  "),
+            self.engine
+        )
+    }
+
+    pub fn row(&self) -> String {
+        format!("({})", self.values.map(|value| value.to_string()).join(","))
+    }
+}
+
+fn word(rest: &mut Cursor<'_, '_>) -> Option<String> {
+    rest.name().filter(|name| name.bytes().all(|byte| byte.is_ascii_alphabetic()))
+}
+
+fn integer(rest: &mut Cursor<'_, '_>) -> Option<i128> {
+    let sign = if rest.eat("-") { -1 } else { 1 };
+    Some(sign * i128::from(rest.name()?.parse::<u64>().ok()?))
+}

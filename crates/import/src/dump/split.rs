@@ -1,0 +1,169 @@
+//! Finds the ends of statements, comments and strings, as the `mysql` client does.
+
+use memchr::{memchr, memchr2, memmem};
+use wire::Note;
+
+use super::charset::Charset;
+use super::input::{Stop, byte_at, has_prefix, skip};
+use super::{printable, unsupported};
+
+/// The first words of all accepted statements. Other text is refused before its delimiter is searched for.
+const KEYWORDS: &str = "ALTER ANALYZE BEGIN CHANGE COMMIT CREATE DEALLOCATE DO DROP EXECUTE FLUSH GRANT INSERT LOCK \
+     PREPARE REPLACE SELECT SET START STOP TRUNCATE UNLOCK USE";
+/// Text that ends up in a dump through the terminal or an editor.
+const STRAY_TEXT: [&[u8]; 2] = [b"\xef\xbb\xbf", b"Enter password:"];
+/// No server executes these comments; mariadb-dump uses one for a client command.
+const NEVER_EXECUTED: [&[u8]; 2] = [b"/*M!999999", b"/*!999999"];
+
+/// The settings that decide how text is split.
+#[derive(Clone, Debug)]
+pub(super) struct Syntax {
+    pub charset: Charset,
+    pub has_escapes: bool,
+    pub has_ansi_quotes: bool,
+    /// Never empty.
+    pub delimiter: Vec<u8>,
+}
+
+impl Default for Syntax {
+    fn default() -> Self {
+        Self { charset: Charset::Utf8, has_escapes: true, has_ansi_quotes: false, delimiter: b";".to_vec() }
+    }
+}
+
+pub(super) enum Item {
+    Blank,
+    Comment(String),
+    Delimiter(Vec<u8>),
+    /// An `INSERT` or `REPLACE` up to and including `VALUES`.
+    InsertHead(Vec<u8>),
+    /// The same head as that of the previous statement.
+    RepeatedHead,
+    /// Any other statement, without its delimiter.
+    Statement(Vec<u8>),
+}
+
+/// The item at the start of `bytes`, and its length.
+pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>) -> Result<(usize, Item), Stop> {
+    let first = byte_at(bytes, 0)?;
+    if first.is_ascii_whitespace() {
+        return Ok((bytes.iter().take_while(|byte| byte.is_ascii_whitespace()).count(), Item::Blank));
+    }
+    if let Some(head) = last_head
+        && has_prefix(bytes, head)?
+    {
+        return Ok((head.len(), Item::RepeatedHead));
+    }
+    for blank in STRAY_TEXT.into_iter().chain([syntax.delimiter.as_slice()]) {
+        if has_prefix(bytes, blank)? {
+            return Ok((blank.len(), Item::Blank));
+        }
+    }
+    let comment = if first == b'#' || has_prefix(bytes, b"--")? { Some(line_length(bytes)?) } else { None };
+    if let Some(length) = comment.map_or_else(|| block_comment_length(bytes), |length| Ok(Some(length)))? {
+        return Ok((length, Item::Comment(String::from_utf8_lossy(&bytes[..length]).into_owned())));
+    }
+    if let Some(length) = tool_message_length(bytes)? {
+        return Ok((length, Item::Blank));
+    }
+    let word = &bytes[..skip(bytes, 0, is_word)?];
+    if word.eq_ignore_ascii_case(b"DELIMITER") {
+        let length = line_length(bytes)?;
+        let delimiter = bytes[word.len()..length].split(u8::is_ascii_whitespace).find(|part| !part.is_empty());
+        // A file that is cut here fails as a truncated one.
+        return Ok((length, delimiter.map_or(Item::Blank, |delimiter| Item::Delimiter(delimiter.to_vec()))));
+    }
+    if first != b'/' && !KEYWORDS.split(' ').any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes())) {
+        // If only white space is left, the file was cut inside the word.
+        skip(bytes, word.len().max(1), |byte| byte.is_ascii_whitespace())?;
+        return Err(unsupported(&String::from_utf8_lossy(&bytes[..line_length(bytes)?])).into());
+    }
+    let is_insert = word.eq_ignore_ascii_case(b"INSERT") || word.eq_ignore_ascii_case(b"REPLACE");
+    statement(bytes, syntax, is_insert)
+}
+
+fn statement(bytes: &[u8], syntax: &Syntax, is_insert: bool) -> Result<(usize, Item), Stop> {
+    let mut index = 0;
+    loop {
+        let (byte, rest) = (byte_at(bytes, index)?, &bytes[index..]);
+        if has_prefix(rest, &syntax.delimiter)? {
+            return Ok((index + syntax.delimiter.len(), Item::Statement(bytes[..index].to_vec())));
+        }
+        index += match byte {
+            b'\'' | b'"' | b'`' => quoted_length(rest, syntax)?,
+            b'#' => line_length(rest)?,
+            b'-' if byte_at(rest, 1)? == b'-' && byte_at(rest, 2)? <= b' ' => line_length(rest)?,
+            b'/' => block_comment_length(rest)?.unwrap_or(1),
+            // Keeps the end of a version comment and a following asterisk from looking like the start of a comment.
+            b'*' if byte_at(rest, 1)? == b'/' && !syntax.delimiter.starts_with(b"/") => 2,
+            0x80.. => 1 + usize::from(syntax.charset.is_pair(byte, byte_at(rest, 1)?)),
+            _ if is_insert && is_word(byte) => {
+                let length = skip(rest, 0, is_word)?;
+                if rest[..length].eq_ignore_ascii_case(b"VALUES") {
+                    return Ok((index + length, Item::InsertHead(bytes[..index + length].to_vec())));
+                }
+                length
+            }
+            _ => 1,
+        };
+    }
+}
+
+/// The length of the string or quoted name that `bytes` starts with, including its quotes.
+pub(super) fn quoted_length(bytes: &[u8], syntax: &Syntax) -> Result<usize, Stop> {
+    let quote = byte_at(bytes, 0)?;
+    let has_escapes = syntax.has_escapes && (quote == b'\'' || (quote == b'"' && !syntax.has_ansi_quotes));
+    let mut index = 1;
+    loop {
+        let rest = bytes.get(index..).ok_or(Stop::Incomplete)?;
+        let special = if syntax.charset.has_pairs() {
+            rest.iter().position(|byte| *byte == quote || *byte == b'\\' || !byte.is_ascii())
+        } else {
+            memchr2(quote, b'\\', rest)
+        };
+        index += special.ok_or(Stop::Incomplete)?;
+        let (byte, next) = (bytes[index], byte_at(bytes, index + 1)?);
+        if byte == quote && next != quote {
+            return Ok(index + 1);
+        }
+        let takes_next = byte == quote || (byte == b'\\' && has_escapes) || syntax.charset.is_pair(byte, next);
+        index += 1 + usize::from(takes_next);
+    }
+}
+
+#[inline]
+pub(super) fn is_word(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || byte == b'_'
+}
+
+fn line_length(bytes: &[u8]) -> Result<usize, Stop> {
+    memchr(b'\n', bytes).ok_or(Stop::Incomplete)
+}
+
+/// `None` for a version comment, whose contents are code.
+fn block_comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
+    if !has_prefix(bytes, b"/*")? {
+        return Ok(None);
+    }
+    let is_skipped = has_prefix(bytes, NEVER_EXECUTED[0])? || has_prefix(bytes, NEVER_EXECUTED[1])?;
+    if !is_skipped && (has_prefix(bytes, b"/*!")? || has_prefix(bytes, b"/*M!")?) {
+        return Ok(None);
+    }
+    Ok(Some(memmem::find(&bytes[2..], b"*/").ok_or(Stop::Incomplete)? + 4))
+}
+
+/// The dump tool's messages are in the file if its standard error was redirected too. Only harmless ones are skipped.
+fn tool_message_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
+    const SPEAKERS: [&str; 4] = ["mysqldump:", "mysqldump.exe:", "mariadb-dump:", "Warning:"];
+    const HARMLESS: [&str; 3] = ["Warning", "Deprecated program name", "when trying to dump tablespaces"];
+    let first = &bytes[..skip(bytes, 0, |byte| byte.is_ascii_graphic() && byte != b';')?];
+    if !SPEAKERS.iter().any(|speaker| first.ends_with(speaker.as_bytes())) {
+        return Ok(None);
+    }
+    let length = line_length(bytes)?;
+    let message = String::from_utf8_lossy(&bytes[..length]);
+    if HARMLESS.iter().any(|harmless| message.contains(harmless)) {
+        return Ok(Some(length));
+    }
+    Err(Note::new("import-dump-tool-failed").with("message", printable(message.trim_end().chars().take(300))).into())
+}

@@ -1,0 +1,235 @@
+//! Interprets every statement other than `INSERT`.
+
+use wire::Note;
+
+use super::contents::{Contents, DumpedSchema, DumpedTable, Structure};
+use super::cursor::{Cursor, Name};
+use super::framing::Framing;
+use super::sequence::Sequence;
+use super::settings::Settings;
+use super::table::{self, Definition};
+use super::{object, unsupported};
+use crate::lexer::{self, Token};
+
+/// Locks, statistics and the source's replication settings. `EXECUTE` can only follow an ignored `PREPARE`.
+const IGNORED: [&str; 16] = [
+    "LOCK TABLES",
+    "LOCK TABLE",
+    "UNLOCK TABLES",
+    "FLUSH",
+    "ANALYZE TABLE",
+    "CHANGE MASTER",
+    "CHANGE REPLICATION",
+    "START SLAVE",
+    "START REPLICA",
+    "START ALL SLAVES",
+    "STOP SLAVE",
+    "STOP REPLICA",
+    "STOP ALL SLAVES",
+    "ALTER INSTANCE",
+    "EXECUTE s",
+    "DEALLOCATE PREPARE",
+];
+const ACCOUNTS: [&str; 11] = [
+    "CREATE USER",
+    "CREATE OR REPLACE USER",
+    "CREATE ROLE",
+    "CREATE OR REPLACE ROLE",
+    "ALTER USER",
+    "DROP USER",
+    "DROP ROLE",
+    "GRANT",
+    "SET PASSWORD",
+    "SET DEFAULT ROLE",
+    "SET ROLE",
+];
+/// Percona's mysqldump tests for MyRocks, and `mariadb-dump --system` saves the current role.
+const PROBED_VARIABLES: [&str; 2] = ["rocksdb_", "current_role"];
+
+/// Everything that the statements so far have established.
+pub(super) struct State<'s> {
+    pub settings: Settings,
+    pub framing: Framing,
+    pub contents: Contents<'s>,
+}
+
+impl State<'_> {
+    pub fn apply(&mut self, bytes: &[u8]) -> Result<(), Note> {
+        let (sql, is_exact) = self.settings.syntax.charset.decode(bytes);
+        let sql = sql.replace("\r\n", "\n");
+        let mode = self.settings.sql_mode.clone().unwrap_or_default();
+        let code: Vec<_> = lexer::tokens(&sql).in_mode(&mode).filter(Token::is_code).collect();
+        let mut rest = Cursor(&code);
+        let refusal = || unsupported(code.first().map_or("", |first| &sql[first.start..]));
+        // Under another delimiter, a second statement would otherwise be ignored together with the first.
+        if !rest.sees("CREATE") && code.iter().rev().skip(1).any(|token| token.is(";")) {
+            return Err(refusal());
+        }
+        if code.is_empty() || rest.sees_any(&IGNORED) || is_probe(rest) {
+            return Ok(());
+        }
+        if rest.sees_any(&ACCOUNTS) {
+            self.contents.has_accounts = true;
+            return Ok(());
+        }
+        if !is_exact {
+            return Err(Note::new("import-dump-encoding"));
+        }
+        let outcome = if rest.eat("SET") {
+            Ok(self.settings.apply(rest))
+        } else if rest.sees_any(&["START TRANSACTION", "BEGIN", "COMMIT"]) {
+            self.framing.is_in_transaction = !rest.sees("COMMIT");
+            Ok((code.len() <= 2).then_some(()))
+        } else if rest.eat("USE") {
+            self.use_schema(rest)
+        } else if rest.eat_any(&["CREATE DATABASE", "CREATE SCHEMA"]) {
+            self.create_schema(rest)
+        } else if rest.eat_any(&["ALTER DATABASE", "ALTER SCHEMA"]) {
+            // mysqldump names the original schema here, even in a dump that otherwise names none.
+            let schema = rest.name().and_then(|name| self.contents.schemas.get_mut(&name));
+            Ok(schema.map_or(Some(()), |schema| set_schema_options(schema, rest)))
+        } else if rest.sees_any(&["CREATE TABLE", "CREATE OR REPLACE TABLE", "ALTER TABLE"]) {
+            self.define_table(&table::sanitize(&sql, self.settings.syntax.has_ansi_quotes)?)
+        } else if rest.eat("CREATE SEQUENCE") {
+            self.create_sequence(rest)
+        } else if rest.eat_any(&["DO SETVAL", "SELECT SETVAL"]) {
+            self.set_sequence(rest)
+        } else if rest.eat("DROP") {
+            self.drop_named(rest)
+        } else if rest.eat_any(&["TRUNCATE TABLE", "TRUNCATE"]) {
+            self.truncate(rest)
+        } else {
+            self.create_object(&sql)
+        };
+        outcome?.ok_or_else(refusal)
+    }
+
+    fn use_schema(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
+        let Some(name) = rest.name().filter(|_| rest.0.is_empty()) else { return Ok(None) };
+        self.contents.schema(&name)?;
+        self.contents.current = Some(name);
+        Ok(Some(()))
+    }
+
+    fn create_schema(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
+        rest.eat("IF NOT EXISTS");
+        let Some(name) = rest.name() else { return Ok(None) };
+        Ok(self.contents.schema(&name)?.map_or(Some(()), |schema| set_schema_options(schema, rest)))
+    }
+
+    fn define_table(&mut self, sql: &str) -> Outcome {
+        let code = lexer::code(sql);
+        let mut rest = Cursor(&code);
+        let is_new = rest.eat_any(&["CREATE TABLE IF NOT EXISTS", "CREATE TABLE", "CREATE OR REPLACE TABLE"]);
+        rest.eat("ALTER TABLE");
+        let Some(name) = rest.qualified_name() else { return Ok(None) };
+        if is_new {
+            return self.add_table(name, Definition::parse(sql, rest).map(Structure::Table));
+        }
+        if rest.0.len() == 2 && rest.sees_any(&["DISABLE KEYS", "ENABLE KEYS"]) {
+            return Ok(Some(()));
+        }
+        Ok(match self.contents.table(name)?.map(|(_, table)| &mut table.structure) {
+            Some(Structure::Table(definition)) => definition.alter(sql, rest),
+            Some(Structure::Sequence(_)) => None,
+            None => Some(()),
+        })
+    }
+
+    fn create_sequence(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
+        let Some(name) = rest.qualified_name() else { return Ok(None) };
+        self.add_table(name, Sequence::parse(rest).map(Structure::Sequence))
+    }
+
+    fn add_table(&mut self, name: Name, structure: Option<Structure>) -> Outcome {
+        let Some((id, schema)) = self.contents.resolve(name)? else { return Ok(Some(())) };
+        let Some(structure) = structure else { return Ok(None) };
+        match schema.tables.insert(id.table.clone(), DumpedTable { structure, rows: 0, bytes: 0 }) {
+            Some(_) => Err(redefined(id)),
+            None => Ok(Some(())),
+        }
+    }
+
+    fn set_sequence(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
+        let Some(mut arguments) = rest.group().filter(|_| rest.0.is_empty()) else { return Ok(None) };
+        let Some(name) = arguments.qualified_name() else { return Ok(None) };
+        Ok(match self.contents.table(name)?.map(|(_, table)| &mut table.structure) {
+            Some(Structure::Sequence(sequence)) => sequence.set(arguments),
+            Some(Structure::Table(_)) => None,
+            None => Some(()),
+        })
+    }
+
+    fn create_object(&mut self, sql: &str) -> Outcome {
+        let Some((schema, object)) = object::parse(sql, &self.settings) else { return Ok(None) };
+        if let Some((_, schema)) = self.contents.resolve(Name { schema, name: object.name.clone() })? {
+            schema.objects.retain(|other| (other.kind, &other.name) != (object.kind, &object.name));
+            schema.objects.push(object);
+        }
+        Ok(Some(()))
+    }
+
+    /// Dumps drop everything before they create it, and drop the placeholders of views.
+    fn drop_named(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
+        if rest.eat_any(&["DATABASE", "SCHEMA"]) {
+            rest.eat("IF EXISTS");
+            let Some(name) = rest.name() else { return Ok(None) };
+            let is_defined = self.contents.schemas.get(&name).is_some_and(|schema| !schema.is_empty());
+            return if is_defined { Err(redefined(name)) } else { Ok(Some(())) };
+        }
+        let kind = object::kind(&mut rest);
+        if kind.is_none() && !rest.eat_any(&["TABLE", "SEQUENCE"]) {
+            return Ok(None);
+        }
+        rest.eat("IF EXISTS");
+        for mut part in rest.list() {
+            let Some(name) = part.qualified_name() else { return Ok(None) };
+            let Some((id, schema)) = self.contents.resolve(name)? else { continue };
+            if let Some(kind) = kind {
+                schema.objects.retain(|object| (object.kind, &object.name) != (kind, &id.table));
+            } else if schema.tables.remove(&id.table).is_some_and(|table| table.rows > 0) {
+                return Err(redefined(id));
+            }
+        }
+        Ok(Some(()))
+    }
+
+    fn truncate(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
+        let Some(name) = rest.qualified_name() else { return Ok(None) };
+        match self.contents.table(name)? {
+            Some((id, table)) if table.rows > 0 => Err(redefined(id)),
+            _ => Ok(Some(())),
+        }
+    }
+}
+
+/// `None` if the statement is not understood.
+type Outcome = Result<Option<()>, Note>;
+
+fn redefined(name: impl ToString) -> Note {
+    Note::new("import-dump-redefined").with("name", name)
+}
+
+fn is_probe(statement: Cursor<'_, '_>) -> bool {
+    let is_probed = |pair: &[Token<'_>]| {
+        pair[0].is("@") && PROBED_VARIABLES.iter().any(|variable| pair[1].text.starts_with(variable))
+    };
+    statement.sees_any(&["SELECT", "PREPARE"]) && statement.0.windows(2).any(is_probed)
+}
+
+fn set_schema_options(schema: &mut DumpedSchema, mut rest: Cursor<'_, '_>) -> Option<()> {
+    let value = |rest: &mut Cursor<'_, '_>| {
+        rest.eat("=");
+        rest.name().filter(|name| name.bytes().all(super::split::is_word))
+    };
+    while !rest.0.is_empty() {
+        if rest.eat_any(&["CHARACTER SET", "CHARSET"]) {
+            (schema.charset, schema.collation) = (Some(value(&mut rest)?), None);
+        } else if rest.eat("COLLATE") {
+            schema.collation = Some(value(&mut rest)?);
+        } else {
+            rest.token();
+        }
+    }
+    Some(())
+}

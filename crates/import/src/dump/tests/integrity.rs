@@ -1,0 +1,124 @@
+//! Compression, truncation, and independence from the way in which the bytes arrive.
+
+use std::io::{self, Read, Write};
+
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+use super::*;
+use crate::dump::read_with_window;
+
+const TRUNCATED: [&str; 4] = ["cut-stream", "cut-statement", "no-trailer", "no-end"];
+
+/// Each half of the text is a stream of its own, as parallel compressors write them.
+fn compressed(text: &[u8]) -> [Vec<u8>; 4] {
+    let formats: [fn(&[u8]) -> io::Result<Vec<u8>>; 4] = [
+        |text| {
+            let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+            encoder.write_all(text).and_then(|()| encoder.finish())
+        },
+        |text| zstd::encode_all(text, 1),
+        |text| {
+            let mut encoder = lzma_rust2::XzWriter::new(Vec::new(), lzma_rust2::XzOptions::with_preset(0))?;
+            encoder.write_all(text).and_then(|()| encoder.finish())
+        },
+        |text| {
+            let mut encoder = bzip2::write::BzEncoder::new(Vec::new(), bzip2::Compression::fast());
+            encoder.write_all(text).and_then(|()| encoder.finish())
+        },
+    ];
+    let (first, second) = text.split_at(text.len() / 2);
+    formats.map(|compress| [compress(first).unwrap(), compress(second).unwrap()].concat())
+}
+
+#[test]
+fn compression_is_recognized_and_must_be_complete() {
+    for file in compressed(MYSQLDUMP.as_bytes()) {
+        assert_eq!(accepted(&file), accepted(MYSQLDUMP));
+        assert_eq!(refusal(&file[..file.len() - 1]).0, "cut-stream");
+        for length in (8..file.len()).step_by(37) {
+            let (problem, _) = refusal(&file[..length]);
+            // A part of the second stream's signature cannot be told from other trailing bytes.
+            assert!(
+                TRUNCATED.contains(&problem.as_str()) || problem == "damaged",
+                "{problem} at {length} of {:x?}",
+                &file[..4]
+            );
+        }
+    }
+}
+
+#[test]
+fn files_of_other_kinds_are_named() {
+    let utf16 = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
+    let tar = [b"dump.sql".as_slice(), &[0; 249], b"ustar"].concat();
+    let [compressed_tar, ..] = compressed(&tar);
+    for (file, problem) in [
+        (utf16("\u{feff}-- MySQL dump"), "utf16"),
+        (utf16("-- MySQL dump"), "utf16"),
+        (b"PK\x03\x04".to_vec(), "archive"),
+        (tar, "archive"),
+        (compressed_tar, "archive"),
+        (b"XBSTCK01\0P".to_vec(), "binary"),
+        (b"\x1f\x8b not a gzip header".to_vec(), "damaged"),
+        (Vec::new(), "empty"),
+    ] {
+        assert_eq!(refusal(file), (problem.to_owned(), None));
+    }
+}
+
+#[test]
+fn every_truncation_of_a_complete_dump_is_reported() {
+    let after = |file: &str, text: &str| file.rfind(text).unwrap() + text.len();
+    let without_comments: String = MYSQLDUMP.split_inclusive('\n').filter(|line| !line.starts_with("--")).collect();
+    let restoration = "=@OLD_CHARACTER_SET_CLIENT */;";
+    for (file, start, end) in [
+        (MYSQLDUMP, "-- MySQL dump ", "-- Dump completed"),
+        (without_comments.as_str(), "=@@CHARACTER_SET_CLIENT */;", restoration),
+        (PHPMYADMIN, "START TRANSACTION;", restoration),
+    ] {
+        assert!(!warnings(&accepted(file).0).contains(&"completeness-unknown".to_owned()));
+        for length in 0..after(file, end) {
+            let (problem, _) = refusal(&file.as_bytes()[..length]);
+            assert!(length < after(file, start) || TRUNCATED.contains(&problem.as_str()), "{problem} at {length}");
+        }
+    }
+}
+
+#[test]
+fn a_complete_dump_does_not_hide_a_truncated_one_before_it() {
+    let cut = &MYSQLDUMP[..MYSQLDUMP.find("DROP TABLE").unwrap()];
+    assert_eq!(refusal(format!("{cut}{MYSQLDUMP}")).0, "no-trailer");
+}
+
+/// Returns its bytes in pieces of the given sizes.
+struct Chunked<'a, I>(&'a [u8], I);
+
+impl<I: Iterator<Item = usize>> Read for Chunked<'_, I> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let length = self.1.next().unwrap().min(buffer.len());
+        self.0.read(&mut buffer[..length])
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn the_result_does_not_depend_on_how_the_input_is_divided(
+        is_mysqldump: bool,
+        edits in prop::collection::vec((any::<prop::sample::Index>(), prop::sample::select(b"'\"`\\;/*-(), \n\xd5".to_vec())), 0..3),
+        window in 1..600_usize,
+        sizes in prop::collection::vec(1..90_usize, 1..8),
+    ) {
+        let mut file = if is_mysqldump { MYSQLDUMP } else { PHPMYADMIN }.as_bytes().to_vec();
+        for (index, byte) in edits {
+            *index.get_mut(&mut file) = byte;
+        }
+        let (mut whole, mut divided) = (Vec::new(), Vec::new());
+        let expected = read(&mut file.as_slice(), &shop(), &mut |batch| whole.push(batch));
+        let mut chunked = Chunked(&file, sizes.into_iter().cycle());
+        prop_assert_eq!(read_with_window(&mut chunked, &shop(), &mut |batch| divided.push(batch), window), expected);
+        prop_assert_eq!(divided, whole);
+    }
+}

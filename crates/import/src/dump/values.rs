@@ -1,0 +1,208 @@
+//! Parses the rows of an `INSERT`, which may contain only literals, and writes them for a `utf8mb4` session.
+//!
+//! The output is valid UTF-8 in the default SQL mode, whatever the dump's character set and mode are. A string that cannot
+//! be copied as it is becomes a hexadecimal literal, so the server receives the same bytes.
+
+use wire::Note;
+
+use super::charset::Charset;
+use super::input::{Stop, byte_at, has_prefix, skip};
+use super::split::{Syntax, is_word, quoted_length};
+
+/// How the values of a column are treated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Role {
+    Plain,
+    /// The server calculates the value, and would warn about the given one.
+    Generated,
+    /// An `ENUM` without an empty member. The server stores its empty error value with a warning.
+    Enum,
+}
+
+pub(super) struct Row {
+    pub values: usize,
+    pub empty_enums: u64,
+    /// Whether the statement ends after it.
+    pub is_last: bool,
+}
+
+/// Consumes the white space before a row, so that an error names the row's own line.
+pub(super) fn leading_space(bytes: &[u8]) -> Result<(usize, ()), Stop> {
+    Ok((skip_space(bytes, 0)?, ()))
+}
+
+/// Appends one row to `out`, and consumes the comma or delimiter after it. After a failure, `out` ends with a part of it.
+pub(super) fn row(bytes: &[u8], syntax: &Syntax, roles: &[Role], out: &mut Vec<u8>) -> Result<(usize, Row), Stop> {
+    let mut row = Row { values: 0, empty_enums: 0, is_last: false };
+    if byte_at(bytes, 0)? != b'(' {
+        return Err(not_literal());
+    }
+    out.push(b'(');
+    let mut index = skip_space(bytes, 1)?;
+    while bytes[index] != b')' {
+        if row.values > 0 {
+            if bytes[index] != b',' {
+                return Err(not_literal());
+            }
+            out.push(b',');
+            index = skip_space(bytes, index + 1)?;
+        }
+        let start = out.len();
+        index += literal(&bytes[index..], syntax, out)?;
+        match roles.get(row.values) {
+            Some(Role::Generated) => {
+                out.truncate(start);
+                out.extend_from_slice(b"DEFAULT");
+            }
+            Some(Role::Enum) if matches!(&out[start..], b"''" | b"_binary ''") => row.empty_enums += 1,
+            _ => {}
+        }
+        row.values += 1;
+        index = skip_space(bytes, index)?;
+    }
+    out.push(b')');
+    index = skip_space(bytes, index + 1)?;
+    if bytes[index] == b',' {
+        return Ok((index + 1, row));
+    }
+    row.is_last = true;
+    if has_prefix(&bytes[index..], &syntax.delimiter)? {
+        Ok((index + syntax.delimiter.len(), row))
+    } else {
+        Err(not_literal())
+    }
+}
+
+/// The returned index is within `bytes`.
+#[inline]
+fn skip_space(bytes: &[u8], start: usize) -> Result<usize, Stop> {
+    skip(bytes, start, |byte| byte.is_ascii_whitespace())
+}
+
+fn not_literal() -> Stop {
+    Note::new("import-dump-not-literal").into()
+}
+
+fn literal(bytes: &[u8], syntax: &Syntax, out: &mut Vec<u8>) -> Result<usize, Stop> {
+    if is_string(bytes[0], syntax) {
+        return string(bytes, syntax, syntax.charset, out);
+    }
+    if bytes[0] != b'_' {
+        return unquoted(bytes, out);
+    }
+    let name_end = skip(bytes, 1, is_word)?;
+    let start = skip_space(bytes, name_end)?;
+    let charset = Charset::named(&bytes[1..name_end]);
+    if charset == Charset::Other {
+        return Err(not_literal());
+    }
+    if is_string(bytes[start], syntax) {
+        return Ok(start + string(&bytes[start..], syntax, charset, out)?);
+    }
+    out.extend_from_slice(charset.introducer());
+    Ok(start + unquoted(&bytes[start..], out)?)
+}
+
+#[inline]
+fn is_string(first: u8, syntax: &Syntax) -> bool {
+    first == b'\'' || (first == b'"' && !syntax.has_ansi_quotes)
+}
+
+/// A number, a keyword, or a hexadecimal or bit literal.
+fn unquoted(bytes: &[u8], out: &mut Vec<u8>) -> Result<usize, Stop> {
+    const KEYWORDS: [&[u8]; 4] = [b"NULL", b"DEFAULT", b"TRUE", b"FALSE"];
+    let mut length = skip(bytes, 0, |byte| is_word(byte) || matches!(byte, b'.' | b'-' | b'+'))?;
+    let is_valid = match &bytes[..length] {
+        [b'x' | b'X' | b'b' | b'B'] if bytes[1] == b'\'' => {
+            length = skip(bytes, 2, |byte| byte.is_ascii_hexdigit())? + 1;
+            bytes[length - 1] == b'\''
+        }
+        [b'0', b'x' | b'b', digits @ ..] => !digits.is_empty() && digits.iter().all(u8::is_ascii_hexdigit),
+        word => is_number(word) || KEYWORDS.iter().any(|keyword| word.eq_ignore_ascii_case(keyword)),
+    };
+    if !is_valid {
+        // If only white space is left, the file was cut inside the value.
+        skip_space(bytes, length)?;
+        return Err(not_literal());
+    }
+    out.extend_from_slice(&bytes[..length]);
+    Ok(length)
+}
+
+fn is_number(word: &[u8]) -> bool {
+    fn unsigned(word: &[u8]) -> &[u8] {
+        if let [b'-' | b'+', rest @ ..] = word { rest } else { word }
+    }
+    let digits = |part: &[u8]| part.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    let word = unsigned(word);
+    let whole = digits(word);
+    let (fraction, rest) = match &word[whole..] {
+        [b'.', rest @ ..] => (digits(rest), &rest[digits(rest)..]),
+        rest => (0, rest),
+    };
+    whole + fraction > 0
+        && match rest {
+            [] => true,
+            [b'e' | b'E', exponent @ ..] => {
+                let exponent = unsigned(exponent);
+                !exponent.is_empty() && digits(exponent) == exponent.len()
+            }
+            _ => false,
+        }
+}
+
+fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, out: &mut Vec<u8>) -> Result<usize, Stop> {
+    let length = quoted_length(bytes, syntax)?;
+    let quoted = &bytes[..length];
+    let is_utf8 = matches!(charset, Charset::Utf8 | Charset::Binary) && !syntax.charset.has_pairs();
+    let reads_the_same = (quoted.is_ascii() || (is_utf8 && str::from_utf8(quoted).is_ok()))
+        && (syntax.has_escapes || !quoted.contains(&b'\\'));
+    if reads_the_same {
+        if charset == Charset::Binary {
+            out.extend_from_slice(charset.introducer());
+        }
+        out.extend_from_slice(if length == 2 { b"''" } else { quoted });
+        return Ok(length);
+    }
+    if charset == Charset::Other && !quoted.is_ascii() {
+        return Err(Note::new("import-dump-encoding").into());
+    }
+    let value = unescape(quoted, syntax)?;
+    // Older tools write binary values as ordinary strings.
+    let charset = if charset.is_well_formed(&value) { charset } else { Charset::Binary };
+    out.extend_from_slice(charset.introducer());
+    out.extend_from_slice(b"x'");
+    out.extend(
+        value.iter().flat_map(|byte| [byte >> 4, byte & 15].map(|digit| b"0123456789abcdef"[usize::from(digit)])),
+    );
+    out.push(b'\'');
+    Ok(length)
+}
+
+fn unescape(quoted: &[u8], syntax: &Syntax) -> Result<Vec<u8>, Stop> {
+    let mut value = Vec::with_capacity(quoted.len());
+    let mut index = 1;
+    while index < quoted.len() - 1 {
+        let (byte, next) = (quoted[index], byte_at(quoted, index + 1)?);
+        index += 2;
+        match byte {
+            b'\\' if syntax.has_escapes => match next {
+                b'0' => value.push(0),
+                b'b' => value.push(8),
+                b'n' => value.push(b'\n'),
+                b'r' => value.push(b'\r'),
+                b't' => value.push(b'\t'),
+                b'Z' => value.push(0x1a),
+                b'%' | b'_' => value.extend([byte, next]),
+                _ => value.push(next),
+            },
+            _ if byte == quoted[0] => value.push(byte),
+            _ if syntax.charset.is_pair(byte, next) => value.extend([byte, next]),
+            _ => {
+                value.push(byte);
+                index -= 1;
+            }
+        }
+    }
+    Ok(value)
+}

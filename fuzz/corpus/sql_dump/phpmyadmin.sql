@@ -1,0 +1,38 @@
+-- phpMyAdmin SQL Dump
+-- Server version: 10.4.32-MariaDB
+
+SET SQL_MODE = "NO_AUTO_VALUE_ON_ZERO";
+START TRANSACTION;
+SET time_zone = "+00:00";
+/*!40101 SET @OLD_CHARACTER_SET_CLIENT=@@CHARACTER_SET_CLIENT */;
+
+CREATE TABLE `notes` (
+  `id` int(11) NOT NULL,
+  `parent` int(11) DEFAULT NULL
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4;
+
+INSERT INTO `notes` (`id`, `parent`) VALUES
+(1, NULL),
+(2, 1);
+
+CREATE TABLE `roots` (
+`id` int(11)
+);
+DROP TABLE IF EXISTS `roots`;
+CREATE ALGORITHM=UNDEFINED DEFINER=`root`@`localhost` SQL SECURITY DEFINER VIEW `roots`  AS SELECT `id` FROM `notes` ;
+
+DELIMITER $$
+CREATE TRIGGER `orphan` BEFORE INSERT ON `notes` FOR EACH ROW SET NEW.parent = NULL
+$$
+DELIMITER ;
+
+ALTER TABLE `notes`
+  ADD PRIMARY KEY (`id`),
+  ADD KEY `parent` (`parent`,`id`);
+ALTER TABLE `notes`
+  MODIFY `id` int(11) NOT NULL AUTO_INCREMENT, AUTO_INCREMENT=3;
+ALTER TABLE `notes`
+  ADD CONSTRAINT `up` FOREIGN KEY (`parent`) REFERENCES `notes` (`id`);
+COMMIT;
+
+/*!40101 SET CHARACTER_SET_CLIENT=@OLD_CHARACTER_SET_CLIENT */;
