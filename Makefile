@@ -77,6 +77,7 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	run bench/open_psa.py; \
 	run bench/survive.py; \
 	run bench/history.py; \
+	run bench/db_import.py; \
 	run bench/web_console.py; \
 	run bench/failover.py; \
 	run bench/replication.py; \
