@@ -1,14 +1,13 @@
 //! Real MySQL servers, installed by `scripts/mysql`, as the external database of a one-host cluster.
 
 use std::fs;
-use std::path::PathBuf;
-use std::process::{Child, Command};
+use std::process::Command;
 use std::time::Duration;
 
 use mysql::prelude::Queryable;
-use mysql::{Conn, OptsBuilder};
 use serde_json::Value;
 
+use crate::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4, PORT, SqlServer};
 use crate::support::{Demo, Ended, eventually};
 
 const FILE: &str = "\
@@ -25,58 +24,26 @@ spec:
     schemas: [{ name: console }, { name: region }]
 ";
 const RAINBOND: &str = "  platform: { kind: rainbond, version: 5.17 }\n";
-const PORT: u16 = 13306;
 const PASSWORD: &str = "the-password-of-app";
 
 /// A lab, and a MySQL server on the operator's address in its network.
 struct Site {
+    server: SqlServer,
     demo: Demo,
-    prefix: PathBuf,
-    server: Option<Child>,
 }
 
 impl Site {
-    fn new(version: &str, platform: &str) -> Self {
-        let script = "../../scripts/mysql";
-        let prefix = Ended::from(Command::new(script).arg(version).output().unwrap()).expect(0).stdout.trim().into();
-        let demo = Demo::with(&format!("e2e-my{}", version.replace('.', "")), &format!("{FILE}{platform}"), 1);
+    fn new(engine: Engine, platform: &str) -> Self {
+        let demo = Demo::with(&format!("e2e-{}", engine.label()), &format!("{FILE}{platform}"), 1);
+        let server = SqlServer::initialize(engine, demo.lab.operator());
         let (password, host) = (demo.directory().join("password"), demo.lab.operator());
         fs::write(&password, PASSWORD).unwrap();
         demo.edit("SERVER", &format!("host: {host}, port: {PORT}, passwordFrom: {{ file: {} }}", password.display()));
-        let site = Self { demo, prefix, server: None };
-        Ended::from(site.program("mysqld").args(["--user=root", "--initialize-insecure"]).output().unwrap()).expect(0);
-        site
-    }
-
-    fn program(&self, name: &str) -> Command {
-        let mut command = Command::new(self.prefix.join("bin").join(name));
-        command.arg("--no-defaults").arg(format!("--datadir={}/data", self.demo.directory().display()));
-        command
-    }
-
-    fn socket(&self) -> String {
-        format!("{}/mysql.sock", self.demo.directory().display())
-    }
-
-    fn restart(&mut self, options: &[&str]) {
-        if let Some(mut server) = self.server.take() {
-            self.sql("SHUTDOWN");
-            server.wait().unwrap();
-        }
-        let mut mysqld = self.program("mysqld");
-        mysqld.args(["--user=root", "--skip-name-resolve", "--loose-mysqlx=OFF", "--log-error-verbosity=1"]);
-        mysqld.args([format!("--bind-address={}", self.demo.lab.operator()), format!("--port={PORT}")]);
-        self.server = Some(mysqld.arg(format!("--socket={}", self.socket())).args(options).spawn().unwrap());
-        eventually("MySQL accepts logins", Duration::from_secs(120), || self.root().is_ok());
-    }
-
-    fn root(&self) -> mysql::Result<Conn> {
-        Conn::new(OptsBuilder::new().socket(Some(self.socket())).user(Some("root")))
+        Self { server, demo }
     }
 
     fn sql(&self, statements: &str) {
-        let mut root = self.root().unwrap();
-        statements.split(';').for_each(|statement| root.query_drop(statement).unwrap());
+        self.server.execute(statements.split(';'));
     }
 
     fn create_account(&self) {
@@ -110,30 +77,23 @@ impl Site {
     }
 }
 
-impl Drop for Site {
-    fn drop(&mut self) {
-        if let Some(server) = &mut self.server {
-            let _ = server.kill().and_then(|()| server.wait());
-        }
-    }
-}
-
 #[test]
 fn mysql_5_7_with_obsolete_tls_needs_consent_to_plain_text() {
-    let mut site = Site::new("5.7.20", RAINBOND);
-    Ended::from(site.program("mysql_ssl_rsa_setup").output().unwrap()).expect(0);
+    let mut site = Site::new(MYSQL_5_7, RAINBOND);
+    let mut setup = site.server.program("mysql_ssl_rsa_setup");
+    Ended::from(setup.arg(format!("--datadir={}", site.server.data().display())).output().unwrap()).expect(0);
     // OpenSSL 3 writes the key as PKCS #8, which this server's TLS library cannot read.
     let mut openssl = Command::new("openssl");
     openssl.args(["rsa", "-traditional", "-in", "server-key.pem", "-out", "server-key.pem"]);
-    Ended::from(openssl.current_dir(site.demo.directory().join("data")).output().unwrap()).expect(0);
-    site.restart(&[]);
+    Ended::from(openssl.current_dir(site.server.data()).output().unwrap()).expect(0);
+    site.server.restart(&[]);
     site.create_account();
     site.assert_finding("error", "external-tls-handshake");
     site.demo.apply().expect(1);
     site.demo.edit("tls: preferred", "tls: disabled");
     assert!(!site.deploy());
 
-    site.restart(&["--skip-ssl"]);
+    site.server.restart(&["--skip-ssl"]);
     site.demo.edit("tls: disabled", "tls: required");
     site.assert_finding("error", "external-tls-not-offered");
     site.demo.edit(", tls: required", "");
@@ -144,8 +104,8 @@ fn mysql_5_7_with_obsolete_tls_needs_consent_to_plain_text() {
 #[test]
 fn mysql_8_0_accounts_are_checked_for_plugins_and_privileges() {
     const PRIVILEGES: &str = "preflight-external-privileges";
-    let mut site = Site::new("8.0.33", RAINBOND);
-    site.restart(&["--partial-revokes"]);
+    let mut site = Site::new(MYSQL_8_0, RAINBOND);
+    site.server.restart(&["--partial-revokes"]);
     site.sql(&format!("CREATE USER app IDENTIFIED WITH sha256_password BY '{PASSWORD}'"));
     assert_eq!(site.assert_finding("error", "external-auth-plugin")["plugin"], "sha256_password");
     site.sql(&format!("ALTER USER app IDENTIFIED WITH caching_sha2_password BY '{PASSWORD}'"));
@@ -161,21 +121,21 @@ fn mysql_8_0_accounts_are_checked_for_plugins_and_privileges() {
     assert_eq!(site.assert_finding("warning", PRIVILEGES)["privileges"], "ALTER");
 
     // TLS 1.2 without ECDHE, as in the official MySQL 5.7 image.
-    site.restart(&["--tls-version=TLSv1.2", "--ssl-cipher=DHE-RSA-AES128-GCM-SHA256"]);
+    site.server.restart(&["--tls-version=TLSv1.2", "--ssl-cipher=DHE-RSA-AES128-GCM-SHA256"]);
     site.assert_finding("error", "external-tls-handshake");
 }
 
 #[test]
 fn mysql_8_4_is_followed_when_it_starts_to_require_tls() {
-    let mut site = Site::new("8.4.2", "");
-    site.restart(&["--tls-version="]);
+    let mut site = Site::new(MYSQL_8_4, "");
+    site.server.restart(&["--tls-version="]);
     site.create_account();
     assert!(site.deploy());
-    site.restart(&["--require-secure-transport"]);
+    site.server.restart(&["--require-secure-transport"]);
     let logins = "SELECT COUNT(*) FROM performance_schema.events_statements_summary_by_user_by_event_name \
                   WHERE user = 'app' AND event_name = 'statement/sql/select' AND count_star > 0";
     eventually("the running agent switches to TLS", Duration::from_secs(60), || {
-        site.root().unwrap().query_first(logins).unwrap() == Some(1_u8)
+        site.server.root().unwrap().query_first(logins).unwrap() == Some(1_u8)
     });
     site.demo.edit("tls: preferred", "tls: required");
     assert!(!site.deploy());

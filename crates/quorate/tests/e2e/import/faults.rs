@@ -1,0 +1,122 @@
+//! An import into `replication` that loses its CLI, its source and the primary's host.
+
+use std::time::{Duration, Instant};
+
+use wire::database::import::Phase;
+
+use super::LIMIT;
+use super::cluster::{Cluster, finish, kill, status_of};
+use super::contents::Sql;
+use super::link::Link;
+use super::source::Source;
+use super::workload::Workload;
+use crate::sql_server::MYSQL_8_0;
+use crate::support::{Demo, HOSTS, eventually};
+
+const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
+/// Three of these are far less than the source's data, so the copy is unfinished at each fault.
+const STEP_MEGABYTES: i64 = 8;
+
+fn deploy(name: &str) -> (Cluster, Source, Link) {
+    let demo = Demo::deployed_as(name, EXAMPLE, HOSTS.len());
+    let source = Source::start(MYSQL_8_0, demo.lab.operator());
+    source.add_bulk();
+    let (primary, link) = (demo.pair().0, Link::to(source.server.address));
+    (Cluster::new(demo, &primary), source, link)
+}
+
+/// Powers the primary's host off, and on again once another host has taken over.
+fn lose_primary(cluster: &mut Cluster, link: &Link) {
+    let lost = cluster.writer.clone();
+    cluster.demo.lab.kill(&lost).unwrap();
+    link.open();
+    eventually("another host is the primary", LIMIT, || {
+        cluster.writer = cluster.demo.db_status()["primary"].as_str().unwrap_or(&lost).to_owned();
+        cluster.writer != lost
+    });
+    cluster.demo.lab.start(&lost).unwrap();
+}
+
+fn await_failover_capacity(cluster: &mut Cluster) {
+    cluster.demo.wait_for_recovery("the replicas have caught up");
+    cluster.writer = cluster.demo.pair().0;
+}
+
+#[test]
+fn killing_the_cli_the_source_or_the_primary_loses_nothing() {
+    let (mut cluster, mut source, link) = deploy("e2e-import-faults");
+    let workload = Workload::start(&source);
+
+    link.limit(STEP_MEGABYTES);
+    let command = cluster.spawn_import(&link.origin(), &[]);
+    link.wait_for_limit();
+    kill(command);
+    link.limit(STEP_MEGABYTES);
+    link.wait_for_limit();
+    source.server.kill();
+    link.limit(STEP_MEGABYTES);
+    source.restart();
+    link.wait_for_limit();
+    let copying = cluster.status();
+    assert_eq!(copying.phase, Phase::Copying);
+    await_failover_capacity(&mut cluster);
+    lose_primary(&mut cluster, &link);
+    // The new primary continues without any command.
+    cluster.catch_up(&source, &workload);
+    assert_eq!(cluster.import_until_following(&link.origin(), &[]).id, copying.id);
+
+    source.server.kill();
+    eventually("the import reports the lost source", LIMIT, || cluster.status().error.is_some());
+    source.restart();
+    cluster.catch_up(&source, &workload);
+    await_failover_capacity(&mut cluster);
+    lose_primary(&mut cluster, &link);
+    cluster.assert_follows(&source, &workload);
+
+    await_failover_capacity(&mut cluster);
+    let command = cluster.spawn(&["cutover", "--yes"]);
+    let deadline = Instant::now() + LIMIT;
+    while !source.is_read_only() {
+        assert!(Instant::now() < deadline, "{:?}", cluster.status());
+        std::thread::sleep(Duration::from_millis(2));
+    }
+    link.limit(0);
+    assert_eq!(cluster.status().phase, Phase::CuttingOver);
+    lose_primary(&mut cluster, &link);
+    assert_eq!(status_of(finish(command, "cutover")).phase, Phase::Done);
+    let (_, contents) = cluster.cut_over(&source, &workload, &[]);
+    cluster.assert_replicated(&contents);
+    cluster.assert_application_works();
+}
+
+#[test]
+fn an_abort_leaves_nothing_and_a_lost_source_can_be_replaced_by_its_copy() {
+    let (mut cluster, mut source, link) = deploy("e2e-import-abort");
+    let (workload, schemas) = (Workload::start(&source), cluster.schemas());
+    link.limit(STEP_MEGABYTES);
+    let command = cluster.spawn_import(&link.origin(), &[]);
+    link.wait_for_limit();
+    // An incomplete copy is never published.
+    cluster.run(&["cutover", "--source-lost", "--yes"]).expect(1);
+    link.limit(STEP_MEGABYTES);
+    assert_eq!(status_of(cluster.run(&["import", "--abort", "--yes"])).phase, Phase::Aborted);
+    finish(command, "the aborted import").expect(1);
+    cluster.assert_no_traces();
+    assert_eq!(cluster.schemas(), schemas);
+    workload.assert_writes();
+
+    link.open();
+    cluster.import_until_following(&link.origin(), &[]);
+    cluster.catch_up(&source, &workload);
+    await_failover_capacity(&mut cluster);
+    let paused = workload.pause();
+    let ledger = |schema: &str| format!("SELECT id FROM {schema}.ledger ORDER BY id");
+    let (entries, staged) = (source.query(&ledger("shop")), cluster.staged_shop().unwrap());
+    eventually("the last write arrives", LIMIT, || cluster.query(&ledger(&staged)) == entries);
+    source.server.kill();
+    drop(paused);
+    assert_eq!(status_of(cluster.run(&["cutover", "--source-lost", "--yes"])).phase, Phase::Done);
+    assert_eq!(cluster.query(&ledger("shop")), entries);
+    cluster.assert_no_traces();
+    cluster.assert_application_works();
+}

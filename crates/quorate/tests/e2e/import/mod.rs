@@ -1,0 +1,16 @@
+//! `db import` and `db cutover` from real servers and their dumps.
+
+mod cluster;
+mod contents;
+mod dumps;
+mod faults;
+mod galera;
+mod link;
+mod servers;
+mod source;
+mod workload;
+
+use std::time::Duration;
+
+/// For each step of an import, on a busy machine.
+const LIMIT: Duration = Duration::from_secs(180);

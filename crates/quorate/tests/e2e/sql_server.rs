@@ -1,0 +1,155 @@
+//! A real MySQL or MariaDB server that is not part of the cluster. It listens on the operator's address in a lab's network.
+
+use std::fs;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::PathBuf;
+use std::process::{Child, Command};
+use std::time::Duration;
+
+use lab::{Release, Site};
+use mysql::prelude::Queryable;
+use mysql::{Conn, Opts, OptsBuilder};
+use tempfile::TempDir;
+
+use crate::support::{Ended, eventually, timed};
+
+pub const PORT: u16 = 13306;
+pub const MYSQL_5_7: Engine = Engine::MySql("5.7.20");
+pub const MYSQL_8_0: Engine = Engine::MySql("8.0.33");
+pub const MYSQL_8_4: Engine = Engine::MySql("8.4.2");
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Engine {
+    /// This version, installed by `scripts/mysql`.
+    MySql(&'static str),
+    /// Debian's, from the root filesystem of the lab's hosts.
+    MariaDb,
+}
+
+impl Engine {
+    pub fn label(self) -> String {
+        match self {
+            Self::MySql(version) => format!("my{}", version.replace('.', "")),
+            Self::MariaDb => "mariadb".to_owned(),
+        }
+    }
+
+    fn install(self) -> PathBuf {
+        match self {
+            Self::MySql(version) => {
+                let output = Command::new("../../scripts/mysql").arg(version).output().unwrap();
+                Ended::from(output).expect(0).stdout.trim().into()
+            }
+            Self::MariaDb => lab::root::ensure(&Site::from_env(), Release::Bookworm, false).unwrap().join("usr"),
+        }
+    }
+}
+
+pub struct SqlServer {
+    pub engine: Engine,
+    pub address: SocketAddr,
+    prefix: PathBuf,
+    directory: TempDir,
+    process: Option<Child>,
+}
+
+impl SqlServer {
+    /// Creates a data directory in which root has no password. The server is not started.
+    pub fn initialize(engine: Engine, address: Ipv4Addr) -> Self {
+        let (prefix, directory) = (engine.install(), tempfile::tempdir().unwrap());
+        let server = Self { engine, address: (address, PORT).into(), prefix, directory, process: None };
+        let mut daemon = server.daemon();
+        if engine == Engine::MariaDb {
+            // `mariadb-install-db` does the same, but cannot run programs outside their root filesystem.
+            let read = |name| fs::read_to_string(server.prefix.join(format!("share/mysql/mysql_{name}.sql"))).unwrap();
+            let tables = ["system_tables", "performance_tables", "system_tables_data"].map(read).concat();
+            let script = server.directory.path().join("bootstrap.sql");
+            fs::write(&script, format!("CREATE DATABASE mysql;\nUSE mysql;\n{tables}")).unwrap();
+            fs::create_dir(server.data()).unwrap();
+            daemon.arg("--bootstrap").stdin(fs::File::open(script).unwrap());
+        } else {
+            daemon.arg("--initialize-insecure");
+        }
+        Ended::from(timed("initialize the server", || daemon.output()).unwrap()).expect(0);
+        server
+    }
+
+    /// One of the engine's programs, which reads no option file.
+    pub fn program(&self, name: &str) -> Command {
+        let mut command = if self.engine == Engine::MariaDb {
+            let libraries = self.prefix.join("lib/x86_64-linux-gnu");
+            let mut loader = Command::new(libraries.join("ld-linux-x86-64.so.2"));
+            let directory = if name == "mariadbd" { "sbin" } else { "bin" };
+            loader.arg("--library-path").arg(libraries).arg(self.prefix.join(directory).join(name));
+            loader
+        } else {
+            Command::new(self.prefix.join("bin").join(name))
+        };
+        command.arg("--no-defaults");
+        command
+    }
+
+    fn daemon(&self) -> Command {
+        let mut daemon = self.program(if self.engine == Engine::MariaDb { "mariadbd" } else { "mysqld" });
+        daemon.args(["--user=root", &format!("--datadir={}", self.data().display())]);
+        if self.engine == Engine::MariaDb {
+            daemon.arg(format!("--basedir={}", self.prefix.display()));
+        }
+        daemon
+    }
+
+    pub fn data(&self) -> PathBuf {
+        self.directory.path().join("data")
+    }
+
+    pub fn socket(&self) -> String {
+        format!("{}/mysql.sock", self.directory.path().display())
+    }
+
+    /// Shuts the server down if it runs, and starts it with these options.
+    pub fn restart(&mut self, options: &[&str]) {
+        if self.process.is_some() {
+            self.execute(["SHUTDOWN"]);
+            self.process.take().unwrap().wait().unwrap();
+        }
+        let mut daemon = self.daemon();
+        daemon.arg("--skip-name-resolve");
+        daemon.args(match self.engine {
+            Engine::MySql(_) => ["--loose-mysqlx=OFF", "--log-error-verbosity=1"],
+            Engine::MariaDb => ["--silent-startup", "--log-warnings=0"],
+        });
+        daemon.args([format!("--bind-address={}", self.address.ip()), format!("--port={PORT}")]);
+        self.process = Some(daemon.arg(format!("--socket={}", self.socket())).args(options).spawn().unwrap());
+        eventually("the server accepts logins", Duration::from_secs(120), || self.root().is_ok());
+    }
+
+    pub fn kill(&mut self) {
+        if let Some(mut process) = self.process.take() {
+            let _ = process.kill().and_then(|()| process.wait());
+        }
+    }
+
+    /// A login over the socket.
+    pub fn login(&self, user: &str, password: Option<&str>) -> Opts {
+        let options = OptsBuilder::new().socket(Some(self.socket())).user(Some(user)).pass(password);
+        options.init(vec!["SET NAMES utf8mb4, time_zone = '+00:00'"]).into()
+    }
+
+    pub fn root(&self) -> mysql::Result<Conn> {
+        Conn::new(self.login("root", None))
+    }
+
+    /// Runs the statements in one session of root.
+    pub fn execute<'s>(&self, statements: impl IntoIterator<Item = &'s str>) {
+        let mut root = self.root().unwrap();
+        for statement in statements {
+            root.query_drop(statement).unwrap_or_else(|error| panic!("{:?}: {statement}: {error}", self.engine));
+        }
+    }
+}
+
+impl Drop for SqlServer {
+    fn drop(&mut self) {
+        self.kill();
+    }
+}
