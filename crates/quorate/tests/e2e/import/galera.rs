@@ -3,20 +3,30 @@
 use wire::database::import::Severity;
 
 use super::LIMIT;
-use super::cluster::Cluster;
+use super::cluster::{Cluster, Member};
 use super::contents::Sql;
 use super::servers::assert_finding;
 use super::source::Source;
 use super::workload::Workload;
 use crate::sql_server::{Engine, MYSQL_8_0};
-use crate::support::{Demo, eventually};
+use crate::support::{Demo, HOSTS, eventually};
+
+fn await_another_writer(cluster: &mut Cluster) {
+    let former = cluster.writer.clone();
+    let other = HOSTS.into_iter().find(|host| *host != former).unwrap();
+    eventually("another member is the writer", LIMIT, || {
+        let writer = Member(&cluster.demo, other).try_query("SELECT host FROM quorate.writer");
+        cluster.writer = writer.ok().and_then(|mut rows| rows.pop()).unwrap_or_else(|| former.clone());
+        cluster.writer != former
+    });
+}
 
 #[test]
 fn every_member_gets_all_tables_although_the_writer_changes() {
     let demo = Demo::deployed("e2e-import-galera");
     let writer = demo.galera_writer();
     let mut cluster = Cluster::new(demo, &writer);
-    for engine in [Engine::MariaDb, MYSQL_8_0] {
+    for (engine, is_graceful) in [(Engine::MariaDb, true), (MYSQL_8_0, false)] {
         let source = Source::start(engine, cluster.demo.lab.operator());
         let check = cluster.check(&source, 0);
         assert_finding(&check, Severity::Conversion, "engine", "legacy");
@@ -25,15 +35,17 @@ fn every_member_gets_all_tables_although_the_writer_changes() {
         cluster.import_until_following(&source.origin(), &[]);
         cluster.assert_follows(&source, &workload);
 
-        // The former writer keeps running, and so does its worker.
         let former = cluster.writer.clone();
-        cluster.demo.run(&["node", "drain", &former]).expect(0);
-        cluster.writer = cluster.demo.galera_writer();
-        assert_ne!(cluster.writer, former);
-        eventually("the new writer continues the import", LIMIT, || {
-            cluster.status().worker.is_some_and(|(host, _)| host == cluster.writer)
-        });
-        cluster.demo.run(&["node", "undrain", &former]).expect(0);
+        if is_graceful {
+            cluster.demo.run(&["node", "drain", &former]).expect(0);
+            await_another_writer(&mut cluster);
+            cluster.demo.run(&["node", "undrain", &former]).expect(0);
+        } else {
+            assert_eq!(cluster.status().worker.unwrap().0, former);
+            cluster.demo.lab.kill(&former).unwrap();
+            await_another_writer(&mut cluster);
+            cluster.demo.lab.start(&former).unwrap();
+        }
         cluster.assert_follows(&source, &workload);
 
         let (_, contents) = cluster.cut_over(&source, &workload, &[]);

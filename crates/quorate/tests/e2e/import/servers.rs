@@ -3,12 +3,13 @@
 use lab::Options;
 use wire::database::import::{Check, Phase, Severity, Status};
 
+use super::LIMIT;
 use super::cluster::{Cluster, status_of};
 use super::contents::{Contents, SCHEMAS, Sql};
 use super::source::Source;
 use super::workload::Workload;
 use crate::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4};
-use crate::support::{Demo, on_bare_hosts, options};
+use crate::support::{Demo, eventually, on_bare_hosts, options};
 
 pub const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
 
@@ -89,6 +90,12 @@ fn definitions_change(cluster: &Cluster, source: &Source, workload: &Workload) {
         "RENAME TABLE numbers TO counted",
         "CREATE VIEW later AS SELECT COUNT(*) AS n FROM late",
     ]);
+    let staged = cluster.staged_shop().unwrap();
+    eventually("the new definitions are staged", LIMIT, || {
+        cluster
+            .try_query(&format!("SELECT remark FROM {staged}.orders, {staged}.late, {staged}.counted LIMIT 1"))
+            .is_ok()
+    });
     cluster.catch_up(source, workload);
     source.server.execute(["INSERT INTO shop.files SELECT 4, REVERSE(content) FROM shop.files WHERE id = 1"]);
     cluster.assert_follows(source, workload);
