@@ -6,13 +6,39 @@ use wire::Note;
 use wire::database::import::{Finding, Severity, TableId};
 
 use super::contents::Structure;
+use super::settings::Settings;
 use super::statement::State;
+use super::table::Definition;
 
 /// The number of tables that a finding names.
 const EXAMPLES: usize = 5;
 
-/// `zoneless` are the tables whose `TIMESTAMP` values are in an unstated time zone.
-pub(super) fn list(state: &State<'_>, is_complete: bool, zoneless: &BTreeSet<TableId>) -> Vec<Finding> {
+/// The tables whose rows were written with doubtful settings.
+#[derive(Default)]
+pub(super) struct Doubts {
+    /// Their `TIMESTAMP` values are in an unstated time zone.
+    zoneless: BTreeSet<TableId>,
+    /// Their text was converted to `lossy_charset`.
+    converted: BTreeSet<TableId>,
+    lossy_charset: String,
+}
+
+impl Doubts {
+    pub fn note_rows(&mut self, id: &TableId, definition: &Definition, settings: &Settings) {
+        if settings.time_zone.is_none() && definition.columns().any(|column| column.data_type == "timestamp") {
+            self.zoneless.insert(id.clone());
+        }
+        if let Some((name, wider)) = settings.lossy_charset()
+            && !self.converted.contains(id)
+            && definition.mentions_charset(wider)
+        {
+            self.converted.insert(id.clone());
+            name.clone_into(&mut self.lossy_charset);
+        }
+    }
+}
+
+pub(super) fn list(state: &State<'_>, is_complete: bool, doubts: &Doubts) -> Vec<Finding> {
     let State { contents, framing, settings } = state;
     let (mut rounded, mut versioned) = (BTreeSet::new(), BTreeSet::new());
     for (id, table) in contents.tables().filter(|(_, table)| table.rows > 0) {
@@ -36,7 +62,8 @@ pub(super) fn list(state: &State<'_>, is_complete: bool, zoneless: &BTreeSet<Tab
         (!missing.is_empty()).then(|| Note::new("import-dump-omits-objects").with("options", missing.join(" "))),
         with_tables(Note::new("import-dump-float"), &rounded),
         with_tables(Note::new("import-dump-history"), &versioned),
-        with_tables(assumed_zone, zoneless),
+        with_tables(assumed_zone, &doubts.zoneless),
+        with_tables(Note::new("import-dump-lossy-charset").with("charset", &doubts.lossy_charset), &doubts.converted),
     ];
     notes.into_iter().flatten().map(|note| Finding { severity: Severity::Warning, note }).collect()
 }

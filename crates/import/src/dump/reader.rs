@@ -1,13 +1,13 @@
 //! One pass over a dump.
 
-use std::collections::BTreeSet;
 use std::io::Read;
 
 use wire::Note;
-use wire::database::import::{Batch, Catalog, InsertHead, TableId};
+use wire::database::import::{Batch, Catalog, InsertHead};
 
 use super::contents::{Contents, DumpedSchema, Structure};
 use super::cursor::{Cursor, Name};
+use super::findings::{self, Doubts};
 use super::framing::Framing;
 use super::input::{Input, too_large};
 use super::settings::Settings;
@@ -15,7 +15,7 @@ use super::split::{self, Item};
 use super::statement::State;
 use super::table::Column;
 use super::values::{self, Role};
-use super::{DumpError, Selection, Summary, findings, sequence, unsupported};
+use super::{DumpError, Selection, Summary, sequence, unsupported};
 use crate::lexer;
 
 const WINDOW: usize = 1 << 20;
@@ -41,7 +41,7 @@ pub fn read_with_window(
 ) -> Result<Summary, DumpError> {
     let state =
         State { settings: Settings::default(), framing: Framing::default(), contents: Contents::new(selection) };
-    let mut reader = Reader { input: Input::new(text, window), state, sink, line: 1, zoneless: BTreeSet::new() };
+    let mut reader = Reader { input: Input::new(text, window), state, sink, line: 1, doubts: Doubts::default() };
     let is_complete = reader.read_all().map_err(|problem| DumpError { line: Some(reader.line), problem })?;
     Ok(reader.finish(is_complete)?)
 }
@@ -61,8 +61,7 @@ struct Reader<'r> {
     sink: &'r mut dyn FnMut(Batch),
     /// The line at which the current statement or row starts.
     line: u64,
-    /// Tables whose `TIMESTAMP` values are in an unstated time zone.
-    zoneless: BTreeSet<TableId>,
+    doubts: Doubts,
 }
 
 impl Reader<'_> {
@@ -117,9 +116,7 @@ impl Reader<'_> {
             Some(names) => names.iter().map(find).collect::<Result<_, _>>()?,
             None => definition.columns().filter(|column| !column.is_invisible).collect(),
         };
-        if settings.time_zone.is_none() && columns.iter().any(|column| column.data_type == "timestamp") {
-            self.zoneless.insert(id.clone());
-        }
+        self.doubts.note_rows(&id, definition, settings);
         let enums = columns.iter().filter(|column| column.role == Role::Enum);
         let head = InsertHead {
             table: id,
@@ -192,7 +189,7 @@ impl Reader<'_> {
         if contents.schemas.values().all(DumpedSchema::is_empty) {
             return Err(Note::new("import-dump-empty"));
         }
-        let findings = findings::list(&self.state, is_complete, &self.zoneless);
+        let findings = findings::list(&self.state, is_complete, &self.doubts);
         let mut rows = Vec::new();
         for (id, table) in contents.tables() {
             let Structure::Sequence(sequence) = &table.structure else {

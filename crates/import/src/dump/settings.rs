@@ -40,6 +40,16 @@ impl Settings {
         self.is_restored.is_none() && self.user_variables.contains_key("saved_cs_client")
     }
 
+    /// The current character set, and the prefix of the Unicode ones whose characters it cannot all represent.
+    pub fn lossy_charset(&self) -> Option<(&str, &'static str)> {
+        let name = self.charset.as_deref()?;
+        match self.syntax.charset {
+            Charset::Binary => None,
+            Charset::Utf8 => (!name.eq_ignore_ascii_case("utf8mb4")).then_some((name, "utf8mb4")),
+            _ => Some((name, "utf8")),
+        }
+    }
+
     fn assign(&mut self, mut rest: Cursor<'_, '_>) -> Option<()> {
         if rest.eat_any(&["NAMES", "CHARACTER SET", "CHARSET"]) {
             self.charset = if rest.eat("DEFAULT") { None } else { Some(rest.name()?) };

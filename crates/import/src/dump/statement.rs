@@ -214,7 +214,7 @@ fn is_probe(statement: Cursor<'_, '_>) -> bool {
     let is_probed = |pair: &[Token<'_>]| {
         pair[0].is("@") && PROBED_VARIABLES.iter().any(|variable| pair[1].text.starts_with(variable))
     };
-    statement.sees_any(&["SELECT", "PREPARE"]) && statement.0.windows(2).any(is_probed)
+    statement.sees_any(&["SELECT", "PREPARE", "EXECUTE"]) && statement.0.windows(2).any(is_probed)
 }
 
 fn set_schema_options(schema: &mut DumpedSchema, mut rest: Cursor<'_, '_>) -> Option<()> {

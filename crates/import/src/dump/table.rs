@@ -116,6 +116,12 @@ impl Definition {
         lexer::code(&self.options).iter().any(|token| token.is("VERSIONING"))
     }
 
+    /// Whether a character set or collation of the table or of a column has a name that starts like this.
+    pub fn mentions_charset(&self, prefix: &str) -> bool {
+        let texts = self.items.iter().map(|(text, _)| text).chain([&self.options]);
+        texts.flat_map(|text| lexer::code(text)).any(|token| token.kind == Kind::Word && token.text.starts_with(prefix))
+    }
+
     /// In the layout of `SHOW CREATE TABLE`.
     pub fn create(&self, name: &str) -> String {
         let items: Vec<&str> = self.items.iter().map(|(text, _)| text.as_str()).collect();

@@ -50,6 +50,7 @@ note-import-dump-completeness-unknown = The dump has no end marker, so a truncat
 note-import-dump-accounts = The accounts and grants in the dump are not imported. Declare them in the cluster file, or import the running server with `--from`.
 note-import-dump-omits-objects = The dump was created without { $options }, so it lacks any such objects of the source. If the application uses them, create the dump again with these options.
 note-import-dump-float = Dump tools round FLOAT values to six digits, so these tables may differ from the source: { $tables }. An import with `--from` copies the exact values.
+note-import-dump-lossy-charset = The dump was written in { $charset }, so the dump tool has replaced every character that this character set lacks, such as an emoji, with “?” in these tables: { $tables }. If they contain such text, create the dump again with `--default-character-set=utf8mb4`.
 note-import-dump-history = The dump contains only the current rows of these system-versioned tables, without their history: { $tables }.
 note-import-dump-assumed-utc = The dump does not state its time zone. It looks like the output of `mysqldump --compact`, so the TIMESTAMP values in these tables are read as UTC: { $tables }. If it was created with `--skip-tz-utc`, create it again without that option.
 note-import-dump-no-zone = The dump does not state its time zone, so the TIMESTAMP values in these tables are read in the zone of the cluster's database: { $tables }. If the source uses another zone, add a first line such as `SET time_zone = '+08:00';` to the dump.

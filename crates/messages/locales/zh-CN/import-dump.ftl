@@ -50,6 +50,7 @@ note-import-dump-completeness-unknown = 转储文件没有结束标记，因此�
 note-import-dump-accounts = 转储文件中的账号和授权不会被导入。请在集群文件中声明它们，或用 `--from` 导入运行中的服务器。
 note-import-dump-omits-objects = 创建转储时没有使用 { $options }，因此其中不含源库的这类对象。如果应用使用了它们，请加上这些选项重新创建转储。
 note-import-dump-float = 转储工具会将 FLOAT 值舍入到六位有效数字，因此这些表可能与源库不同：{ $tables }。使用 `--from` 导入可复制精确值。
+note-import-dump-lossy-charset = 转储文件使用 { $charset } 写成，因此转储工具已将这些表中该字符集不包含的字符（如表情符号）替换为“?”：{ $tables }。如果表中有这类文本，请使用 `--default-character-set=utf8mb4` 重新创建转储。
 note-import-dump-history = 转储文件只包含这些系统版本表的当前行，不含其历史：{ $tables }。
 note-import-dump-assumed-utc = 转储文件没有指明时区。它看起来是 `mysqldump --compact` 的输出，因此这些表的 TIMESTAMP 值按 UTC 读取：{ $tables }。如果创建时使用了 `--skip-tz-utc`，请去掉该选项重新创建。
 note-import-dump-no-zone = 转储文件没有指明时区，因此这些表的 TIMESTAMP 值按集群数据库的时区读取：{ $tables }。如果源库使用其他时区，请在转储文件开头加一行，例如 `SET time_zone = '+08:00';`。
