@@ -125,7 +125,7 @@ const X509: &str = "2";
 const SPECIFIED: &str = "3";
 
 /// The stored form of a password for `mysql_native_password`: `*` and SHA1(SHA1(password)).
-fn native_hash(password: &str) -> String {
+pub fn native_hash(password: &str) -> String {
     format!("*{}", hex(&Sha1::digest(Sha1::digest(password.as_bytes()))).to_uppercase())
 }
 

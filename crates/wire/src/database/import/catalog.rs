@@ -33,6 +33,24 @@ pub struct SourceServer {
     pub is_live: bool,
     /// The global variables that the check needs; empty for a dump.
     pub variables: BTreeMap<String, String>,
+    /// Whether the import's connection uses TLS.
+    pub is_encrypted: bool,
+    /// The import's account as `USER@HOST`, and its grants without password hashes.
+    pub account: String,
+    pub grants: Vec<String>,
+    pub upstreams: Vec<Upstream>,
+    /// `binlog-do-db` and `binlog-ignore-db`.
+    pub logged_schemas: Vec<String>,
+    pub unlogged_schemas: Vec<String>,
+}
+
+/// A server from which the source is configured to replicate.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Upstream {
+    pub host: String,
+    pub server_id: String,
+    pub is_receiving: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,6 +111,10 @@ pub struct Account {
     pub is_locked: bool,
     /// As `SHOW GRANTS` prints them, without password hashes.
     pub grants: Vec<String>,
+    /// The user and host of each role that is active after a login.
+    pub default_roles: Vec<(String, String)>,
+    /// The TLS requirements, resource limits and password expiry, as MariaDB's `CREATE USER` takes them.
+    pub clauses: String,
 }
 
 /// A table by its final name.

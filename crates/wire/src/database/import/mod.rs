@@ -4,7 +4,7 @@ mod catalog;
 mod dump;
 mod status;
 
-pub use catalog::{Account, Catalog, Flavor, Object, ObjectKind, Schema, SourceServer, Table, TableId};
+pub use catalog::{Account, Catalog, Flavor, Object, ObjectKind, Schema, SourceServer, Table, TableId, Upstream};
 pub use dump::{Batch, DumpRequest, InsertHead};
 use serde::{Deserialize, Serialize};
 pub use status::{Outcome, Phase, Position, Progress, Stage, Status, UNFINISHED};

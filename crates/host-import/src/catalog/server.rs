@@ -1,0 +1,65 @@
+//! Reads a server's settings, and the source's replication and the import account's grants.
+
+use std::collections::BTreeMap;
+
+use host_database::mariadb::{Session, Trouble};
+use import::{NAMED_TIME_ZONES, UTC_OFFSETS};
+use wire::database::import::{Flavor, SourceServer, Upstream};
+
+use super::{Row, field, optional};
+
+/// A variable's name in some versions, and the name that the check uses.
+const ALIASES: [(&str, &str); 2] =
+    [("tx_isolation", "transaction_isolation"), ("log_replica_updates", "log_slave_updates")];
+
+pub(super) fn variables(session: &mut Session) -> Result<BTreeMap<String, String>, Trouble> {
+    let names = import::variable_names().collect::<Vec<_>>().join("', '");
+    let rows = session.named(&format!("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('{names}')"))?;
+    let entry = |row: &Row| {
+        let name = field(row, "variable_name");
+        let name = ALIASES.into_iter().find(|(alias, _)| *alias == name).map_or(name, |(_, name)| name);
+        (name.to_owned(), field(row, "value").to_owned())
+    };
+    let mut variables: BTreeMap<String, String> = rows.iter().map(entry).collect();
+
+    let [january, july] = [15, 196].map(|day| {
+        let date = format!("CAST(MAKEDATE(YEAR(NOW()), {day}) AS DATETIME)");
+        format!("TIMESTAMPDIFF(MINUTE, {date}, CONVERT_TZ({date}, '+00:00', @@GLOBAL.time_zone))")
+    });
+    let derived = session.named(&format!(
+        "SELECT CONCAT({january}, ' ', {july}) AS {UTC_OFFSETS}, \
+         CONVERT_TZ(NOW(), '+00:00', 'Europe/London') IS NOT NULL AS {NAMED_TIME_ZONES}"
+    ))?;
+    variables.extend(derived.into_iter().flatten());
+    Ok(variables)
+}
+
+pub(super) fn identify(session: &mut Session) -> Result<SourceServer, Trouble> {
+    let (version, account): (String, String) = session.first("SELECT VERSION(), CURRENT_USER()")?.unwrap_or_default();
+    let flavor = if version.contains("MariaDB") { Flavor::MariaDb } else { Flavor::MySql };
+    Ok(SourceServer { flavor, version, account, is_live: true, ..SourceServer::default() })
+}
+
+pub(super) fn inspect(session: &mut Session, server: &mut SourceServer) -> Result<(), Trouble> {
+    server.variables = variables(session)?;
+    let cipher = optional(session, &["SHOW SESSION STATUS LIKE 'Ssl\\_cipher'"])?;
+    server.is_encrypted = cipher.iter().any(|row| !field(row, "value").is_empty());
+    // This form includes the privileges of active roles.
+    server.grants = session.column::<String>("SHOW GRANTS")?.iter().map(|it| import::without_credentials(it)).collect();
+
+    for log in optional(session, &["SHOW MASTER STATUS", "SHOW BINARY LOG STATUS"])? {
+        let schemas = |name: &str| -> Vec<String> {
+            field(&log, name).split(',').filter(|schema| !schema.is_empty()).map(str::to_owned).collect()
+        };
+        (server.logged_schemas, server.unlogged_schemas) = (schemas("binlog_do_db"), schemas("binlog_ignore_db"));
+    }
+    for channel in optional(session, &["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"])? {
+        let either = |old: &str, new: &str| [field(&channel, old), field(&channel, new)].concat();
+        server.upstreams.push(Upstream {
+            host: either("master_host", "source_host"),
+            server_id: either("master_server_id", "source_server_id"),
+            is_receiving: either("slave_io_running", "replica_io_running") != "No",
+        });
+    }
+    Ok(())
+}

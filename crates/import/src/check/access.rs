@@ -1,0 +1,44 @@
+//! Checks that the import's account sees everything. A server hides objects from other accounts without an error.
+
+use wire::database::import::{Options, SourceServer};
+
+use super::context::release;
+use super::grants::{Grants, schema_pattern};
+use super::statement::literal;
+
+const READING: [&str; 4] = ["SELECT", "SHOW VIEW", "TRIGGER", "EVENT"];
+
+/// The `GRANT` statements that the account needs before these schemas can be read completely.
+pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &Options) -> Vec<String> {
+    let grants = Grants::parse(&server.grants);
+    let has = |schema: &str, privilege: &str| grants.has_on_schema(server, schema, privilege);
+    let mut missing = Vec::new();
+    // A partial revoke hides its schema from the list.
+    let hidden =
+        grants.revoked_schemas().filter(|name| options.schemas.is_empty() && super::is_application_schema(name));
+    for schema in schemas.iter().map(String::as_str).chain(hidden) {
+        let lacking: Vec<&str> = READING.into_iter().filter(|privilege| !has(schema, privilege)).collect();
+        let statement = grant(server, &lacking, &schema_pattern(schema));
+        if !lacking.is_empty() && !missing.contains(&statement) {
+            missing.push(statement);
+        }
+    }
+    let reads_all = grants.has_global("SELECT");
+    if options.schemas.is_empty() && !reads_all && !grants.has_global("SHOW DATABASES") {
+        missing.push(grant(server, &["SHOW DATABASES"], "*.*"));
+    }
+    // Before MySQL 8, routine bodies are in the schema `mysql`, like the accounts.
+    let has_dictionary = release(&server.version).0 == 8;
+    if has_dictionary && !reads_all && !grants.has_global("SHOW_ROUTINE") {
+        missing.push(grant(server, &["SHOW_ROUTINE"], "*.*"));
+    }
+    if !(has("mysql", "SELECT") || has_dictionary && options.skip_accounts) {
+        missing.push(grant(server, &["SELECT"], "mysql.*"));
+    }
+    missing
+}
+
+pub(super) fn grant(server: &SourceServer, privileges: &[&str], on: &str) -> String {
+    let (user, host) = server.account.rsplit_once('@').unwrap_or((&server.account, "%"));
+    format!("GRANT {} ON {on} TO {}@{};", privileges.join(", "), literal(user), literal(host))
+}

@@ -1,0 +1,132 @@
+//! Chooses the target's character sets and collations. The choice depends only on the source's name for them, so columns
+//! that were comparable stay comparable. Character sets never change, because that would alter rows.
+
+use wire::Note;
+use wire::database::import::Schema;
+
+use super::context::{Context, release};
+use super::statement::Statement;
+
+/// The character sets whose default collation depends on the server's version.
+const UNICODE: [&str; 5] = ["utf8mb3", "utf8mb4", "ucs2", "utf16", "utf32"];
+/// MySQL's language codes, with MariaDB's names for the same rules.
+const LANGUAGES: &str = "cs:czech da:danish de_pb:german2 eo:esperanto es:spanish es_trad:spanish2 et:estonian \
+    hr:croatian hu:hungarian is:icelandic la:roman lt:lithuanian lv:latvian nb:danish nn:danish pl:polish ro:romanian \
+    sk:slovak sl:slovenian sv:swedish tr:turkish vi:vietnamese gl:spanish bs:croatian sr_latn:croatian";
+
+/// In lower case, and with `utf8` spelled `utf8mb3`.
+fn canonical(name: &str) -> String {
+    let name = name.to_ascii_lowercase();
+    match name.strip_prefix("utf8") {
+        Some(rest) if rest.is_empty() || rest.starts_with('_') => format!("utf8mb3{rest}"),
+        _ => name,
+    }
+}
+
+fn default_of(charset: &str, version: &str) -> String {
+    match release(version) {
+        (8 | 9, _) if charset == "utf8mb4" => "utf8mb4_0900_ai_ci".to_owned(),
+        release if release >= (11, 5) => format!("{charset}_uca1400_ai_ci"),
+        _ => format!("{charset}_general_ci"),
+    }
+}
+
+/// Substitutes with the same padding, best first. The last one is binary, so it cannot make unique keys collide.
+fn substitutes(collation: &str) -> Vec<String> {
+    let (charset, rules) = collation.split_once('_').unwrap_or((collation, ""));
+    let pad = if rules.contains("0900") || rules.contains("nopad") { "nopad_" } else { "" };
+    let stated = ["ai_ci", "ai_cs", "as_ci", "as_cs"].into_iter().find(|sensitivity| rules.contains(sensitivity));
+    let sensitivity = stated.or(rules.ends_with("_ci").then_some("ai_ci"));
+    let code = rules.split_once("_0900").map(|(code, _)| code);
+    let language = LANGUAGES.split(' ').filter_map(|pair| pair.split_once(':')).find(|pair| Some(pair.0) == code);
+    let mut names = Vec::new();
+    if let Some(sensitivity) = sensitivity {
+        names.extend(language.map(|(_, language)| format!("{charset}_uca1400_{language}_{pad}{sensitivity}")));
+        names.push(format!("{charset}_uca1400_{pad}{sensitivity}"));
+        names.extend((sensitivity == "ai_ci").then(|| format!("{charset}_unicode_520_{pad}ci")));
+    }
+    names.push(format!("{charset}_{pad}bin"));
+    names
+}
+
+/// A collation without a substitute is unchanged: its character set is unknown too, which is reported as the cause.
+pub(super) fn convert(context: &mut Context<'_>, collation: &str, subject: &str) -> String {
+    let (collation, known) = (canonical(collation), &context.target.collations);
+    if known.contains(&collation) {
+        return collation;
+    }
+    let Some(substitute) = substitutes(&collation).into_iter().find(|name| known.contains(name)) else {
+        return collation;
+    };
+    context.converted(Note::new("import-check-collation").with("from", collation).with("to", &substitute), subject);
+    substitute
+}
+
+fn check_charset(context: &mut Context<'_>, charset: &str, subject: &str) {
+    if charset != "binary" && !context.target.collations.contains(&format!("{charset}_bin")) {
+        context.refuse(Note::new("import-check-charset").with("charset", charset), subject);
+    }
+}
+
+/// The collation that the source implies for a character set, if the target might imply another one.
+fn implied(context: &mut Context<'_>, charset: &str, subject: &str) -> Option<String> {
+    if !UNICODE.contains(&charset) {
+        return None;
+    }
+    let default = default_of(charset, &context.source.version);
+    let collation = convert(context, &default, subject);
+    if collation == default && default != default_of(charset, context.target_variable("version")) {
+        context.converted(Note::new("import-check-default-collation").with("collation", default), subject);
+    }
+    Some(collation)
+}
+
+/// The character set and the collation of a schema.
+pub(super) fn of_schema(context: &mut Context<'_>, schema: &Schema) -> (Option<String>, Option<String>) {
+    let charset = schema.charset.as_deref().map(canonical);
+    if let Some(charset) = &charset {
+        check_charset(context, charset, &schema.name);
+    }
+    let collation = match (&schema.collation, &charset) {
+        (Some(collation), _) => Some(convert(context, collation, &schema.name)),
+        (None, Some(charset)) => implied(context, charset, &schema.name),
+        (None, None) => None,
+    };
+    (charset, collation)
+}
+
+/// Converts every `COLLATE` clause, and adds one to each character set that lacks it.
+pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, subject: &str, is_table: bool) {
+    for index in statement.all().skip(1) {
+        if statement.is_removed(index) {
+            continue;
+        }
+        if statement.is(index, "COLLATE") {
+            let at = statement.value(index + 1);
+            let collation = convert(context, &statement.name(at), subject);
+            if collation != "binary" && context.target.collations.contains(&collation) {
+                statement.replace(at, &collation);
+            }
+        } else if statement.is_any(index, &["CHARSET", "CHARACTER SET"]) {
+            let at = statement.value(index + 1 + usize::from(statement.is(index, "CHARACTER")));
+            let charset = canonical(&statement.name(at));
+            // In a program, `charset` can be a column, and `SET CHARACTER SET` takes no collation.
+            let before = statement.text(index - 1).to_ascii_lowercase();
+            let follows_type = [")", "char", "text"].iter().any(|end| before.ends_with(end));
+            let is_clause = if is_table { before != "," && before != "(" } else { follows_type };
+            if !is_clause || charset.is_empty() {
+                continue;
+            }
+            if is_table || charset == "gb18030" {
+                check_charset(context, &charset, subject);
+            }
+            let rest = statement.outer(at + 1..if is_table { statement.all().end } else { at + 2 });
+            let has_collation = rest
+                .take_while(|&next| !statement.is_any(next, &[",", ")"]))
+                .any(|next| statement.is_any(next, &["COLLATE", "BINARY"]));
+            if !has_collation && let Some(collation) = implied(context, &charset, subject) {
+                statement.replace(at, &format!("{charset} COLLATE {collation}"));
+            }
+        }
+    }
+}

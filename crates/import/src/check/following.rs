@@ -1,0 +1,133 @@
+//! Decides whether the source's binary log can be followed, which tables wait for the cutover, and how long that takes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use wire::Note;
+use wire::database::import::{Options, Severity, TableId};
+
+use super::context::{Context, release};
+use super::grants::Grants;
+use crate::Plan;
+
+/// A variable, and the value that following needs. A server that lacks the variable behaves as needed.
+const LOG_SETTINGS: [(&str, &str); 5] = [
+    ("log_bin", "ON"),
+    ("binlog_format", "ROW"),
+    ("binlog_row_value_options", ""),
+    ("binlog_transaction_compression", "OFF"),
+    ("log_bin_compress", "OFF"),
+];
+/// One privilege of each group is needed.
+const LOG_PRIVILEGES: [&[&str]; 3] =
+    [&["RELOAD", "FLUSH_TABLES"], &["REPLICATION SLAVE"], &["REPLICATION CLIENT", "BINLOG MONITOR"]];
+/// Conservative rates for an estimate; the worker replaces it with a measured one.
+const COMPARED_BYTES_PER_SECOND: u64 = 30 << 20;
+const OBJECTS_PER_SECOND: u64 = 50;
+const FIXED_SECONDS: u64 = 2;
+
+pub fn downtime_seconds(deferred_bytes: u64, objects: usize) -> u64 {
+    FIXED_SECONDS + deferred_bytes / COMPARED_BYTES_PER_SECOND + objects as u64 / OBJECTS_PER_SECOND
+}
+
+/// These tables, and all tables of the plan that foreign keys connect to them in either direction.
+pub fn connected(plan: &Plan, tables: impl IntoIterator<Item = TableId>) -> BTreeSet<TableId> {
+    let mut neighbours: BTreeMap<TableId, Vec<TableId>> = plan.tables().map(|(id, _)| (id, Vec::new())).collect();
+    for (id, table) in plan.tables() {
+        for parent in &table.parents {
+            if let Some(children) = neighbours.get_mut(parent) {
+                children.push(id.clone());
+                neighbours.entry(id.clone()).or_default().push(parent.clone());
+            }
+        }
+    }
+    let (mut found, mut open) = (BTreeSet::new(), Vec::from_iter(tables));
+    while let Some(id) = open.pop() {
+        open.extend(neighbours.remove(&id).unwrap_or_default());
+        found.insert(id);
+    }
+    found
+}
+
+pub(super) fn decide(context: &mut Context<'_>, plan: &mut Plan, options: &Options, unfollowable: Vec<TableId>) {
+    if options.once {
+        for (id, _) in plan.tables().filter(|(_, table)| !table.is_transactional) {
+            context.warn(Note::new("import-check-outside-snapshot"), &id.to_string());
+        }
+        return;
+    }
+    let grants = Grants::parse(&context.source.grants);
+    check_cutover(context, &grants);
+    let obstacles = obstacles(context, &grants, &plan.check.schemas);
+    let deferred: BTreeSet<TableId> =
+        if obstacles.is_empty() { connected(plan, unfollowable) } else { plan.tables().map(|(id, _)| id).collect() };
+    let bytes = plan.tables().filter(|(id, _)| deferred.contains(id)).map(|(_, table)| table.data_bytes).sum();
+    let seconds = downtime_seconds(bytes, plan.check.objects + plan.accounts.len());
+    plan.check.follows = obstacles.is_empty();
+    plan.check.downtime_seconds = Some(seconds);
+    for id in deferred.iter().filter(|_| obstacles.is_empty()) {
+        context.warn(Note::new("import-check-deferred").with("seconds", seconds), &id.to_string());
+    }
+    for obstacle in obstacles {
+        context.report(Severity::Warning, obstacle.with("seconds", seconds));
+    }
+    plan.check.deferred = deferred.into_iter().collect();
+}
+
+fn is_clustered(context: &Context<'_>) -> bool {
+    context.source_variable("wsrep_on") == "ON" || !context.source_variable("group_replication_group_name").is_empty()
+}
+
+fn obstacles(context: &Context<'_>, grants: &Grants, schemas: &[String]) -> Vec<Note> {
+    let source = context.source;
+    let has_other_writers = !source.upstreams.is_empty() || is_clustered(context);
+    let required = LOG_SETTINGS.into_iter().chain(has_other_writers.then_some(("log_slave_updates", "ON")));
+    let mut settings: Vec<String> = required
+        .filter(|(name, value)| source.variables.get(*name).is_some_and(|actual| actual != value))
+        .map(|(name, value)| if name == "log_bin" { name.to_owned() } else { format!("{name}={value}") })
+        .collect();
+    if context.source_variable("server_id") == "0" {
+        settings.push("server_id=1".to_owned());
+    }
+
+    let mut notes = Vec::new();
+    if !settings.is_empty() {
+        notes.push(Note::new("import-check-log-settings").with("settings", settings.join(", ")));
+    }
+    let is_logged = |schema: &String| match source.logged_schemas.as_slice() {
+        [] => !source.unlogged_schemas.contains(schema),
+        logged => logged.contains(schema),
+    };
+    if !schemas.iter().all(is_logged) {
+        notes.push(Note::new("import-check-log-filter"));
+    }
+    if let Some(sql) = grant_for(context, grants, &LOG_PRIVILEGES) {
+        notes.push(Note::new("import-check-log-privileges").with("sql", sql));
+    }
+    notes
+}
+
+fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
+    let source = context.source;
+    let needed: &[&[&str]] = match release(&source.version) {
+        (8, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"]],
+        (..10, _) => &[&["SUPER"]],
+        release if release < (10, 11) => &[&["SUPER"], &["PROCESS"]],
+        _ => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"]],
+    };
+    if let Some(sql) = grant_for(context, grants, needed) {
+        context.report(Severity::Warning, Note::new("import-check-cannot-stop-writes").with("sql", sql));
+    }
+    for upstream in source.upstreams.iter().filter(|upstream| upstream.is_receiving) {
+        context.warn(Note::new("import-check-replica"), &upstream.host);
+    }
+    if is_clustered(context) {
+        context.report(Severity::Warning, Note::new("import-check-clustered"));
+    }
+}
+
+/// The statement that gives the import's account the first privilege of each group of which it has none.
+fn grant_for(context: &Context<'_>, grants: &Grants, groups: &[&[&str]]) -> Option<String> {
+    let missing = groups.iter().filter(|group| !group.iter().any(|privilege| grants.has_global(privilege)));
+    let missing: Vec<&str> = missing.map(|group| group[0]).collect();
+    (!missing.is_empty()).then(|| super::access::grant(context.source, &missing, "*.*"))
+}

@@ -1,0 +1,136 @@
+//! Compares the source server with the target: identity, version, time zone and the settings that applications notice.
+
+use std::collections::BTreeSet;
+
+use wire::Note;
+use wire::database::import::{Flavor, Severity, SourceServer};
+
+use super::context::{Context, NAMED_TIME_ZONES, UTC_OFFSETS, release};
+
+/// Two sessions with equal values of all these are on the same server.
+const IDENTITY: &str = "bind_address datadir hostname port server_id server_uid version";
+/// Settings that change the results of statements.
+const BEHAVIOUR: &str = "autocommit default_week_format div_precision_increment explicit_defaults_for_timestamp \
+    innodb_ft_min_token_size lc_time_names transaction_isolation";
+/// Settings that matter only if the target's value is lower.
+const LIMITS: &str = "group_concat_max_len innodb_lock_wait_timeout max_allowed_packet wait_timeout";
+const OTHERS: &str = "activate_all_roles_on_login binlog_format binlog_row_value_options binlog_transaction_compression \
+    event_scheduler group_replication_group_name log_bin log_bin_compress log_replica_updates log_slave_updates \
+    lower_case_table_names mandatory_roles max_connections partial_revokes sql_mode ssl_ca time_zone tx_isolation \
+    wsrep_cluster_address wsrep_on";
+/// MariaDB lacks the first. It rejects more queries than MySQL under the second, and changes its parser under the third.
+const MYSQL_MODES: [&str; 3] = ["TIME_TRUNCATE_FRACTIONAL", "ONLY_FULL_GROUP_BY", "ORACLE"];
+
+/// The global variables that the check reads from both servers.
+pub fn variable_names() -> impl Iterator<Item = &'static str> {
+    [IDENTITY, BEHAVIOUR, LIMITS, OTHERS].into_iter().flat_map(str::split_whitespace)
+}
+
+/// Whether the definitions of a running server of this kind can be read.
+pub fn is_supported(server: &SourceServer) -> bool {
+    let is_imitation = ["TiDB", "OceanBase", "Vitess"].iter().any(|name| server.version.contains(name));
+    match server.flavor {
+        Flavor::MySql => matches!(release(&server.version), (5, 7) | (8, _)) && !is_imitation,
+        Flavor::MariaDb => release(&server.version) >= (10, 1),
+    }
+}
+
+/// False if the source is refused as a whole, so that other findings would only distract.
+pub(super) fn check_server(context: &mut Context<'_>) -> bool {
+    let source = context.source;
+    if !source.is_live {
+        return true;
+    }
+    let is_equal = |name: &str| context.source_variable(name) == context.target_variable(name);
+    let is_shared = |name: &str| is_equal(name) && !context.target_variable(name).is_empty();
+    let is_same_server = is_shared("hostname") && IDENTITY.split(' ').all(is_equal);
+    let is_member = context.source_variable("wsrep_on") == "ON" && is_shared("wsrep_cluster_address");
+    let is_replica = is_shared("ssl_ca")
+        && source.upstreams.iter().any(|upstream| upstream.server_id == context.target_variable("server_id"));
+    if is_same_server || is_member || is_replica {
+        context.report(Severity::Error, Note::new("import-check-same-cluster"));
+        return false;
+    }
+    if !is_supported(source) {
+        context.report(Severity::Error, Note::new("import-check-version").with("version", &source.version));
+        return false;
+    }
+    if !source.is_encrypted {
+        context.report(Severity::Warning, Note::new("import-check-unencrypted"));
+    }
+    true
+}
+
+/// The modes that carry over, and those that do not.
+pub(super) fn split_sql_mode<'m>(context: &Context<'_>, modes: &'m str) -> (Vec<&'m str>, Vec<&'m str>) {
+    let modes = modes.split(',').filter(|mode| !mode.is_empty() && !mode.starts_with("NOT_USED"));
+    modes.partition(|mode| !(context.is_from_mysql() && MYSQL_MODES.contains(mode)))
+}
+
+pub(super) fn compare(context: &mut Context<'_>) {
+    if !context.source.is_live {
+        return;
+    }
+    let values = |name: &str| (context.source_variable(name), context.target_variable(name));
+    let differs = |name: &&str| matches!(values(name), (source, target) if !source.is_empty() && source != target);
+    let is_lower = |name: &&str| {
+        let (source, target) = values(name);
+        matches!((source.parse::<u64>(), target.parse::<u64>()), (Ok(source), Ok(target)) if target < source)
+    };
+    let changed = BEHAVIOUR.split_whitespace().filter(differs).chain(LIMITS.split_whitespace().filter(is_lower));
+    let mut settings: Vec<String> = changed.map(|name| format!("{name}: {}", values(name).0)).collect();
+
+    let (modes, _) = split_sql_mode(context, values("sql_mode").0);
+    let target_modes: Vec<&str> = values("sql_mode").1.split(',').collect();
+    if noticeable(&modes) != noticeable(&target_modes) {
+        settings.push(format!("sql_mode: \"{}\"", modes.join(",")));
+    }
+
+    let mut notes = Vec::new();
+    if !settings.is_empty() {
+        notes.push(Note::new("import-check-settings").with("settings", format!("{{ {} }}", settings.join(", "))));
+    }
+    if is_lower(&"max_connections") {
+        let (source, target) = values("max_connections");
+        notes.push(Note::new("import-check-connections").with("source", source).with("target", target));
+    }
+    if differs(&UTC_OFFSETS) {
+        let (source, target) = values(UTC_OFFSETS);
+        let note = Note::new("import-check-time-zone").with("source", offsets(source)).with("target", offsets(target));
+        notes.push(note.with("zone", zone_name(values("time_zone").0, source)));
+    }
+    if is_lower(&NAMED_TIME_ZONES) {
+        notes.push(Note::new("import-check-time-zone-tables"));
+    }
+    for note in notes {
+        context.report(Severity::Warning, note);
+    }
+}
+
+/// Without the modes that only affect administration.
+fn noticeable<'m>(modes: &[&'m str]) -> BTreeSet<&'m str> {
+    modes.iter().copied().filter(|mode| !["", "NO_AUTO_CREATE_USER", "NO_ENGINE_SUBSTITUTION"].contains(mode)).collect()
+}
+
+fn minutes(offsets: &str) -> Vec<i32> {
+    let mut minutes: Vec<i32> = offsets.split(' ').filter_map(|offset| offset.parse().ok()).collect();
+    minutes.dedup();
+    minutes
+}
+
+/// Such as `UTC+08:00`, or `UTC+01:00/UTC+02:00` with daylight saving time.
+fn offsets(offsets: &str) -> String {
+    let show = |at: i32| format!("UTC{}{:02}:{:02}", if at < 0 { '-' } else { '+' }, at.abs() / 60, at.abs() % 60);
+    minutes(offsets).into_iter().map(show).collect::<Vec<_>>().join("/")
+}
+
+/// A value for `database.timeZone`, or a placeholder. A server reports only an ambiguous abbreviation of its host's zone.
+fn zone_name(time_zone: &str, offsets: &str) -> String {
+    match minutes(offsets)[..] {
+        _ if time_zone.contains('/') => time_zone.to_owned(),
+        [0] => "UTC".to_owned(),
+        // These names have the opposite sign.
+        [offset] if offset % 60 == 0 => format!("Etc/GMT{:+}", -offset / 60),
+        _ => "REGION/CITY".to_owned(),
+    }
+}

@@ -1,0 +1,127 @@
+//! The selection of accounts, and their privileges.
+
+use secret::Secret;
+use wire::database::import::Account;
+
+use super::*;
+use crate::check::without_credentials;
+
+const HASH: &str = "*D821809F681A40A6E379B50D0463EFAE20BDD122";
+const ON_SHOP: &str = "GRANT ALL PRIVILEGES ON `shop`.* TO `app`@`%` WITH GRANT OPTION";
+
+fn account(user: &str, host: &str, grants: &[&str]) -> Account {
+    Account {
+        user: user.into(),
+        host: host.into(),
+        authentication: Some(Secret::new(HASH.into())),
+        grants: grants.iter().map(|&line| line.into()).collect(),
+        ..Account::default()
+    }
+}
+
+fn import(accounts: Vec<Account>, existing: &[(&str, &str)], options: &Options) -> Plan {
+    let definitions =
+        "CREATE TABLE `parent` (`code` int PRIMARY KEY);\n\nCREATE DEFINER=`dev`@`%` PROCEDURE `p`() DO 1";
+    let mut target = target("11.8");
+    target.accounts = existing.iter().map(|&(user, host)| (user.into(), host.into())).collect();
+    plan(&Catalog { accounts, ..catalog("8.4.2", definitions) }, &target, options)
+}
+
+fn statements<'p>(plan: &'p Plan, user: &str) -> Vec<&'p str> {
+    plan.accounts.iter().filter(|it| it.user == user).flat_map(|it| &it.statements).map(Secret::expose).collect()
+}
+
+#[test]
+fn privileges_end_at_the_imported_schemas() {
+    let cases: [(&[&str], &[&str]); 7] = [
+        (&[ON_SHOP], &["ALL PRIVILEGES ON `shop`.*"]),
+        (
+            &["GRANT ALL PRIVILEGES ON *.* TO 'root'@'%' WITH GRANT OPTION"],
+            &["PROCESS, REPLICATION CLIENT, SHOW DATABASES ON *.*", "ALL PRIVILEGES ON `shop`.*"],
+        ),
+        (
+            &["GRANT INSERT, SUPER, FILE ON *.* TO a", "GRANT BACKUP_ADMIN,SYSTEM_USER ON *.* TO a"],
+            &["INSERT ON `shop`.*"],
+        ),
+        (&["GRANT SELECT, INSERT ON *.* TO a", "REVOKE INSERT ON `shop`.* FROM a"], &["SELECT ON `shop`.*"]),
+        (&["GRANT DROP ON `%`.* TO a", "GRANT SELECT ON `sh%`.* TO a"], &["SELECT ON `shop`.*"]),
+        (
+            &["GRANT SELECT (code, gone), INSERT ON `shop`.`parent` TO a", "GRANT SELECT ON `shop`.`gone` TO a"],
+            &["INSERT, SELECT (`code`) ON `shop`.`parent`"],
+        ),
+        (
+            &[
+                "GRANT EXECUTE ON PROCEDURE `shop`.`p` TO a",
+                "GRANT UPDATE ON `mysql`.* TO a",
+                "GRANT PROXY ON ``@`` TO a",
+            ],
+            &["EXECUTE ON PROCEDURE `shop`.`p`"],
+        ),
+    ];
+    for (grants, expected) in cases {
+        let plan = import(vec![account("root", "%", grants)], &[], &Options::default());
+        let expected: Vec<String> = expected.iter().map(|grant| format!("GRANT {grant} TO `root`@`%`")).collect();
+        assert_eq!(statements(&plan, "root")[1..], expected, "{grants:?}");
+    }
+}
+
+#[test]
+fn system_unrelated_and_declared_accounts_are_left_out() {
+    let all = ["GRANT ALL PRIVILEGES ON *.* TO a"];
+    let names =
+        [("root", "localhost"), ("mysql.sys", "localhost"), ("quorate_agent", "%"), ("", "%"), ("shop", "10.%")];
+    let mut accounts: Vec<Account> = names.iter().map(|(user, host)| account(user, host, &all)).collect();
+    accounts.push(account("blog", "%", &["GRANT USAGE ON *.* TO a", "GRANT SELECT ON `blog`.* TO a"]));
+    let plan = import(accounts, &[], &Options { declared_accounts: vec!["shop".into()], ..Options::default() });
+    assert_eq!(plan.accounts.iter().map(|it| it.user.as_str()).collect::<Vec<_>>(), ["quorate_definer"]);
+    assert_eq!((plan.check.accounts, argument(&plan, "account-declared", "names")), (0, "shop@10.%"));
+}
+
+#[test]
+fn an_existing_account_gains_only_the_imported_schemas() {
+    let app = account("app", "%", &["GRANT SELECT, PROCESS ON *.* TO a"]);
+    let plan = import(vec![app], &[("app", "%")], &Options::default());
+    assert_eq!(statements(&plan, "app"), ["GRANT SELECT ON `shop`.* TO `app`@`%`"]);
+}
+
+#[test]
+fn only_native_hashes_carry_over_and_none_is_reported() {
+    let native = Account { clauses: "REQUIRE SSL".into(), is_locked: true, ..account("app", "10.0.0.0/8", &[ON_SHOP]) };
+    let sha2 =
+        Account { plugin: "caching_sha2_password".into(), authentication: None, ..account("new", "%", &[ON_SHOP]) };
+    let plan = import(vec![native, sha2], &[], &Options::default());
+    let create = format!("CREATE USER IF NOT EXISTS `app`@`10.0.0.0/255.0.0.0` IDENTIFIED BY PASSWORD '{HASH}'");
+    assert_eq!(statements(&plan, "app")[0], format!("{create} REQUIRE SSL ACCOUNT LOCK"));
+    assert!(statements(&plan, "new")[0].contains("NOTAVALIDPASSWORD"));
+    assert_eq!(argument(&plan, "password", "names"), "new@%");
+    assert!(!format!("{plan:?}").contains(HASH));
+    let shown = format!("GRANT USAGE ON *.* TO `a`@`%` IDENTIFIED BY PASSWORD '{HASH}' REQUIRE SSL WITH GRANT OPTION");
+    assert_eq!(without_credentials(&shown), "GRANT USAGE ON *.* TO `a`@`%` WITH GRANT OPTION");
+}
+
+#[test]
+fn default_roles_stay_active() {
+    let role = |name: &str, privilege: &str| {
+        let grant = format!("GRANT {privilege} ON `shop`.* TO a");
+        Account { is_role: true, ..account(name, "%", &[grant.as_str()]) }
+    };
+    let user = |name: &str, defaults: &[&str]| Account {
+        default_roles: defaults.iter().map(|&role| (role.into(), "%".into())).collect(),
+        ..account(name, "%", &["GRANT `reader`@`%`,`writer`@`%` TO a"])
+    };
+    let users = [user("app", &["reader"]), user("both", &["reader", "writer"]), user("dev", &["reader"])];
+    let accounts = [users.to_vec(), vec![role("reader", "SELECT"), role("writer", "INSERT")]].concat();
+    let plan = import(accounts.clone(), &[], &Options::default());
+    assert_eq!(
+        plan.accounts.iter().map(|it| it.user.as_str()).collect::<Vec<_>>(),
+        ["reader", "writer", "app", "both", "dev"]
+    );
+    assert_eq!(statements(&plan, "app")[3], "SET DEFAULT ROLE `reader` FOR `app`@`%`");
+    assert_eq!(statements(&plan, "both")[1], "GRANT INSERT, SELECT ON `shop`.* TO `both`@`%`");
+    assert_eq!(statements(&plan, "dev")[1], "GRANT SELECT ON `shop`.* TO `dev`@`%`");
+    assert!(plan.schemas[0].objects[0].create.contains("DEFINER=`dev`@`%`"));
+
+    // The target's role of the same name may have any privileges.
+    let plan = import(accounts, &[("reader", "")], &Options::default());
+    assert_eq!(statements(&plan, "app")[1..], ["GRANT SELECT ON `shop`.* TO `app`@`%`", "GRANT `writer` TO `app`@`%`"]);
+}

@@ -1,0 +1,175 @@
+//! The conversion of tables, views and stored programs.
+
+use proptest::prelude::*;
+
+use super::*;
+use crate::check::restore_literals;
+
+fn assert_converted(plan: &Plan, expected: &[&str], removed: &[&str]) {
+    let schema = &plan.schemas[0];
+    let statements = schema.tables.iter().map(|it| &it.create).chain(schema.objects.iter().map(|it| &it.create));
+    let sql = statements.flat_map(|create| create.split_whitespace()).collect::<Vec<_>>().join(" ");
+    for text in expected {
+        assert!(sql.contains(text), "{text} is missing from {sql}");
+    }
+    for text in removed {
+        assert!(!sql.contains(text), "{text} remains in {sql}");
+    }
+}
+
+#[test]
+fn mysql_5_keeps_its_implicit_collations_and_moves_to_innodb() {
+    let plan = convert("5.7.20-log", MYSQL_5, "11.8");
+    let expected = [
+        "`u` varchar(9) CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci DEFAULT NULL",
+        "`l` varchar(9) CHARACTER SET latin1 DEFAULT NULL",
+        "COMMENT 'COLLATE utf8mb4_0900_ai_ci, json', `json` int(11)",
+        "ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE utf8mb4_general_ci COMMENT='ENGINE=MyISAM'",
+        "`doc` longtext CHARACTER SET utf8mb4 COLLATE utf8mb4_bin DEFAULT NULL CHECK (json_valid(if(length(`doc`)",
+        "PRIMARY KEY (`grp`,`id`) , KEY (`id`)) ENGINE=InnoDB",
+        "VIRTUAL COMMENT 'x'",
+        "PARTITION BY RANGE (id) (PARTITION p0 VALUES LESS THAN (10) ENGINE = InnoDB,",
+        "as char charset utf8mb4 COLLATE utf8mb4_general_ci)",
+        "RETURNS varchar(9) CHARSET utf8mb4 COLLATE utf8mb4_general_ci DETERMINISTIC",
+        "NOT PRESERVE DISABLE DO",
+    ];
+    let removed =
+        ["/*", "AUTO_INCREMENT=", "MEMORY", "FIXED", "KEY_BLOCK", "HASH", "ngram", "TABLESPACE", "ENCRYPT", "zlib"];
+    assert_converted(&plan, &expected, &removed);
+    assert_eq!(codes(&plan, Severity::Error), "");
+    assert_eq!(plan.schemas[0].tables[1].auto_increment, Some(42));
+    assert_eq!(argument(&plan, "no-primary-key", "names"), "shop.legacy");
+    assert_eq!(argument(&plan, "lost-characters", "names"), "shop.child.bin, shop.child.e");
+    // `parent` only because the JSON table refers to it.
+    let deferred: Vec<&str> = plan.check.deferred.iter().map(|id| id.table.as_str()).collect();
+    assert_eq!(deferred, ["child", "grouped", "legacy", "mem", "parent"]);
+}
+
+#[test]
+fn mysql_8_loses_only_the_clauses_that_mariadb_lacks() {
+    let plan = convert("8.4.2", MYSQL_8, "10.11");
+    let expected = [
+        "`h` int DEFAULT NULL INVISIBLE",
+        "`hn` int NOT NULL , `p` point NOT NULL , `gc` geometrycollection",
+        "DEFAULT ('it\\'s')",
+        "DEFAULT (unhex(replace(uuid(),'-','')))",
+        "KEY `i` (`h` DESC) IGNORED",
+        "CHECK (((`a`) REGEXP (_utf8mb4'^a')))",
+        "CONSTRAINT `c3` CHECK",
+        "json_extract(`child`.`code`,'$') AS `j`",
+        "CREATE ALGORITHM=UNDEFINED DEFINER=`quorate_definer`@`localhost` SQL SECURITY DEFINER VIEW `v`",
+        "CHARSET utf8mb4 COLLATE utf8mb4_uca1400_nopad_ai_ci DETERMINISTIC",
+        "NOT PRESERVE ENABLE COMMENT 'x' DO",
+    ];
+    assert_converted(
+        &plan,
+        &expected,
+        &["=utf8mb4_0900", "KEY `f`", "KEY `mv`", "`c1`", "AUTOEXTEND", "REPLICA", "root"],
+    );
+    assert_eq!(codes(&plan, Severity::Error), "");
+    assert_eq!(argument(&plan, "functional-index", "names"), "shop.modern.f, shop.modern.mv");
+}
+
+#[test]
+fn mariadb_keeps_its_own_features() {
+    let plan = convert("11.8.10-MariaDB", MARIADB, "10.11");
+    let expected =
+        ["COMPRESSED", "UNIQUE KEY `big` (`big`) USING HASH", "WITH SYSTEM VERSIONING", "CREATE SEQUENCE `seq`"];
+    assert_converted(&plan, &expected, &["Aria", "TRANSACTIONAL", "ROW_FORMAT"]);
+    assert_eq!(argument(&plan, "deferred", "names"), "shop.aria, shop.maria, shop.seq");
+    assert_eq!((codes(&plan, Severity::Error), codes(&plan, Severity::Warning)), (String::new(), "deferred".into()));
+}
+
+#[test]
+fn a_substituted_collation_keeps_padding_and_sensitivity() {
+    for (from, release, to) in [
+        ("utf8mb4_0900_ai_ci", "11.8", "utf8mb4_0900_ai_ci"),
+        ("utf8mb4_0900_ai_ci", "10.11", "utf8mb4_uca1400_nopad_ai_ci"),
+        ("utf8mb4_0900_ai_ci", "10.6", "utf8mb4_unicode_520_nopad_ci"),
+        ("utf8mb4_0900_bin", "10.11", "utf8mb4_nopad_bin"),
+        ("utf8mb4_0900_as_cs", "10.6", "utf8mb4_nopad_bin"),
+        ("utf8mb4_zh_0900_as_cs", "11.8", "utf8mb4_uca1400_nopad_as_cs"),
+        ("utf8mb4_de_pb_0900_ai_ci", "10.11", "utf8mb4_uca1400_german2_nopad_ai_ci"),
+        ("utf8mb4_uca1400_ai_ci", "10.6", "utf8mb4_unicode_520_ci"),
+        ("utf8_bin", "10.11", "utf8mb3_bin"),
+    ] {
+        let plan = convert("8.0.33", &format!("CREATE TABLE t (a char(1) COLLATE {from})"), release);
+        assert_eq!(plan.schemas[0].tables[0].create, format!("CREATE TABLE t (a char(1) COLLATE {to})"));
+    }
+}
+
+#[test]
+fn definitions_without_a_safe_conversion_are_refused() {
+    for (create, code) in [
+        ("CREATE TABLE t (a char(1)) DEFAULT CHARSET=gb18030", "charset"),
+        ("CREATE TABLE t (a int) ENGINE=FEDERATED", "foreign-engine"),
+        ("CREATE TABLE t (a int, UNIQUE KEY `u` (((`a` + 1))))", "unique-functional-index"),
+        ("CREATE TABLE t (a binary(16) DEFAULT (uuid_to_bin(uuid(),true)))", "function"),
+        ("CREATE VIEW v AS select any_value(a) from t", "function"),
+        ("CREATE PROCEDURE p() SELECT 1 MEMBER OF ('[1]')", "function"),
+        ("CREATE PROCEDURE p() SELECT any_value(a), charset FROM t", ""),
+    ] {
+        assert_eq!(codes(&convert("8.0.33", create, "11.8"), Severity::Error), code, "{create}");
+    }
+}
+
+#[test]
+fn programs_are_rewritten_outside_their_strings() {
+    let definer = "CREATE DEFINER=`quorate_definer`@`localhost`";
+    for (version, create, expected) in [
+        (
+            "8.0.33",
+            "CREATE PROCEDURE p() SELECT t.j->>'$.a', 'j->'",
+            "SELECT json_unquote(json_extract(t.j,'$.a')), 'j->'",
+        ),
+        ("8.0.33", "CREATE PROCEDURE p() SET CHARACTER SET utf8mb4", "p() SET CHARACTER SET utf8mb4"),
+        ("5.7.20", "CREATE PROCEDURE p() SELECT uuid_to_bin(a)", "SELECT uuid_to_bin(a)"),
+        ("5.7.20", "/*!50003 CREATE*/ /*!50017 DEFINER=`a`@`%`*/ /*!50003 PROCEDURE p() DO 1 */", "PROCEDURE p() DO 1"),
+    ] {
+        let plan = convert(version, create, "11.8");
+        let converted = plan.schemas[0].objects[0].create.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(converted.starts_with(definer) && converted.ends_with(expected), "{converted}");
+    }
+}
+
+#[test]
+fn a_program_loses_the_settings_that_mariadb_lacks() {
+    let mut catalog = catalog("8.0.33", "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1");
+    catalog.server.variables = variables("event_scheduler=ON");
+    let event = &mut catalog.schemas[0].objects[0];
+    event.sql_mode = Some("ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,TIME_TRUNCATE_FRACTIONAL".into());
+    event.collation_connection = Some("utf8mb4_0900_ai_ci".into());
+    event.time_zone = Some("Asia/Shanghai".into());
+    let plan = plan(&catalog, &target("10.11"), &Options::default());
+    let event = &plan.schemas[0].objects[0];
+    assert_eq!(event.sql_mode.as_deref(), Some("STRICT_TRANS_TABLES"));
+    assert_eq!(event.collation_connection.as_deref(), Some("utf8mb4_uca1400_nopad_ai_ci"));
+    assert_eq!(
+        [codes(&plan, Severity::Error), codes(&plan, Severity::Warning)],
+        ["event-time-zone", "event-scheduler"]
+    );
+}
+
+#[test]
+fn unprintable_literals_are_read_from_the_rows() {
+    let create = "CREATE TABLE `t` (`e` enum('a','?','?') DEFAULT '?' COMMENT '?', `s` set('?'))";
+    let query = |sql: &str| {
+        let answers = [("`e` = 2", "😀"), ("DEFAULT(`e`)", "F09F9880"), ("`s` & (1 << 0)", "it's?")];
+        Ok::<_, ()>(answers.iter().find(|(part, _)| sql.contains(part)).map(|(_, answer)| (*answer).to_owned()))
+    };
+    let expected = "CREATE TABLE `t` (`e` enum('a','😀','?') DEFAULT x'F09F9880' COMMENT '?', `s` set('it''s?'))";
+    assert_eq!(restore_literals(create.into(), "`t`", query).unwrap(), expected);
+}
+
+proptest! {
+    #[test]
+    fn a_damaged_definition_causes_no_panic(start in 0_usize..4000, length in 0_usize..200) {
+        let mut catalog = catalog("8.4.2", MYSQL_8);
+        let Schema { tables, objects, .. } = &mut catalog.schemas[0];
+        for create in tables.iter_mut().map(|it| &mut it.create).chain(objects.iter_mut().map(|it| &mut it.create)) {
+            let start = start % create.len();
+            *create = create.chars().take(start).chain(create.chars().skip(start + length)).collect();
+        }
+        prop_assert_eq!(plan(&catalog, &target("10.11"), &Options::default()).check.tables, 3);
+    }
+}
