@@ -24,7 +24,9 @@ mod target;
 mod unit;
 mod worker;
 
+pub use publish::{has_begun, publish};
 pub use requests::{answer, answer_for};
+pub use staging::{Staging, remove as remove_staging};
 pub use target::Target;
 pub use unit::uninstall as uninstall_worker;
 pub use worker::{run as run_worker, serve};

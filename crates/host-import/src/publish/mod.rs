@@ -29,12 +29,7 @@ use crate::staging::{self, Staging, hidden_name, rewrite};
 const LOCK_WAIT_SECONDS: &str = "10";
 
 /// Returns remarks for the operator. After the first live change, a rejected object or grant is one of them and no error.
-pub(crate) fn publish(
-    session: &mut Session,
-    staging: &Staging,
-    plan: &Plan,
-    replace: bool,
-) -> Result<Vec<Note>, Error> {
+pub fn publish(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -> Result<Vec<Note>, Error> {
     let notes = without_key_checks(session, |session| {
         if !has_begun(session, staging)? {
             begin(session, staging, plan, replace)?;
@@ -46,7 +41,7 @@ pub(crate) fn publish(
 }
 
 /// Until it has, nothing live has changed, and the import can be aborted.
-pub(crate) fn has_begun(session: &mut Session, staging: &Staging) -> Result<bool, Error> {
+pub fn has_begun(session: &mut Session, staging: &Staging) -> Result<bool, Error> {
     Ok(State::published(staging.id()).exists(session)?)
 }
 

@@ -23,7 +23,7 @@ use self::state::State;
 use crate::publish::replaced;
 
 #[derive(Clone, Debug)]
-pub(crate) struct Staging {
+pub struct Staging {
     id: String,
     /// The final names.
     schemas: BTreeSet<String>,
@@ -34,7 +34,7 @@ impl Staging {
         Self { id: id.to_owned(), schemas: plan.schemas.iter().map(|schema| schema.name.clone()).collect() }
     }
 
-    pub fn id(&self) -> &str {
+    pub(crate) fn id(&self) -> &str {
         &self.id
     }
 
@@ -43,7 +43,7 @@ impl Staging {
         self.schemas.contains(name).then(|| self.name_of(name))
     }
 
-    pub fn name_of(&self, schema: &str) -> String {
+    pub(crate) fn name_of(&self, schema: &str) -> String {
         format!("{}{}", prefix(&self.id), digest(schema))
     }
 
@@ -71,7 +71,7 @@ impl Staging {
     }
 
     /// The tables of the plan that are not staged with its definition.
-    pub fn missing(&self, session: &mut Session, plan: &Plan) -> Result<BTreeSet<TableId>, Error> {
+    pub(crate) fn missing(&self, session: &mut Session, plan: &Plan) -> Result<BTreeSet<TableId>, Error> {
         let fingerprints = State::staged(&self.id).read(session)?;
         let mut missing = BTreeSet::new();
         for schema in &plan.schemas {
@@ -88,7 +88,7 @@ impl Staging {
     }
 
     /// Keeps the source's deleted and skipped `AUTO_INCREMENT` values from being used again.
-    pub fn raise_counters(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
+    pub(crate) fn raise_counters(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
         for schema in &plan.schemas {
             let name = self.name_of(&schema.name);
             let staged = Contents::tables_of(session, &name)?;
@@ -146,7 +146,7 @@ impl Staging {
 }
 
 /// Drops an import's staging schemas. Data that its publication has replaced stays.
-pub(crate) fn remove(session: &mut Session, id: &str) -> Result<(), Error> {
+pub fn remove(session: &mut Session, id: &str) -> Result<(), Error> {
     let schemas = contents::schemas_with_prefix(session, &prefix(id))?;
     without_key_checks(session, |session| drop_schemas(session, &schemas))?;
     let state = State::staged(id);

@@ -58,6 +58,7 @@ mod health;
 mod history;
 mod host_binaries;
 mod import;
+mod import_publication;
 mod installers;
 mod integrity;
 mod kill_walk;
