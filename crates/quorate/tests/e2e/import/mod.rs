@@ -6,6 +6,7 @@ mod dumps;
 mod faults;
 mod galera;
 mod link;
+mod rows;
 mod servers;
 mod source;
 mod workload;
