@@ -24,8 +24,8 @@ from measure.report import RESULTS, keep
 AIMS = {
     "server killed": 1500,
     "host killed": {"safe": 6000, "fast": 3000},
-    # An election comes first, and the new leader renews every lease.
-    "host killed, which led etcd": {"safe": 9000, "fast": 6000},
+    # With `fast`, the etcd election takes most of the lease time, and the replica's challenge follows it.
+    "host killed, which led etcd": {"safe": 6000, "fast": 4000},
     "switchover": 500,
     "replica frozen": 3000,
     "replica's host killed": 6000,

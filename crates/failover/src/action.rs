@@ -80,6 +80,9 @@ pub enum Action {
     Renew,
     /// Give the lead of this epoch up.
     Release { epoch: u64 },
+    /// Delete another host's leader key of this epoch, if these hosts' reports are still at these revisions. Ends with
+    /// [`Event::Released`].
+    Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
     /// Change the record.
     Amend(Amendment),
     /// Say this of this host's server, if what it said last still is at the revision `seen` (0: nothing): what comes late

@@ -1,5 +1,5 @@
 //! Where etcd's own leader should be: not on the host of the database's primary, whose loss would then cost an election
-//! of etcd's leader first, and the lease its full length once more.
+//! of etcd's leader before any host can be promoted.
 //!
 //! Whoever is the primary hands etcd's lead on, and nobody ever takes it; so it is moved once and stays where it is. That
 //! is done only while the cluster is whole and has been so for a while: a lead that moves holds up etcd for a moment.

@@ -26,5 +26,5 @@ pub use action::{Action, Amendment, Ended, Event, Order, Role, Stored, Task};
 pub use local::{LocalState, Server, Source, Up};
 pub use node::{Lease, Needed, Node, NodeState};
 pub use position::{Gtid, NoPosition, Position};
-pub use record::{EtcdFacts, Leader, Member, Place, Record, Report};
+pub use record::{EtcdFacts, Leader, LeaseTerms, Member, Place, Record, Report};
 pub use settings::{OnReplicaLoss, Settings, Timing};

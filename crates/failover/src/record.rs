@@ -1,6 +1,7 @@
 //! What etcd keeps: who leads, which hosts hold every acknowledged write, and what each host last said of itself.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -86,6 +87,26 @@ pub struct Report {
     /// The last position received from the primary of `lineage`. Unlike `received`, it is kept while the server is down.
     #[serde(default, skip_serializing_if = "Position::is_empty")]
     pub watermark: Position,
+    /// The lease that this host holds. With it, the report is a heartbeat, and the host accepts challenges.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leads: Option<LeaseTerms>,
+    /// When the heartbeat was sent, on the holder's clock. Only differences within an epoch are meaningful.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sent: Option<Duration>,
+    /// The revision of the lease holder's last heartbeat, if this host is about to depose the holder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub challenges: Option<u64>,
+}
+
+/// When the holder of a lease may be deposed. The holder publishes this, because hosts have different settings while a
+/// change of `timing` is rolled out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct LeaseTerms {
+    pub epoch: u64,
+    /// The wait after the last heartbeat.
+    pub ttl: Duration,
+    /// The part of that wait that may precede the challenge.
+    pub suspicion: Duration,
 }
 
 /// One consistent read of all that etcd keeps.
@@ -109,6 +130,11 @@ impl EtcdFacts {
     /// The record itself.
     pub fn known(&self) -> Option<&Record> {
         self.record.as_ref().map(|(record, _)| record)
+    }
+
+    /// The revision of a host's report; 0 when there is none.
+    pub fn report_revision(&self, host: &str) -> u64 {
+        self.reports.get(host).map_or(0, |(_, revision)| *revision)
     }
 
     /// A host's report.

@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::LeaseTerms;
+
 /// One host's settings.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -74,6 +76,11 @@ impl Timing {
         courtesy: Duration::from_secs(2),
         report: Duration::from_secs(5),
     };
+
+    /// The terms that the lease holder of this epoch publishes in its heartbeats.
+    pub fn terms(&self, epoch: u64) -> LeaseTerms {
+        LeaseTerms { epoch, ttl: self.ttl, suspicion: 2 * self.renew }
+    }
 
     /// Whether a lease that ends on this host at `until` has missed a renewal.
     pub fn overdue(&self, until: Duration, now: Duration) -> bool {

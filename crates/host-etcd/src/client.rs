@@ -165,8 +165,14 @@ impl Client {
 
     /// Prolongs a lease to its full time; `false` when there is no such lease any more.
     pub fn keep(&self, lease: u64, deadline: Instant) -> Result<bool, Trouble> {
+        self.keep_alive(lease, deadline).map(|ttl| !ttl.is_zero())
+    }
+
+    /// The same, returning the lease's TTL; zero when there is no such lease.
+    pub fn keep_alive(&self, lease: u64, deadline: Instant) -> Result<Duration, Trouble> {
         let body = json!({ "ID": lease.to_string() });
-        self.ask::<Kept>("/v3/lease/keepalive", &body, Again::Harmless, deadline).map(|kept| kept.result.ttl > 0)
+        let kept: Kept = self.ask("/v3/lease/keepalive", &body, Again::Harmless, deadline)?;
+        Ok(Duration::from_secs(kept.result.ttl))
     }
 
     /// Ends a lease, and with it the keys that hang on it. One that has ended already is no error.
@@ -197,7 +203,13 @@ impl Client {
             // Where there is nowhere else to ask, there is nothing to save time for.
             let connect = if count > 1 { left.min(ATTEMPT) } else { left };
             let limit = if again == Again::Harmless { connect } else { left };
-            match self.attempt(place, path, body, (connect, limit)) {
+            let mut outcome = self.attempt(place, path, body, (connect, limit));
+            // This member can answer now, whereas the next one may be the lost leader.
+            if again == Again::Harmless && outcome.as_ref().is_err_and(Trouble::leader_changed) {
+                let limit = limit.min(deadline.saturating_duration_since(Instant::now()));
+                outcome = self.attempt(place, path, body, (limit, limit));
+            }
+            match outcome {
                 Ok(answer) => {
                     self.good.0.store(place, Ordering::Relaxed);
                     return Ok(answer);

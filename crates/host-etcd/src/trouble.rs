@@ -49,6 +49,11 @@ impl Trouble {
         }
     }
 
+    /// Whether the member cancelled a read because an election has just ended.
+    pub(super) fn leader_changed(&self) -> bool {
+        matches!(self, Self::Refused { words, .. } if words.contains("leader changed"))
+    }
+
     /// Whether etcd takes no writes at all, since its database has reached its quota.
     pub fn full(&self) -> bool {
         matches!(self, Self::Refused { code: EXHAUSTED, words } if words.contains("database space exceeded"))

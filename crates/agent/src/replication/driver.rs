@@ -1,6 +1,6 @@
 //! The protocol's thread: events in, actions out, a heartbeat to systemd.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -51,6 +51,7 @@ enum StoreWork {
     Claim { record: u64 },
     Amend(Amendment),
     Release { epoch: u64, lease: Option<u64> },
+    Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
 }
 
 /// A report to be put.
@@ -72,7 +73,7 @@ pub struct Driver {
     canary: Arc<Mutex<Canary>>,
     door: Sender<door::Ask>,
     store: Sender<StoreWork>,
-    renewals: Sender<u64>,
+    renewals: Sender<Held>,
     reports: Sender<Saying>,
     tasks: Sender<Task>,
     view_pace: Pace,
@@ -181,6 +182,11 @@ impl Driver {
                 }
                 self.step(event);
             }
+            Input::LeaseReplaced { epoch, lease } => {
+                if let Some(held) = self.held.as_mut().filter(|held| held.lease.epoch == epoch) {
+                    held.id = lease;
+                }
+            }
             Input::Served { event, error } => {
                 if let Event::Served { task, ended } = &event {
                     self.aside.served(task, *ended, error);
@@ -232,13 +238,14 @@ impl Driver {
             }
             Action::Claim { record } => drop(self.store.send(StoreWork::Claim { record })),
             Action::Renew => match self.held {
-                Some(held) => drop(self.renewals.send(held.id)),
+                Some(held) => drop(self.renewals.send(held)),
                 None => self.inbox.event(Event::NotRenewed { gone: true }),
             },
             Action::Release { epoch } => {
                 let lease = self.held.filter(|h| h.lease.epoch == epoch).map(|h| h.id);
                 drop(self.store.send(StoreWork::Release { epoch, lease }));
             }
+            Action::Depose { epoch, unchanged } => drop(self.store.send(StoreWork::Depose { epoch, unchanged })),
             Action::Amend(amendment) => {
                 tracing::info!(record = ?amendment.record, "updating the replication state in etcd");
                 drop(self.store.send(StoreWork::Amend(amendment)));
@@ -402,6 +409,10 @@ fn store_lane(
                     store.release(epoch, lease);
                     inbox.event(Event::Released);
                 }
+                StoreWork::Depose { epoch, unchanged } => {
+                    store.depose(epoch, &unchanged);
+                    inbox.event(Event::Released);
+                }
             }
             view.now();
         }
@@ -409,17 +420,26 @@ fn store_lane(
     Ok(sender)
 }
 
-fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<u64>, Error> {
-    let (sender, leases) = channel();
+fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<Held>, Error> {
+    let (sender, leases) = channel::<Held>();
     let (mut store, inbox) = (Store::new(config.etcd.clone(), answering), inbox.clone());
     // Of the time until the fence, one renewal may take no more than leaves room for the next.
     let limit = config.settings.timing.fence / 2;
+    let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
     worker::start("lease", move || {
-        while let Ok(lease) = leases.recv() {
+        while let Ok(Held { lease: failover::Lease { epoch, .. }, id }) = leases.recv() {
             let sent = clock::now();
-            match store.renew(lease, limit) {
-                Ok(true) => inbox.event(Event::Renewed { sent }),
-                Ok(false) => inbox.event(Event::NotRenewed { gone: true }),
+            match store.renew(id, limit) {
+                Ok(Duration::ZERO) => inbox.event(Event::NotRenewed { gone: true }),
+                Ok(granted) if granted >= ttl => inbox.event(Event::Renewed { sent }),
+                // The lease was granted for a faster timing, and would expire before this host fences itself.
+                Ok(_) => match store.replace_lease(&me, epoch, ttl) {
+                    Some(lease) => {
+                        inbox.put(Input::LeaseReplaced { epoch, lease });
+                        inbox.event(Event::Renewed { sent });
+                    }
+                    None => inbox.event(Event::NotRenewed { gone: false }),
+                },
                 Err(trouble) => {
                     tracing::warn!(%trouble, "cannot renew the primary lease");
                     inbox.event(Event::NotRenewed { gone: trouble.missing() });

@@ -46,6 +46,11 @@ enum Input {
         event: Event,
         lease: u64,
     },
+    /// The leader key of this epoch now depends on another lease.
+    LeaseReplaced {
+        epoch: u64,
+        lease: u64,
+    },
     /// Work on the server ended; why, where it failed.
     Served {
         event: Event,

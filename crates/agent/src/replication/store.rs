@@ -1,5 +1,6 @@
 //! What the protocol keeps in etcd: the leader's key, which goes with its lease, the record, and a report of each host.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use failover::{Amendment, EtcdFacts, Leader, Report, Stored};
@@ -13,6 +14,9 @@ const HOSTS: &str = wire::database::replication::REPORT_KEYS;
 
 /// For a change: longer than an election of etcd's own leader usually takes.
 const CHANGE: Duration = Duration::from_millis(1500);
+/// For a report while etcd commits quickly. A write that was forwarded to a lost etcd leader is never answered, and must
+/// not delay the heartbeat or challenge that follows the election.
+const QUICK_REPORT: Duration = Duration::from_millis(500);
 /// For a read of everything, over all endpoints.
 const READ: Duration = Duration::from_secs(1);
 
@@ -29,6 +33,8 @@ pub struct Store {
     client: Option<Client>,
     /// Which etcd answered last: one that was restored is another.
     cluster: String,
+    /// How long the last report took.
+    report_latency: Duration,
 }
 
 /// A claim that succeeded, or did not.
@@ -42,7 +48,13 @@ pub struct Claim {
 impl Store {
     /// Nothing is opened yet.
     pub fn new(access: Access, answering: &Answering) -> Self {
-        Self { access, answering: answering.clone(), client: None, cluster: String::new() }
+        Self {
+            access,
+            answering: answering.clone(),
+            client: None,
+            cluster: String::new(),
+            report_latency: Duration::ZERO,
+        }
     }
 
     fn client(&mut self) -> Result<&Client, Trouble> {
@@ -66,6 +78,25 @@ impl Store {
 
     /// Takes the lead, if nobody has it and the record is as it was seen. The lease lives from before this returns.
     pub fn claim(&mut self, host: &str, seen: u64, ttl: Duration) -> Claim {
+        let compares = vec![
+            Compare::Created { key: LEADER.to_owned(), revision: 0 },
+            Compare::Modified { key: RECORD.to_owned(), revision: seen },
+        ];
+        let claim = self.put_leader(host, ttl, compares);
+        if claim.stored == Stored::Unknown {
+            // Without its lease, a claim that is still under way cannot succeed.
+            self.end(claim.lease);
+        }
+        claim
+    }
+
+    /// Moves this host's leader key to a new lease, and returns that lease. The epoch does not change.
+    pub fn replace_lease(&mut self, host: &str, epoch: u64, ttl: Duration) -> Option<u64> {
+        let claim = self.put_leader(host, ttl, vec![Compare::Created { key: LEADER.to_owned(), revision: epoch }]);
+        matches!(claim.stored, Stored::Done(_)).then_some(claim.lease)
+    }
+
+    fn put_leader(&mut self, host: &str, ttl: Duration, compares: Vec<Compare>) -> Claim {
         let deadline = Instant::now() + CHANGE;
         let seconds = ttl.as_secs() + u64::from(ttl.subsec_nanos() > 0);
         let lease = match self.client().and_then(|client| client.grant(seconds, deadline)) {
@@ -76,16 +107,9 @@ impl Store {
             }
         };
         let value = json(&Named { host: host.to_owned() });
-        let txn = Txn {
-            compares: vec![
-                Compare::Created { key: LEADER.to_owned(), revision: 0 },
-                Compare::Modified { key: RECORD.to_owned(), revision: seen },
-            ],
-            changes: vec![Change::Put { key: LEADER.to_owned(), value, lease: Some(lease) }],
-        };
+        let txn = Txn { compares, changes: vec![Change::Put { key: LEADER.to_owned(), value, lease: Some(lease) }] };
         let stored = self.change(&txn, deadline);
-        if !matches!(stored, Stored::Done(_)) {
-            // Without its lease, a claim that is still under way cannot succeed.
+        if stored == Stored::Refused {
             self.end(lease);
         }
         Claim { stored, lease }
@@ -104,24 +128,30 @@ impl Store {
         let mut compares = vec![Compare::Modified { key: key.clone(), revision: seen }];
         compares.extend(record.map(|revision| Compare::Modified { key: RECORD.to_owned(), revision }));
         let txn = Txn { compares, changes: vec![Change::Put { key, value: json(report), lease: None }] };
-        self.change(&txn, Instant::now() + CHANGE)
+        let sent = Instant::now();
+        let stored = self.change(&txn, sent + report_timeout(self.report_latency));
+        self.report_latency = sent.elapsed();
+        stored
     }
 
     /// Gives the lead of an epoch up, whether or not its lease is known.
     pub fn release(&mut self, epoch: u64, lease: Option<u64>) {
-        let txn = Txn {
-            compares: vec![Compare::Created { key: LEADER.to_owned(), revision: epoch }],
-            changes: vec![Change::Delete { key: LEADER.to_owned() }],
-        };
-        self.change(&txn, Instant::now() + CHANGE);
+        self.change(&leader_deletion(epoch, &BTreeMap::new()), Instant::now() + CHANGE);
         if let Some(lease) = lease {
             self.end(lease);
         }
     }
 
-    /// Prolongs a lease; `false` when there is no such lease any more.
-    pub fn renew(&mut self, lease: u64, limit: Duration) -> Result<bool, Trouble> {
-        self.client()?.keep(lease, Instant::now() + limit)
+    /// Deletes another host's leader key, unless one of these reports has changed.
+    pub fn depose(&mut self, epoch: u64, unchanged: &BTreeMap<String, u64>) {
+        if let Stored::Done(_) = self.change(&leader_deletion(epoch, unchanged), Instant::now() + CHANGE) {
+            tracing::warn!(epoch, "deposed the primary, which sent no heartbeat for the duration of its lease");
+        }
+    }
+
+    /// Prolongs a lease, and returns its TTL; zero when there is no such lease any more.
+    pub fn renew(&mut self, lease: u64, limit: Duration) -> Result<Duration, Trouble> {
+        self.client()?.keep_alive(lease, Instant::now() + limit)
     }
 
     fn end(&mut self, lease: u64) {
@@ -143,13 +173,26 @@ impl Store {
     }
 }
 
+fn report_timeout(previous_latency: Duration) -> Duration {
+    (4 * previous_latency).clamp(QUICK_REPORT, CHANGE)
+}
+
+fn reports_unchanged(revisions: &BTreeMap<String, u64>) -> impl Iterator<Item = Compare> {
+    revisions.iter().map(|(host, at)| Compare::Modified { key: format!("{HOSTS}{host}"), revision: *at })
+}
+
+fn leader_deletion(epoch: u64, unchanged: &BTreeMap<String, u64>) -> Txn {
+    let mut compares = vec![Compare::Created { key: LEADER.to_owned(), revision: epoch }];
+    compares.extend(reports_unchanged(unchanged));
+    Txn { compares, changes: vec![Change::Delete { key: LEADER.to_owned() }] }
+}
+
 fn amended(Amendment { record, seen, epoch, unchanged }: &Amendment) -> Txn {
     let mut compares = vec![
         Compare::Modified { key: RECORD.to_owned(), revision: *seen },
         Compare::Created { key: LEADER.to_owned(), revision: epoch.unwrap_or(0) },
     ];
-    compares
-        .extend(unchanged.iter().map(|(host, at)| Compare::Modified { key: format!("{HOSTS}{host}"), revision: *at }));
+    compares.extend(reports_unchanged(unchanged));
     Txn { compares, changes: vec![Change::Put { key: RECORD.to_owned(), value: json(record), lease: None }] }
 }
 
@@ -219,6 +262,23 @@ mod tests {
     fn a_record_that_is_not_understood_is_not_taken_for_none() {
         let entries = vec![entry("quorate/database/record", b"{}".to_vec())];
         assert_eq!(parse(&Range { revision: 1, entries, ..Range::default() }).unwrap_err(), "quorate/database/record");
+    }
+
+    #[test]
+    fn a_takeover_depends_on_the_epoch_and_both_reports() {
+        let txn = leader_deletion(7, &[("a".to_owned(), 20), ("b".to_owned(), 23)].into());
+        let report = |host: &str, revision| Compare::Modified { key: format!("{HOSTS}{host}"), revision };
+        assert_eq!(
+            txn.compares,
+            [Compare::Created { key: LEADER.into(), revision: 7 }, report("a", 20), report("b", 23)]
+        );
+        assert_eq!(txn.changes, [Change::Delete { key: LEADER.into() }]);
+    }
+
+    #[test]
+    fn the_report_timeout_grows_with_a_slow_etcd() {
+        let timeout = |latency| report_timeout(Duration::from_millis(latency)).as_millis();
+        assert_eq!([0, 10, 200, 500, 1500].map(timeout), [500, 500, 800, 1500, 1500]);
     }
 
     #[test]

@@ -77,7 +77,10 @@ impl Node {
         let Some(record) = view.known() else { return self.without_record(now, &view, out) };
         match view.leader.as_ref() {
             None => self.leaderless(now, record, &view, out),
-            Some(leader) if leader.epoch == record.epoch => self.behind(now, record, leader, &view, out),
+            Some(leader) if leader.epoch == record.epoch => {
+                self.depose(now, &view, out);
+                self.behind(now, record, leader, &view, out)
+            }
             Some(leader) => self.between(record, leader, out),
         }
     }
@@ -247,7 +250,7 @@ impl Node {
     }
 
     /// By what right this host could take the lead now.
-    fn right(&self, record: &Record, view: &EtcdFacts) -> Right {
+    pub(super) fn right(&self, record: &Record, view: &EtcdFacts) -> Right {
         let Some(At { what: local, .. }) = &self.local else { return Right::None };
         let last = record.primary.host == self.me() && local.data.as_ref() == Some(&record.primary.data);
         match &local.server {
@@ -296,7 +299,7 @@ impl Node {
 }
 
 /// By what right a host takes the lead.
-enum Right {
+pub(super) enum Right {
     /// It wrote last, and has its data.
     Primary,
     /// It is synchronous, in the life that is known to be.

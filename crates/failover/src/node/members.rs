@@ -149,7 +149,7 @@ impl Node {
         let others = self.settings.hosts.iter().filter(|h| *h != self.me() && record.member(h).is_none());
         others
             .filter(|h| self.admitted.as_ref().is_some_and(|a| a.what.contains(*h)))
-            .map(|h| (h.clone(), view.reports.get(h).map_or(0, |(_, revision)| *revision)))
+            .map(|h| (h.clone(), view.report_revision(h)))
             .collect()
     }
 

@@ -7,15 +7,17 @@
 //!
 //! `follow` is what a host does that does not lead, `promote` how the lead becomes an open primary, `serve` what a
 //! primary does, `members` how it changes the synchronous hosts, `rest` when a server may be stopped, `tell` what a
-//! host says of itself.
+//! host says of itself. `renewal` extends the lease, and `takeover` deposes a holder that has stopped doing so.
 
 mod follow;
 mod members;
 mod promote;
+mod renewal;
 mod rest;
 mod rollback;
 mod serve;
 mod take_in;
+mod takeover;
 mod tell;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +25,9 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use self::renewal::Renewal;
 pub use self::rest::Needed;
+use self::takeover::Heartbeat;
 use crate::{Action, Amendment, EtcdFacts, Event, LocalState, Record, Report, Server, Settings, Task, Up};
 
 /// So long an operator's word holds.
@@ -88,6 +92,7 @@ pub struct Node {
     uncut: bool,
     /// Each host's report by its revision, and when this revision was first seen.
     heard: BTreeMap<String, (u64, Duration)>,
+    heartbeat: Option<Heartbeat>,
     /// The lineage that this host's log is a beginning of.
     lineage: Option<u64>,
     /// When something was last said, and what.
@@ -120,6 +125,7 @@ struct Lead {
     lease: Lease,
     since: Duration,
     renew_at: Duration,
+    renewal: Renewal,
     waits: &'static str,
     /// Since when commits wait without progress, and the count of acknowledged ones then.
     stalled: Option<(Duration, u64)>,
@@ -197,6 +203,8 @@ struct Lanes {
     store_floor: Duration,
     renewal: bool,
     telling: Option<Report>,
+    /// When the report in `telling` was sent, if it is a heartbeat.
+    heartbeat: Option<Duration>,
     server: Option<Task>,
     /// The lineage that a copy under way is of.
     copying: Option<u64>,
@@ -211,6 +219,7 @@ enum StoreWork {
     Claim,
     Amend(Box<Amendment>),
     Release,
+    Depose,
 }
 
 /// What stands between clients and the server.
@@ -259,6 +268,7 @@ impl Node {
             retry: Duration::ZERO,
             uncut: false,
             heard: BTreeMap::new(),
+            heartbeat: None,
             lineage: None,
             said: None,
             tell_after: Duration::ZERO,
@@ -274,6 +284,7 @@ impl Node {
             self.orders = Orders { given: now, ..Orders::default() };
         }
         self.take_in(now, event, &mut out);
+        self.observe_challenge(now);
         if let Phase::Lead(lead) = &self.phase
             && now >= lead.lease.until
         {
@@ -516,6 +527,7 @@ impl Lead {
             lease,
             since,
             renew_at: Duration::ZERO,
+            renewal: Renewal::new(lease.until),
             waits: "look",
             stalled: None,
             alone: None,

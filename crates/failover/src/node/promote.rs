@@ -23,6 +23,7 @@ impl Node {
         if heard && !self.lanes.renewal && now >= lead.renew_at {
             self.lanes.renewal = true;
             lead.renew_at = now + self.settings.timing.renew;
+            lead.renewal.heartbeat_due = true;
             out.push(Action::Renew);
         }
         let (epoch, since) = (lead.lease.epoch, lead.since);
@@ -43,7 +44,7 @@ impl Node {
 
     /// Whether etcd has answered a read lately. A host that can send and not hear would prolong its lease for as long as
     /// it tries, and use it for nothing; and so would one that does not understand what it reads.
-    fn hears(&self, now: Duration) -> bool {
+    pub(super) fn hears(&self, now: Duration) -> bool {
         let lately = LATELY.max(self.settings.timing.renew * 3 / 5);
         self.view.as_ref().is_some_and(|at| now.saturating_sub(at.asked) <= lately)
     }

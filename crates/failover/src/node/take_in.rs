@@ -30,11 +30,7 @@ impl Node {
             Event::Claimed { stored, sent } => self.claimed(now, stored, sent, out),
             Event::Renewed { sent } => {
                 self.lanes.renewal = false;
-                let fence = self.settings.timing.fence;
-                if let Phase::Lead(lead) = &mut self.phase {
-                    lead.lease.until = lead.lease.until.max(sent + fence);
-                    out.push(Action::Keep(Some(lead.lease)));
-                }
+                self.kept_alive(sent, out);
             }
             Event::NotRenewed { gone } => {
                 self.lanes.renewal = false;
@@ -46,8 +42,9 @@ impl Node {
             }
             Event::Amended(stored) => self.amended(now, stored),
             Event::Told(stored) => {
-                let told = self.lanes.telling.take();
-                if !matches!(stored, Stored::Done(_)) {
+                let told = self.lanes.telling.take().filter(|_| matches!(stored, Stored::Done(_)));
+                self.heartbeat_ended(now, told.is_some(), out);
+                if told.is_none() {
                     self.tell_after = now + NEWS;
                 }
                 if let (Stored::Done(revision), Some(report)) = (stored, told) {
@@ -129,6 +126,7 @@ impl Node {
                 *heard = (*revision, now);
             }
         }
+        self.observe_heartbeat(now, &view);
         if let Phase::Lead(lead) = &self.phase
             && view.leader.as_ref().is_none_or(|l| l.epoch != lead.lease.epoch)
         {
@@ -136,6 +134,7 @@ impl Node {
             self.lose("lease-gone", false, now, out);
             return;
         }
+        self.extend_by_read(&view, asked, out);
         self.view = Some(At { what: view, asked });
     }
 
@@ -156,6 +155,7 @@ impl Node {
         self.leaderless = None;
         self.orders.found = false;
         self.orders.force = false;
+        self.lanes.heartbeat = None;
         self.phase = Phase::Lead(Lead::new(lease, now));
         // From now on it is the lease that says how long.
         if self.door.read_until.take().is_some() {

@@ -14,11 +14,19 @@ const AWAITED: Duration = Duration::from_millis(50);
 impl Node {
     pub(super) fn tell(&mut self, now: Duration, out: &mut Vec<Action>) {
         let fresh = self.view.as_ref().is_some_and(|at| at.asked >= self.lanes.store_floor);
-        if self.lanes.telling.is_some() || now < self.tell_after || !fresh || !self.server_idle() {
+        // etcd drops a write that it forwards to a lost leader, and the lane would stay blocked beyond the election.
+        if self.lanes.telling.is_some() || now < self.tell_after || !fresh || !self.hears(now) {
             return;
         }
         let Some(view) = self.view() else { return };
-        let Some((report, record)) = self.report(view) else { return };
+        let (leads, heartbeat) = match &self.phase {
+            Phase::Lead(lead) => (lead.terms(now, self.settings.timing), lead.renewal.heartbeat_due),
+            _ => (None, false),
+        };
+        // A heartbeat cannot wait for a busy server, so it repeats the previous report.
+        let repeated = || view.report(self.me()).filter(|_| heartbeat).map(|report| (report.clone(), None));
+        let Some((report, record)) = self.report(view).filter(|_| self.server_idle()).or_else(repeated) else { return };
+        let report = Report { leads, sent: None, challenges: self.challenge(now, view), ..report };
         let before = self.said.as_ref();
         let since = before.map_or(Duration::MAX, |at| now.saturating_sub(at.asked));
         let due = match before.map(|at| &at.what) {
@@ -26,10 +34,14 @@ impl Node {
             Some(said) if only_positions(said, &report) => since >= if self.awaited(view) { AWAITED } else { PROGRESS },
             _ => true,
         };
-        if due {
-            let seen = view.reports.get(self.me()).map_or(0, |(_, revision)| *revision);
+        if due || heartbeat {
+            let seen = view.report_revision(self.me());
+            if let Phase::Lead(lead) = &mut self.phase {
+                lead.renewal.heartbeat_due = false;
+            }
+            self.lanes.heartbeat = heartbeat.then_some(now);
             self.lanes.telling = Some(report.clone());
-            out.push(Action::Tell { report, seen, record });
+            out.push(Action::Tell { report: Report { sent: leads.and(Some(now)), ..report }, seen, record });
         }
     }
 

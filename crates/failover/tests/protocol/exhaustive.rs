@@ -138,6 +138,9 @@ impl Small {
             if !h.agent.paused {
                 faults.push(Fault::CrashAgent { host, server: false });
             }
+            if !world.store.refuses.contains(&host) {
+                faults.push(Fault::RefuseWrites(host));
+            }
             let etcd = world.etcd();
             for (from, to) in [(host, 1 - host), (host, etcd), (etcd, host)] {
                 if !world.cuts.contains(&(from, to)) {
@@ -176,6 +179,7 @@ impl Model for Small {
         }
         let repaired = world.cuts.iter().map(|(from, to)| Fault::Join(*from, *to));
         actions.extend(repaired.map(Next::Strike));
+        actions.extend(world.store.refuses.iter().map(|host| Next::Strike(Fault::AcceptWrites(*host))));
         for host in 0..world.hosts.len() {
             if state.writes < self.writes && world.takes_writes(host) {
                 actions.push(Next::Write(host));
@@ -209,7 +213,7 @@ impl Model for Small {
                 }
             }
             Next::Strike(fault) => {
-                let repairs = matches!(fault, Fault::Resume(_) | Fault::Join(..));
+                let repairs = matches!(fault, Fault::Resume(_) | Fault::Join(..) | Fault::AcceptWrites(_));
                 state.disturbances += u8::from(!repairs);
                 world.strike(&fault, 0);
                 Self::settle(world, false);
@@ -266,6 +270,14 @@ fn explore(small: Small) -> (usize, Option<String>) {
 fn small(broken: Option<Breakage>, strides: u8, disturbances: u8, writes: u8) -> Small {
     let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken };
     Small { start: bootstrapped(setup), strides, disturbances, writes }
+}
+
+/// Shows that the bounds are large enough to include takeovers.
+#[test]
+fn the_small_world_catches_an_ignored_challenge() {
+    let (strides, disturbances, _) = BOUNDS[0];
+    let (_, broken) = explore(small(Some(Breakage::IgnoresChallenge), strides, disturbances, 0));
+    assert!(broken.as_ref().is_some_and(|path| path.contains("was taken over")), "{broken:?}");
 }
 
 /// FAILOVER_BOUND=STRIDES,DISTURBANCES,WRITES for another bound.

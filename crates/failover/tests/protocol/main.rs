@@ -7,4 +7,5 @@ mod exhaustive;
 mod mutants;
 mod scenarios;
 mod simulation;
+mod takeover;
 mod world;

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use failover::{Action, Event, Member, Node, OnReplicaLoss, Position, Role, Server, Task, Timing};
+use failover::{Action, EtcdFacts, Event, Member, Node, OnReplicaLoss, Position, Role, Server, Stored, Task, Timing};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
@@ -45,6 +45,26 @@ pub enum Breakage {
     ConfirmsEarly,
     /// A primary decides by what etcd showed last, however long ago that was asked for.
     DecidesUnheard,
+    /// A primary extends its lease by reads that show a challenge.
+    IgnoresChallenge,
+    /// A primary extends its lease by a heartbeat that etcd did not confirm.
+    CountsUnconfirmedHeartbeat,
+    /// A primary extends its lease by a read as far as by a heartbeat.
+    OvervaluesReads,
+    /// A replica deposes the primary as soon as it challenges it.
+    DeposesEarly,
+    /// A replica counts its wait from a challenge that is not in etcd.
+    DeposesUnannounced,
+    /// A replica deposes the primary even if a report has changed since its last read.
+    DeposesUnconditionally,
+    /// A replica challenges a heartbeat of any age.
+    ChallengesLate,
+    /// A replica deposes a primary that does not know of challenges.
+    DeposesLegacyPrimary,
+    /// A replica dates a heartbeat as early as the previous one.
+    BackdatesHeartbeats,
+    /// A replica applies a faster timing than the one that the primary has published.
+    IgnoresPublishedTerms,
 }
 
 /// What such an agent believes to hear.
@@ -110,6 +130,37 @@ pub fn hears(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut
                 }
             }
         }
+        (Breakage::CountsUnconfirmedHeartbeat, Event::Told(stored @ Stored::Unknown)) => *stored = Stored::Done(0),
+        (_, Event::EtcdFacts { view, asked }) => misreads_takeover(broken, me, view, asked),
+        _ => {}
+    }
+}
+
+fn misreads_takeover(broken: Breakage, me: &str, view: &mut EtcdFacts, asked: &mut Duration) {
+    let Some(leader) = view.leader.clone() else { return };
+    let heartbeat = view.report_revision(&leader.host);
+    match (broken, leader.host == me) {
+        (Breakage::IgnoresChallenge, true) => {
+            view.reports.values_mut().for_each(|(report, _)| report.challenges = None)
+        }
+        (Breakage::OvervaluesReads, true) => *asked += 2 * Timing::SAFE.renew,
+        (Breakage::ChallengesLate, false) => *asked += Duration::from_secs(3600),
+        (Breakage::DeposesUnannounced, false) => {
+            view.reports.entry(me.to_owned()).and_modify(|(report, _)| report.challenges = Some(heartbeat));
+        }
+        (Breakage::BackdatesHeartbeats, false) => {
+            view.reports.entry(leader.host).and_modify(|(report, _)| report.sent = Some(Duration::ZERO));
+        }
+        (Breakage::DeposesLegacyPrimary, false) => {
+            view.reports.entry(leader.host).and_modify(|(report, _)| {
+                (report.leads, report.sent) = (Some(Timing::SAFE.terms(leader.epoch)), Some(*asked))
+            });
+        }
+        (Breakage::IgnoresPublishedTerms, false) => {
+            view.reports
+                .entry(leader.host)
+                .and_modify(|(report, _)| report.leads = Some(Timing::FAST.terms(leader.epoch)));
+        }
         _ => {}
     }
 }
@@ -135,6 +186,12 @@ pub fn does(broken: Breakage, node: &Node, actions: &mut Vec<Action>) {
                 sooner = Some(Action::Serve(Task::SemiReplica(true)));
             }
             (Breakage::AcknowledgesUntold, Action::Tell { report, .. }) => report.semi = false,
+            (Breakage::DeposesUnannounced, Action::Tell { report, .. }) => report.challenges = None,
+            (Breakage::DeposesUnconditionally, Action::Depose { unchanged, .. }) => unchanged.clear(),
+            (Breakage::DeposesEarly, Action::Tell { report, .. }) if report.challenges.is_some() => {
+                let leader = node.view().and_then(|view| view.leader.as_ref());
+                sooner = leader.map(|leader| Action::Depose { epoch: leader.epoch, unchanged: [].into() });
+            }
             _ => {}
         }
     }

@@ -173,6 +173,9 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
             let before = world.store.reports.get(&name(*host)).map(|(r, _)| r.clone()).unwrap_or_default();
             let same = (&before.instance, &before.source, before.io, before.sql, before.semi, before.stopped_for)
                 == (instance, source, *io, *sql, *semi, *stopped_for);
+            if let Some(heartbeat) = report.challenges {
+                return format!("{} challenges heartbeat {heartbeat}{fate}", name(*host));
+            }
             if same {
                 return String::new();
             }
@@ -225,7 +228,13 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
 
 /// A bootstrapped world with a synchronous host.
 pub fn bootstrapped(setup: Setup) -> World {
-    let mut simulation = Simulation::new(World::new(Setup { broken: None, ..setup }), 1, true);
+    // Whichever replica is ready first becomes synchronous, and the scenarios expect host 1.
+    let expected = |world: &World| world.store.record.as_ref().is_some_and(|(r, _)| r.member(&name(1)).is_some());
+    (1..20).map(|seed| bootstrap(setup, seed)).find(expected).unwrap()
+}
+
+fn bootstrap(setup: Setup, seed: u64) -> World {
+    let mut simulation = Simulation::new(World::new(Setup { broken: None, ..setup }), seed, true);
     let plan = vec![(ms(1500), Fault::Order(0, Order::Found))];
     let outcome = simulation.run(ms(40_000), &plan, |world| world.settled().is_ok() && world.ledger.acked() > 3);
     let unsettled =
@@ -297,7 +306,7 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
             plan.push((when, fault));
             plan.push((when + lasting, undo));
         };
-        match chance.random_range(0..18) {
+        match chance.random_range(0..21) {
             0 | 1 => plan.push((when, Fault::KillServer(host))),
             2 => during(Fault::Freeze(host), Fault::Thaw(host)),
             3 => during(Fault::Stick(host), Fault::Thaw(host)),
@@ -333,6 +342,12 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
                     plan.push((when, Fault::Order(at, Order::Switchover { to: to.clone() })));
                 }
             }
+            18 => {
+                during(Fault::PowerOff(host), Fault::PowerOn(host));
+                plan.extend([(when, Fault::EtcdDown), (when + short, Fault::EtcdUp)]);
+            }
+            19 => during(Fault::RefuseWrites(host), Fault::AcceptWrites(host)),
+            20 => (0..setup.hosts).for_each(|host| during(Fault::RefuseWrites(host), Fault::AcceptWrites(host))),
             _ => {}
         }
         when +=

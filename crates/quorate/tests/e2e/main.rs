@@ -105,6 +105,7 @@ mod ssh_config;
 mod stale_bricks;
 mod status;
 mod storage;
+mod takeover;
 mod time;
 mod total_loss;
 mod tutorials;

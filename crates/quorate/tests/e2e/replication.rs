@@ -37,12 +37,12 @@ impl Demo {
         eventually("etcd's leader has left the primary's host", 2 * LIMIT, || !self.leads_etcd(primary));
     }
 
-    fn leads_etcd(&self, host: &str) -> bool {
+    pub fn leads_etcd(&self, host: &str) -> bool {
         self.etcdctl(host, "endpoint status").contains(", true, ")
     }
 
     #[track_caller]
-    fn give_etcds_lead_to(&self, host: &str) {
+    pub fn give_etcds_lead_to(&self, host: &str) {
         let member = self.etcdctl(host, "endpoint status").split(", ").nth(1).unwrap().to_owned();
         // It may be on its way, or be handed on before etcdctl has seen it arrive.
         eventually("etcd's leader is where it was sent", LIMIT, || {

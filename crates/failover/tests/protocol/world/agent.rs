@@ -7,7 +7,7 @@ use failover::{Action, Event, Node, Task};
 
 use super::store::Request;
 use super::{What, World, settings};
-use crate::mutants;
+use crate::{mutants, takeover};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
@@ -103,7 +103,7 @@ impl World {
 
     /// Hands events over until one asks for something.
     fn think(&mut self, host: usize) {
-        let (now, broken) = (self.now, self.setup.broken);
+        let (now, broken, legacy) = (self.now, self.setup.broken, self.hosts[host].legacy);
         let agent = &mut self.hosts[host].agent;
         while agent.outbox.is_empty()
             && let Some(mut event) = agent.inbox.pop_front()
@@ -111,7 +111,8 @@ impl World {
             if let Some(broken) = broken {
                 mutants::hears(broken, now, &super::name(host), &agent.node, &mut event);
             }
-            let mut actions = agent.node.step(now, event);
+            let mut actions =
+                if legacy { takeover::legacy_step(&mut agent.node, now, event) } else { agent.node.step(now, event) };
             if let Some(broken) = broken {
                 mutants::does(broken, &agent.node, &mut actions);
             }

@@ -69,7 +69,20 @@ impl World {
         if self.clocks {
             self.one_writer()?;
         }
+        self.fenced_before_takeover()?;
         self.nothing_lost()
+    }
+
+    /// I1, with its margin: a takeover leaves as much time after the holder's deadline as an expiry in etcd does.
+    fn fenced_before_takeover(&self) -> Result<(), Violation> {
+        let Some((epoch, deposed)) = self.store.deposed else { return Ok(()) };
+        let margin = self.setup.timing.ttl - self.setup.timing.fence;
+        match self.hosts.iter().filter_map(|host| host.last_lease).find(|lease| lease.epoch == epoch) {
+            Some(lease) if lease.until + margin > deposed => {
+                violation("I1", format!("a lease that lasts until {:?} was taken over at {deposed:?}", lease.until))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// I1: clients are let in to at most one server that takes writes.

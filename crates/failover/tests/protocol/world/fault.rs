@@ -2,7 +2,10 @@
 
 use failover::Order;
 
-use super::{Fate, Op, What, World};
+use super::{Fate, Op, What, World, ms};
+
+/// A new etcd leader adds this to every lease.
+pub const ELECTION_TIMEOUT: std::time::Duration = ms(1000);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Fault {
@@ -31,6 +34,9 @@ pub enum Fault {
     EtcdDown,
     /// With an election: the lease has its full life again.
     EtcdUp,
+    /// This host's writes to etcd fail, while its reads and keep-alives succeed. An alarm does this to all hosts.
+    RefuseWrites(usize),
+    AcceptWrites(usize),
     /// etcd has lost most members for good, and goes on without what it knew of the database.
     EtcdForgets,
     /// etcd ends the lease early, as if its clock ran ahead: nothing may be lost by it.
@@ -112,7 +118,13 @@ impl World {
             Fault::EtcdDown => self.store.quorum = false,
             Fault::EtcdUp => {
                 self.store.quorum = true;
-                self.store.expires = self.now + self.setup.timing.ttl;
+                self.store.expires = self.now + self.setup.timing.ttl + ELECTION_TIMEOUT;
+            }
+            Fault::RefuseWrites(host) => {
+                self.store.refuses.insert(host);
+            }
+            Fault::AcceptWrites(host) => {
+                self.store.refuses.remove(&host);
             }
             Fault::EtcdForgets => {
                 self.store.forget();
@@ -149,6 +161,7 @@ impl World {
             self.strike(&Fault::PowerOn(host), 0);
         }
         self.cuts.clear();
+        self.store.refuses.clear();
         if !self.store.quorum {
             self.strike(&Fault::EtcdUp, 0);
         }

@@ -188,6 +188,10 @@ pub struct Host {
     pub admitted: BTreeSet<String>,
     /// The agent's file.
     pub kept: Option<Lease>,
+    /// The last lease that was in that file.
+    pub last_lease: Option<Lease>,
+    /// Its agent is of a release without heartbeats and challenges.
+    pub legacy: bool,
     /// The last name of its server's life as a replica.
     instance: String,
     /// How often its data were replaced.
@@ -237,6 +241,8 @@ impl World {
                 door: None,
                 admitted: BTreeSet::new(),
                 kept: None,
+                last_lease: None,
+                legacy: false,
                 instance: String::new(),
                 rebuilds: 0,
             })
@@ -351,7 +357,8 @@ impl World {
     }
 
     fn request(&mut self, host: usize, life: u32, sent: Duration, request: Request, answered: bool, fate: Fate) {
-        let arrives = self.passes(host, self.etcd()) && self.store.quorum && fate != Fate::Lost;
+        let refused = request.writes() && self.store.refuses.contains(&host);
+        let arrives = self.passes(host, self.etcd()) && self.store.quorum && fate != Fate::Lost && !refused;
         let returns = self.passes(self.etcd(), host) && fate != Fate::Unheard && answered;
         let late = matches!(fate, Fate::Late) && request != Request::Read;
         if late || !arrives || !returns {
@@ -593,7 +600,8 @@ impl World {
             }
             Action::Withdraw => return,
             Action::Keep(lease) => {
-                self.hosts[host].kept = lease;
+                let h = &mut self.hosts[host];
+                (h.kept, h.last_lease) = (lease, lease.or(h.last_lease));
                 return;
             }
             Action::Admit(hosts) => return self.ask(What::Admit { host, life, hosts }),
@@ -608,6 +616,7 @@ impl World {
                 None => return self.answer(host, life, Event::NotRenewed { gone: true }),
             },
             Action::Release { epoch } => Request::Release { epoch },
+            Action::Depose { epoch, unchanged } => Request::Depose { epoch, unchanged },
             Action::Amend(amendment) => {
                 self.note_force(host, &amendment);
                 Request::Amend(Box::new(amendment))

@@ -1,7 +1,7 @@
 //! etcd: one linearizable store with a lease. It may be out of reach or have no quorum; a lease ends only when its
 //! leader says so, and an election gives it its full life again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use failover::{Amendment, EtcdFacts, Event, Leader, Record, Report, Stored};
@@ -15,6 +15,10 @@ pub struct Store {
     pub record: Option<(Record, u64)>,
     pub reports: BTreeMap<String, (Report, u64)>,
     pub quorum: bool,
+    /// Hosts whose writes fail, while their reads and keep-alives succeed.
+    pub refuses: BTreeSet<usize>,
+    /// The last epoch whose leader key a replica deleted, and when. Its lease still exists.
+    pub deposed: Option<(u64, Duration)>,
 }
 
 /// What is asked of it.
@@ -24,8 +28,15 @@ pub enum Request {
     Claim { record: u64 },
     Renew { epoch: u64 },
     Release { epoch: u64 },
+    Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
     Amend(Box<Amendment>),
     Tell { report: Box<Report>, seen: u64, record: Option<u64> },
+}
+
+impl Request {
+    pub fn writes(&self) -> bool {
+        !matches!(self, Self::Read | Self::Renew { .. })
+    }
 }
 
 impl Store {
@@ -37,12 +48,14 @@ impl Store {
             record: None,
             reports: BTreeMap::new(),
             quorum: true,
+            refuses: BTreeSet::new(),
+            deposed: None,
         }
     }
 
     /// As after a start from one member's data: an older state without the database's keys.
     pub fn forget(&mut self) {
-        (self.leader, self.record) = (None, None);
+        (self.leader, self.record, self.deposed) = (None, None, None);
         self.reports.clear();
         self.revision = self.revision.saturating_sub(5).max(1);
     }
@@ -53,6 +66,10 @@ impl Store {
 
     pub fn epoch(&self) -> Option<u64> {
         self.leader.as_ref().map(|l| l.epoch)
+    }
+
+    fn reports_unchanged(&self, revisions: &BTreeMap<String, u64>) -> bool {
+        revisions.iter().all(|(host, revision)| self.reports.get(host).map_or(0, |(_, at)| *at) == *revision)
     }
 
     /// The request is carried out; how it is answered.
@@ -82,6 +99,8 @@ impl Store {
                 if self.epoch() == Some(*epoch) {
                     self.expires = now + ttl;
                     Event::Renewed { sent }
+                } else if self.deposed.is_some_and(|(deposed, _)| deposed == *epoch) {
+                    Event::Renewed { sent }
                 } else {
                     Event::NotRenewed { gone: true }
                 }
@@ -93,12 +112,18 @@ impl Store {
                 }
                 Event::Released
             }
+            Request::Depose { epoch, unchanged } => {
+                if self.epoch() == Some(*epoch) && self.reports_unchanged(unchanged) {
+                    self.revision += 1;
+                    self.leader = None;
+                    self.deposed = Some((*epoch, now));
+                }
+                Event::Released
+            }
             Request::Amend(amendment) => {
                 let Amendment { record, seen, epoch, unchanged } = &**amendment;
-                let same = |(host, revision): (&String, &u64)| {
-                    self.reports.get(host).map_or(0, |(_, modified)| *modified) == *revision
-                };
-                let stands = self.record_revision() == *seen && self.epoch() == *epoch && unchanged.iter().all(same);
+                let stands =
+                    self.record_revision() == *seen && self.epoch() == *epoch && self.reports_unchanged(unchanged);
                 Event::Amended(if stands {
                     self.revision += 1;
                     self.record = Some((record.clone(), self.revision));
@@ -127,7 +152,7 @@ impl Store {
             Request::Read => return None,
             Request::Claim { .. } => Event::Claimed { stored: Stored::Unknown, sent },
             Request::Renew { .. } => Event::NotRenewed { gone: false },
-            Request::Release { .. } => Event::Released,
+            Request::Release { .. } | Request::Depose { .. } => Event::Released,
             Request::Amend(_) => Event::Amended(Stored::Unknown),
             Request::Tell { .. } => Event::Told(Stored::Unknown),
         })

@@ -1,0 +1,90 @@
+//! How the lease holder extends its lease.
+//!
+//! The lease can end in two ways: etcd expires it, or a synchronous replica deposes the holder (`takeover`). The holder
+//! tracks a deadline for each, and fences itself at the earlier one. Both deadlines precede the event that they guard
+//! against by `ttl - fence`.
+
+use std::time::Duration;
+
+use super::takeover::CHALLENGE_WINDOW;
+use super::{Lead, Node, Phase};
+use crate::{Action, EtcdFacts, LeaseTerms, Timing};
+
+/// A heartbeat of this age can no longer be challenged. The addition allows for different clock rates.
+const UNCHALLENGEABLE: Duration = CHALLENGE_WINDOW.saturating_add(Duration::from_secs(2));
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Renewal {
+    /// The deadline that guards against expiry in etcd.
+    kept_alive: Duration,
+    /// The deadline that guards against a takeover.
+    unopposed: Duration,
+    /// Whether the next report is sent at once, as a heartbeat.
+    pub(super) heartbeat_due: bool,
+}
+
+impl Renewal {
+    pub(super) fn new(until: Duration) -> Self {
+        Self { kept_alive: until, unopposed: until, heartbeat_due: false }
+    }
+}
+
+impl Lead {
+    /// The terms to publish. There are none while a deadline from a previous agent with a slower timing exceeds them.
+    pub(super) fn terms(&self, now: Duration, timing: Timing) -> Option<LeaseTerms> {
+        (self.lease.until <= now + timing.fence).then(|| timing.terms(self.lease.epoch))
+    }
+
+    fn extend(&mut self, out: &mut Vec<Action>) {
+        let until = self.renewal.kept_alive.min(self.renewal.unopposed);
+        if until > self.lease.until {
+            self.lease.until = until;
+            out.push(Action::Keep(Some(self.lease)));
+        }
+    }
+}
+
+impl Node {
+    /// etcd confirmed the keep-alive that was sent at `sent`.
+    pub(super) fn kept_alive(&mut self, sent: Duration, out: &mut Vec<Action>) {
+        let Phase::Lead(lead) = &mut self.phase else { return };
+        lead.renewal.kept_alive = lead.renewal.kept_alive.max(sent + self.settings.timing.fence);
+        lead.extend(out);
+    }
+
+    /// The write of a report has ended. `committed`: etcd confirmed it.
+    pub(super) fn heartbeat_ended(&mut self, now: Duration, committed: bool, out: &mut Vec<Action>) {
+        let (Some(sent), Phase::Lead(lead)) = (self.lanes.heartbeat.take(), &mut self.phase) else { return };
+        // After the deadline, the write may have been committed behind a takeover.
+        if committed && now < lead.lease.until {
+            lead.renewal.unopposed = lead.renewal.unopposed.max(sent + self.settings.timing.fence);
+            lead.extend(out);
+        } else {
+            lead.renewal.heartbeat_due = true;
+        }
+    }
+
+    /// A read that shows this host as the leader and no challenge also extends the lease, because any challenge is
+    /// committed after it. The primary therefore keeps serving while etcd's writes are slow or refused by an alarm.
+    pub(super) fn extend_by_read(&mut self, view: &EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
+        let Phase::Lead(lead) = &mut self.phase else { return };
+        let heartbeat = self.heard.get(&self.settings.me).copied();
+        let challenged = |revision| view.reports.values().any(|(report, _)| report.challenges == Some(revision));
+        let timing = self.settings.timing;
+        let terms = timing.terms(lead.lease.epoch);
+        let published = view.report(&self.settings.me).and_then(|report| report.leads);
+        if published.is_some_and(|published| published != terms) {
+            return;
+        }
+        let valid_for = match heartbeat {
+            Some((revision, _)) if challenged(revision) => {
+                lead.renewal.heartbeat_due = true;
+                return;
+            }
+            Some((_, seen)) if asked >= seen + UNCHALLENGEABLE => timing.fence,
+            _ => timing.fence.saturating_sub(terms.suspicion),
+        };
+        lead.renewal.unopposed = lead.renewal.unopposed.max(asked + valid_for);
+        lead.extend(out);
+    }
+}
