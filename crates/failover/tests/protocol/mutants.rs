@@ -202,18 +202,17 @@ pub fn does(broken: Breakage, node: &Node, actions: &mut Vec<Action>) {
 
 /// Each broken rule: the check that must fail, the number of hosts, and seeds whose faults show it.
 const CASES: &[(Breakage, &str, usize, &[u64])] = &[
-    (Breakage::ReceivesOn, "I2", 2, &[1940]),
-    (Breakage::DoesNotDrain, "I2", 2, &[261, 396, 474]),
-    (Breakage::SameAfterRestart, "I2", 2, &[27, 33, 54]),
-    (Breakage::SameAfterPurge, "I2", 2, &[21, 153, 163]),
-    (Breakage::DegradesFirst, "I2", 2, &[70, 106, 177]),
-    (Breakage::AdmitsAll, "I2", 3, &[129, 130, 183]),
-    (Breakage::AcknowledgesUntold, "I2", 3, &[140, 150, 163]),
-    (Breakage::OpensForLong, "I1", 2, &[50, 145, 180]),
-    (Breakage::IgnoresOther, "I2", 3, &[525, 1980, 3675]),
-    (Breakage::AnybodyLeads, "I2", 3, &[11, 25, 41]),
-    (Breakage::AddsEarly, "I2", 2, &[2, 3, 9]),
-    (Breakage::ConfirmsEarly, "I2", 2, &[11, 19, 35]),
+    (Breakage::DoesNotDrain, "I2", 2, &[64, 91, 170]),
+    (Breakage::SameAfterRestart, "I2", 2, &[54, 72, 79]),
+    (Breakage::SameAfterPurge, "I2", 2, &[3, 12, 85]),
+    (Breakage::DegradesFirst, "I2", 2, &[9, 37, 80]),
+    (Breakage::AdmitsAll, "I2", 3, &[129, 180, 286]),
+    (Breakage::AcknowledgesUntold, "I2", 3, &[83, 103, 109]),
+    (Breakage::OpensForLong, "I1", 2, &[1, 52, 64]),
+    (Breakage::IgnoresOther, "I2", 3, &[547, 4312, 5323]),
+    (Breakage::AnybodyLeads, "I2", 3, &[21, 29, 168]),
+    (Breakage::AddsEarly, "I2", 2, &[1, 6, 9]),
+    (Breakage::ConfirmsEarly, "I2", 2, &[1, 6, 9]),
 ];
 
 /// The first seeds, of so many, that show a break.
@@ -235,6 +234,17 @@ fn every_broken_rule_is_caught() {
         .map(|(broken, ..)| broken)
         .collect();
     assert!(missed.is_empty(), "no seed shows {missed:?}; look for others with hunt_for_broken_rules");
+}
+
+/// Random faults rarely show this: the old primary must acknowledge a write during the few milliseconds of a promotion.
+#[test]
+fn a_promoted_host_that_keeps_receiving_loses_a_write() {
+    let loses = |broken| {
+        let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
+        let plan = vec![(ms(100), Fault::Pause(0)), (ms(100), Fault::LoseLease), (ms(2000), Fault::Resume(0))];
+        (0..1000).any(|seed| run(&world, seed, &plan, false).is_err_and(|f| f.violation.rule == "I2"))
+    };
+    assert_eq!((loses(None), loses(Some(Breakage::ReceivesOn))), (false, true));
 }
 
 /// Committing the tail loses nothing, and costs a copy of all data where the other start costs none.
