@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::Trouble;
 use host_system::Error;
 use mysql::binlog::EventType;
 use mysql::binlog::events::{Event, QueryEvent, RotateEvent, TableMapEvent};
