@@ -77,10 +77,12 @@ fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec
     let replaced = Replaced::finish(session, staging.id())?;
     let mut work = Work::default();
     for account in &plan.accounts {
-        let mut statements = account.statements.iter().map(|statement| Task::Account { account, statement });
-        work.before_reveal.extend(statements.next());
-        // A grant on a table or routine needs it to exist.
-        work.after_reveal.extend(statements);
+        for statement in &account.statements {
+            // A grant on a table needs its final name.
+            let is_creation = statement.expose().starts_with("CREATE ");
+            let tasks = if is_creation { &mut work.before_reveal } else { &mut work.after_reveal };
+            tasks.push(Task::Account { account, statement });
+        }
     }
     for schema in &plan.schemas {
         staging::set_defaults(session, &schema.name, schema)?;
