@@ -2,6 +2,7 @@
 
 mod cluster;
 mod contents;
+mod conversions;
 mod dumps;
 mod faults;
 mod galera;
