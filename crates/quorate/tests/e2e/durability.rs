@@ -1,9 +1,10 @@
 //! `replication.durability` changes without a restart, and a replica that crashed keeps the writes that it acknowledged.
 
+use std::process::Command;
 use std::time::Duration;
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, HOSTS, eventually};
+use crate::support::{Demo, Ended, HOSTS, eventually};
 use crate::writer::Writer;
 
 const EXAMPLE: &str = include_str!("../../../../examples/replication.yaml");
@@ -66,7 +67,9 @@ fn the_setting_changes_online_and_a_crashed_replica_applies_its_relay_log() {
         demo.apply().expect(0);
         eventually(to, LIMIT, || demo.select(&demo.pair().1, "@@sync_relay_log") == sync_relay_log);
         let in_memory = sync_relay_log != "1";
-        assert_eq!(demo.run(&["survive"]).expect(0).stdout.says(msg!("note-replication-memory-risk")), in_memory);
+        let mut survive = Command::new(demo.command(&[]).get_program());
+        let survey = Ended::from(survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap());
+        assert_eq!(survey.expect(0).stdout.says(msg!("note-replication-memory-risk")), in_memory);
         assert_eq!(demo.run(&["db", "status"]).stdout.says(msg!("db-durability-memory")), in_memory);
         writer.write(20, LIMIT);
     }

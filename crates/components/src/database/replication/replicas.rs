@@ -230,13 +230,16 @@ impl<'a> Replicas<'a> {
         let troubles = || self.told.values().filter_map(|status| status.trouble.as_ref());
         let is_ahead =
             |host: &HostName| troubles().any(|n| n.code == ROLLED_BACK && n.args.get("ahead") == Some(&host.0));
+        // A stopped synchronous replica applies the acknowledged writes in its relay log when it starts.
+        let will_replay =
+            |host: &HostName, s: &Status| !s.server.up && self.record().is_some_and(|r| r.sync.contains(&host.0));
         let chosen = match to {
             Some(to) => self.told.get_key_value(&self.member(to)?),
             None => self
                 .told
                 .iter()
                 .filter(|(h, _)| self.hosts.contains(h))
-                .max_by_key(|(host, s)| (!s.has_bad_data(), is_ahead(host), s.furthest())),
+                .max_by_key(|(host, s)| (!s.has_bad_data(), is_ahead(host), will_replay(host, s), s.furthest())),
         };
         let Some((host, status)) = chosen else {
             return Err(Note::new("db-host-silent").with("host", to.unwrap_or("-")));

@@ -133,6 +133,13 @@ fn orders_that_would_do_harm_are_refused() {
 }
 
 #[test]
+fn a_stopped_synchronous_replica_is_forced_before_an_asynchronous_one() {
+    let mut restarted = told(&[B, C], &["b"]);
+    restarted.get_mut(&"b".into()).unwrap().server = Server::default();
+    assert_eq!(replicas(&restarted).force(None), Ok("b".into()));
+}
+
+#[test]
 fn a_replica_that_had_a_filter_is_the_last_choice() {
     let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
     let replica = |host: &str, position: &str, trouble| {
