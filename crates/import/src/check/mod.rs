@@ -8,6 +8,7 @@ mod context;
 mod expressions;
 mod following;
 mod grants;
+mod introducers;
 mod literals;
 mod privileges;
 mod programs;

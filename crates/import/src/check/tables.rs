@@ -8,7 +8,7 @@ use wire::database::import::{Table, TableId};
 use super::columns::{self, Column};
 use super::context::Context;
 use super::statement::Statement;
-use super::{collations, expressions};
+use super::{collations, expressions, introducers};
 use crate::PlannedTable;
 use crate::lexer::{Kind, quote};
 
@@ -89,21 +89,11 @@ pub(super) fn convert(context: &mut Context<'_>, id: &TableId, table: &Table) ->
     let Converter { context, mut statement, subject, mut planned, changes_engine, is_followable, .. } = converter;
     collations::rewrite(context, &mut statement, &subject, true);
     expressions::rewrite(context, &mut statement, &subject, false);
-    remove_fragile_introducers(&mut statement);
+    introducers::rewrite(context, &mut statement, &subject);
     planned.create = statement.render();
     planned.is_transactional = !changes_engine && !is_sequence;
     let is_followable = is_followable && planned.is_transactional;
     (planned, is_followable)
-}
-
-/// MariaDB stores `_utf8mb4'it\'s'` in an expression without its escapes, and then cannot parse it.
-fn remove_fragile_introducers(statement: &mut Statement<'_>) {
-    for index in statement.all() {
-        let is_introducer = statement.is_any(index, &["_utf8mb4", "_utf8mb3", "_utf8", "_latin1", "_ascii"]);
-        if is_introducer && statement.is_kind(index + 1, Kind::Text) && statement.text(index + 1).contains('\\') {
-            statement.replace(index, "");
-        }
-    }
 }
 
 impl Converter<'_, '_, '_> {

@@ -71,6 +71,21 @@ fn mysql_8_loses_only_the_clauses_that_mariadb_lacks() {
 }
 
 #[test]
+fn strings_in_expressions_keep_their_characters() {
+    for (charset, literal, expected, is_lost) in [
+        ("utf8mb4", "_utf8mb4'边'", "AS ('边')", false),
+        ("utf8mb4", "_latin1'é'", "AS (convert(x'c3a9' using latin1))", false),
+        ("latin1", r"_utf8mb4'边\n\''", "AS (convert(x'e8beb90a27' using utf8mb4))", false),
+        ("latin1", "_utf8mb4'????'", "AS (_utf8mb4'????')", true),
+    ] {
+        let table = format!("CREATE TABLE `t` (`a` text GENERATED ALWAYS AS ({literal})) DEFAULT CHARSET={charset}");
+        let plan = convert("8.4.2", &table, "10.11");
+        assert_converted(&plan, &[expected], &[]);
+        assert_eq!(codes(&plan, Severity::Warning).contains("lost-characters"), is_lost, "{literal}");
+    }
+}
+
+#[test]
 fn mariadb_keeps_its_own_features() {
     let plan = convert("11.8.10-MariaDB", MARIADB, "10.11");
     let expected =
