@@ -92,8 +92,9 @@ impl SqlServer {
     fn daemon(&self) -> Command {
         let mut daemon = self.program(if self.engine == Engine::MariaDb { "mariadbd" } else { "mysqld" });
         daemon.args(["--user=root", &format!("--datadir={}", self.data().display())]);
-        if self.engine == Engine::MariaDb {
+        if [Engine::MariaDb, MYSQL_5_7].contains(&self.engine) {
             daemon.arg(format!("--basedir={}", self.prefix.display()));
+            daemon.arg(format!("--lc-messages-dir={}/share/mysql", self.prefix.display()));
         }
         daemon
     }

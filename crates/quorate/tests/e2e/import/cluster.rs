@@ -79,8 +79,9 @@ impl Cluster {
         status_of(self.run(&["import", "--status"]))
     }
 
+    /// Without the one that keeps the record of the last import.
     pub fn schemas(&self) -> Vec<String> {
-        self.query("SHOW DATABASES")
+        self.query("SHOW DATABASES WHERE `Database` <> 'quorate'")
     }
 
     /// The staging schema of `shop`.

@@ -64,7 +64,7 @@ fn mysql_5_7_is_imported_and_then_replaced_by_mysql_8_0() {
 }
 
 fn nothing_changes_before_the_cutover(cluster: &Cluster, source: &Source) {
-    let state = || ["SHOW DATABASES", "SELECT user, host FROM mysql.user"].map(|sql| cluster.query(sql));
+    let state = || (cluster.schemas(), cluster.query("SELECT user, host FROM mysql.user"));
     let (source_before, cluster_before) = (source.fingerprint(), state());
     let check = cluster.check(source, 0);
     assert_eq!((&check.schemas, check.follows), (&SCHEMAS.map(String::from).to_vec(), true));

@@ -67,7 +67,7 @@ impl Workload {
             {
                 std::thread::sleep(Duration::from_millis(20));
                 let Some(journal) = journal.upgrade() else { return };
-                let mut journal = journal.lock().unwrap();
+                let Ok(mut journal) = journal.lock() else { return };
                 let result = connection.take().map_or_else(|| Conn::new(login.clone()), Ok).and_then(|mut open| {
                     statements.iter().try_for_each(|sql| open.query_drop(sql.replace('#', &id.to_string())))?;
                     Ok(open)
