@@ -9,9 +9,8 @@ use super::Selection;
 use super::cursor::Name;
 use super::sequence::Sequence;
 use super::table::Definition;
-use crate::lexer;
+use crate::{is_application_schema, lexer};
 
-const SYSTEM_SCHEMAS: [&str; 5] = ["mysql", "sys", "information_schema", "performance_schema", "quorate"];
 /// InnoDB's header and hidden columns.
 const ROW_OVERHEAD: u64 = 20;
 
@@ -67,7 +66,7 @@ impl<'s> Contents<'s> {
             self.selection.schemas.is_empty() || self.selection.schemas.iter().any(|chosen| chosen == name);
         // A system schema that the operator names is left to the check, which refuses it.
         let is_named = !self.selection.schemas.is_empty() || self.selection.default_schema.as_deref() == Some(name);
-        if is_selected && (is_named || !SYSTEM_SCHEMAS.contains(&name)) {
+        if is_selected && (is_named || is_application_schema(name)) {
             return Ok(Some(self.schemas.entry(name.to_owned()).or_default()));
         }
         self.has_accounts |= name == "mysql";
