@@ -8,7 +8,7 @@ use wire::database::import::{Finding, Severity, TableId};
 use super::contents::Structure;
 use super::settings::Settings;
 use super::statement::State;
-use super::table::Definition;
+use super::table::{Column, Definition};
 
 /// The number of tables that a finding names.
 const EXAMPLES: usize = 5;
@@ -30,6 +30,7 @@ impl Doubts {
         }
         if let Some((name, wider)) = settings.lossy_charset()
             && !self.converted.contains(id)
+            && definition.columns().any(Column::is_text)
             && definition.mentions_charset(wider)
         {
             self.converted.insert(id.clone());

@@ -1,4 +1,4 @@
-//! MariaDB's sequences. The catalog holds one as the server stores it: as a table with a single row.
+//! MariaDB's sequences. The server stores one as a table with a single row, which an `INSERT` replaces.
 
 use super::cursor::Cursor;
 use crate::lexer;
@@ -16,7 +16,6 @@ pub(super) const COLUMNS: [&str; 8] = [
 
 #[derive(Clone, Debug)]
 pub(super) struct Sequence {
-    data_type: String,
     engine: String,
     /// In the order of [`COLUMNS`].
     values: [i128; 8],
@@ -25,9 +24,10 @@ pub(super) struct Sequence {
 impl Sequence {
     /// Reads the options as `SHOW CREATE SEQUENCE` prints them.
     pub fn parse(mut rest: Cursor<'_, '_>) -> Option<Self> {
-        let mut data_type = "bigint(21)".to_owned();
+        // The limits imply the type, and older servers know only `BIGINT`.
         if rest.eat("AS") {
-            data_type = word(&mut rest)? + if rest.eat("UNSIGNED") { " unsigned" } else { "" };
+            word(&mut rest)?;
+            rest.eat("UNSIGNED");
         }
         let mut option = |name: &str| rest.eat(name).then(|| integer(&mut rest)).flatten();
         let (start, minimum, maximum) = (option("START WITH")?, option("MINVALUE")?, option("MAXVALUE")?);
@@ -37,7 +37,7 @@ impl Sequence {
         rest.eat("NOCYCLE");
         let engine = if rest.eat("ENGINE =") { word(&mut rest)? } else { "InnoDB".to_owned() };
         let values = [start, minimum, maximum, start, increment, cache, i128::from(cycles), 0];
-        (rest.0.is_empty() || rest.sees("COMMENT")).then_some(Self { data_type, engine, values })
+        (rest.0.is_empty() || rest.sees("COMMENT")).then_some(Self { engine, values })
     }
 
     /// Applies the arguments of `SETVAL` that follow the name.
@@ -47,14 +47,13 @@ impl Sequence {
     }
 
     pub fn create(&self, name: &str) -> String {
-        let own = self.data_type.as_str();
-        let types = [own, own, own, own, "bigint(21)", "bigint(21) unsigned", "tinyint(1) unsigned", "bigint(21)"];
-        let columns: Vec<_> =
-            COLUMNS.iter().zip(types).map(|(name, kind)| format!("`{name}` {kind} NOT NULL")).collect();
+        let [_, minimum, maximum, start, increment, cache, cycles, _] = self.values;
+        let data_type = if maximum > i128::from(i64::MAX) { " as bigint unsigned" } else { "" };
+        let cycle = if cycles == 0 { "nocycle" } else { "cycle" };
         format!(
-            "CREATE TABLE {} (\n  {}\n) ENGINE={} SEQUENCE=1",
+            "CREATE SEQUENCE {}{data_type} start with {start} minvalue {minimum} maxvalue {maximum} \
+             increment by {increment} cache {cache} {cycle} ENGINE={}",
             lexer::quote(name),
-            columns.join(",\n  "),
             self.engine
         )
     }

@@ -31,6 +31,12 @@ pub(super) struct Column {
     pub is_invisible: bool,
 }
 
+impl Column {
+    pub fn is_text(&self) -> bool {
+        ["char", "text", "json"].iter().any(|suffix| self.data_type.ends_with(suffix))
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Definition {
     /// The text of each column, key and constraint.

@@ -9,6 +9,8 @@ use super::charset::Charset;
 use super::input::{Stop, byte_at, has_prefix, skip};
 use super::split::{Syntax, is_word, quoted_length};
 
+const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
+
 /// How the values of a column are treated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
@@ -172,9 +174,11 @@ fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, out: &mut Vec<u8>) ->
     let charset = if charset.is_well_formed(&value) { charset } else { Charset::Binary };
     out.extend_from_slice(charset.introducer());
     out.extend_from_slice(b"x'");
-    out.extend(
-        value.iter().flat_map(|byte| [byte >> 4, byte & 15].map(|digit| b"0123456789abcdef"[usize::from(digit)])),
-    );
+    let start = out.len();
+    out.resize(start + 2 * value.len(), 0);
+    for (digits, byte) in out[start..].as_chunks_mut::<2>().0.iter_mut().zip(value) {
+        *digits = [HEX_DIGITS[usize::from(byte >> 4)], HEX_DIGITS[usize::from(byte & 15)]];
+    }
     out.push(b'\'');
     Ok(length)
 }

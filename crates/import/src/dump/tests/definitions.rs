@@ -78,12 +78,14 @@ fn table_definitions_are_normalized() {
 }
 
 #[test]
-fn a_sequence_becomes_a_table_with_one_row() {
+fn the_state_of_a_sequence_is_loaded_as_its_row() {
     let (summary, batches) = accepted(
-        "CREATE SEQUENCE `s` start with 1 minvalue -5 maxvalue 99999 increment by 2 cache 10 nocycle ENGINE=InnoDB;
+        "CREATE SEQUENCE `s` as int start with 1 minvalue -5 maxvalue 99999 increment by 2 cache 10 nocycle ENGINE=InnoDB;
          DO SETVAL(`s`, 21, 0);",
     );
-    assert!(summary.catalog.schemas[0].tables[0].create.ends_with(") ENGINE=InnoDB SEQUENCE=1"));
+    let create =
+        "CREATE SEQUENCE `s` start with 1 minvalue -5 maxvalue 99999 increment by 2 cache 10 nocycle ENGINE=InnoDB";
+    assert_eq!(summary.catalog.schemas[0].tables[0].create, create);
     assert_eq!((summary.rows[0].1, values(&batches[0])), (1, "(21,-5,99999,1,2,10,0,0)"));
 }
 
@@ -171,6 +173,7 @@ fn warnings_name_what_the_dump_has_lost() {
         (complete(&table("(a int) WITH SYSTEM VERSIONING")), vec!["history"]),
         (complete(&format!("SET NAMES utf8; {}", table("(a text) CHARSET=utf8mb4"))), vec!["lossy-charset"]),
         (complete(&format!("SET NAMES utf8; {}", table("(a text) CHARSET=utf8"))), vec![]),
+        (complete(&format!("SET NAMES utf8; {}", table("(a int) CHARSET=utf8mb4"))), vec![]),
         (complete(&format!("SET NAMES gbk; {}", table("(a text CHARACTER SET utf8)"))), vec!["lossy-charset"]),
         (complete(&table("(a timestamp)")), vec!["no-zone"]),
         (complete(&(table("(a int)") + "CREATE USER a; GRANT ALL ON *.* TO a;")), vec!["accounts"]),
