@@ -21,6 +21,8 @@ const HEARTBEAT: Duration = Duration::from_secs(1);
 const VALIDITY: Duration = Duration::from_secs(15);
 /// Another process takes over after this time without a heartbeat.
 const EXPIRY: Duration = Duration::from_secs(30);
+/// For cancelled work to end. A thread that waits for an unresponsive source reaches no checkpoint.
+const GRACE: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -117,6 +119,7 @@ impl Heartbeat {
     /// Continues after a cancellation, because the work may still be finishing a statement.
     fn run(mut self, session: Session, stopped: &Receiver<()>) {
         let (mut session, mut renewed) = (Some(session), Instant::now());
+        let mut cancelled = None;
         while stopped.recv_timeout(HEARTBEAT) == Err(RecvTimeoutError::Timeout) {
             let sent = Instant::now();
             match self.renew(&mut session) {
@@ -126,6 +129,11 @@ impl Heartbeat {
                     self.control.cancel();
                 }
                 Err(_) => {}
+            }
+            let is_stuck = self.control.is_cancelled() && cancelled.get_or_insert(sent).elapsed() > GRACE;
+            if is_stuck && !self.holder.is_loader {
+                tracing::warn!("the import does not react to its cancellation; exiting so that systemd restarts it");
+                std::process::exit(1);
             }
         }
         // If this fails, the lease expires.
