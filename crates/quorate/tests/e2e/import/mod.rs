@@ -10,6 +10,7 @@ mod link;
 mod rows;
 mod servers;
 mod source;
+mod worker;
 mod workload;
 
 use std::time::Duration;
