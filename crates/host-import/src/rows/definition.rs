@@ -41,10 +41,17 @@ impl Definition {
         let (source, kind, source_bytes) = describe(worker.source, &id.schema, &id.table).map_err(source::error)?;
         let (target, _, target_bytes) = describe(&mut worker.target, &pair.staging_schema, &id.table)
             .map_err(|trouble| target_error(id, trouble))?;
-        Self::new(id, source, target, kind, source_bytes.max(target_bytes)).map_err(Error::Noted)
+        Self::new(id, source, target, kind, source_bytes.max(target_bytes), worker.is_mysql).map_err(Error::Noted)
     }
 
-    fn new(id: &TableId, mut source: Table, mut target: Table, kind: Kind, row_bytes: u64) -> Result<Self, Note> {
+    fn new(
+        id: &TableId,
+        mut source: Table,
+        mut target: Table,
+        kind: Kind,
+        row_bytes: u64,
+        is_mysql: bool,
+    ) -> Result<Self, Note> {
         let changed = || Note::new("import-rows-definition-changed").with("table", id);
         if source.columns.iter().any(|column| column.origin == Origin::RowEnd && column.is_integer()) {
             return Err(Note::new("import-rows-transaction-history").with("table", id));
@@ -57,8 +64,8 @@ impl Definition {
         let (mut compared, mut copied) = (Vec::new(), Vec::new());
         for column in &source.columns {
             let origin = counterpart(column)?.origin;
-            // A stored column is compared, because the two servers might compute different values.
-            compared.extend((origin != Origin::Virtual).then(|| column.clone()));
+            // The target might compute other values. Only MariaDB allows a virtual column that is not deterministic.
+            compared.extend((is_mysql || origin != Origin::Virtual).then(|| column.clone()));
             copied.extend((!matches!(origin, Origin::Virtual | Origin::Stored)).then(|| column.clone()));
         }
         if compared.is_empty() {
@@ -109,7 +116,7 @@ mod tests {
         Column { name, data_type, charset, collation: None, is_nullable: true, origin }
     }
 
-    fn define(source: &[Column], target: &[Column]) -> Result<Definition, Note> {
+    fn define(source: &[Column], target: &[Column], is_mysql: bool) -> Result<Definition, Note> {
         let table = |columns: &[Column]| Table {
             name: "t".into(),
             filter: String::new(),
@@ -122,6 +129,7 @@ mod tests {
             table(target),
             Kind::Table,
             0,
+            is_mysql,
         )
     }
 
@@ -133,10 +141,11 @@ mod tests {
         let source = columns([Origin::Written, Origin::Stored, Origin::Virtual, Origin::Virtual]);
         let mut target = columns([Origin::Written, Origin::Stored, Origin::Virtual, Origin::Written]);
         target.reverse();
-        let definition = define(&source, &target).unwrap();
+        let definition = define(&source, &target, false).unwrap();
         let names = |columns: &[Column]| columns.iter().map(|column| column.name.as_str()).collect::<String>();
         assert_eq!(names(&definition.copied), "ad");
         assert_eq!(names(&definition.source.columns), "abd");
+        assert_eq!(names(&define(&source, &target, true).unwrap().source.columns), "abcd");
         assert_eq!(definition.source.checksum_query(None, None), definition.target.checksum_query(None, None));
     }
 
@@ -152,7 +161,7 @@ mod tests {
             (vec![], text("a", "latin1"), changed),
             (by_transaction(), by_transaction(), Some("import-rows-transaction-history")),
         ] {
-            assert_eq!(define(&source, &target).err().map(|note| note.code).as_deref(), expected, "{source:?}");
+            assert_eq!(define(&source, &target, false).err().map(|note| note.code).as_deref(), expected, "{source:?}");
         }
     }
 }

@@ -32,7 +32,7 @@ pub(super) fn transfer(
     tables: &Definition,
     range: &Range,
 ) -> Result<Option<String>, Error> {
-    let Worker { source: reader, target, shared } = worker;
+    let Worker { source: reader, target, shared, .. } = worker;
     let set = |target: &mut Session, settings: &str| target.change(settings).map_err(|it| target_error(id, it));
     if tables.kind == Kind::Versioned {
         set(target, INSERT_HISTORY)?;

@@ -71,6 +71,8 @@ impl<'a> Shared<'a> {
 
 pub(super) struct Worker<'a> {
     pub source: &'a mut Session,
+    /// Whether the source is MySQL rather than MariaDB.
+    pub is_mysql: bool,
     pub target: Session,
     pub shared: &'a Shared<'a>,
 }
@@ -81,7 +83,8 @@ impl<'a> Worker<'a> {
         for setting in SETTINGS {
             target.change(setting)?;
         }
-        Ok(Self { source, target, shared })
+        let version: Option<String> = source.first("SELECT VERSION()").map_err(crate::source::error)?;
+        Ok(Self { source, is_mysql: version.is_some_and(|version| !version.contains("MariaDB")), target, shared })
     }
 }
 

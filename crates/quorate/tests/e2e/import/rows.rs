@@ -126,7 +126,8 @@ fn every_change_on_mysql_is_found_and_no_row_is_altered() {
          CREATE TABLE singles (v FLOAT); INSERT INTO singles VALUES (1.2345678), (0), (NULL), (3.402823e38);
          CREATE TABLE doubles (v DOUBLE); INSERT INTO doubles VALUES (-2.522753946247637e-223), (5e-324);
          CREATE TABLE choices (v ENUM('', '1')); INSERT INTO choices VALUES (1), (2), (0);
-         CREATE TABLE hidden (a INT, v INT INVISIBLE); INSERT INTO hidden (a, v) VALUES (1, 10), (2, 20);
+         CREATE TABLE hidden (a INT, v INT INVISIBLE, twice INT AS (v * 2) VIRTUAL, label TEXT AS (HEX(v)) STORED);
+         INSERT INTO hidden (a, v) VALUES (1, 10), (2, 20);
          CREATE TABLE odd (id INT(4) ZEROFILL PRIMARY KEY, day DATE, bits BIT(64), data LONGBLOB);
          INSERT INTO odd VALUES (1, '2021-02-31', ~0, REPEAT(x'005C0AFF', 10000000)), (2, 0, 0, '');
          CREATE TABLE names (id INT PRIMARY KEY, name VARCHAR(9)); INSERT INTO names VALUES (1, 'a')",
@@ -160,7 +161,7 @@ fn every_change_on_mysql_is_found_and_no_row_is_altered() {
         "* FROM app.singles",
         "* FROM app.doubles",
         "CAST(v AS UNSIGNED) FROM app.choices",
-        "a, v FROM app.hidden",
+        "*, v FROM app.hidden",
         "id, CAST(day AS CHAR), bits, SHA1(data) FROM app.odd",
         "* FROM app.names",
     ]);
