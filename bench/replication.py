@@ -144,6 +144,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--rounds", type=int, default=20)
     parser.add_argument("--timing", choices=["safe", "fast"], default="safe")
+    parser.add_argument("--host-failures", action="store_true",
+                        help="only power the primary's host off, with and without the etcd leader in every round")
     parser.add_argument("--quorate", default=str(PROGRAM), metavar="PATH")
     chosen = parser.parse_args()
     ceilings = Ceilings()
@@ -176,8 +178,14 @@ def main() -> int:
             (database.etcd_here if with_etcd else database.etcd_elsewhere)(primary)
             writer.interruption()
             lab.kill(primary)
+            # An election takes at least a second, so a leader among the survivors was moved there before the failure.
+            moved = with_etcd and any(database.etcd_leads(host) for host in lab.hosts if host != primary)
             time.sleep(1)
-            note("host killed, which led etcd" if with_etcd else "host killed", primary)
+            if moved:
+                writer.interruption()
+                print(f"     not counted: the etcd leader had already left {primary}", flush=True)
+            else:
+                note("host killed, which led etcd" if with_etcd else "host killed", primary)
             subprocess.run([program, "lab", "start", "--name", lab.name, primary], check=True, capture_output=True)
 
         def lose_replica() -> None:
@@ -195,6 +203,10 @@ def main() -> int:
             subprocess.run([program, "lab", "start", "--name", lab.name, replica], check=True, capture_output=True)
 
         for number in range(chosen.rounds):
+            if chosen.host_failures:
+                kill_host(with_etcd=False)
+                kill_host(with_etcd=True)
+                continue
             primary, _ = database.whole()
             writer.interruption()
             database.call("db", "switchover")
