@@ -56,6 +56,7 @@ note-import-not-running = the import is not running. { $remedy }
 ## State and progress
 
 note-import-summary = Import from { $source }: { $state }
+note-import-in-db-status = { $summary }. Details: `quorate db import --status`
 note-import-unfinished = An import from { $what } is unfinished. Check it with `quorate db import --status`.
 note-import-state-definitions = reading the definitions
 note-import-state-copying = copying rows: { $done } of { counted-tables }, { $amount }
@@ -69,9 +70,9 @@ note-import-state-publishing = publishing the data
 note-import-state-done = completed
 note-import-state-aborting = dropping the staged data
 note-import-state-aborted = aborted
-note-import-state-failed = failed; see `quorate db import --status`
-note-import-state-no-worker = stalled, because no worker is running; see `quorate db import --status`
-note-import-state-troubled = { $state } (after an error; see `quorate db import --status`)
+note-import-state-failed = failed
+note-import-state-no-worker = stalled, because no worker is running
+note-import-state-troubled = the last step has failed
 note-import-position = Position in the source's binary log: { $position }
 note-import-worker = Worker: { $host }, last heartbeat { $seconds } s ago
 note-import-last-error = Last error: { $error }

@@ -50,6 +50,7 @@ note-import-not-running = 导入没有在运行。{ $remedy }
 ## 状态与进度
 
 note-import-summary = 来自 { $source } 的导入：{ $state }
+note-import-in-db-status = { $summary }。详见 `quorate db import --status`
 note-import-unfinished = 来自 { $what } 的导入尚未完成。请用 `quorate db import --status` 查看。
 note-import-state-definitions = 正在读取定义
 note-import-state-copying = 正在复制数据：{ $done }/{ $tables } 张表，{ $amount }
@@ -63,9 +64,9 @@ note-import-state-publishing = 正在发布数据
 note-import-state-done = 已完成
 note-import-state-aborting = 正在删除暂存数据
 note-import-state-aborted = 已中止
-note-import-state-failed = 已失败，详见 `quorate db import --status`
-note-import-state-no-worker = 已停滞，因为工作进程没有运行；详见 `quorate db import --status`
-note-import-state-troubled = { $state }（发生过错误，详见 `quorate db import --status`）
+note-import-state-failed = 已失败
+note-import-state-no-worker = 已停滞，因为工作进程没有运行
+note-import-state-troubled = 上一步出错
 note-import-position = 源库二进制日志位点：{ $position }
 note-import-worker = 工作进程：{ $host }，最近一次心跳在 { $seconds } 秒前
 note-import-last-error = 最近的错误：{ $error }

@@ -18,7 +18,7 @@ pub fn summary(status: &Status) -> Note {
         _ if status.phase.is_finished() => activity(status, None),
         _ if status.has_failed => Note::new("import-state-failed"),
         _ if !is_worker_alive(status) => Note::new("import-state-no-worker"),
-        Some(_) => Note::new("import-state-troubled").with_note("state", &activity(status, None)),
+        Some(_) => Note::new("import-state-troubled"),
         None => activity(status, None),
     };
     Note::new("import-summary").with("source", &status.source).with_note("state", &state)

@@ -64,8 +64,10 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
         if let Some(note) = ending {
             return Err(after_error(failure(note, &status, goal), &status));
         }
+        // Otherwise the error is about to be reported as the result.
+        let is_retrying = !monitor.has_given_up(&status) && (status.phase != Phase::Following || status.has_order);
         if let Some(error) = &status.error
-            && !monitor.has_given_up(&status)
+            && is_retrying
             && shown_errors.insert(error.clone())
         {
             session.report(Level::Warning, Note::new("import-retrying").with_note("error", error));

@@ -52,6 +52,7 @@ fn show(status: &DatabaseStatus, texts: &Texts) {
     };
     let of_hosts = status.unreachable.iter().chain(troubled.map(|(host, note)| (host, note))).map(of_host);
     let import = status.import.as_ref().map(ops::import::summary);
+    let import = import.map(|summary| Note::new("import-in-db-status").with_note("summary", &summary));
     let said = of_hosts.chain(status.notes.iter().chain(&status.transfers).chain(&import).map(|note| texts.note(note)));
     for (number, line) in said.collect::<Vec<_>>().iter().flat_map(|text| text.lines()).enumerate() {
         println!("{}{}", if number == 0 { "\n" } else { "" }, printable(line));
