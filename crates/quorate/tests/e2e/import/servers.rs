@@ -107,7 +107,10 @@ fn replaced_tables_are_kept(cluster: &Cluster, mut previous: Contents, status: &
     );
     assert!(format!("{:?}", status.outcome.notes).contains(&schema), "{schema}: {:?}", status.outcome);
     previous.0.retain(|name, _| !["gross", "totals"].contains(&name.as_str()));
-    Contents::of_schema(cluster, &schema).assert_equals(&previous);
+    let mut kept = Contents::of_schema(cluster, &schema);
+    // The column names, and the eight views and stored programs.
+    assert_eq!(kept.0.remove("quorate_definitions").map(|rows| rows.len()), Some(9));
+    kept.assert_equals(&previous);
 }
 
 #[test]
