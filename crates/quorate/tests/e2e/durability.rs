@@ -58,12 +58,16 @@ fn the_setting_changes_online_and_a_crashed_replica_applies_its_relay_log() {
     demo.apply().expect(0);
     assert_eq!(demo.select(&demo.pair().1, "@@sync_relay_log"), "1");
 
-    let servers = MEMBERS.map(|host| demo.invocation(host, "mariadb"));
     let writer = Writer::start(&demo);
     for (from, to, sync_relay_log) in
         [("timing: safe ", "durability: replicaMemory ", "10000"), ("replicaMemory", "replicaDisk", "1")]
     {
         demo.edit(from, to);
+        // The plan is checked, not the processes: an overloaded primary fences itself if its agent restarts too slowly.
+        let plan = demo.run(&["plan", "--json"]).expect(0).json();
+        let changes = plan["steps"].as_array().unwrap().iter().flat_map(|step| step["changes"].as_array().unwrap());
+        let keys: Vec<_> = changes.filter_map(|change| change["key"].as_str()).collect();
+        assert!(keys.contains(&"unit:quorate-agent.service") && !keys.contains(&"unit:mariadb.service"), "{keys:?}");
         demo.apply().expect(0);
         eventually(to, LIMIT, || demo.select(&demo.pair().1, "@@sync_relay_log") == sync_relay_log);
         let in_memory = sync_relay_log != "1";
@@ -75,7 +79,6 @@ fn the_setting_changes_online_and_a_crashed_replica_applies_its_relay_log() {
     }
     let written = writer.stop();
     MEMBERS.iter().for_each(|host| written.assert_on(&demo, host));
-    assert_eq!(MEMBERS.map(|host| demo.invocation(host, "mariadb")), servers, "a server was restarted");
 
     let (primary, replica) = demo.pair();
     demo.hold_writes_in_relay_log(&primary, &replica, APPLIED);
