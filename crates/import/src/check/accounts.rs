@@ -142,7 +142,10 @@ fn report_changes(context: &mut Context<'_>, privileges: &Privileges, subject: &
         context.warn(Note::new("import-check-privileges-narrowed"), subject);
     }
     if !privileges.dropped.is_empty() {
-        let name = format!("{subject} ({})", abbreviate(&privileges.dropped));
+        // MySQL's dozens of dynamic privileges would hide the familiar ones.
+        let familiar: BTreeSet<String> = privileges.dropped.iter().filter(|it| !it.contains('_')).cloned().collect();
+        let shown = if familiar.is_empty() { &privileges.dropped } else { &familiar };
+        let name = format!("{subject} ({})", abbreviate(shown));
         context.warn(Note::new("import-check-privileges-dropped"), &name);
     }
 }
