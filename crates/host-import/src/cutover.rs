@@ -40,7 +40,8 @@ impl Run<'_> {
             self.refresh(false)?;
         }
         let settings = Settings::read(&mut source::open_short(self.source()?)?)?;
-        self.job.freeze = Some(Freeze { resume: settings.resume(), since_unix_ms: unix_ms() });
+        self.job.freeze =
+            Some(Freeze { resume: settings.resume(), since_unix_ms: unix_ms(), to_compare: self.suspect.clone() });
         self.enter(Phase::CuttingOver)
     }
 
@@ -80,7 +81,17 @@ impl Run<'_> {
         self.reach(end.as_ref().filter(|_| self.cursor.is_some()))?;
         self.follower = None;
         self.read_definitions(false)?;
-        let extra = self.verified_in_pause();
+        // The source may have stopped logging some changes since the position was taken.
+        if !self.plan.check.follows {
+            self.mark_all_stale()?;
+        }
+        let mut extra = self.verified_in_pause();
+        // A repair deletes rows before it copies them, so the next worker must repeat an interrupted one.
+        if let Some(freeze) = &mut self.job.freeze {
+            freeze.to_compare.append(&mut extra);
+            extra.clone_from(&freeze.to_compare);
+        }
+        self.save()?;
         self.synchronize(&mut source::open_all(server, self.jobs())?, &extra, true)?;
         // The same session proves that the source has not restarted with its writable settings.
         let settings = Settings::read(&mut admin)?;
@@ -106,7 +117,7 @@ impl Run<'_> {
             total += **time;
             total <= BUDGET
         });
-        affordable.map(|(_, id)| id).chain(&self.suspect).cloned().collect()
+        affordable.map(|(_, id)| id).cloned().collect()
     }
 
     pub fn publish(&mut self) -> Result<(), Error> {
@@ -114,7 +125,7 @@ impl Run<'_> {
         let notes = publish::publish(&mut self.target.open()?, staging, &self.plan, replace)?;
         let outcome = &mut self.job.status.outcome;
         outcome.notes.extend(notes);
-        if let Some(Freeze { resume, since_unix_ms }) = &self.job.freeze {
+        if let Some(Freeze { resume, since_unix_ms, .. }) = &self.job.freeze {
             outcome.pause_ms = Some(unix_ms().saturating_sub(*since_unix_ms));
             outcome.resume_source = (!resume.is_empty()).then(|| resume.join("; "));
         }

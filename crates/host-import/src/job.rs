@@ -1,8 +1,10 @@
 //! The state of an import, and how orders and failures change it. No I/O.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::database::import::{Options, Order, Phase, Status};
+use wire::database::import::{Options, Order, Phase, Status, TableId};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -25,6 +27,8 @@ pub(crate) struct Freeze {
     /// The statements that restore the source's settings.
     pub resume: Vec<String>,
     pub since_unix_ms: u64,
+    /// Followed tables that must be compared in the pause, also by a worker that takes over.
+    pub to_compare: BTreeSet<TableId>,
 }
 
 impl Job {
