@@ -208,6 +208,14 @@ impl Run<'_> {
     fn map(&mut self, follower: &mut Follower, event: &Event) -> Result<(), Setback> {
         let map: TableMapEvent<'_> = event.read_event()?;
         let table = TableId { schema: map.database_name().into_owned(), table: map.table_name().into_owned() };
+        // With `lower_case_table_names=2`, the log spells a name differently from the definitions.
+        if !self.tables.contains(&table) {
+            let is_same = |id: &&TableId| {
+                id.schema.eq_ignore_ascii_case(&table.schema) && id.table.eq_ignore_ascii_case(&table.table)
+            };
+            let same: Vec<_> = self.tables.iter().filter(is_same).cloned().collect();
+            self.mark_stale(same)?;
+        }
         // A table that was created after the plan is copied when the definitions are read again.
         match self.staging.schema(&table.schema).filter(|_| self.tables.contains(&table)) {
             Some(schema) => follower.maps.insert(map.table_id(), (table, row_event::redirect(event, &schema)?)),
