@@ -66,7 +66,10 @@ impl Settings {
 /// Refuses a source that receives writes from other servers, because those ignore `read_only`.
 pub(crate) fn require_standalone(session: &mut Session) -> Result<(), Error> {
     let forms = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
-    let channels = forms.iter().find_map(|form| session.named(form).ok()).unwrap_or_default();
+    // Only a form that this server does not know is skipped. A missing privilege must not hide a running channel.
+    let mut answers = forms.iter().map(|form| session.named(form));
+    let answer = answers.find(|answer| !matches!(answer, Err(Trouble::Refused(why)) if why.starts_with("1064 ")));
+    let channels = answer.transpose().map_err(source::error)?.unwrap_or_default();
     let is_running = |(name, value): (&String, &String)| {
         (name.ends_with("_io_running") || name.ends_with("_sql_running")) && value != "No"
     };

@@ -109,10 +109,11 @@ fn obstacles(context: &Context<'_>, grants: &Grants, schemas: &[String]) -> Vec<
 fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
     let source = context.source;
     let needed: &[&[&str]] = match release(&source.version) {
-        (8, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"]],
+        (8, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"], &["REPLICATION CLIENT", "SUPER"]],
         (..10, _) => &[&["SUPER"]],
         release if release < (10, 11) => &[&["SUPER"], &["PROCESS"]],
-        _ => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"]],
+        (10, _) => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"]],
+        _ => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"], &["SLAVE MONITOR"]],
     };
     if let Some(sql) = grant_for(context, grants, needed) {
         context.report(Severity::Warning, Note::new("import-check-cannot-stop-writes").with("sql", sql));
