@@ -39,12 +39,14 @@ impl Settings {
 
     /// The variables to change, in order, each with its present and its new value.
     fn changes(&self) -> Vec<(&'static str, &'static str, &'static str)> {
-        let mut changes = vec![("read_only", "OFF", "ON"), ("super_read_only", "OFF", "ON")];
+        // Events can write as an administrator, and a scheduler that cannot write may stop for good.
+        let mut changes =
+            vec![("event_scheduler", "ON", "OFF"), ("read_only", "OFF", "ON"), ("super_read_only", "OFF", "ON")];
         if !self.has_super_read_only() {
             // MariaDB's administrators ignore `read_only`, but not the default access mode of their transactions.
             let mode =
                 if self.0.contains_key("transaction_read_only") { "transaction_read_only" } else { "tx_read_only" };
-            changes.extend([(mode, "OFF", "ON"), ("event_scheduler", "ON", "OFF")]);
+            changes.push((mode, "OFF", "ON"));
         }
         changes.retain(|(name, present, _)| self.is(name, present));
         changes
@@ -125,11 +127,10 @@ fn end_clients(session: &mut Session) -> Result<(), Trouble> {
 /// Runs the statements of [`Settings::resume`].
 pub(crate) fn thaw(session: &mut Session, resume: &[String]) -> Result<(), Error> {
     let present = Settings::read(session)?;
-    // If the account could not stop writes, it cannot run these either.
-    if present.resume() == resume {
-        return Ok(());
+    if let Err(trouble) = resume.iter().try_for_each(|statement| session.change(statement).map(drop)) {
+        // If the account could not stop writes, it cannot run these either.
+        return if present.resume() == resume { Ok(()) } else { Err(source::error(trouble)) };
     }
-    resume.iter().try_for_each(|statement| session.change(statement).map(drop)).map_err(source::error)?;
     // Sessions that started during the pause would stay read-only.
     if !present.has_super_read_only()
         && let Err(error) = end_clients(session)
@@ -148,13 +149,14 @@ mod tests {
         for (variables, expected) in [
             (
                 "read_only=OFF super_read_only=OFF event_scheduler=ON persisted_globals_load=ON",
-                "SET GLOBAL super_read_only = OFF; RESET PERSIST IF EXISTS super_read_only; SET GLOBAL read_only = OFF",
+                "SET GLOBAL super_read_only = OFF; RESET PERSIST IF EXISTS super_read_only; SET GLOBAL read_only = OFF; \
+                 SET GLOBAL event_scheduler = ON",
             ),
             ("read_only=ON super_read_only=OFF tx_read_only=OFF", "SET GLOBAL super_read_only = OFF"),
             ("read_only=ON super_read_only=ON persisted_globals_load=ON", ""),
             (
                 "read_only=OFF tx_read_only=OFF event_scheduler=ON",
-                "SET GLOBAL event_scheduler = ON; SET GLOBAL tx_read_only = OFF; SET GLOBAL read_only = OFF",
+                "SET GLOBAL tx_read_only = OFF; SET GLOBAL read_only = OFF; SET GLOBAL event_scheduler = ON",
             ),
             (
                 "read_only=ON tx_read_only=OFF transaction_read_only=OFF event_scheduler=OFF",

@@ -2,13 +2,15 @@
 //!
 //! Every row has a fencing token. A new lease or an order raises it, so that the previous worker's next write fails.
 
+use std::collections::BTreeSet;
+
 use host_database::mariadb::{Session, Trouble, literal};
 use host_system::Error;
 use import::Plan;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use wire::Note;
-use wire::database::import::{Order, Phase, Position, Status};
+use wire::database::import::{Order, Phase, Position, Status, TableId};
 
 use crate::control::INTERRUPTED;
 use crate::job::Job;
@@ -133,6 +135,12 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
     let Some(Row { value: Job { mut status, order, freeze, .. }, .. }) = read(session, JOB)? else { return Ok(None) };
     (status.has_order, status.is_source_stopped) = (order.is_some(), freeze.is_some());
     status.position = value::<Option<Cursor>>(session, POSITION)?.map(|cursor| cursor.position);
+    // While the source fails, stale tables are as outdated as deferred ones, and `--source-lost` must show that.
+    if status.error.is_some() && status.phase == Phase::Following {
+        let mut outdated: BTreeSet<TableId> = value(session, STALE)?;
+        outdated.extend(status.deferred);
+        status.deferred = outdated.into_iter().collect();
+    }
     if let Some(Row { value: Some(Holder { host, progress, .. }), age_seconds, .. }) = read(session, LEASE)? {
         (status.worker, status.progress) = (Some((host, age_seconds)), progress);
     }

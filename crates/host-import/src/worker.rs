@@ -195,6 +195,9 @@ impl<'w> Run<'w> {
         tracing::warn!(%error, "a step of the import failed");
         self.reload()?;
         let phase = self.job.status.phase;
+        if phase == Phase::Following {
+            self.report_lag();
+        }
         let is_committed = phase == Phase::Publishing && publish::has_begun(&mut self.session, &self.staging)?;
         if !is_committed {
             self.job.call_off();
