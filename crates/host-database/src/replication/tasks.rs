@@ -243,6 +243,8 @@ impl Tasks {
 
     /// Takes writes, unless it is past `until`.
     fn writable(&self, until: Duration) -> Result<(), Error> {
+        // A server whose replay never began has no source, so it is promoted without `detach`.
+        relay::unmark(&self.site.data_dir)?;
         let mut session = open()?;
         sql(&mut session, &format!("SET GLOBAL server_id = {}", self.server_id))?;
         // Sessions of readers number their writes as when they began.
