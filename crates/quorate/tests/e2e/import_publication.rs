@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io::{self, Read, Write};
-use std::net::{Ipv4Addr, Shutdown};
+use std::net::Shutdown;
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -91,8 +91,7 @@ fn plan(next_order: u64) -> Plan {
 }
 
 fn start() -> (SqlServer, Session) {
-    let mut server = SqlServer::initialize(Engine::MariaDb, Ipv4Addr::LOCALHOST);
-    server.restart(&["--skip-networking", "--innodb-flush-log-at-trx-commit=0"]);
+    let server = SqlServer::on_loopback(Engine::MariaDb, &["--skip-networking"]);
     server.execute(OLD);
     let session = server.root().unwrap().into();
     (server, session)

@@ -7,7 +7,7 @@ use std::time::Duration;
 use mysql::prelude::Queryable;
 use serde_json::Value;
 
-use crate::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4, PORT, SqlServer};
+use crate::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4, SqlServer};
 use crate::support::{Demo, Ended, eventually};
 
 const FILE: &str = "\
@@ -36,9 +36,9 @@ impl Site {
     fn new(engine: Engine, platform: &str) -> Self {
         let demo = Demo::with(&format!("e2e-{}", engine.label()), &format!("{FILE}{platform}"), 1);
         let server = SqlServer::initialize(engine, demo.lab.operator());
-        let (password, host) = (demo.directory().join("password"), demo.lab.operator());
+        let (password, host, port) = (demo.directory().join("password"), server.address.ip(), server.address.port());
         fs::write(&password, PASSWORD).unwrap();
-        demo.edit("SERVER", &format!("host: {host}, port: {PORT}, passwordFrom: {{ file: {} }}", password.display()));
+        demo.edit("SERVER", &format!("host: {host}, port: {port}, passwordFrom: {{ file: {} }}", password.display()));
         Self { server, demo }
     }
 

@@ -1,19 +1,21 @@
-//! A real MySQL or MariaDB server that is not part of the cluster. It listens on the operator's address in a lab's network.
+//! A real MySQL or MariaDB server that is not part of the cluster. It listens on a free port of the given address.
 
 use std::fs;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::time::Duration;
 
+use host_import::Target;
 use lab::{Release, Site};
 use mysql::prelude::Queryable;
 use mysql::{Conn, Opts, OptsBuilder};
+use secret::Secret;
 use tempfile::TempDir;
+use wire::database::external::ExternalServer;
 
 use crate::support::{Ended, eventually, timed};
 
-pub const PORT: u16 = 13306;
 pub const MYSQL_5_7: Engine = Engine::MySql("5.7.20");
 pub const MYSQL_8_0: Engine = Engine::MySql("8.0.33");
 pub const MYSQL_8_4: Engine = Engine::MySql("8.4.2");
@@ -51,13 +53,18 @@ pub struct SqlServer {
     prefix: PathBuf,
     directory: TempDir,
     process: Option<Child>,
+    /// Holds the port while the data directory is created, until the first start.
+    reservation: Option<TcpListener>,
 }
 
 impl SqlServer {
     /// Creates a data directory in which root has no password. The server is not started.
     pub fn initialize(engine: Engine, address: Ipv4Addr) -> Self {
         let (prefix, directory) = (engine.install(), tempfile::tempdir().unwrap());
-        let server = Self { engine, address: (address, PORT).into(), prefix, directory, process: None };
+        fs::create_dir(directory.path().join("tmp")).unwrap();
+        let listener = TcpListener::bind((address, 0)).unwrap();
+        let address = listener.local_addr().unwrap();
+        let server = Self { engine, address, prefix, directory, process: None, reservation: Some(listener) };
         let mut daemon = server.daemon();
         if engine == Engine::MariaDb {
             // `mariadb-install-db` does the same, but cannot run programs outside their root filesystem.
@@ -72,6 +79,25 @@ impl SqlServer {
         }
         Ended::from(timed("initialize the server", || daemon.output()).unwrap()).expect(0);
         server
+    }
+
+    /// A running server without a binary log, for tests without hosts.
+    pub fn on_loopback(engine: Engine, options: &[&str]) -> Self {
+        let mut server = Self::initialize(engine, Ipv4Addr::LOCALHOST);
+        server.restart(&[&["--skip-log-bin", "--innodb-flush-log-at-trx-commit=0"], options].concat());
+        server
+    }
+
+    /// This server as the source of an import.
+    pub fn as_source(&self, user: &str, password: &str) -> ExternalServer {
+        let (host, port) = (self.address.ip().to_string(), self.address.port());
+        let password = Some(Secret::new(password.to_owned()));
+        ExternalServer { host, port, user: user.to_owned(), tls: None, password }
+    }
+
+    /// This server as the target of an import.
+    pub fn as_target(&self) -> Target {
+        Target { socket: self.socket(), host: "node1".to_owned() }
     }
 
     /// One of the engine's programs, which reads no option file.
@@ -92,6 +118,8 @@ impl SqlServer {
     fn daemon(&self) -> Command {
         let mut daemon = self.program(if self.engine == Engine::MariaDb { "mariadbd" } else { "mysqld" });
         daemon.args(["--user=root", &format!("--datadir={}", self.data().display())]);
+        // A starting server deletes the temporary tables that it finds, including those of other servers.
+        daemon.arg(format!("--tmpdir={}/tmp", self.directory.path().display()));
         if [Engine::MariaDb, MYSQL_5_7].contains(&self.engine) {
             daemon.arg(format!("--basedir={}", self.prefix.display()));
             daemon.arg(format!("--lc-messages-dir={}/share/mysql", self.prefix.display()));
@@ -119,7 +147,8 @@ impl SqlServer {
             Engine::MySql(_) => ["--loose-mysqlx=OFF", "--log-error-verbosity=1"],
             Engine::MariaDb => ["--silent-startup", "--log-warnings=0"],
         });
-        daemon.args([format!("--bind-address={}", self.address.ip()), format!("--port={PORT}")]);
+        daemon.args([format!("--bind-address={}", self.address.ip()), format!("--port={}", self.address.port())]);
+        self.reservation = None;
         self.process = Some(daemon.arg(format!("--socket={}", self.socket())).args(options).spawn().unwrap());
         eventually("the server accepts logins", Duration::from_secs(120), || self.root().is_ok());
     }

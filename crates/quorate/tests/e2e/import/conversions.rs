@@ -1,12 +1,8 @@
 //! The check and the conversions of an import between two real servers, without hosts.
 
-use std::net::Ipv4Addr;
-
-use host_import::{Target, answer_for, serve};
+use host_import::{answer_for, serve};
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
-use secret::Secret;
-use wire::database::external::ExternalServer;
 use wire::database::import::Severity::{Conversion, Error, Warning};
 use wire::database::import::{Check, ImportReply, ImportRequest, Options, Origin, Phase};
 
@@ -56,39 +52,28 @@ const MARIADB: &str = "CREATE TABLE aria (id INT PRIMARY KEY) ENGINE=Aria TRANSA
 struct Servers {
     source: SqlServer,
     server: SqlServer,
-    port: u16,
 }
 
 impl Servers {
-    /// The source listens on `port`, and the target on the next one.
-    fn start(engine: Engine, port: u16, scripts: &[&str]) -> Self {
-        let start = |engine, port: u16, zone: &str| {
-            let mut server = SqlServer::initialize(engine, Ipv4Addr::LOCALHOST);
-            let (port, zone) = (format!("--port={port}"), format!("--default-time-zone={zone}"));
-            server.restart(&[&port, &zone, "--skip-log-bin", "--innodb-flush-log-at-trx-commit=0"]);
-            server
-        };
-        let (source, server) = (start(engine, port, "+08:00"), start(Engine::MariaDb, port + 1, "+00:00"));
+    fn start(engine: Engine, scripts: &[&str]) -> Self {
+        let source = SqlServer::on_loopback(engine, &["--default-time-zone=+08:00"]);
+        let server = SqlServer::on_loopback(Engine::MariaDb, &["--default-time-zone=+00:00"]);
         source.execute(scripts.iter().flat_map(|script| script.split(';')));
-        Self { source, server, port }
-    }
-
-    fn login(&self, user: &str) -> ExternalServer {
-        let (host, password) = (Ipv4Addr::LOCALHOST.to_string(), Some(Secret::new(PASSWORD.to_owned())));
-        ExternalServer { host, port: self.port, user: user.to_owned(), tls: None, password }
-    }
-
-    fn target(&self) -> Target {
-        Target { socket: self.server.socket(), host: "node1".to_owned() }
+        Self { source, server }
     }
 
     fn ask(&self, request: ImportRequest) -> Result<ImportReply, wire::Note> {
-        answer_for(&self.target(), request, &|| false).map_err(|error| error.note())
+        answer_for(&self.server.as_target(), request, &|| false).map_err(|error| error.note())
     }
 
     fn check(&self, user: &str, replace: bool) -> Result<Check, wire::Note> {
+        self.check_into(&self.server, user, replace)
+    }
+
+    fn check_into(&self, target: &SqlServer, user: &str, replace: bool) -> Result<Check, wire::Note> {
         let options = Options { schemas: vec!["shop".to_owned()], replace, ..Options::default() };
-        match self.ask(ImportRequest::Check { origin: Origin::Server(self.login(user)), options })? {
+        let request = ImportRequest::Check { origin: Origin::Server(self.source.as_source(user, PASSWORD)), options };
+        match answer_for(&target.as_target(), request, &|| false).map_err(|error| error.note())? {
             ImportReply::Checked(check) => Ok(*check),
             other => panic!("{other:?}"),
         }
@@ -105,7 +90,7 @@ impl Servers {
         assert_finding(&check, Warning, "privileges-dropped", "root@%");
         assert_finding(&check, Warning, "grouped-auto-increment", "shop.grouped");
 
-        let (target, login) = (self.target(), self.login("importer"));
+        let (target, login) = (self.server.as_target(), self.source.as_source("importer", PASSWORD));
         let options = Options { schemas: vec!["shop".to_owned()], once: true, ..Options::default() };
         let begun = self.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).unwrap();
         let ImportReply::Status { status: Some(status), .. } = begun else { panic!("{begun:?}") };
@@ -148,7 +133,8 @@ impl Servers {
 
     /// Logs in to the target with the source's password.
     fn connect(&self, user: &str) -> mysql::Result<Conn> {
-        let options = OptsBuilder::new().ip_or_hostname(Some("127.0.0.1")).tcp_port(self.port + 1).prefer_socket(false);
+        let port = self.server.address.port();
+        let options = OptsBuilder::new().ip_or_hostname(Some("127.0.0.1")).tcp_port(port).prefer_socket(false);
         Conn::new(options.user(Some(user)).pass(Some(PASSWORD)))
     }
 
@@ -173,7 +159,7 @@ impl Servers {
 
 #[test]
 fn mysql_5_is_converted() {
-    let servers = Servers::start(MYSQL_5_7, 14010, &[COMMON, MYSQL]);
+    let servers = Servers::start(MYSQL_5_7, &[COMMON, MYSQL]);
     let check = servers.import();
     assert_finding(&check, Warning, "fulltext-parser", "shop.texts");
     servers.assert_mysql_json();
@@ -183,7 +169,7 @@ fn mysql_5_is_converted() {
 
 #[test]
 fn mysql_8_is_converted() {
-    let servers = Servers::start(MYSQL_8_4, 14012, &[COMMON, MYSQL, MYSQL_8]);
+    let servers = Servers::start(MYSQL_8_4, &[COMMON, MYSQL, MYSQL_8]);
     let check = servers.import();
     assert_finding(&check, Conversion, "collation", "utf8mb4_uca1400_nopad_ai_ci");
     assert_finding(&check, Warning, "password", "app@%");
@@ -201,12 +187,11 @@ fn mysql_8_is_converted() {
 
 #[test]
 fn mariadb_is_converted() {
-    let mut servers = Servers::start(Engine::MariaDb, 14014, &[COMMON, MARIADB]);
+    let servers = Servers::start(Engine::MariaDb, &[COMMON, MARIADB]);
     assert_finding(&servers.import(), Conversion, "engine", "shop.aria");
     servers.assert_values(&[("SELECT NEXTVAL(numbers)", "5")]);
     servers.connect("app").unwrap().query_drop("SELECT * FROM shop.child").unwrap();
     assert!(servers.connect("locked").is_err());
 
-    std::mem::swap(&mut servers.source, &mut servers.server);
-    assert_finding(&servers.check("importer", true).unwrap(), Error, "same-cluster", "");
+    assert_finding(&servers.check_into(&servers.source, "importer", true).unwrap(), Error, "same-cluster", "");
 }

@@ -1,13 +1,10 @@
 //! The copy and the comparison of rows between two real servers, without hosts. The sources have no binary log, so only the
 //! checksums can find a change.
 
-use std::net::Ipv4Addr;
-
 use host_import::{Target, answer_for, serve};
 use mysql::Row;
 use mysql::prelude::Queryable;
 use wire::Note;
-use wire::database::external::ExternalServer;
 use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
 
 use super::LIMIT;
@@ -30,19 +27,12 @@ struct Import {
 }
 
 impl Import {
-    /// Returns after the first copy. The servers listen on `port` and the next one.
-    fn start(engine: Engine, port: u16, script: &str) -> Self {
-        let start = |engine, port| {
-            let mut server = SqlServer::initialize(engine, Ipv4Addr::LOCALHOST);
-            server.restart(&[&format!("--port={port}"), "--skip-log-bin", "--innodb-flush-log-at-trx-commit=0"]);
-            server
-        };
-        let (source, server) = (start(engine, port), start(Engine::MariaDb, port + 1));
+    /// Returns after the first copy.
+    fn start(engine: Engine, script: &str) -> Self {
+        let (source, server) = (SqlServer::on_loopback(engine, &[]), SqlServer::on_loopback(Engine::MariaDb, &[]));
         source.execute(["CREATE USER importer IDENTIFIED BY 'importer'", "GRANT ALL ON *.* TO importer"]);
         source.execute(NUMBERS.split(';').chain(script.split(';')));
-        let (host, user, password) = ("127.0.0.1".to_owned(), "importer".to_owned(), "importer".to_owned());
-        let login = ExternalServer { host, port, user, tls: None, password: Some(secret::Secret::new(password)) };
-        let target = Target { socket: server.socket(), host: "node1".to_owned() };
+        let (login, target) = (source.as_source("importer", "importer"), server.as_target());
         let options = Options { skip_accounts: true, jobs: 3, ..Options::default() };
         let mut import = Self { source, server, target: target.clone(), id: String::new() };
         import.id = import.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
@@ -118,7 +108,6 @@ impl Import {
 fn every_change_on_mysql_is_found_and_no_row_is_altered() {
     let import = Import::start(
         MYSQL_8_0,
-        14034,
         "CREATE TABLE words (word VARCHAR(20), part INT, uses INT, PRIMARY KEY (word, part));
          INSERT INTO words SELECT CONCAT(ELT(1 + n % 6, 'a', 'B', 'é', 'Z', '_', '词'), n DIV 12), n % 12, n FROM numbers;
          CREATE TABLE log (line TEXT); INSERT INTO log SELECT n % 7 FROM numbers;
@@ -171,7 +160,6 @@ fn every_change_on_mysql_is_found_and_no_row_is_altered() {
 fn history_sequences_and_uuid_keys_of_mariadb_carry_over() {
     let import = Import::start(
         Engine::MariaDb,
-        14036,
         "CREATE SEQUENCE tickets NOCACHE; DO NEXTVAL(tickets);
          CREATE TABLE prices (id INT PRIMARY KEY, price INT) WITH SYSTEM VERSIONING;
          INSERT INTO prices VALUES (1, 10), (2, 20); UPDATE prices SET price = 11 WHERE id = 1;
