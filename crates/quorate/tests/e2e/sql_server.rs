@@ -148,7 +148,7 @@ impl SqlServer {
             Engine::MariaDb => ["--silent-startup", "--log-warnings=0"],
         });
         daemon.args([format!("--bind-address={}", self.address.ip()), format!("--port={}", self.address.port())]);
-        self.reservation = None;
+        drop(self.reservation.take());
         self.process = Some(daemon.arg(format!("--socket={}", self.socket())).args(options).spawn().unwrap());
         eventually("the server accepts logins", Duration::from_secs(120), || self.root().is_ok());
     }
