@@ -20,6 +20,8 @@ const MARKER: &str = "quorate-relay-acknowledged";
 const POSITION_FILES: [&str; 2] = ["master.info", "relay-log.info"];
 /// The source during a replay. It is no host's address, so the agent never starts to receive from it.
 const NO_SOURCE: &str = "relay-log.invalid";
+/// The applier's error at an event that a power loss has cut short.
+const TRUNCATED_EVENT: &str = "1594";
 /// The offset of a log's first event.
 const FIRST_EVENT: u64 = 4;
 /// The number of events that one query lists.
@@ -82,6 +84,9 @@ pub(super) fn replay(data: &Path) -> Result<(), Error> {
             seek(&mut session, file, offset)?;
             let stopped_by = apply(&mut session)?;
             let after = committed(&mut session)?;
+            if let Some(errno) = stopped_by.as_ref().filter(|errno| *errno != TRUNCATED_EVENT) {
+                return Err(Error::Sql(format!("the applier stopped after {after} with error {errno}")));
+            }
             tracing::info!(%before, %after, ?stopped_by, "applied the relay log of the previous server process");
         }
     }
