@@ -75,9 +75,7 @@ impl From<mysql::Error> for Trouble {
             mysql::Error::MySqlError(e) if e.code == NOT_PREPARED => Self::NotPrepared,
             mysql::Error::MySqlError(e) if MISSING.contains(&e.code) => Self::Missing(e.message),
             mysql::Error::MySqlError(e) => Self::Refused(format!("{} {}", e.code, e.message)),
-            mysql::Error::IoError(e) if matches!(e.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => {
-                Self::Silent("no answer in time".to_owned())
-            }
+            error if is_timeout(&error) => Self::Silent("no answer in time".to_owned()),
             mysql::Error::IoError(e) => Self::Silent(e.to_string()),
             mysql::Error::DriverError(e) => Self::Silent(e.to_string()),
             mysql::Error::CodecError(e) => Self::Silent(e.to_string()),
@@ -85,6 +83,16 @@ impl From<mysql::Error> for Trouble {
             other => Self::Silent(other.to_string()),
         }
     }
+}
+
+fn is_timeout(error: &mysql::Error) -> bool {
+    let cause = match error {
+        mysql::Error::IoError(e) => Some(e),
+        // A timeout while reading a packet arrives in this form.
+        mysql::Error::CodecError(e) => std::error::Error::source(e).and_then(|e| e.downcast_ref::<std::io::Error>()),
+        _ => None,
+    };
+    cause.is_some_and(|e| matches!(e.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut))
 }
 
 /// A connection to the local server. Blocking; every wait for the server is bounded by the limit given at opening.
@@ -335,8 +343,10 @@ mod tests {
         assert_eq!(error(1040), Trouble::TooMany);
         assert_eq!(error(1146), Trouble::Missing("no".into()));
         assert_eq!(error(1213), Trouble::Refused("1213 no".into()));
-        let timed_out = mysql::Error::IoError(std::io::ErrorKind::WouldBlock.into());
-        assert_eq!(Trouble::from(timed_out), Trouble::Silent("no answer in time".into()));
+        let timeout = || std::io::Error::from(std::io::ErrorKind::WouldBlock);
+        for timed_out in [mysql::Error::IoError(timeout()), mysql::Error::CodecError(timeout().into())] {
+            assert_eq!(Trouble::from(timed_out), Trouble::Silent("no answer in time".into()));
+        }
     }
 
     #[test]
