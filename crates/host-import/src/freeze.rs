@@ -65,13 +65,21 @@ impl Settings {
     }
 }
 
+/// Names the privileges that the cutover needs, unless the source is unreachable.
+fn cannot_freeze(trouble: Trouble) -> Error {
+    match trouble {
+        Trouble::Silent(_) => source::error(trouble),
+        trouble => Error::Noted(Note::new("import-job-cannot-freeze").with("error", trouble)),
+    }
+}
+
 /// Refuses a source that receives writes from other servers, because those ignore `read_only`.
 pub(crate) fn require_standalone(session: &mut Session) -> Result<(), Error> {
     let forms = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
     // Only a form that this server does not know is skipped. A missing privilege must not hide a running channel.
     let mut answers = forms.iter().map(|form| session.named(form));
     let answer = answers.find(|answer| !matches!(answer, Err(Trouble::Refused(why)) if why.starts_with("1064 ")));
-    let channels = answer.transpose().map_err(source::error)?.unwrap_or_default();
+    let channels = answer.transpose().map_err(cannot_freeze)?.unwrap_or_default();
     let is_running = |(name, value): (&String, &String)| {
         (name.ends_with("_io_running") || name.ends_with("_sql_running")) && value != "No"
     };
@@ -88,18 +96,14 @@ pub(crate) fn require_standalone(session: &mut Session) -> Result<(), Error> {
 
 /// Returns once no further commit is possible. It can be repeated.
 pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
-    let failed = |trouble: Trouble| match trouble {
-        Trouble::Silent(_) => source::error(trouble),
-        trouble => Error::Noted(Note::new("import-job-cannot-freeze").with("error", trouble)),
-    };
     let settings = Settings::read(session)?;
-    session.change(&format!("SET SESSION lock_wait_timeout = {}", PATIENCE.as_secs())).map_err(failed)?;
+    session.change(&format!("SET SESSION lock_wait_timeout = {}", PATIENCE.as_secs())).map_err(cannot_freeze)?;
     for (name, _, value) in settings.changes() {
         // A source that restarts should not accept writes again.
         let scope = if name == "super_read_only" && settings.can_persist() { "PERSIST" } else { "GLOBAL" };
-        session.change(&format!("SET {scope} {name} = {value}")).map_err(failed)?;
+        session.change(&format!("SET {scope} {name} = {value}")).map_err(cannot_freeze)?;
     }
-    if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(failed) }
+    if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(cannot_freeze) }
 }
 
 /// A session keeps the access mode that it started with.

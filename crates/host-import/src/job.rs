@@ -64,6 +64,9 @@ impl Job {
     pub fn call_off(&mut self) {
         if matches!(self.status.phase, Phase::Verifying | Phase::CuttingOver | Phase::Publishing) {
             (self.status.phase, self.order, self.is_called_off) = (Phase::Following, None, true);
+        } else if self.freeze.is_none() {
+            // This failure replaces the cutover's reason, and must disappear when the worker recovers.
+            self.is_called_off = false;
         }
     }
 
@@ -103,6 +106,17 @@ mod tests {
             let result = job(phase, is_complete).ordered(order);
             let result = result.map(|next| next.map(|job| job.status.phase)).map_err(|note| note.code);
             assert_eq!(result, expected.map_err(str::to_owned), "{order:?} in {phase:?}");
+        }
+    }
+
+    #[test]
+    fn only_the_reason_for_a_failed_cutover_outlasts_a_recovery() {
+        for (freeze, expected) in [(None, false), (Some(Freeze::default()), true)] {
+            let mut job = Job { freeze, ..job(Verifying, true) };
+            job.call_off();
+            assert!(job.is_called_off);
+            job.call_off();
+            assert_eq!(job.is_called_off, expected, "after a later failure with {:?}", job.freeze);
         }
     }
 

@@ -79,6 +79,6 @@ note-import-check-log-filter = 源库的二进制日志不包含某个所选的�
 note-import-check-log-privileges = 导入账号无权跟随二进制日志，因此割接时要比较所有表，停写约 { $seconds } 秒。如需缩短，请在源库上执行：{ $sql }
 note-import-check-deferred = 无法跟随以下表的变更（{ $count } 个）：{ $names }。这涉及 MySQL 的 JSON 列和函数索引、InnoDB 以外的引擎、序列、系统版本表，以及通过外键与它们关联的表。如果它们有变更，割接会在停写期间更新它们，约需 { $seconds } 秒：请选择业务低峰期
 note-import-check-outside-snapshot = 以下表不支持事务，快照不涵盖它们（{ $count } 个）：{ $names }。如需一致的副本，请停止应用，或导入时不带 `--once`
-note-import-check-cannot-stop-writes = 导入账号无权停止源库的写入，因此 `quorate db cutover` 会失败。请自行停止应用并用 `--once` 导入，或在源库上执行：{ $sql }
+note-import-check-cannot-stop-writes = 导入账号无权停止源库的写入，因此 `quorate db cutover` 会失败。本检查也可能无法判断源库是否为副本。请自行停止应用并用 `--once` 导入，或在源库上执行：{ $sql }
 note-import-check-replica = 源库是副本或双主中的一台，正在接收来自 { $names } 的写入。割接前请停止那里的写入，等源库追平，再在源库上执行 `STOP SLAVE`（MySQL 8.4 为 `STOP REPLICA`）
 note-import-check-clustered = 源库是 Galera 或 Group Replication 集群的成员，割接无法停止其他成员上的写入。请在割接前关闭其他成员
