@@ -132,6 +132,9 @@ impl Run<'_> {
         if matches!(self.job.order, Some(Order::Cutover { .. })) && self.was_source_written() {
             self.job.status.outcome.notes.push(Note::new("import-job-written-after-cutover"));
         }
+        if self.job.order == Some(Order::Publish) && !self.job.has_no_cutover() {
+            self.job.status.outcome.notes.push(Note::new("import-job-without-cutover"));
+        }
         self.finish(Phase::Done)
     }
 

@@ -27,6 +27,7 @@ note-import-job-cannot-catch-up = cannot cut over: the source writes faster than
 note-import-job-longer-pause = the cutover was cancelled before writes were stopped: the source keeps making changes that cannot be followed, such as schema changes or statement-based writes. The pause would take about { $seconds } s. To accept that, run `quorate db cutover` again
 note-import-job-source-written = the cutover was cancelled: an administrator wrote to the source after it was made read-only. Stop that client, then run `quorate db cutover` again
 note-import-job-written-after-cutover = the source's binary log has grown since the cutover, and the cluster does not have those changes. Stop the clients that write as an administrator, and inspect the log
+note-import-job-without-cutover = the copy was published with --source-lost, so it lacks any writes that the source accepted after the last synchronization. Keep applications away from the source
 note-import-job-freeze-not-persistent = the source will accept writes again if it restarts. Shut it down, or point all applications to the cluster before that
 note-import-job-still-frozen = the source may still be read-only ({ $error }). Run there: { $sql }
 note-import-job-repaired = these tables differed from the source although their changes were followed, and were copied again: { $tables }

@@ -132,6 +132,7 @@ note-import-will-publish = The staged data will be published as it is, without c
 note-import-loses-after = Writes that the source accepted after { $position } are LOST.
 note-import-loses-deferred = Changes to the deferred tables since their last synchronization are LOST, so these tables can be older than the others.
 note-import-loses-since-copy = Writes that the source accepted since the last synchronization are LOST.
+note-import-source-not-lost = The import has not lost contact with { $source }. If that server still runs, omit --source-lost, so that no write is lost.
 note-import-keep-source-off = { $source } is not made read-only. If it returns, keep applications away from it.
 
 ## Results

@@ -27,6 +27,7 @@ note-import-job-cannot-catch-up = 无法割接：源库的写入速度超过了�
 note-import-job-longer-pause = 割接已在停止写入前取消：源库不断产生无法跟随的变更，例如表结构变更或基于语句的写入。暂停时间约为 { $seconds } 秒。如可接受，请重新运行 `quorate db cutover`
 note-import-job-source-written = 割接已取消：源库设为只读后，仍有管理员账号写入。请停止该客户端，然后重新运行 `quorate db cutover`
 note-import-job-written-after-cutover = 割接之后源库的二进制日志仍在增长，集群中没有这些变更。请停止以管理员身份写入的客户端，并检查该日志
+note-import-job-without-cutover = 数据是用 --source-lost 发布的，因此不包含源库在上次同步之后接受的写入。请勿让应用连接源库
 note-import-job-freeze-not-persistent = 源库重启后会重新接受写入。请将其关闭，或在此之前让所有应用改连集群
 note-import-job-still-frozen = 源库可能仍为只读（{ $error }）。请在源库上运行：{ $sql }
 note-import-job-repaired = 以下表的变更虽已跟随，但内容与源库不一致，已重新复制：{ $tables }

@@ -126,6 +126,7 @@ note-import-will-publish = 暂存数据将按现状发布，不会连接 { $sour
 note-import-loses-after = 源库在 { $position } 之后接受的写入将会丢失。
 note-import-loses-deferred = 延后同步的表在上次同步之后的变更将会丢失，因此这些表可能比其他表更旧。
 note-import-loses-since-copy = 源库在上次同步之后接受的写入将会丢失。
+note-import-source-not-lost = 导入并未与 { $source } 失去联系。如果该服务器仍在运行，请去掉 --source-lost，以免丢失写入。
 note-import-keep-source-off = { $source } 不会被设为只读。如果它恢复运行，请勿让应用连接它。
 
 ## 结果

@@ -121,6 +121,8 @@ fn preview(status: &Status, options: CutoverOptions) -> Preview {
         let deferred = (position.is_some() && !status.deferred.is_empty()).then(|| Note::new("import-loses-deferred"));
         preview.add_cautions([position.unwrap_or_else(|| Note::new("import-loses-since-copy"))]);
         preview.add_cautions(deferred.into_iter().chain([naming_source(Note::new("import-keep-source-off"))]));
+        let is_followed = status.position.is_some() && status.error.is_none() && is_worker_alive(status);
+        preview.add_cautions(is_followed.then(|| naming_source(Note::new("import-source-not-lost"))));
         return preview;
     }
     match (options.verify_all, status.downtime_seconds) {
@@ -192,6 +194,24 @@ mod tests {
             (dump(Phase::Publishing), usual, Step::Attach),
         ] {
             assert_eq!(next_step(&status, options), expected, "{status:?} {options:?}");
+        }
+    }
+
+    #[test]
+    fn the_preview_without_a_source_warns_if_it_is_still_followed() {
+        let position = Some(Position { file: "binlog.000002".into(), offset: 4 });
+        let followed = Status { position, worker: Some(("node1".into(), 1)), ..Status::default() };
+        for (status, expected) in [
+            (Status { error: Some(Note::new("error")), ..followed.clone() }, false),
+            (Status { worker: None, ..followed.clone() }, false),
+            (Status { position: None, ..followed.clone() }, false),
+            (followed, true),
+        ] {
+            let sections = preview(&status, LOST).sections;
+            let warns = sections
+                .iter()
+                .any(|section| matches!(section, Section::Message(it) if it.note.code == "import-source-not-lost"));
+            assert_eq!(warns, expected, "{status:?}");
         }
     }
 
