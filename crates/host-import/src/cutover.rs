@@ -72,6 +72,8 @@ impl Run<'_> {
         let mut admin = source::open_short(server)?;
         freeze::require_standalone(&mut admin)?;
         freeze::freeze(&mut admin)?;
+        // While the source accepts writes, every commit is briefly prepared.
+        freeze::require_no_prepared(&mut admin)?;
         // An account without replication privileges cannot read the position.
         let end = if self.cursor.is_some() {
             source::cursor(&mut admin)?

@@ -106,6 +106,20 @@ pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
     if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(cannot_freeze) }
 }
 
+/// Refuses a stopped source with a prepared XA transaction, because `XA COMMIT` ignores `read_only`.
+pub(crate) fn require_no_prepared(session: &mut Session) -> Result<(), Error> {
+    // On MySQL 8, `XA RECOVER` would need a privilege of its own. The report quotes statements, which need not be UTF-8.
+    let reports: Vec<(Vec<u8>, Vec<u8>, Vec<u8>)> = session.rows("SHOW ENGINE INNODB STATUS").map_err(cannot_freeze)?;
+    if reports.iter().any(|(_, _, report)| lists_prepared(&String::from_utf8_lossy(report))) {
+        return Err(Error::Noted(Note::new("import-job-source-prepared")));
+    }
+    Ok(())
+}
+
+fn lists_prepared(report: &str) -> bool {
+    report.lines().any(|line| line.starts_with("---TRANSACTION ") && line.contains("(PREPARED)"))
+}
+
 /// A session keeps the access mode that it started with.
 fn end_clients(session: &mut Session) -> Result<(), Trouble> {
     // Without the PROCESS privilege, which this needs too, the list would show only this account's sessions.
@@ -147,6 +161,17 @@ pub(crate) fn thaw(session: &mut Session, resume: &[String]) -> Result<(), Error
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn prepared_transactions_are_found_in_the_engine_report() {
+        for (report, expected) in [
+            ("---TRANSACTION 4221, not started\n---TRANSACTION 2776, ACTIVE (PREPARED) 1 sec\n", true),
+            ("---TRANSACTION 538, ACTIVE (PREPARED) 1 sec recovered trx\n", true),
+            ("---TRANSACTION 539, ACTIVE 3 sec\nSELECT '(PREPARED)'\n", false),
+        ] {
+            assert_eq!(lists_prepared(report), expected, "{report}");
+        }
+    }
 
     #[test]
     fn only_changed_settings_are_restored() {

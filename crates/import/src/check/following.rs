@@ -109,8 +109,7 @@ fn obstacles(context: &Context<'_>, grants: &Grants, schemas: &[String]) -> Vec<
 fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
     let source = context.source;
     let needed: &[&[&str]] = match release(&source.version) {
-        (8, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"], &["REPLICATION CLIENT", "SUPER"]],
-        (..10, _) => &[&["SUPER"]],
+        (8, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"], &["REPLICATION CLIENT", "SUPER"], &["PROCESS"]],
         release if release < (10, 11) => &[&["SUPER"], &["PROCESS"]],
         (10, _) => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"]],
         _ => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"], &["SLAVE MONITOR"]],

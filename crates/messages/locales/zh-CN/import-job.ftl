@@ -22,6 +22,7 @@ note-import-job-source-error = 源库上的查询失败：{ $error }
 note-import-job-source-busy = 无法为源库创建快照：长查询或表锁阻塞了短暂的全局读锁。请用 SHOW PROCESSLIST 找到它，待其结束后重试
 note-import-job-source-replicates = 无法割接：源库正从另一台服务器复制，那里的写入不会被停止。请先停止该服务器上的写入，等源库追平后在源库上运行 STOP SLAVE（或 STOP REPLICA），然后重新运行 `quorate db cutover`
 note-import-job-source-clustered = 无法割接：源库还有其他集群成员，那里的写入不会被停止。请逐个关闭这些成员，然后重新运行 `quorate db cutover`
+note-import-job-source-prepared = 无法割接：源库有处于 PREPARED 状态的 XA 事务，它仍可能在源库提交，而集群会缺少这些写入。请用 `XA RECOVER` 列出该事务，将其提交或回滚，然后重新运行 `quorate db cutover`
 note-import-job-cannot-freeze = 无法停止源库的写入：{ $error }。该账号需要 SUPER 和 PROCESS 权限（MariaDB 还需要 READ_ONLY ADMIN 和 CONNECTION ADMIN），且不能有客户端持有表锁。处理后请重新运行 `quorate db cutover`
 note-import-job-cannot-catch-up = 无法割接：源库的写入速度超过了集群应用变更的速度。请降低负载，然后重新运行 `quorate db cutover`
 note-import-job-longer-pause = 割接已在停止写入前取消：源库不断产生无法跟随的变更，例如表结构变更或基于语句的写入。暂停时间约为 { $seconds } 秒。如可接受，请重新运行 `quorate db cutover`
