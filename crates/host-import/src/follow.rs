@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use host_database::mariadb::Trouble;
 use host_system::Error;
+use import::lexer;
 use mysql::binlog::EventType;
 use mysql::binlog::events::{Event, QueryEvent, RotateEvent, TableMapEvent};
 use mysql::{BinlogRequest, BinlogStream};
@@ -234,6 +235,11 @@ impl Run<'_> {
         if self.is_deferred(table) {
             return Ok(self.mark_stale([table.clone()])?);
         }
+        // Unlike MySQL, MariaDB then omits stored generated columns, and the target would keep their old values.
+        if row_event::is_partial_mariadb_update(event)? && self.has_stored_generated_column(table) {
+            let error = "the update may omit a stored generated column, because binlog_row_image is not FULL";
+            return Err(Setback::Rejected(table.clone(), error.to_owned()));
+        }
         self.unverified.insert(table.clone());
         match self.session.change(&row_event::rows_statement(map, event)?) {
             Err(Trouble::Refused(error) | Trouble::Missing(error))
@@ -243,6 +249,12 @@ impl Run<'_> {
             }
             result => Ok(result.map(drop)?),
         }
+    }
+
+    fn has_stored_generated_column(&self, id: &TableId) -> bool {
+        let schema = self.plan.schemas.iter().find(|schema| schema.name == id.schema);
+        let table = schema.and_then(|schema| schema.tables.iter().find(|table| table.name == id.table));
+        table.is_some_and(|table| lexer::tokens(&table.create).any(|word| word.is("STORED") || word.is("PERSISTENT")))
     }
 
     /// Foreign keys cascade without log events, and are checked against other tables, so connected tables become stale too.

@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use mysql::binlog::BinlogVersion;
-use mysql::binlog::events::{BinlogEventHeader, Event};
+use mysql::binlog::events::{BinlogEventHeader, Event, UpdateRowsEventV1};
+use mysql::binlog::{BinlogVersion, EventType};
 
 /// In the header of every event.
 const SIZE: Range<usize> = 9..13;
@@ -19,6 +19,15 @@ pub(crate) fn table_id(rows: &Event) -> Option<u64> {
     let mut id = [0; 8];
     id[..FLAGS].copy_from_slice(rows.data().get(..FLAGS)?);
     Some(u64::from_le_bytes(id))
+}
+
+/// Whether the event is an update that omits columns of the new rows, in the format that MariaDB writes.
+pub(crate) fn is_partial_mariadb_update(rows: &Event) -> io::Result<bool> {
+    if !matches!(rows.header().event_type(), Ok(EventType::UPDATE_ROWS_EVENT_V1)) {
+        return Ok(false);
+    }
+    let update: UpdateRowsEventV1<'_> = rows.read_event()?;
+    Ok(!update.columns_after_image().all())
 }
 
 /// Tells the target the format of the following events.
