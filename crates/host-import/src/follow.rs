@@ -170,7 +170,7 @@ impl Run<'_> {
                     Effect::None => {}
                     Effect::Commit => return Ok(true),
                     Effect::Tables(tables) => self.mark_stale(tables)?,
-                    Effect::AllTables => self.mark_all_stale()?,
+                    Effect::AllTables => self.skip_event(event, position)?,
                 }
             }
             // The first one only repeats the request.
@@ -201,9 +201,18 @@ impl Run<'_> {
                 | ANONYMOUS_GTID_EVENT | PREVIOUS_GTIDS_EVENT,
             ) => {}
             _ if WITHOUT_ROWS.contains(&header.event_type_raw()) => {}
-            _ => self.mark_all_stale()?,
+            _ => self.skip_event(event, position)?,
         }
         Ok(false)
+    }
+
+    /// For an event that may have changed any table. Its text is not logged, because it can contain secrets.
+    fn skip_event(&mut self, event: &Event, end: &Position) -> Result<(), Error> {
+        if !self.is_all_stale() {
+            let event_type = event.header().event_type_raw();
+            tracing::warn!(event_type, ?end, "cannot follow a statement or event; all tables will be synchronized");
+        }
+        self.mark_all_stale()
     }
 
     fn map(&mut self, follower: &mut Follower, event: &Event) -> Result<(), Setback> {
@@ -262,6 +271,9 @@ impl Run<'_> {
         let new: Vec<_> = tables.into_iter().filter(|table| !self.stale.contains(table)).collect();
         if new.is_empty() {
             return Ok(());
+        }
+        for table in &new {
+            tracing::info!(%table, "the table is stale until it is synchronized");
         }
         let stale = &self.stale | &import::connected(&self.plan, new);
         self.save_stale(stale)

@@ -123,6 +123,7 @@ impl Run<'_> {
         let pairs: Vec<_> = pairs.collect();
         self.set_complete(self.stale.is_empty() && self.job.is_complete)?;
         let report = rows::synchronize(sources, self.target, &pairs, &self.control)?;
+        tracing::info!(compared = pairs.len(), written = report.changed.len(), "synchronized tables with the source");
 
         // The log does not explain these differences. They are repaired now, but may appear again before the pause.
         let is_followed = |id: &&TableId| !self.stale.contains(id) && !self.is_deferred(id);
