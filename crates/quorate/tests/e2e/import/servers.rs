@@ -42,12 +42,14 @@ fn mysql_5_7_is_imported_and_then_replaced_by_mysql_8_0() {
     go_back(&source, &workload, &status);
     cluster.assert_application_works();
     drop((workload, source));
+    cluster.query("DROP USER reader");
 
     let source = Source::start(MYSQL_8_0, cluster.demo.lab.operator());
     let check = cluster.check(&source, 1);
     assert_finding(&check, Severity::Error, "schema-exists", "shop");
     assert_finding(&check, Severity::Conversion, "collation", "utf8mb4_0900_ai_ci");
     assert_finding(&check, Severity::Warning, "password", "reader");
+    assert_finding(&check, Severity::Warning, "account-exists", "app");
     let (schemas, previous) = (cluster.schemas(), Contents::of_schema(&cluster, "shop"));
     cluster.import(&source.origin(), &[]).expect(1);
     assert_eq!(cluster.schemas(), schemas);
