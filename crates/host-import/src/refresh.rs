@@ -54,7 +54,10 @@ impl Run<'_> {
         };
         self.monitor = Some(session);
         self.reach(end.as_ref())?;
-        self.up_to_date = asked;
+        // Stale tables are behind, even at the end of the log.
+        if self.unexpectedly_stale().is_empty() {
+            self.up_to_date = asked;
+        }
         self.report_lag();
         Ok(())
     }
