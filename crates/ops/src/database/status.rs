@@ -61,6 +61,7 @@ pub struct ReplicationStatus {
     pub record: Option<RecordSummary>,
     pub hosts: BTreeMap<HostName, Replica>,
     /// The setting in the cluster file.
+    #[serde(skip_serializing_if = "model::Durability::is_default")]
     pub durability: model::Durability,
     /// Whether writes wait while there is no synchronous replica.
     #[serde(skip)]

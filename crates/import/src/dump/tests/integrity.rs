@@ -10,9 +10,11 @@ use crate::dump::read_with_window;
 
 const TRUNCATED: [&str; 4] = ["cut-stream", "cut-statement", "no-trailer", "no-end"];
 
+type Compress = fn(&[u8]) -> io::Result<Vec<u8>>;
+
 /// Each half of the text is a stream of its own, as parallel compressors write them.
 fn compressed(text: &[u8]) -> [Vec<u8>; 4] {
-    let formats: [fn(&[u8]) -> io::Result<Vec<u8>>; 4] = [
+    let formats: [Compress; 4] = [
         |text| {
             let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
             encoder.write_all(text).and_then(|()| encoder.finish())
