@@ -80,7 +80,7 @@ def host_memory(lab: Lab, peaks: dict[str, float], label: str) -> Iterator[None]
     def sample() -> None:
         while not stop.wait(0.25):
             for process in Path("/proc").glob("[0-9]*"):
-                with suppress(OSError, IndexError):
+                with suppress(OSError, IndexError, ValueError):
                     if os.readlink(process / "ns/pid") != namespace:
                         continue
                     program, command = (process / "cmdline").read_text().split("\0")[:2]
