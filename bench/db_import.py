@@ -177,6 +177,8 @@ def report(small: Round, large: Round) -> int:
     print("\n".join(table([f"{large.mib} MiB", "db import", "baseline", "ratio"], rows)), end="\n\n")
     ceilings.check("import relative to mysqldump", large.seconds["server"] / large.seconds["server baseline"], TIME_RATIO, "x")
     rows = []
+    if small.peak_mib.keys() != large.peak_mib.keys():
+        raise Failed("the memory of a process was measured in only one round")
     for name, peak in sorted(large.peak_mib.items()):
         rows.append([name, f"{small.peak_mib[name]:.0f} MiB", f"{peak:.0f} MiB"])
         ceilings.check(f"memory of {name}", peak, small.peak_mib[name] * MEMORY_GROWTH + MEMORY_SLACK_MIB, "MiB")
