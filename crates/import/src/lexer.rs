@@ -98,7 +98,8 @@ impl Tokens<'_> {
 
     fn classify(&mut self, rest: &str) -> (Kind, usize) {
         let bytes = rest.as_bytes();
-        let run = |from: usize, test: fn(&u8) -> bool| from + bytes[from..].iter().take_while(|byte| test(byte)).count();
+        let run =
+            |from: usize, test: fn(&u8) -> bool| from + bytes[from..].iter().take_while(|byte| test(byte)).count();
         let line = || rest.find('\n').unwrap_or(rest.len());
         match bytes {
             [b'`', ..] => (Kind::Identifier, quoted_length(bytes, false)),
@@ -160,7 +161,10 @@ mod tests {
         let rename = |name: &str| (name == "shop").then(|| "new`".to_owned());
         for (sql, expected) in [
             ("`shop`.`shop`.`a`, shop . b", "`new```.`shop`.`a`, `new``` . b"),
-            ("'it\\'s shop.a' /* shop.a */ -- shop.a\n@shop.a shop", "'it\\'s shop.a' /* shop.a */ -- shop.a\n@shop.a shop"),
+            (
+                "'it\\'s shop.a' /* shop.a */ -- shop.a\n@shop.a shop",
+                "'it\\'s shop.a' /* shop.a */ -- shop.a\n@shop.a shop",
+            ),
             ("/*!50001 shop.a*/ 1--shop.a", "/*!50001 `new```.a*/ 1--`new```.a"),
         ] {
             assert_eq!(rename_schemas(sql, rename), expected);
