@@ -6,6 +6,7 @@ mod conversions;
 mod dumps;
 mod faults;
 mod galera;
+mod guards;
 mod link;
 mod rows;
 mod servers;
