@@ -14,6 +14,7 @@ use crate::choice::{Judged, Opinion};
 use crate::clock;
 use crate::election::Grant;
 use crate::grants::Told;
+use crate::history::WriteReports;
 use crate::links::Links;
 
 /// The name of the database's verdict.
@@ -103,6 +104,7 @@ pub struct Board {
     affirmed: RwLock<BTreeSet<String>>,
     galera: RwLock<GaleraState>,
     pub(crate) links: Links,
+    pub(crate) writes: WriteReports,
 }
 
 impl Board {
@@ -123,6 +125,7 @@ impl Board {
             affirmed: RwLock::default(),
             galera: RwLock::default(),
             links: Links::default(),
+            writes: WriteReports::default(),
         }
     }
 

@@ -60,6 +60,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     if let Some(reserve) = config.reserve.clone() {
         host_database::mariadb::keep_reserve(reserve);
     }
+    let repairs = host_system::history::queue_repairs();
     database::start(&config, &board)?;
     for (name, probes) in &config.verdicts {
         // As long as the process: the thread that looks never ends.
@@ -69,7 +70,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     links::start(&config, &board)?;
     reach::start(&config, &board)?;
     witness::start(&config)?;
-    let history = history::start(&config, &board);
+    let history = history::start(&config, &board, repairs);
     // Its answers come from memory: one thread is enough, and nothing that could hang runs on it.
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()

@@ -9,5 +9,7 @@ pub mod record;
 
 /// The role of the host whose database accepts writes.
 pub const WRITER: &str = "writer";
-/// A reading that the writer reports while its commits wait for a replica. It keeps its role until its lease expires.
+/// A reading that the writer reports while its commits are waiting. It keeps its role meanwhile.
 pub const COMMITS_BLOCKED: &str = "commits-blocked";
+/// A heartbeat per second cannot distinguish a shorter interruption of writes from a late heartbeat.
+const MIN_STALL_MS: i64 = 2000;

@@ -53,6 +53,15 @@ pub enum Event {
     RoleReleased(String),
     /// Repeated daily, so that a reader of one day knows from where a role has moved.
     RoleHeld(String),
+    /// This host's database has committed a heartbeat, for the first time or after an interruption.
+    CommitsStarted,
+    /// Dated to the last committed heartbeat. Clients could write for about `after_ms` more.
+    CommitsStopped {
+        reason: StopReason,
+        after_ms: i64,
+    },
+    /// Why commits are waiting, such as a session that holds a lock.
+    WritesBlocked(Note),
     ActionStarted(Action),
     ActionEnded {
         action: Action,
@@ -65,6 +74,16 @@ pub enum Event {
         component: Option<String>,
         note: Note,
     },
+}
+
+/// Why a writer's heartbeats have stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum StopReason {
+    /// The agent was running. Commits were waiting or failing, or the host lost the role.
+    Stalled,
+    AgentDown,
+    HostDown,
 }
 
 /// What one recorder observes, from the time of the record until its next view.
@@ -204,6 +223,18 @@ pub struct Position {
     pub observed_until_ms: Option<i64>,
     /// Cluster time minus this host's clock.
     pub correction_ms: i64,
+    /// Only on the database writer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub heartbeat: Option<Heartbeat>,
+}
+
+/// The writer's latest committed heartbeat.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Heartbeat {
+    pub at_ms: i64,
+    /// For how long after it clients can write without the agent.
+    pub grace_ms: i64,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

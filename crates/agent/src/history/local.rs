@@ -11,20 +11,27 @@ use crate::metrics::STALE_MS;
 /// A restarted agent needs this long to find its roles again.
 const WARM_UP_MS: i64 = 3000;
 
-/// `None` while the agent is starting.
-pub fn snapshot(config: &Config, board: &Board, running_ms: i64) -> Option<Snapshot> {
+/// Behind MaxScale, no client follows the Galera agents' election.
+pub fn has_writer(config: &Config) -> bool {
+    let mut choices = config.reach.iter().flat_map(|reach| &reach.choices);
+    config.writers.len() < 2 || choices.any(|choice| choice.name == history::WRITER)
+}
+
+/// `None` while the agent is starting. `stalled` says whether the heartbeat is overdue.
+pub fn snapshot(config: &Config, board: &Board, running_ms: i64, stalled: bool) -> Option<Snapshot> {
     let all = board.all();
     if running_ms < WARM_UP_MS || all.iter().all(|(name, ..)| *name != "others") {
         return None;
     }
-    // Behind MaxScale, no client follows the Galera agents' election.
-    let mut choices = config.reach.iter().flat_map(|reach| &reach.choices);
-    let has_writer = config.writers.len() < 2 || choices.any(|choice| choice.name == history::WRITER);
     let mut snapshot = Snapshot::default();
     for (name, verdict, answer) in all {
-        snapshot.writer |= has_writer && name == DATABASE && verdict.ok;
+        let is_writer = name == DATABASE && verdict.ok && has_writer(config);
+        snapshot.writer |= is_writer;
         for mut report in answer.reports {
             report.ok &= verdict.age_ms <= STALE_MS;
+            if is_writer && stalled {
+                report.readings.insert(history::COMMITS_BLOCKED.to_owned(), "yes".to_owned());
+            }
             // The probe runs too seldom to time the move of a virtual IP.
             let address = report.readings.get("address").filter(|_| report.name.starts_with("holds-"));
             if let Some(address) = address.and_then(|address| address.parse().ok()) {

@@ -12,6 +12,7 @@ mod server;
 mod shared;
 mod store;
 mod sync;
+mod writes;
 
 use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -19,7 +20,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use history::record::{LocalMemory, LocalTracker, Observer, ObserverMemory};
+use history::record::{HeartbeatTracker, LocalMemory, LocalTracker, Observer, ObserverMemory, interrupted};
 use host_system::history::position;
 use host_system::{clock, json_file};
 use serde::{Deserialize, Serialize};
@@ -29,8 +30,9 @@ use wire::history::{DIRECTORY, Event, INBOX, Position, Record};
 
 use self::alerts::Alerts;
 use self::recorder::Recorder;
-use self::shared::{Shared, uptime_ms};
+use self::shared::{Shared, millis, uptime_ms};
 use self::store::{Store, StoreHandle};
+pub use self::writes::WriteReports;
 use crate::Config;
 use crate::board::Board;
 use crate::server::Handoff;
@@ -43,6 +45,9 @@ const PROBE_THREADS: usize = 8;
 /// Records that wait for a hung disk.
 const MAX_WAITING: usize = 1000;
 
+/// The repairs of the other threads, with their uptimes.
+type Repairs = std::sync::mpsc::Receiver<(Duration, Event)>;
+
 /// What outlasts a restart. If it is lost, the current state is taken as known.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -52,7 +57,7 @@ struct Memory {
     last_alert: (i64, u64),
 }
 
-pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Handoff {
+pub fn start(config: &Arc<Config>, board: &Arc<Board>, repairs: Repairs) -> Handoff {
     let (handoff, mut connections) = channel(16);
     let (config, board) = (Arc::clone(config), Arc::clone(board));
     let supervise = move || {
@@ -60,7 +65,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Handoff {
             let attempt = || {
                 let mut builder = tokio::runtime::Builder::new_current_thread();
                 let runtime = builder.enable_all().max_blocking_threads(PROBE_THREADS).build()?;
-                runtime.block_on(run(&config, &board, &mut connections))
+                runtime.block_on(run(&config, &board, &mut connections, &repairs))
             };
             let error = catch_unwind(AssertUnwindSafe(attempt)).ok().and_then(Result::err);
             tracing::error!(?error, "history recording has failed and will be restarted");
@@ -73,7 +78,12 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Handoff {
     handoff
 }
 
-async fn run(config: &Config, board: &Arc<Board>, connections: &mut Receiver<TcpStream>) -> std::io::Result<()> {
+async fn run(
+    config: &Config,
+    board: &Arc<Board>,
+    connections: &mut Receiver<TcpStream>,
+    repairs: &Repairs,
+) -> std::io::Result<()> {
     let (host, directory) = (config.host.as_str(), Path::new(DIRECTORY));
     let position = position::read(directory);
     let mut saved: Memory = json_file::read(directory.join(MEMORY)).unwrap_or_default();
@@ -82,7 +92,10 @@ async fn run(config: &Config, board: &Arc<Board>, connections: &mut Receiver<Tcp
     let mut tracker = LocalTracker::new(saved.local.clone());
     let mut observer = Observer::new(saved.observer.clone(), position.and_then(|position| position.observed_until_ms));
     let (mut recorder, mut alerts) = (Recorder::new(host, &shared, &store), Alerts::after(saved.last_alert));
-    let (started_ms, mut boot) = (uptime_ms(), Some(local::Boot::read()));
+    let (started_ms, boot) = (uptime_ms(), local::Boot::read());
+    let mut heartbeats = HeartbeatTracker::default();
+    let mut interruption =
+        position.and_then(|position| position.heartbeat).map(|saved| interrupted(saved, tracker.is_new_boot(&boot.id)));
     let mut waiting: Vec<String> = Vec::new();
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -97,17 +110,24 @@ async fn run(config: &Config, board: &Arc<Board>, connections: &mut Receiver<Tcp
         }
         recorder.update();
         let uptime_ms = uptime_ms();
-        let Some(snapshot) = local::snapshot(config, board, uptime_ms - started_ms) else { continue };
-        let snapshot = shared.lock().publish(snapshot);
-        let Some(now_ms) = shared.lock().time_at(uptime_ms) else { continue };
-        let correction_ms = now_ms - clock::now_ms();
+        let now_ms = shared.lock().time_at(uptime_ms);
+        let mut events = match now_ms {
+            Some(now_ms) if local::has_writer(config) => writes::poll(&mut heartbeats, board, now_ms - uptime_ms),
+            _ => vec![],
+        };
+        let snapshot = local::snapshot(config, board, uptime_ms - started_ms, heartbeats.is_stalled());
+        let snapshot = snapshot.map(|snapshot| shared.lock().publish(snapshot));
+        let Some(now_ms) = now_ms else { continue };
+        let (correction_ms, offset_ms) = (now_ms - clock::now_ms(), now_ms - uptime_ms);
 
-        let booted = boot.take().filter(|boot| tracker.note_boot(&boot.id));
-        let mut events: Vec<_> =
-            booted.map(|boot| (now_ms - uptime_ms + boot.at_ms, Event::Booted)).into_iter().collect();
-        events.extend(tracker.observe(&snapshot, now_ms));
-        events.extend(alerts.poll(host, correction_ms));
-        events.extend(recorder.observe(&mut observer, uptime_ms));
+        events.extend(interruption.take());
+        events.extend(repairs.try_iter().map(|(at, event)| (millis(at) + offset_ms, event)));
+        if let Some(snapshot) = snapshot {
+            events.extend(tracker.note_boot(&boot.id).then_some((boot.at_ms + offset_ms, Event::Booted)));
+            events.extend(tracker.observe(&snapshot, now_ms));
+            events.extend(alerts.poll(host, correction_ms));
+            events.extend(recorder.observe(&mut observer, uptime_ms));
+        }
         shared.lock().observed_until_ms = observer.until_ms;
         waiting.extend(
             events.into_iter().filter_map(|(at_ms, event)| Record { at_ms, host: host.to_owned(), event }.to_line()),
@@ -117,7 +137,9 @@ async fn run(config: &Config, board: &Arc<Board>, connections: &mut Receiver<Tcp
         let memory =
             Memory { local: tracker.memory.clone(), observer: observer.memory.clone(), last_alert: alerts.last };
         let changed = (memory != saved).then(|| serde_json::to_vec(&memory).unwrap_or_default());
-        let (lines, position) = (waiting.join("\n"), Position { observed_until_ms: observer.until_ms, correction_ms });
+        let heartbeat = writes::latest(&heartbeats, config, board, offset_ms);
+        let position = Position { observed_until_ms: observer.until_ms, correction_ms, heartbeat };
+        let lines = waiting.join("\n");
         let accepted = store.submit(move |store| {
             store.add(&lines);
             // The log reports an unwritable directory.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use history::protocol::Revision;
 use history::record::{ClusterClock, Snapshot};
@@ -10,7 +11,11 @@ use wire::ProbeReport;
 use wire::history::Digest;
 
 pub fn uptime_ms() -> i64 {
-    i64::try_from(clock::now().as_millis()).unwrap_or(i64::MAX)
+    millis(clock::now())
+}
+
+pub fn millis(duration: Duration) -> i64 {
+    i64::try_from(duration.as_millis()).unwrap_or(i64::MAX)
 }
 
 #[derive(Clone)]

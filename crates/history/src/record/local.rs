@@ -106,13 +106,17 @@ impl LocalTracker {
         Self { memory, members: BTreeMap::new(), roles: BTreeMap::new(), previous_ms: None }
     }
 
+    pub fn is_new_boot(&self, boot: &str) -> bool {
+        !self.memory.boot.is_empty() && self.memory.boot != boot
+    }
+
     /// Returns whether the host has booted since the previous call.
     pub fn note_boot(&mut self, boot: &str) -> bool {
-        let previous = std::mem::replace(&mut self.memory.boot, boot.to_owned());
-        if previous != boot {
+        let is_new = self.is_new_boot(boot);
+        if std::mem::replace(&mut self.memory.boot, boot.to_owned()) != boot {
             self.memory.roles.clear();
         }
-        !previous.is_empty() && previous != boot
+        is_new
     }
 
     /// Returns the confirmed changes with their times.

@@ -4,10 +4,12 @@ mod agentless;
 mod assessment;
 mod clock;
 mod debounce;
+mod heartbeat;
 mod local;
 mod observer;
 
 pub use assessment::{Assessment, Evidence, assess, client_probes, health};
 pub use clock::ClusterClock;
+pub use heartbeat::{HeartbeatTracker, interrupted};
 pub use local::{LocalMemory, LocalTracker, Snapshot};
 pub use observer::{Contact, Observer, ObserverMemory, Round};

@@ -6,6 +6,9 @@ pub mod position;
 use std::collections::{BTreeSet, HashSet};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
+use std::sync::OnceLock;
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::time::Duration;
 use std::{fs, io};
 
 use base64::Engine;
@@ -22,6 +25,9 @@ use crate::{Error, clock, json_file, lock};
 
 /// The inbox need only outlast a stopped agent.
 const INBOX_DAYS: usize = 31;
+const MAX_QUEUED_REPAIRS: usize = 256;
+
+static REPAIR_QUEUE: OnceLock<SyncSender<(Duration, Event)>> = OnceLock::new();
 
 /// Records something that a daemon or timer did. A failure must not affect that work, so it is only logged.
 pub fn notice(topic: Topic, component: Option<&str>, note: Note) {
@@ -32,7 +38,19 @@ pub fn notice(topic: Topic, component: Option<&str>, note: Note) {
 
 /// The same for a daemon that repairs the cluster, and must not wait for a disk.
 pub fn notice_repair(component: Option<&'static str>, note: Note) {
-    let _ = std::thread::Builder::new().spawn(move || notice(Topic::Repair, component, note));
+    if let Some(queue) = REPAIR_QUEUE.get() {
+        let event = Event::Notice { topic: Topic::Repair, component: component.map(str::to_owned), note };
+        let _ = queue.try_send((clock::now(), event));
+    } else {
+        let _ = std::thread::Builder::new().spawn(move || notice(Topic::Repair, component, note));
+    }
+}
+
+/// Redirects this process's repairs, with their uptimes, to the first caller. The agent may not write to the inbox.
+pub fn queue_repairs() -> Receiver<(Duration, Event)> {
+    let (sender, receiver) = sync_channel(MAX_QUEUED_REPAIRS);
+    let _ = REPAIR_QUEUE.set(sender);
+    receiver
 }
 
 /// Adds an event at the current cluster time. Needs root.

@@ -19,9 +19,11 @@ pub fn read(directory: &Path) -> Option<Position> {
     serde_json::from_slice(&bytes).ok()
 }
 
-/// In place and without a flush: this is cheap enough to do every second, and works on a full disk. After a power failure
-/// the file is up to half a minute old, and that time counts as unobserved.
+/// In place: this is cheap enough to do every second, and works on a full disk. Only a heartbeat is flushed, because it
+/// dates a power failure. Otherwise the file can then be half a minute old, and that time counts as unobserved.
 pub fn write(directory: &Path, position: &Position) -> io::Result<()> {
     let text = format!("{:<LENGTH$}", serde_json::to_string(position)?);
-    open(&directory.join(NAME), OpenOptions::new().write(true).create(true))?.write_all_at(text.as_bytes(), 0)
+    let file = open(&directory.join(NAME), OpenOptions::new().write(true).create(true))?;
+    file.write_all_at(text.as_bytes(), 0)?;
+    if position.heartbeat.is_some() { file.sync_data() } else { Ok(()) }
 }
