@@ -34,7 +34,8 @@ fn deploy(demo: &mut Demo, commit: &str) -> PathBuf {
 }
 
 /// Applies with the current version while a client writes, then restores a backup of the released one.
-fn take_over(demo: &mut Demo, current: PathBuf) {
+/// Returns the longest gap in the writes.
+fn take_over(demo: &mut Demo, current: PathBuf) -> Duration {
     let writer = Writer::start(demo);
     writer.write(50, LIMIT);
     demo.run(&["db", "backup"]).expect(0);
@@ -62,6 +63,7 @@ fn take_over(demo: &mut Demo, current: PathBuf) {
         written.assert_on(demo, host);
         assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT COUNT(*) >= 50 FROM former.written'"), "1\n");
     }
+    written.longest_gap
 }
 
 #[test]
@@ -70,6 +72,31 @@ fn databases_of_42bab2f_are_taken_over() {
         let mut demo = Demo::of_options(example, untouched("e2e-released", HOSTS.len()));
         let current = deploy(&mut demo, "42bab2f");
         take_over(&mut demo, current);
+    }
+}
+
+#[test]
+fn galera_of_5afc82c0_is_upgraded_under_writes() {
+    upgrade_with_history("e2e-released-galera", GALERA);
+}
+
+#[test]
+fn replication_of_5afc82c0_is_upgraded_under_writes() {
+    upgrade_with_history("e2e-released-repl", REPLICATION);
+}
+
+/// The earlier history stays readable, and a mix of old and new agents records no false outage.
+fn upgrade_with_history(lab: &str, example: &str) {
+    let mut demo = Demo::of_options(example, untouched(lab, HOSTS.len()));
+    let current = deploy(&mut demo, "5afc82c0");
+    let longest_gap = take_over(&mut demo, current);
+    println!("{}the longest gap was {longest_gap:?}", demo.run(&["history"]).stdout);
+    let history = demo.run(&["history", "--json", "--since", "1h"]).expect(0).json();
+    assert!(history["events"].as_array().unwrap().iter().any(|event| event["kind"] == "backup"));
+    let outages = history["incidents"].as_array().unwrap().iter().flat_map(|it| it["outages"].as_array().unwrap());
+    for outage in outages.filter(|outage| outage["component"] == "database") {
+        let recorded = Duration::from_millis(outage["durationMs"].as_u64().unwrap());
+        assert!(recorded <= longest_gap + Duration::from_secs(2), "{outage}");
     }
 }
 
