@@ -47,6 +47,7 @@ mod drill;
 mod durability;
 mod earlier;
 mod events;
+mod everyday;
 mod evidence;
 mod export;
 mod external;

@@ -80,7 +80,7 @@ fn has_served_since_boot(demo: &Demo, host: &str) -> bool {
 }
 
 /// Powers a host off and runs a script in the directory that holds its disks.
-fn with_disks(demo: &mut Demo, host: &str, script: &str) {
+pub fn with_disks(demo: &mut Demo, host: &str, script: &str) {
     let disks: PathBuf = demo.lab.journal(host).unwrap().ancestors().nth(4).unwrap().into();
     let run = |script: &str| Command::new("sh").args(["-ec", script]).current_dir(&disks).status().unwrap().success();
     demo.lab.kill(host).unwrap();

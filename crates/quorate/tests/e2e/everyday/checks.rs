@@ -1,0 +1,119 @@
+//! Compares the client's recording with the servers and the history.
+
+use std::ops::Range;
+
+use serde_json::Value;
+
+use super::attempt;
+use super::client::Recording;
+use super::scene::{Scene, wait};
+use crate::support::HOSTS;
+use crate::writer::Written;
+
+/// A longer gap is a pause of writes, and must be in the history.
+const PAUSE_MS: i64 = 3000;
+const MAX_PAUSE_MS: i64 = 15_000;
+const TOLERANCE_MS: i64 = 2000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Expect {
+    /// Writes do not pause.
+    NoGap,
+    /// Writes pause at most once, and all gaps over a second add up to at most 15 s.
+    OnePause,
+    /// Writes pause. Otherwise the row would not test the history.
+    Outage,
+    /// No database server is restarted.
+    NoKill,
+    /// No member's data is replaced.
+    NoClone,
+    /// The history has the kill, fence, clone or reverted setting.
+    Repair,
+}
+
+/// Identifies each host's server process and copy of the data.
+pub struct Servers {
+    processes: [String; 3],
+    copies: [String; 3],
+}
+
+impl Servers {
+    pub fn read(scene: &Scene) -> Self {
+        Self {
+            processes: HOSTS.map(|host| scene.demo.invocation(host, "mariadb")),
+            copies: HOSTS.map(|host| scene.demo.sh(host, "stat -c '%i %w' /var/lib/mysql/platform/written.ibd")),
+        }
+    }
+}
+
+/// Returns the problems.
+pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[Expect]) -> Vec<String> {
+    let written = Written { acknowledged: recording.acknowledged.clone(), ..Written::default() };
+    let lost = attempt(|| HOSTS.map(|host| written.assert_on(&scene.demo, host))).err();
+    let mut problems = Vec::from_iter(lost.map(|message| format!("acknowledged writes were lost: {message:.200}")));
+
+    let mut history = scene.history();
+    // Recorders confirm a change after a few seconds.
+    for _ in 0..4 {
+        if !disagreements(scene, recording, &history).is_empty() {
+            wait(2);
+            history = scene.history();
+        }
+    }
+    let causes = Vec::from_iter(causes(&history).map(|cause| cause["code"].as_str().unwrap()));
+    println!("history outages: {} {causes:?}", scene.describe(&outages(&history, &recording.period())));
+    problems.extend(disagreements(scene, recording, &history));
+
+    let (after, pauses) = (Servers::read(scene), recording.gaps(PAUSE_MS).len());
+    let is_met = |expect: Expect| match expect {
+        Expect::NoGap => pauses == 0,
+        Expect::OnePause => pauses <= 1 && overlap_ms(&recording.period(), &recording.gaps(1000)) <= MAX_PAUSE_MS,
+        Expect::Outage => pauses > 0,
+        Expect::NoKill => after.processes == before.processes,
+        Expect::NoClone => after.copies == before.copies,
+        Expect::Repair => list(&history["events"]).any(|event| event["kind"] == "repair"),
+    };
+    problems.extend(expected.iter().filter(|expect| !is_met(**expect)).map(|expect| format!("expected {expect:?}")));
+    problems
+}
+
+fn disagreements(scene: &Scene, recording: &Recording, history: &Value) -> Vec<String> {
+    let outages = outages(history, &recording.period());
+    let unmatched = |periods: &[Range<i64>], others: &[Range<i64>], problem: &str| {
+        let differs = |period: &&Range<i64>| period.end - period.start - overlap_ms(period, others) > TOLERANCE_MS;
+        let found: Vec<_> = periods.iter().filter(differs).cloned().collect();
+        (!found.is_empty()).then(|| format!("{problem}: {}", scene.describe(&found)))
+    };
+    let is_vague = |cause: &&Value| cause["kind"] == "outageStarted" || cause["kind"] == "hostBooted";
+    let problems = [
+        unmatched(&recording.gaps(PAUSE_MS), &outages, "the history omits or shortens gaps"),
+        unmatched(&outages, &recording.gaps(500), "the client wrote during outages in the history"),
+        causes(history).find(is_vague).map(|cause| format!("an outage has the cause {}", cause["code"])),
+    ];
+    problems.into_iter().flatten().collect()
+}
+
+/// The database's outages within a period.
+fn outages(history: &Value, period: &Range<i64>) -> Vec<Range<i64>> {
+    let all = list(&history["incidents"]).flat_map(database_outages).map(|outage| {
+        let start_ms = outage["startedMs"].as_i64().unwrap();
+        start_ms.max(period.start)..outage["durationMs"].as_i64().map_or(i64::MAX, |ms| start_ms + ms)
+    });
+    all.filter(|outage| !outage.is_empty() && outage.start < period.end).collect()
+}
+
+fn causes(history: &Value) -> impl Iterator<Item = &Value> {
+    list(&history["incidents"]).filter(|it| database_outages(it).next().is_some()).map(|it| &it["cause"])
+}
+
+fn database_outages(incident: &Value) -> impl Iterator<Item = &Value> {
+    list(&incident["outages"]).filter(|outage| outage["component"] == "database")
+}
+
+fn list(array: &Value) -> impl Iterator<Item = &Value> {
+    array.as_array().unwrap().iter()
+}
+
+fn overlap_ms(period: &Range<i64>, others: &[Range<i64>]) -> i64 {
+    others.iter().map(|other| (other.end.min(period.end) - other.start.max(period.start)).max(0)).sum()
+}

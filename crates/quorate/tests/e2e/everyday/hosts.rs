@@ -1,0 +1,114 @@
+//! Situations with a faulty process, disk or host.
+
+use std::time::Duration;
+
+use mysql::prelude::Queryable;
+
+use super::attempt;
+use super::scene::{LIMIT, Mode, Scene, others, wait};
+use crate::stale_bricks::with_disks;
+use crate::support::{HOSTS, eventually};
+
+/// The server may have been stopped in the meantime.
+const SIGNAL: &str = "signal() { systemctl kill --kill-whom=main -s $1 mariadb || true; }";
+
+/// The binary log fails at its next rotation. A failover must not lose the writes that follow.
+pub fn exhaust_inodes(scene: &mut Scene) {
+    let fill = "mkdir /var/lib/mysql/.inodes && cd /var/lib/mysql/.inodes && \
+                { seq $(df --output=iavail . | tail -n 1) | xargs touch; touch a b c d; ! touch e; }";
+    scene.demo.sh(scene.writer, fill);
+    scene.try_sql(scene.writer, "FLUSH BINARY LOGS");
+    wait(2);
+    let status = scene.demo.status().code;
+    scene.cycle_power(&[scene.writer]);
+    assert_ne!(status, 0, "status was healthy without inodes");
+}
+
+pub fn stall_writer(scene: &mut Scene) {
+    scene.demo.sh(scene.writer, &format!("{SIGNAL}; signal STOP; sleep 3.5; signal CONT"));
+}
+
+pub fn freeze_writer(scene: &mut Scene) {
+    scene.demo.sh(scene.writer, &format!("{SIGNAL}; signal STOP"));
+    scene.find_writer(&others(scene.writer));
+}
+
+pub fn starve_member(scene: &mut Scene) {
+    let cycles = "for i in $(seq 15); do signal STOP; sleep 1.2; signal CONT; sleep 0.2; done";
+    scene.demo.sh(scene.member, &format!("{SIGNAL}; {cycles}"));
+}
+
+pub fn lose_etcd_quorum(scene: &mut Scene) {
+    scene.in_parallel(&others(scene.writer), "systemctl stop etcd");
+    wait(12);
+}
+
+pub fn restart_etcd(scene: &mut Scene) {
+    scene.in_parallel(&HOSTS, "systemctl restart etcd");
+    wait(5);
+}
+
+pub fn restart_agents(scene: &mut Scene) {
+    for verb in ["kill -s KILL --kill-whom=main", "restart"] {
+        scene.in_parallel(&HOSTS, &format!("systemctl {verb} quorate-agent"));
+        wait(5);
+    }
+}
+
+pub fn stop_agents(scene: &mut Scene) {
+    scene.in_parallel(&HOSTS, "systemctl stop quorate-agent && sleep 10 && systemctl start quorate-agent");
+}
+
+pub fn pause_and_stop_agents(scene: &mut Scene) {
+    scene.demo.run(&["db", "pause"]).expect(0);
+    let stopped = attempt(|| stop_agents(scene));
+    wait(4);
+    scene.demo.run(&["db", "resume"]).expect(0);
+    stopped.unwrap();
+}
+
+/// As an unattended package upgrade does.
+pub fn restart_servers(scene: &mut Scene) {
+    scene.in_parallel(&HOSTS, "systemctl restart --no-block mariadb");
+    wait(5);
+}
+
+pub fn lose_power(scene: &mut Scene) {
+    scene.cycle_power(&HOSTS);
+}
+
+pub fn reboot_writer(scene: &mut Scene) {
+    let show = ["systemctl", "show", "--value", "-p", "ActiveEnterTimestampMonotonic", "basic.target"];
+    let booted = || scene.demo.lab.exec(scene.writer, &show).ok()?.stdout.trim().parse::<u64>().ok();
+    let before = booted().unwrap();
+    scene.demo.sh(scene.writer, "systemctl --no-block reboot");
+    eventually("the host has rebooted", LIMIT, || booted() > Some(before));
+}
+
+/// The row locks of a session must not outlive the host through which it came.
+pub fn lose_address_holder(scene: &mut Scene) {
+    const UPDATE: &str = "UPDATE items SET n = n + 1 WHERE id = 1";
+    if scene.mode == Mode::Galera && scene.demo.primary() == scene.writer {
+        scene.switch_to_member();
+    }
+    let timeout = Duration::from_secs(2);
+    let mut abandoned = scene.connect(timeout).unwrap();
+    abandoned.query_drop("BEGIN").unwrap();
+    abandoned.query_drop(UPDATE).unwrap();
+    let holder = scene.demo.primary();
+    scene.demo.lab.kill(holder).unwrap();
+    // TCP keepalive would release the lock after a minute.
+    eventually("the row can be updated", Duration::from_secs(20), || {
+        scene.connect(timeout).and_then(|mut session| session.query_drop(UPDATE)).is_ok()
+    });
+}
+
+pub fn restore_writer_from_snapshot(scene: &mut Scene) {
+    let host = scene.member;
+    with_disks(&mut scene.demo, host, "mkdir snapshot; cp -a upper fs0.img snapshot");
+    scene.demo.lab.start(host).unwrap();
+    scene.await_health();
+    scene.switch_to_member();
+    wait(2);
+    with_disks(&mut scene.demo, host, "rm -r upper fs0.img; mv snapshot/* .; rmdir snapshot");
+}

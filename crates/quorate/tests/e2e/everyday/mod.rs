@@ -1,0 +1,120 @@
+//! Slow, partial and human failures of the database, one after another on one cluster, under a recording client.
+//!
+//! `SITUATIONS=mtu,dump` selects rows of the table.
+
+mod checks;
+mod client;
+mod hosts;
+mod network;
+mod scene;
+mod statements;
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use self::checks::Expect::{self, NoClone, NoGap, NoKill, OnePause, Outage, Repair};
+use self::client::Client;
+use self::scene::{Mode, Scene};
+use crate::support::timed;
+
+/// The name, the fault, and the expectations with replication and with Galera (`None`: the row does not apply).
+/// Every row must also end healthy, lose no acknowledged write, and have a history that agrees with the client.
+type Situation = (&'static str, fn(&mut Scene), Option<&'static [Expect]>, Option<&'static [Expect]>);
+
+const SITUATIONS: &[Situation] = &[
+    ("reset-master", statements::reset_binary_log, Some(&[Repair]), None),
+    ("semi-sync-timeout", network::shorten_timeout_and_partition, Some(&[Repair]), None),
+    ("inodes", hosts::exhaust_inodes, Some(&[]), Some(&[])),
+    ("mtu", network::drop_large_packets, Some(&[OnePause]), Some(&[OnePause])),
+    ("loss", network::lose_packets, Some(&[OnePause]), Some(&[OnePause])),
+    ("dump", statements::dump_slowly, Some(&[NoKill]), Some(&[NoKill])),
+    ("read-lock", statements::hold_read_lock, Some(&[NoKill]), Some(&[NoKill])),
+    ("stalled-writer", hosts::stall_writer, Some(&[]), Some(&[])),
+    ("frozen-writer", hosts::freeze_writer, Some(&[Repair]), Some(&[])),
+    ("stalled-member", hosts::starve_member, Some(&[OnePause]), Some(&[OnePause])),
+    ("etcd-quorum", hosts::lose_etcd_quorum, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
+    ("agents-restarted", hosts::restart_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
+    ("agents-stopped", hosts::stop_agents, Some(&[Outage]), Some(&[Outage])),
+    ("agents-paused", hosts::pause_and_stop_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
+    ("table-lock", statements::lock_table_on_member, Some(&[OnePause]), Some(&[OnePause])),
+    ("long-alter", statements::alter_slowly, Some(&[NoGap, NoKill]), Some(&[Outage, NoKill])),
+    ("flapping-writer", network::flap_writer, Some(&[]), Some(&[])),
+    ("volatile-default", statements::add_volatile_defaults, Some(&[NoClone]), Some(&[NoClone])),
+    ("open-transaction", hosts::lose_address_holder, Some(&[]), Some(&[OnePause])),
+    ("flush-privileges", statements::flush_privileges, Some(&[NoGap, NoClone]), Some(&[NoGap, NoClone])),
+    ("connections", statements::exhaust_connections, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
+    ("checksums", statements::verify_unusual_tables, Some(&[NoGap, NoClone]), Some(&[NoGap, NoClone])),
+    ("etcd-restart", hosts::restart_etcd, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
+    ("database-restart", hosts::restart_servers, Some(&[]), Some(&[Outage])),
+    ("power-loss", hosts::lose_power, Some(&[Outage]), Some(&[Outage])),
+    ("flapping-member", network::flap_member, Some(&[OnePause]), Some(&[OnePause])),
+    ("reboot", hosts::reboot_writer, Some(&[NoGap]), Some(&[NoGap])),
+    ("read-only", statements::set_read_only, Some(&[Repair, NoKill]), Some(&[NoKill])),
+    ("stop-slave", statements::stop_replica, Some(&[OnePause, NoClone]), None),
+    ("wsrep-off", statements::disable_wsrep, None, Some(&[])),
+    ("snapshot", hosts::restore_writer_from_snapshot, Some(&[]), Some(&[])),
+    // Last, because its logs would slow down every later clone and snapshot.
+    ("large-transaction", statements::commit_large_transaction, Some(&[NoKill]), Some(&[NoKill])),
+];
+
+#[test]
+fn replication() {
+    run_table(Mode::Replication);
+}
+
+#[test]
+fn galera() {
+    run_table(Mode::Galera);
+}
+
+fn run_table(mode: Mode) {
+    let find = |name: &str| SITUATIONS.iter().find(|row| row.0 == name).unwrap_or_else(|| panic!("no row {name}"));
+    let rows: Vec<_> = match std::env::var("SITUATIONS") {
+        Ok(names) => names.split(',').map(find).collect(),
+        Err(_) => SITUATIONS.iter().collect(),
+    };
+    let (mut cluster, mut failed) = (None, vec![]);
+    for &(name, fault, replication, galera) in rows {
+        let Some(expected) = (if mode == Mode::Galera { galera } else { replication }) else { continue };
+        let scene = cluster.get_or_insert_with(|| Scene::deploy(mode));
+        println!("=== {name}");
+        let problems = timed(name, || attempt(|| run(scene, fault, expected))).unwrap_or_else(|panic| vec![panic]);
+        if problems.is_empty() {
+            println!("=== {name} passed");
+            continue;
+        }
+        println!("=== {name} FAILED: {}", problems.join("; "));
+        failed.push(name);
+        let _ = attempt(|| scene.print_evidence());
+        // A cluster that has not recovered would fail the later rows too.
+        cluster.take_if(|scene| attempt(|| scene.demo.status().code) != Ok(0));
+    }
+    assert!(failed.is_empty(), "failed situations: {failed:?}");
+}
+
+/// Returns the problems.
+fn run(scene: &mut Scene, fault: fn(&mut Scene), expected: &[Expect]) -> Vec<String> {
+    scene.begin();
+    let before = checks::Servers::read(scene);
+    let client = Client::start(scene);
+    client.await_writes();
+    let injected = attempt(|| fault(scene));
+    let recovered = attempt(|| {
+        scene.remove_faults();
+        client.await_writes();
+        scene.await_health();
+        client.await_writes();
+    });
+    let recording = client.stop();
+    println!("client gaps: {}", scene.describe(&recording.gaps(1000)));
+    let mut problems = Vec::from_iter(injected.err());
+    problems.extend(recovered.map_or_else(|panic| vec![panic], |()| checks::all(scene, &recording, &before, expected)));
+    problems
+}
+
+/// Turns a panic into its message.
+fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
+        let literal = panic.downcast_ref::<&str>().map(ToString::to_string);
+        panic.downcast_ref::<String>().cloned().or(literal).unwrap_or_default()
+    })
+}

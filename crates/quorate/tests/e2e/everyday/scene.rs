@@ -1,0 +1,165 @@
+//! The cluster on which the situations run, with the roles that its hosts had when the current one began.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use lab::Options;
+use mysql::Conn;
+use runner::observe::now_ms;
+
+use crate::support::{Demo, HOSTS, eventually, options};
+use crate::writer::connect_patiently;
+
+pub const LIMIT: Duration = Duration::from_secs(120);
+
+const TABLES: &str = "CREATE TABLE written (v BIGINT UNSIGNED PRIMARY KEY, payload TEXT);
+    CREATE TABLE items (id INT PRIMARY KEY, n INT, payload TEXT);
+    INSERT INTO items SELECT seq, 0, REPEAT(MD5(seq), 64) FROM seq_1_to_2000";
+const REMOVE_FAULTS: &str = "nft delete table inet everyday; rm -rf /var/lib/mysql/.inodes; \
+    systemctl kill -s CONT --kill-whom=main mariadb; systemctl start --no-block etcd quorate-agent";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Mode {
+    Replication,
+    Galera,
+}
+
+pub struct Scene {
+    pub demo: Demo,
+    pub mode: Mode,
+    pub password: String,
+    pub writer: &'static str,
+    /// Neither the writer nor the holder of the virtual IP. With replication, it is the synchronous replica.
+    pub member: &'static str,
+    begun_ms: i64,
+}
+
+/// Lets a fault last.
+pub fn wait(seconds: u64) {
+    std::thread::sleep(Duration::from_secs(seconds));
+}
+
+pub fn others(host: &str) -> Vec<&'static str> {
+    HOSTS.into_iter().filter(|other| *other != host).collect()
+}
+
+impl Scene {
+    pub fn deploy(mode: Mode) -> Self {
+        let (name, file) = match mode {
+            Mode::Replication => ("e2e-everyday-repl", include_str!("../../../../../examples/replication.yaml")),
+            Mode::Galera => ("e2e-everyday-galera", include_str!("../../../../../examples/three-node.yaml")),
+        };
+        let filesystems = vec!["/var/lib/mysql=4096M".parse().unwrap()];
+        let demo = Demo::of_options(file, Options { filesystems, ..options(name, HOSTS.len()) });
+        demo.apply().expect(0);
+        let scene = Self { password: demo.password("platform"), demo, mode, writer: "", member: "", begun_ms: 0 };
+        scene.sql(scene.find_writer(&HOSTS), TABLES);
+        eventually("all hosts have the tables, and record the history", LIMIT, || {
+            let records = format!("grep -q '\"up\":[^]]*database' {}/*.jsonl", wire::history::DIRECTORY);
+            HOSTS.iter().all(|host| scene.try_sql(host, "DESC items") && scene.demo.try_sh(host, &records).0 == 0)
+        });
+        scene
+    }
+
+    pub fn begin(&mut self) {
+        self.writer = self.find_writer(&HOSTS);
+        let sync = (self.mode == Mode::Replication).then(|| self.demo.pair().1);
+        let holder = self.demo.primary();
+        let is_member = |host: &&str| *host != holder && sync.as_ref().is_none_or(|sync| sync == host);
+        self.member = others(self.writer).into_iter().find(is_member).unwrap();
+        self.begun_ms = now_ms();
+        println!("writer {}, virtual IP {holder}, member {}, {}", self.writer, self.member, self.since());
+    }
+
+    #[track_caller]
+    pub fn find_writer(&self, among: &[&'static str]) -> &'static str {
+        let (verdict, mut found) = (format!("{} verdict database", wire::PROGRAM), None);
+        eventually("there is a writer", LIMIT, || {
+            found = among.iter().copied().find(|host| self.demo.try_sh(host, &verdict).0 == 0);
+            found.is_some()
+        });
+        found.unwrap()
+    }
+
+    pub fn switch_to_member(&mut self) {
+        self.demo.run(&["db", "switchover", "--to", self.member]).expect(0);
+        (self.writer, self.member) = (self.member, self.writer);
+        self.await_health();
+    }
+
+    /// The hosts stay off for long enough that the others can fail over.
+    pub fn cycle_power(&mut self, hosts: &[&str]) {
+        self.demo.lab.kill_all(hosts).unwrap();
+        wait(8);
+        self.demo.lab.start_all(hosts).unwrap();
+    }
+
+    /// Runs statements as the database administrator.
+    #[track_caller]
+    pub fn sql(&self, host: &str, statements: &str) -> String {
+        let output = self.run_sql(host, statements);
+        assert!(output.ok(), "{host}: {}", output.stderr);
+        output.stdout.trim().to_owned()
+    }
+
+    /// For statements that may fail, or whose session Quorate may close.
+    pub fn try_sql(&self, host: &str, statements: &str) -> bool {
+        let output = self.run_sql(host, statements);
+        output.stderr.lines().filter(|line| line.starts_with("ERROR")).for_each(|line| println!("{host}: {line}"));
+        output.ok()
+    }
+
+    fn run_sql(&self, host: &str, statements: &str) -> lab::Output {
+        let client = ["timeout", "120", "mariadb", "-NB", "platform"];
+        self.demo.lab.exec_with_stdin(host, &client, statements.as_bytes()).unwrap()
+    }
+
+    /// A session of the application.
+    pub fn connect(&self, timeout: Duration) -> mysql::Result<Conn> {
+        connect_patiently(&self.demo.database_vip(), &self.password, timeout)
+    }
+
+    pub fn in_parallel(&self, hosts: &[&str], script: &str) {
+        std::thread::scope(|scope| hosts.iter().for_each(|host| drop(scope.spawn(|| self.demo.sh(host, script)))));
+    }
+
+    pub fn remove_faults(&mut self) {
+        self.demo.lab.heal().unwrap();
+        self.demo.lab.start_all(&HOSTS).unwrap();
+        self.in_parallel(&HOSTS, REMOVE_FAULTS);
+    }
+
+    #[track_caller]
+    pub fn await_health(&self) {
+        eventually("the cluster is healthy", LIMIT, || self.demo.status().code == 0);
+    }
+
+    fn since(&self) -> String {
+        format!("--since=@{}.{:03}", self.begun_ms / 1000, self.begun_ms % 1000)
+    }
+
+    pub fn history(&self) -> serde_json::Value {
+        self.demo.run(&["history", "--json", &self.since()]).expect(0).json()
+    }
+
+    /// Durations, with their starts relative to that of the situation.
+    pub fn describe(&self, periods: &[Range<i64>]) -> String {
+        let seconds = |ms: i64| ms as f64 / 1000.0;
+        let text = |it: &Range<i64>| {
+            format!("{:.1} s at +{:.1}", seconds(it.end - it.start), seconds(it.start - self.begun_ms))
+        };
+        format!("[{}]", Vec::from_iter(periods.iter().map(text)).join(", "))
+    }
+
+    pub fn print_evidence(&self) {
+        let since = self.since();
+        for words in [&["status"][..], &["db", "status"], &["history", &since]] {
+            let ended = self.demo.to_its_end(words);
+            println!("--- {}\n{}{}", words.join(" "), ended.stdout, ended.stderr);
+        }
+        let journal = format!("journalctl -u 'quorate-*' {since} -o short-precise --no-hostname | cut -c 8-260");
+        for host in HOSTS {
+            println!("--- {host}\n{}", self.demo.try_sh(host, &format!("{journal} | head -n 80")).1);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+//! Situations that an administrator or an application causes with SQL.
+
+use std::time::{Duration, Instant};
+
+use mysql::prelude::Queryable;
+
+use super::scene::{LIMIT, Mode, Scene, wait};
+use crate::support::{HOSTS, eventually};
+use crate::writer::connect;
+
+/// A former replica remembers its old position. Replicas must not skip the new transactions up to that position.
+pub fn reset_binary_log(scene: &mut Scene) {
+    let updates = |count| "UPDATE items SET n = n + 1 WHERE id = 1;".repeat(count);
+    scene.sql(scene.writer, &updates(300));
+    scene.switch_to_member();
+    let position = scene.sql(scene.writer, "SELECT SUBSTRING_INDEX(@@gtid_binlog_pos, '-', -1)");
+    scene.sql(scene.writer, "RESET MASTER");
+    wait(15);
+    eventually("the log passes its old position", LIMIT, || {
+        scene.try_sql(scene.find_writer(&HOSTS), &updates(position.parse().unwrap()))
+    });
+    scene.await_health();
+    scene.cycle_power(&[scene.find_writer(&HOSTS)]);
+}
+
+/// The dump holds a global read lock while it waits for its reader.
+pub fn dump_slowly(scene: &mut Scene) {
+    let option = if scene.mode == Mode::Replication { "--master-data" } else { "--lock-all-tables" };
+    let end = scene.demo.sh(scene.writer, &format!("mariadb-dump {option} platform | (sleep 15; tail -n 1)"));
+    assert!(end.starts_with("-- Dump completed"), "the dump was interrupted");
+}
+
+pub fn hold_read_lock(scene: &mut Scene) {
+    scene.sql(scene.writer, "FLUSH TABLES WITH READ LOCK; SELECT SLEEP(10)");
+}
+
+/// For longer than writes may pause. Quorate may end the session.
+pub fn lock_table_on_member(scene: &mut Scene) {
+    let lock = "mariadb -NBn platform -e 'LOCK TABLES written READ; SELECT 1; SELECT SLEEP(18)'";
+    assert!(scene.demo.try_sh(scene.member, lock).1.starts_with('1'), "the table was not locked");
+}
+
+/// Its row events take 800 MB.
+pub fn commit_large_transaction(scene: &mut Scene) {
+    let mut session = scene.connect(2 * LIMIT).unwrap();
+    let prepare = [
+        "CREATE OR REPLACE TABLE large (id INT PRIMARY KEY, payload LONGBLOB)",
+        "INSERT INTO large SELECT seq, REPEAT(MD5(seq), 32768) FROM seq_1_to_20",
+        "BEGIN",
+    ];
+    let updates = ["UPDATE large SET payload = REPEAT(MD5(LEFT(payload, 32)), 32768)"; 20];
+    for statement in prepare.into_iter().chain(updates).chain(["COMMIT"]) {
+        session.query_drop(statement).unwrap();
+    }
+}
+
+pub fn alter_slowly(scene: &mut Scene) {
+    let alter = |rows: u128| {
+        let create = "CREATE OR REPLACE TABLE altered (id INT PRIMARY KEY); INSERT INTO altered SELECT seq + 10000";
+        scene.sql(scene.writer, &format!("{create} FROM seq_1_to_{rows}"));
+        let (begun, slow) = (Instant::now(), "LENGTH(SHA2(REPEAT(id, 1000000), 512))");
+        scene.sql(scene.writer, &format!("ALTER TABLE altered ADD n INT DEFAULT ({slow}), ALGORITHM=COPY"));
+        begun.elapsed().as_millis()
+    };
+    // A sample shows how many rows take this machine about 12 s.
+    alter(30 * 12_000 / alter(30));
+}
+
+/// Each server computes other values. Rewriting the columns on the writer must be enough to repair that.
+pub fn add_volatile_defaults(scene: &mut Scene) {
+    let migration = "CREATE OR REPLACE TABLE migrated (id INT PRIMARY KEY); INSERT INTO migrated VALUES (1), (2), (3);
+        ALTER TABLE migrated ADD created DATETIME(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)";
+    scene.sql(scene.writer, migration);
+    if scene.mode == Mode::Replication {
+        scene.sql(scene.writer, "ALTER TABLE migrated ADD token CHAR(36) NOT NULL DEFAULT (UUID())");
+    }
+    let original = scene.sql(scene.writer, "SELECT * FROM migrated");
+    let found = scene.demo.run(&["db", "verify"]);
+    let rewrite = "CREATE TABLE rewritten LIKE migrated; INSERT INTO rewritten SELECT * FROM migrated;
+        DROP TABLE migrated; RENAME TABLE rewritten TO migrated";
+    scene.sql(scene.writer, rewrite);
+    eventually("the tables are identical", LIMIT, || scene.demo.run(&["db", "verify"]).code == 0);
+    for host in HOSTS {
+        assert_eq!(scene.sql(host, "SELECT * FROM migrated"), original, "{host}");
+    }
+    let column = if scene.mode == Mode::Replication { "token" } else { "created" };
+    assert!(found.code == 3 && found.stdout.contains(column), "the column is not named: {found:?}");
+}
+
+pub fn flush_privileges(scene: &mut Scene) {
+    scene.in_parallel(&HOSTS, "mariadb -e 'FLUSH PRIVILEGES'");
+    wait(4);
+}
+
+pub fn exhaust_connections(scene: &mut Scene) {
+    let limit: usize = scene.sql(scene.writer, "SELECT @@max_connections").parse().unwrap();
+    // Galera's load balancer would queue the last connections.
+    let address = match scene.mode {
+        Mode::Galera => scene.demo.lab.host(scene.writer).unwrap().address.to_string(),
+        Mode::Replication => scene.demo.database_vip(),
+    };
+    let sessions: Vec<_> = (0..=limit).map(|_| connect(&address, &scene.password)).collect();
+    assert!(sessions.iter().any(|it| it.as_ref().is_err_and(|error| error.to_string().contains("1040"))));
+    wait(7);
+    assert_eq!(scene.find_writer(&HOSTS), scene.writer);
+}
+
+pub fn verify_unusual_tables(scene: &mut Scene) {
+    let tables = "CREATE OR REPLACE TABLE typed (id INT PRIMARY KEY, f FLOAT, j JSON, g GEOMETRY, c TEXT COMPRESSED,
+            v DOUBLE AS (f * 2) VIRTUAL);
+        INSERT INTO typed (id, f, j, g, c)
+            SELECT seq, RAND(), JSON_ARRAY(seq), POINT(seq, RAND()), REPEAT(seq, 200) FROM seq_1_to_100;
+        CREATE OR REPLACE TABLE versioned (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING;
+        INSERT INTO versioned VALUES (1, 1); UPDATE versioned SET n = 2;
+        CREATE OR REPLACE TABLE keyless (n INT); INSERT INTO keyless VALUES (1), (1), (NULL)";
+    scene.sql(scene.writer, tables);
+    let verified = scene.demo.run(&["db", "verify"]);
+    scene.sql(scene.writer, "DROP TABLE typed, versioned, keyless");
+    verified.expect(0);
+}
+
+pub fn set_read_only(scene: &mut Scene) {
+    scene.sql(scene.writer, "SET GLOBAL read_only = 1");
+    eventually("the application can write again", Duration::from_secs(30), || {
+        let session = scene.connect(Duration::from_secs(2));
+        session.and_then(|mut session| session.query_drop("UPDATE items SET n = n + 1 WHERE id = 1")).is_ok()
+    });
+    if scene.mode == Mode::Galera {
+        scene.sql(scene.writer, "SET GLOBAL read_only = 0");
+    }
+}
+
+pub fn stop_replica(scene: &mut Scene) {
+    scene.sql(scene.member, "STOP SLAVE");
+    wait(3);
+}
+
+pub fn disable_wsrep(scene: &mut Scene) {
+    scene.sql(scene.writer, "SET GLOBAL wsrep_on = OFF");
+    wait(6);
+    scene.try_sql(scene.writer, "SET GLOBAL wsrep_on = ON");
+    eventually("the tables are identical", LIMIT, || scene.demo.run(&["db", "verify"]).code == 0);
+}
