@@ -17,7 +17,12 @@ pub enum Emphasis {
 pub fn emphasis(kind: Kind) -> Emphasis {
     match kind {
         Kind::OutageStarted | Kind::HostUnreachable => Emphasis::Bad,
-        Kind::MemberFailed | Kind::AgentUnresponsive | Kind::Fault | Kind::NotRecorded => Emphasis::Warning,
+        Kind::MemberFailed
+        | Kind::AgentUnresponsive
+        | Kind::Fault
+        | Kind::NotRecorded
+        | Kind::WritesStopped
+        | Kind::WritesBlocked => Emphasis::Warning,
         Kind::OutageEnded | Kind::HostReachable | Kind::MemberRecovered | Kind::HealingEnded => Emphasis::Good,
         Kind::ActionStarted | Kind::ActionEnded | Kind::Exec | Kind::Failover => Emphasis::Notable,
         _ => Emphasis::Plain,
@@ -34,7 +39,8 @@ pub fn event(note: &Note, texts: &Texts) -> String {
     let whole = texts.note(note);
     // The advice that follows a probe's finding is of no use later.
     let has_advice =
-        ["history-member-failed-because", "history-failover", "history-alert-finding"].contains(&note.code.as_str());
+        ["history-member-failed-because", "history-failover", "history-writes-blocked", "history-alert-finding"]
+            .contains(&note.code.as_str());
     let end = [". ", "。", "\n"].iter().filter_map(|mark| whole.find(mark)).min().filter(|_| has_advice);
     printable(&whole[..end.unwrap_or(whole.len())]).into_owned()
 }

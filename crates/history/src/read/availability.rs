@@ -11,6 +11,7 @@ use survival::{Grain, capability_tree};
 
 use super::Records;
 use super::consensus::{MERGE_MS, spans, sweep};
+use super::stalls::stalls;
 
 /// The three times add up to the period.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -34,7 +35,8 @@ pub struct Availability {
 /// For each capability and service of the cluster.
 pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>) -> Vec<Availability> {
     let mut observed: BTreeMap<&str, (Availability, Option<i64>)> = BTreeMap::new();
-    sweep(&spans(records), |from_ms, until_ms, views| {
+    let spans = spans(records);
+    sweep(&spans, &stalls(records, &spans), |from_ms, until_ms, views| {
         let overlap_ms = until_ms.min(period.end) - from_ms.max(period.start);
         for (subject, works) in views.subjects().into_iter().filter(|_| overlap_ms > 0) {
             let (row, down_until_ms) = observed.entry(subject).or_default();

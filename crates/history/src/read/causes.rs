@@ -1,6 +1,7 @@
-//! Explains failovers, and the failures that an operator's command causes on purpose.
+//! Explains failovers, outages of the database, and the failures that an operator's command causes on purpose.
 
 use std::collections::HashMap;
+use std::ops::RangeInclusive;
 
 use wire::Note;
 
@@ -14,6 +15,8 @@ const ABANDONED_MS: i64 = 600_000;
 const AFTERMATH_MS: i64 = 10_000;
 /// By this much, the end of an outage can follow its failover.
 const RECOVERY_MS: i64 = 60_000;
+/// Writes can stop this long before the agent records the repair that stopped them.
+const REPAIR_LAG_MS: i64 = 1000;
 
 /// For each entry, the index of the start of the command that was running.
 pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
@@ -66,21 +69,54 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                 });
                 let cause = candidates.map(|(_, (first, _))| *first).min_by_key(|first| (entries[*first].kind, *first));
                 let command = commands[place].and_then(|start| entries[start].argument("command"));
+                let downtime_ms = downtime_ms(entries, place);
+                let mut cause = cause.map(|first| &entries[first]);
+                if command.is_none() {
+                    cause = of_stopped_writes(entries, entry.at_ms - downtime_ms.unwrap_or(0)..=entry.at_ms, cause);
+                }
                 let note = match (cause, command) {
-                    (Some(cause), _) => {
-                        reworded(entry, Note::new("history-failover")).with_note("cause", &entries[cause].note)
-                    }
+                    (Some(cause), _) => reworded(entry, Note::new("history-failover")).with_note("cause", &cause.note),
                     (None, Some(command)) => reworded(entry, Note::new("history-switchover")).with("command", command),
                     (None, None) => entry.note.clone(),
                 };
-                (entries[place].duration_ms, entries[place].note) = (downtime_ms(entries, place), note);
+                (entries[place].duration_ms, entries[place].note) = (downtime_ms, note);
             }
             _ => {}
         }
     }
 }
 
-fn reworded(entry: &Entry, note: Note) -> Note {
+/// The best explanation of a period without writes. `first` is the first failure, which may be only a symptom.
+pub(super) fn of_stopped_writes<'a>(
+    entries: &'a [Entry],
+    period: RangeInclusive<i64>,
+    first: Option<&'a Entry>,
+) -> Option<&'a Entry> {
+    let recent = &entries[entries.partition_point(|entry| entry.at_ms < period.start() - DETECTION_MS)..];
+    let of_kind = |kind| recent.iter().take_while(|it| it.at_ms <= *period.end()).filter(move |it| it.kind == kind);
+    let stopped = of_kind(Kind::WritesStopped).next();
+    let is_finding = |entry: &&Entry| match entry.kind {
+        Kind::MemberFailed => entry.note.inner("reason").is_none_or(|reason| reason.code != "agent-no-writer"),
+        kind => kind == Kind::AgentUnresponsive,
+    };
+    let failure = first
+        .filter(is_finding)
+        .or_else(|| of_kind(Kind::MemberFailed).filter(is_finding).find(|it| affects_primary(it)));
+    // A repair after a failure is a reaction to it.
+    let is_cause = |repair: &&Entry| {
+        affects_primary(repair) && failure.is_none_or(|failure| repair.at_ms <= failure.at_ms + REPAIR_LAG_MS)
+    };
+    first
+        .filter(|entry| matches!(entry.kind, Kind::Fault | Kind::HostUnreachable))
+        .or(stopped.filter(|entry| entry.note.code != "history-writer-stalled"))
+        .or_else(|| of_kind(Kind::WritesBlocked).next())
+        .or_else(|| of_kind(Kind::Repair).find(is_cause))
+        .or(failure)
+        .or(stopped)
+        .or(first)
+}
+
+pub(super) fn reworded(entry: &Entry, note: Note) -> Note {
     Note { args: entry.note.args.clone(), ..note }
 }
 

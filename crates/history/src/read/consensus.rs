@@ -5,9 +5,11 @@
 
 use std::collections::BTreeMap;
 
+use model::Capability;
 use wire::history::{DAY_MS, Event, HostState, Origin, View, day_of};
 
 use super::Records;
+use super::stalls::Stall;
 
 /// Recorders whose positions are this close are all still running, and were only read at different moments.
 const POSITION_SPREAD_MS: i64 = 5000;
@@ -54,26 +56,37 @@ pub(super) fn spans<'a>(records: &Records<'a>) -> Vec<Span<'a>> {
 
 /// The views that hold during a period, by recorder.
 #[derive(Default)]
-pub(super) struct Views<'a>(pub BTreeMap<&'a str, Span<'a>>);
+pub(super) struct Views<'a> {
+    pub spans: BTreeMap<&'a str, Span<'a>>,
+    /// Whether the database works, where its heartbeats decide that.
+    commits: Option<bool>,
+}
 
 /// Visits every period in which no view changes, including those between observations, as its start, end and views.
-pub(super) fn sweep<'a>(spans: &[Span<'a>], mut visit: impl FnMut(i64, i64, &Views<'a>)) {
+pub(super) fn sweep<'a>(spans: &[Span<'a>], stalls: &[Stall<'_>], mut visit: impl FnMut(i64, i64, &Views<'a>)) {
     let mut times: Vec<i64> = spans.iter().flat_map(|span| [span.from_ms, span.until_ms]).collect();
+    times.extend(stalls.iter().flat_map(|it| [it.period.start, it.period.end, it.works_until_ms]));
     times.sort_unstable();
     times.dedup();
     let (mut views, mut waiting) = (Views::default(), spans.iter().peekable());
+    let (mut stalls, mut stalled_until_ms, mut works_until_ms) = (stalls.iter().peekable(), i64::MIN, i64::MIN);
     for (&from_ms, &until_ms) in times.iter().zip(times.iter().skip(1)) {
-        views.0.retain(|_, span| span.until_ms > from_ms);
+        views.spans.retain(|_, span| span.until_ms > from_ms);
         while let Some(span) = waiting.next_if(|span| span.from_ms <= from_ms) {
-            views.0.insert(span.recorder, *span);
+            views.spans.insert(span.recorder, *span);
         }
+        while let Some(stall) = stalls.next_if(|stall| stall.period.start <= from_ms) {
+            stalled_until_ms = stalled_until_ms.max(stall.period.end);
+            works_until_ms = works_until_ms.max(stall.works_until_ms);
+        }
+        views.commits = (from_ms < works_until_ms).then_some(from_ms >= stalled_until_ms);
         visit(from_ms, until_ms, &views);
     }
 }
 
 impl<'a> Views<'a> {
     pub fn all(&self) -> impl Iterator<Item = &'a View> + Clone + '_ {
-        self.0.values().map(|span| span.view)
+        self.spans.values().map(|span| span.view)
     }
 
     /// Whether each observed subject works.
@@ -81,12 +94,13 @@ impl<'a> Views<'a> {
         let down = self.all().flat_map(|view| &view.down).map(|subject| (subject.as_str(), false));
         let mut subjects: BTreeMap<_, _> = down.collect();
         subjects.extend(self.all().flat_map(|view| &view.up).map(|subject| (subject.as_str(), true)));
+        subjects.extend(self.commits.map(|works| (Capability::Database.id(), works)));
         subjects
     }
 
     /// What most of the other recorders say about a host; `None` if there is none.
     pub fn host(&self, host: &str) -> Option<HostState> {
-        let others = self.0.values().filter(|span| span.recorder != host);
+        let others = self.spans.values().filter(|span| span.recorder != host);
         let votes = others.map(|span| span.view.hosts.get(host).copied().unwrap_or(HostState::Reachable));
         let count = |state: HostState| votes.clone().filter(|vote| *vote == state).count();
         let [reachable, unreachable, unresponsive, removed] =
@@ -101,6 +115,6 @@ impl<'a> Views<'a> {
     }
 
     pub fn is_healing(&self, member: &(String, String)) -> bool {
-        2 * self.all().filter(|view| view.healing.contains(member)).count() > self.0.len()
+        2 * self.all().filter(|view| view.healing.contains(member)).count() > self.spans.len()
     }
 }

@@ -20,6 +20,8 @@ pub enum Kind {
     AgentUnresponsive,
     RoleReleased,
     OutageStarted,
+    WritesStopped,
+    WritesBlocked,
     HostReachable,
     HostRemoved,
     Repair,

@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use model::Capability;
 use serde::Serialize;
+use wire::Note;
 
-use super::causes::DETECTION_MS;
+use super::causes::{DETECTION_MS, of_stopped_writes, reworded};
 use super::entry::{Entry, Filter, Kind};
 
 /// An unresolved incident is active for this long after its latest entry.
@@ -87,7 +89,8 @@ impl Group {
             Kind::Fault => self.unresolved > 0 || self.resolved_ms == 0,
             Kind::HostUnreachable => self.unresolved > 0 && at_ms - first.at_ms <= SIMULTANEOUS_MS,
             // Hosts that have not come back.
-            Kind::NotRecorded | Kind::HostBooted => self.resolved_ms == 0,
+            _ if self.members.iter().any(|place| entries[*place].kind == Kind::NotRecorded) => self.resolved_ms == 0,
+            Kind::HostBooted => self.resolved_ms == 0,
             _ => at_ms - first.at_ms <= DETECTION_MS,
         }
     }
@@ -101,8 +104,8 @@ impl Group {
         let end_ms = entry.at_ms + entry.duration_ms.filter(|_| entry.kind == Kind::NotRecorded).unwrap_or(0);
         self.latest_ms = self.latest_ms.max(end_ms);
         let spread_ms = match entry.kind {
-            // Each fault of a drill has symptoms of its own.
-            Kind::Fault => RELATED_MS,
+            // Each fault of a drill, and each gap in the recording, has symptoms of its own.
+            Kind::Fault | Kind::NotRecorded => RELATED_MS,
             _ if is_repeated => return,
             _ if self.members.len() == 1 => RELATED_MS,
             Kind::HostUnreachable | Kind::HostReachable | Kind::HostBooted | Kind::OutageStarted => RELATED_MS,
@@ -164,7 +167,11 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (Some(_), _) => (of_boot().or(spreading).or_else(flapping), true),
             (None, Kind::HostBooted) => (of_host().or(spreading), true),
             (None, Kind::Fault) => (spreading.filter(|group| groups[*group].unresolved > 0), true),
-            (None, Kind::NotRecorded) => (None, true),
+            // The last heartbeat can precede the last view.
+            (None, Kind::NotRecorded) => {
+                (spreading.filter(|group| at_ms - entries[groups[*group].members[0]].at_ms <= DETECTION_MS), true)
+            }
+            (None, Kind::WritesStopped | Kind::WritesBlocked) => (active, false),
             (None, Kind::Alert) => (recent.iter().copied().max_by_key(|group| groups[*group].latest_ms), false),
             (None, Kind::Failover | Kind::RoleAcquired | Kind::RoleReleased | Kind::Repair) => {
                 (lost(entry.argument("from")).or(active), false)
@@ -210,12 +217,6 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
         return None;
     }
     let started_ms = members().next()?.at_ms;
-    let cause =
-        members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(|entry| entry.kind)?;
-    let during = group.during.map(|place| &entries[place]);
-    // Without a failure to blame, the command has caused it.
-    let is_planned = cause.note.code == "history-member-stopped" || cause.kind > Kind::MemberFailed;
-    let (cause, during) = during.filter(|_| is_planned).map_or((cause, during), |command| (command, None));
     let mut outages: Vec<Outage> = Vec::new();
     for entry in members() {
         match (entry.kind, &entry.component) {
@@ -229,14 +230,34 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
             _ => {}
         }
     }
+    let first =
+        members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(|entry| entry.kind)?;
+    let mut during = group.during.map(|place| &entries[place]);
+    // Without a failure to blame, the command has caused it.
+    let is_planned = first.note.code == "history-member-stopped" || first.kind > Kind::MemberFailed;
+    let cause = during.take_if(|_| is_planned).map_or_else(|| unplanned_cause(entries, first, &outages), Entry::clone);
     Some(Incident {
         id: started_ms,
         started_ms,
         ended_ms: (group.unresolved == 0).then_some(group.latest_ms.max(group.resolved_ms)),
-        cause: cause.clone(),
+        cause,
         during: during.cloned(),
         outages,
     })
+}
+
+fn unplanned_cause(entries: &[Entry], first: &Entry, outages: &[Outage]) -> Entry {
+    let is_initial =
+        |it: &&Outage| it.component == Capability::Database.id() && it.started_ms - first.at_ms <= DETECTION_MS;
+    let explained = outages.iter().find(is_initial).and_then(|outage| {
+        let end_ms = outage.started_ms + outage.duration_ms.unwrap_or(RELATED_MS).min(RELATED_MS);
+        of_stopped_writes(entries, outage.started_ms..=end_ms, Some(first))
+    });
+    let mut cause = explained.unwrap_or(first).clone();
+    if cause.kind == Kind::OutageStarted {
+        cause.note = reworded(&cause, Note::new("history-cause-unknown"));
+    }
+    cause
 }
 
 #[cfg(test)]

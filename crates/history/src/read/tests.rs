@@ -1,5 +1,7 @@
 //! Simulated recorders write the records that these tests read.
 
+mod writes;
+
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;

@@ -9,6 +9,7 @@ use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
 use super::consensus::{MERGE_MS, Span, Views, spans, sweep};
 use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
+use super::stalls::{Stall, stalls};
 use super::{Records, causes};
 use crate::WRITER;
 
@@ -31,9 +32,12 @@ pub struct Timeline {
 }
 
 pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
-    let mut events = from_views(&spans(records));
+    let spans = spans(records);
+    let stalls = stalls(records, &spans);
+    let mut events = from_views(&spans, &stalls);
     let roles: Vec<_> = from_roles(records).into_iter().map(|entry| after_its_cause(entry, &events)).collect();
     events.extend(roles);
+    events.extend(stalls.iter().map(Stall::entry));
     events.extend(from_actions(records));
     events.extend(records.sorted.iter().enumerate().filter_map(|(place, record)| from_record(place, record)));
     events.sort_by_key(|entry| (entry.at_ms, entry.kind));
@@ -85,6 +89,10 @@ fn from_record(place: usize, record: &Record) -> Option<Entry> {
         Event::MemberRecovered { component, down_ms } => {
             let note = Note::new("history-member-recovered");
             Entry { deferred: Some(place), ..entry(Kind::MemberRecovered, note).of(component).lasting(Some(*down_ms)) }
+        }
+        Event::WritesBlocked(reason) => {
+            let note = Note::new("history-writes-blocked").with_note("reason", reason);
+            entry(Kind::WritesBlocked, note).of(model::Capability::Database.id())
         }
         Event::Exec(action) => entry(Kind::Exec, describe(Note::new("history-exec"), action)),
         Event::Notice { topic, component, note } => {
@@ -199,24 +207,27 @@ struct Conditions<'s, 'a> {
     healing: BTreeMap<&'a (String, String), Option<i64>>,
 }
 
-fn from_views(spans: &[Span<'_>]) -> Vec<Entry> {
+fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
     let (hosts, outages, healing) = Default::default();
     let mut open = Conditions { spans, entries: vec![], now_ms: 0, inherited: true, hosts, outages, healing };
     // The recorders' daily views are not simultaneous, and the earliest alone must not decide.
     let first = spans.first().filter(|span| span.view.origin == Origin::Daily);
     let settled_ms = first.map_or(i64::MIN, |span| span.from_ms + STILL_RUNNING_MS);
-    sweep(spans, |from_ms, until_ms, views| {
+    let mut observed_until_ms = None;
+    sweep(spans, stalls, |from_ms, until_ms, views| {
         (open.now_ms, open.inherited) = (from_ms, from_ms <= settled_ms);
         if until_ms <= settled_ms {
             return;
         }
-        if !views.0.is_empty() {
-            open.update_hosts(views);
-            open.update_outages(views);
-            open.update_healing(views);
-        } else if until_ms - from_ms >= NOTABLE_GAP_MS {
-            let entry = Entry::new(from_ms, Kind::NotRecorded, Note::new("history-not-recorded"));
-            open.entries.push(entry.lasting(Some(until_ms - from_ms)));
+        if views.spans.is_empty() {
+            return open.update_outages(views);
+        }
+        open.update_hosts(views);
+        open.update_outages(views);
+        open.update_healing(views);
+        if let Some(gap_ms) = observed_until_ms.replace(until_ms).filter(|gap_ms| from_ms - gap_ms >= NOTABLE_GAP_MS) {
+            let entry = Entry::new(gap_ms, Kind::NotRecorded, Note::new("history-not-recorded"));
+            open.entries.push(entry.lasting(Some(from_ms - gap_ms)));
         }
     });
     let mut entries = open.entries;
@@ -292,7 +303,8 @@ impl<'a> Conditions<'_, 'a> {
     fn kept_recording(&self, views: &Views<'a>, host: &str) -> bool {
         let later_ms = self.now_ms + STILL_RUNNING_MS;
         let following = &self.spans[self.spans.partition_point(|span| span.from_ms <= self.now_ms)..];
-        let mut own = views.0.get(host).into_iter().chain(following.iter().take_while(|span| span.from_ms <= later_ms));
+        let mut own =
+            views.spans.get(host).into_iter().chain(following.iter().take_while(|span| span.from_ms <= later_ms));
         own.any(|span| span.recorder == host && span.until_ms > later_ms)
     }
 

@@ -1,0 +1,90 @@
+//! The periods in which no host committed a heartbeat. Views miss or shorten these outages of the database.
+
+use std::ops::Range;
+
+use model::Capability;
+use wire::Note;
+use wire::history::{Event, Record, StopReason};
+
+use super::Records;
+use super::consensus::Span;
+use super::entry::{Entry, Kind};
+use crate::MIN_STALL_MS;
+
+/// Recorders notice a real stall sooner. If they saw the database work for longer, the record of its end is missing:
+/// the next writer ran an earlier release, its copy was not read, or a host was restored from a snapshot.
+const MAX_UNNOTICED_MS: i64 = 6000;
+/// An agent that has started can commit heartbeats for this long before its first view.
+const WARM_UP_MS: i64 = 10_000;
+/// A single heartbeat both starts and stops commits. Cluster time can shift by this much between the two records.
+const JITTER_MS: i64 = 200;
+
+pub(super) struct Stall<'a> {
+    pub period: Range<i64>,
+    /// The end of the unobserved time after it, for which the heartbeat shows that the database worked.
+    pub works_until_ms: i64,
+    host: &'a str,
+    reason: StopReason,
+}
+
+/// By their beginning.
+pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall<'a>> {
+    let working = union(spans.iter().filter(|span| span.view.up.contains(Capability::Database.id())));
+    let observed = union(spans.iter());
+    let Some(horizon_ms) = observed.last().map(|period| period.end) else { return vec![] };
+    let starts: Vec<_> = records.sorted.iter().filter(|record| record.event == Event::CommitsStarted).collect();
+    let stall = |record: &'a Record| {
+        let Event::CommitsStopped { reason, after_ms } = record.event else { return None };
+        let later = &starts[starts.partition_point(|start| start.at_ms < record.at_ms)..];
+        let resumed = later.iter().find(|start| start.host != record.host || start.at_ms - record.at_ms > JITTER_MS);
+        let start_ms = record.at_ms.saturating_add(after_ms.max(0));
+        let end_ms = resumed.map_or(horizon_ms, |start| start.at_ms.min(horizon_ms));
+        let is_contradicted = overlap_ms(&working, start_ms..end_ms) > MAX_UNNOTICED_MS
+            || (resumed.is_none() && overlap_ms(&working, end_ms - 1..end_ms) > 0);
+        if end_ms - start_ms < MIN_STALL_MS || is_contradicted {
+            return None;
+        }
+        let next_view_ms = from(&observed, end_ms).first().map_or(end_ms, |period| period.start.max(end_ms));
+        // If the first view has the database down, clients could not reach the writer yet.
+        let lasts = next_view_ms - end_ms <= WARM_UP_MS && overlap_ms(&working, next_view_ms..next_view_ms + 1) == 0;
+        let period = start_ms..if lasts { next_view_ms } else { end_ms };
+        Some(Stall { period, works_until_ms: next_view_ms.min(end_ms + WARM_UP_MS), host: &record.host, reason })
+    };
+    let mut stalls: Vec<_> = records.sorted.iter().copied().filter_map(stall).collect();
+    stalls.sort_by_key(|stall| stall.period.start);
+    stalls
+}
+
+impl Stall<'_> {
+    pub fn entry(&self) -> Entry {
+        let note = match self.reason {
+            StopReason::Stalled => Note::new("history-writer-stalled"),
+            StopReason::AgentDown => Note::new("history-writer-agent-down"),
+            StopReason::HostDown => Note::new("history-writer-host-down"),
+        };
+        let entry = Entry::new(self.period.start, Kind::WritesStopped, note.with("host", self.host));
+        entry.on(self.host).of(Capability::Database.id())
+    }
+}
+
+/// The disjoint periods that sorted spans cover.
+fn union<'a>(spans: impl Iterator<Item = &'a Span<'a>>) -> Vec<Range<i64>> {
+    let mut periods: Vec<Range<i64>> = Vec::new();
+    for span in spans {
+        match periods.last_mut().filter(|last| span.from_ms <= last.end) {
+            Some(last) => last.end = last.end.max(span.until_ms),
+            None => periods.push(span.from_ms..span.until_ms),
+        }
+    }
+    periods
+}
+
+/// The periods that have not ended at a time.
+fn from(periods: &[Range<i64>], at_ms: i64) -> &[Range<i64>] {
+    &periods[periods.partition_point(|period| period.end <= at_ms)..]
+}
+
+fn overlap_ms(periods: &[Range<i64>], with: Range<i64>) -> i64 {
+    let overlapping = from(periods, with.start).iter().take_while(|period| period.start < with.end);
+    overlapping.map(|period| period.end.min(with.end) - period.start.max(with.start)).sum()
+}

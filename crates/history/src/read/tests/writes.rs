@@ -1,0 +1,110 @@
+//! Outages that only the writer's heartbeats show in full, and their causes.
+
+use wire::Note;
+use wire::history::StopReason::{self, AgentDown, HostDown, Stalled};
+use wire::history::Topic;
+
+use super::*;
+
+const DOWN: World = World { serving: None, ..HEALTHY };
+const OFF: World = World { sides: [None; 3], serving: None };
+
+/// The second, the host and the event.
+type Row = (i64, &'static str, Event);
+
+fn stopped(second: i64, reason: StopReason, after_seconds: i64) -> Row {
+    (second, "a", Event::CommitsStopped { reason, after_ms: after_seconds * 1000 })
+}
+
+fn started(second: i64, host: &'static str) -> Row {
+    (second, host, Event::CommitsStarted)
+}
+
+/// The phases begin after 20 healthy seconds.
+fn simulate(phases: &[(i64, World)], rows: Vec<Row>) -> (Simulation, Timeline) {
+    let mut cluster = Simulation::at(0);
+    cluster.run(20, HEALTHY);
+    phases.iter().for_each(|(seconds, world)| cluster.run(*seconds, *world));
+    rows.into_iter().for_each(|(second, host, event)| cluster.record(second * 1000, host, event));
+    let timeline = timeline(&cluster.read(&[0, 1, 2]), &Filter::default());
+    (cluster, timeline)
+}
+
+#[test]
+fn downtime_is_measured_between_heartbeats() {
+    let stall = |reason, after, end| vec![stopped(20, reason, after), started(end, "a")];
+    // What the recorders see, the heartbeats, and the seconds of downtime with their cause.
+    let cases = [
+        ("unnoticed", vec![], stall(Stalled, 0, 23), Some((3, "stalled"))),
+        ("noticed late", vec![(3, HEALTHY), (14, DOWN)], stall(Stalled, 0, 37), Some((17, "stalled"))),
+        ("stopped agents", vec![(14, OFF)], stall(AgentDown, 3, 31), Some((8, "agent-down"))),
+        ("power loss", vec![(600, OFF), (6, DOWN)], stall(HostDown, 0, 626), Some((606, "host-down"))),
+        ("a late virtual IP", vec![(12, OFF), (4, DOWN)], stall(HostDown, 0, 30), Some((16, "host-down"))),
+        ("restarted agents", vec![(6, OFF)], stall(AgentDown, 4, 23), None),
+        ("a switchover", vec![], vec![stopped(20, Stalled, 0), started(21, "b")], None),
+        ("a successor of an earlier release", vec![], vec![stopped(27, Stalled, 0)], None),
+        ("a restored snapshot", vec![], vec![stopped(5, HostDown, 0), started(25, "b")], None),
+    ];
+    for (name, mut phases, rows, expected) in cases {
+        phases.push((10, HEALTHY));
+        let (cluster, Timeline { incidents, .. }) = simulate(&phases, rows);
+        let summary = |it: &Incident| ((it.outages[0].duration_ms.unwrap() + 500) / 1000, it.cause.note.code.clone());
+        let wanted = expected.map(|(seconds, cause)| (seconds, format!("history-writer-{cause}")));
+        assert_eq!(Vec::from_iter(incidents.iter().map(summary)), Vec::from_iter(wanted), "{name}");
+        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], expected.map_or(0, |(seconds, _)| seconds), "{name}");
+    }
+}
+
+#[test]
+fn a_stall_is_shown_while_it_lasts() {
+    let (cluster, _) = simulate(&[(3, HEALTHY), (5, DOWN)], vec![stopped(20, Stalled, 0)]);
+    assert_eq!(cluster.lines(&[0, 1, 2]), ["20 outage-started database", "20 writer-stalled a"]);
+}
+
+#[test]
+fn a_long_power_failure_is_one_incident_with_one_gap() {
+    let rows = vec![stopped(19, HostDown, 0), (615, "a", Event::Booted), started(618, "a")];
+    let (cluster, Timeline { incidents, .. }) = simulate(&[(600, OFF), (10, HEALTHY)], rows);
+    let expected = [
+        "19 outage-started database",
+        "19 writer-host-down a",
+        "19 not-recorded  600s",
+        "615 booted a",
+        "618 outage-ended database 599s",
+    ];
+    assert_eq!((cluster.lines(&[0, 1, 2]), incidents.len()), (expected.map(str::to_owned).to_vec(), 1));
+}
+
+#[test]
+fn an_outage_and_its_failover_have_the_most_specific_cause() {
+    let (note, component) = (|| Note::new("database-silent"), || "replication".to_owned());
+    let repair =
+        |second| (second, "a", Event::Notice { topic: Topic::Repair, component: Some(component()), note: note() });
+    let failed = |second, reason| (second, "a", Event::MemberFailed { component: component(), reason: Some(reason) });
+    let blocked = |second| (second, "a", Event::WritesBlocked(note()));
+    let cases = [
+        ("nothing else is known", vec![], Kind::WritesStopped),
+        ("a lock", vec![blocked(24)], Kind::WritesBlocked),
+        ("an earlier lock", vec![blocked(5)], Kind::WritesStopped),
+        ("a lock that fails a probe", vec![failed(21, note()), blocked(22)], Kind::WritesBlocked),
+        ("a kill", vec![repair(25), failed(25, note())], Kind::Repair),
+        ("a fence", vec![repair(19), failed(20, note())], Kind::Repair),
+        ("a symptom before the kill", vec![failed(21, Note::new("agent-no-writer")), repair(25)], Kind::Repair),
+        ("a clone after a crash", vec![failed(20, note()), repair(26)], Kind::MemberFailed),
+        ("a clone after the outage", vec![repair(35)], Kind::WritesStopped),
+    ];
+    for (name, mut rows, expected) in cases {
+        rows.extend([stopped(20, Stalled, 0), started(30, "b")]);
+        rows.extend([(0, "a", Event::RoleHeld("writer".into())), (30, "b", Event::RoleAcquired("writer".into()))]);
+        let (_, Timeline { events, incidents, .. }) = simulate(&[(10, DOWN), (10, HEALTHY)], rows);
+        assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.cause.kind)), [expected], "{name}");
+        let failover = events.iter().find(|entry| entry.kind == Kind::Failover).unwrap();
+        assert_eq!(failover.note.inner("cause").unwrap().code, incidents[0].cause.note.code, "{name}");
+    }
+}
+
+#[test]
+fn an_outage_is_never_its_own_cause() {
+    let (_, Timeline { incidents, .. }) = simulate(&[(10, DOWN), (10, HEALTHY)], vec![]);
+    assert_eq!(incidents[0].cause.note.code, "history-cause-unknown");
+}
