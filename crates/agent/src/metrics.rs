@@ -102,9 +102,11 @@ fn of_cluster(text: &str, cluster: &str) -> String {
 }
 
 /// Metric, help, and the reading that it is, of whatever component has such a probe.
-const OF_ALL: [(&str, &str, &str); 4] = [
+const OF_ALL: [(&str, &str, &str); 6] = [
     ("quorate_disk_size_bytes", "Size of the filesystem on which a component keeps its data.", "diskSize"),
     ("quorate_disk_free_bytes", "Free space on the filesystem that holds a component's data.", "diskFree"),
+    ("quorate_disk_inodes", "Inodes of the filesystem that holds a component's data.", "inodes"),
+    ("quorate_disk_free_inodes", "Free inodes on the filesystem that holds a component's data.", "inodesFree"),
     ("quorate_database_connections", "Connections in use on the local database.", "connections"),
     ("quorate_database_connections_limit", "Connection limit of the local database.", "connectionsLimit"),
 ];

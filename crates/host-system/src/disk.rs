@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use net::probes::ProbeResult;
 use rustix::io::Errno;
+use wire::disk::Inodes;
 use wire::{Disk, Note};
 
 const MIB: u64 = 1 << 20;
@@ -31,6 +32,7 @@ fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
         free: seen.f_bavail.saturating_mul(seen.f_frsize),
         logs: 0,
         rotational: false,
+        inodes: (seen.f_files > 0).then_some(Inodes { total: seen.f_files, free: seen.f_favail }),
     }
 }
 
@@ -39,9 +41,9 @@ pub fn has_room(directory: &Path) -> ProbeResult {
     under(directory).map_or_else(ProbeResult::good, |disk| judge(directory, &disk))
 }
 
-/// Whether nothing more can be written in a directory. Where that cannot be told it is not taken for so.
+/// Whether a directory is known to have run out of blocks or inodes.
 pub fn full(directory: &Path) -> bool {
-    rustix::fs::statvfs(directory).is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) < wire::disk::ROOM)
+    room(directory).is_some_and(|disk| disk.full() || disk.inodes.is_some_and(Inodes::exhausted))
 }
 
 pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
@@ -50,13 +52,25 @@ pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
         let logs = if disk.logs < MIB { "none".to_owned() } else { (disk.logs / MIB).to_string() };
         note.with("used", disk.used_percent()).with("free", disk.free / MIB).with("logs", logs)
     };
-    let seen = if disk.full() {
+    let inode_note = |code: &str, inodes: Inodes| {
+        Note::new(code)
+            .with("directory", directory.display())
+            .with("mount", disk.mount.display())
+            .with("free", inodes.free)
+    };
+    let mut seen = if disk.full() {
         ProbeResult::bad(note("disk-full"))
+    } else if let Some(inodes) = disk.inodes.filter(|inodes| inodes.exhausted()) {
+        ProbeResult::bad(inode_note("disk-inodes-exhausted", inodes))
     } else if disk.tight() {
         ProbeResult { note: Some(note("disk-filling")), ..ProbeResult::good() }
     } else {
-        ProbeResult::good()
+        let scarce = disk.inodes.filter(|inodes| inodes.scarce());
+        ProbeResult { note: scarce.map(|inodes| inode_note("disk-inodes-scarce", inodes)), ..ProbeResult::good() }
     };
+    if let Some(inodes) = disk.inodes {
+        seen = seen.reading("inodes", inodes.total).reading("inodesFree", inodes.free);
+    }
     seen.reading("directory", directory.display()).reading("diskSize", disk.size).reading("diskFree", disk.free)
 }
 
@@ -99,7 +113,7 @@ mod tests {
     fn a_disk_is_named_before_it_is_full_and_when_it_is() {
         let data = Path::new("/var/lib/mysql");
         let judged = |free: u64, logs: u64| {
-            let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs, rotational: false };
+            let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs, ..Disk::default() };
             let seen = judge(data, &disk);
             (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
         };
@@ -108,6 +122,21 @@ mod tests {
         assert_eq!(judged(1100 * MIB, 919 * MIB), (true, filling.to_owned()));
         let full = "disk-full directory=/var/lib/mysql free=0 logs=none mount=/var used=100";
         assert_eq!(judged(4096, 0), (false, full.to_owned()));
+    }
+
+    #[test]
+    fn inodes_count_as_disk_space() {
+        for (total, free, ok, code) in [
+            (1000, 500, true, None),
+            (1000, 100, true, Some("disk-inodes-scarce")),
+            (1000, 3, false, Some("disk-inodes-exhausted")),
+            (100_000_000, 1_000_000, true, None),
+        ] {
+            let disk =
+                Disk { size: 100 * MIB, free: 50 * MIB, inodes: Some(Inodes { total, free }), ..Disk::default() };
+            let seen = judge(Path::new("/data"), &disk);
+            assert_eq!((seen.ok, seen.note.as_ref().map(|note| note.code.as_str())), (ok, code));
+        }
     }
 
     #[test]

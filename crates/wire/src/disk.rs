@@ -14,6 +14,27 @@ pub const TIGHT_PERCENT: u64 = 15;
 /// ... unless more than this is free, in bytes: so much lasts on any disk.
 pub const TIGHT: u64 = 50 * GIB;
 
+/// Fewer free inodes count as none: a log rotation or a table rebuild needs several.
+pub const INODE_ROOM: u64 = 16;
+/// The counterpart of [`TIGHT`] for inodes.
+pub const INODES_TIGHT: u64 = 100_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Inodes {
+    pub total: u64,
+    pub free: u64,
+}
+
+impl Inodes {
+    pub fn exhausted(self) -> bool {
+        self.free < INODE_ROOM
+    }
+
+    pub fn scarce(self) -> bool {
+        self.free < INODES_TIGHT && self.free * 100 < self.total.saturating_mul(TIGHT_PERCENT)
+    }
+}
+
 /// A filesystem. Sizes are in bytes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -29,6 +50,9 @@ pub struct Disk {
     /// The kernel reports its block device as rotational. Virtual disks often do, whatever backs them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub rotational: bool,
+    /// `None` if the filesystem has no inode limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inodes: Option<Inodes>,
 }
 
 impl Disk {

@@ -1,6 +1,6 @@
 //! What an engine has left on a host: room on its disk, connections for clients. Both are seen while there still is some.
 
-use wire::disk::{ROOM, TIGHT, TIGHT_PERCENT};
+use wire::disk::{INODE_ROOM, INODES_TIGHT, ROOM, TIGHT, TIGHT_PERCENT};
 use wire::{Probe, ProbeKind};
 
 use crate::component::{AlertRule, Messages};
@@ -21,12 +21,16 @@ pub fn connections(component: &str) -> Probe {
 
 /// Wakes somebody before a component's disk is full, and when it is.
 pub fn disk_watches(component: &str) -> Vec<AlertRule> {
-    let of = |metric: &str| format!("quorate_disk_{metric}_bytes{{component=\"{component}\"}}");
-    let (free, size) = (of("free"), of("size"));
-    let tight = format!("{free} < {TIGHT} and {free} * 100 < {size} * {TIGHT_PERCENT}");
+    let [free, size, free_inodes, inodes] = ["free_bytes", "size_bytes", "free_inodes", "inodes"]
+        .map(|metric| format!("quorate_disk_{metric}{{component=\"{component}\"}}"));
+    let tight = format!(
+        "({free} < {TIGHT} and {free} * 100 < {size} * {TIGHT_PERCENT}) or \
+         ({free_inodes} < {INODES_TIGHT} and {free_inodes} * 100 < {inodes} * {TIGHT_PERCENT})"
+    );
+    let full = format!("{free} < {ROOM} or {free_inodes} < {INODE_ROOM}");
     vec![
         AlertRule { name: "disk-filling", expression: tight, hold_s: 300, critical: false },
-        AlertRule { name: "disk-full", expression: format!("{free} < {ROOM}"), hold_s: 5, critical: true },
+        AlertRule { name: "disk-full", expression: full, hold_s: 5, critical: true },
     ]
 }
 

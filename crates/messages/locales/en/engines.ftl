@@ -89,3 +89,5 @@ note-settings-no-directory = the directory { $path } (`{ $setting }` in `databas
 note-settings-no-zone = the time zone { $zone } (`default_time_zone` in `database.settings`) is unknown to this database server, so it would not start. Use an offset such as "+08:00", or load the time zone tables with `mariadb-tzinfo-to-sql` (in mariadb-client, not in the engine image)
 note-settings-no-room = `{ $setting }` in `database.settings` requires { $needed } MiB in { $directory }, but only { $free } MiB is free, so the server would not start. Lower the value or free some space
 note-settings-fatal = { $why }. Only this host has the new `database.settings`. Fix or revert them, then run `quorate apply`
+note-disk-inodes-exhausted = filesystem { $mount } has run out of inodes ({ $free } free): cannot create files in { $directory }. Delete unneeded files; `du --inodes -x { $mount }` counts them
+note-disk-inodes-scarce = filesystem { $mount } is running out of inodes: { $free } left for { $directory }. Delete unneeded files; `du --inodes -x { $mount }` counts them

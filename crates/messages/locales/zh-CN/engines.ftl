@@ -89,3 +89,5 @@ note-settings-no-directory = `database.settings` 中的 `{ $setting }` 指向 { 
 note-settings-no-zone = 此主机上的数据库无法识别时区 { $zone }，以它作为 `database.settings` 中的 `default_time_zone` 将无法启动。请写成偏移量，例如 "+08:00"；或先把时区表导入数据库（`mariadb-tzinfo-to-sql`，在软件包 mariadb-client 中；引擎镜像里没有它）
 note-settings-no-room = `database.settings` 中的 `{ $setting }` 需要 { $directory } 中有 { $needed } MiB，而此主机上只剩 { $free } MiB：数据库将无法启动。请调小该值或释放空间
 note-settings-fatal = { $why }。只有这台主机写入了新的 `database.settings`：请在文件中改正或撤回它们，然后重新运行 `quorate apply`
+note-disk-inodes-exhausted = 文件系统 { $mount } 的 inode 已耗尽（剩余 { $free } 个）：无法在 { $directory } 中创建文件。请删除不需要的文件；可用 `du --inodes -x { $mount }` 统计
+note-disk-inodes-scarce = 文件系统 { $mount } 的 inode 即将耗尽：{ $directory } 还剩 { $free } 个。请删除不需要的文件；可用 `du --inodes -x { $mount }` 统计
