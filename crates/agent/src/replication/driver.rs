@@ -295,7 +295,9 @@ impl Driver {
             Ask::Switchover { to } if matches!(self.node.state(), NodeState::Primary { .. }) => {
                 Order::Switchover { to }
             }
-            Ask::Switchover { .. } => return Told::Refused(Note::new("database-not-primary").with("host", &self.me)),
+            Ask::Switchover { .. } | Ask::Pause {} | Ask::Resume {} => {
+                return Told::Refused(Note::new("database-not-primary").with("host", &self.me));
+            }
             Ask::Force {} | Ask::Rebuild {} if leads => {
                 return Told::Refused(Note::new(LEADS).with("host", &self.me));
             }

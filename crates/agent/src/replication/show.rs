@@ -287,6 +287,7 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
         relievable: node.needed(now) == Some(failover::Needed::UntilRelieved),
         leader: view.and_then(|v| v.leader.as_ref()).map(|l| l.host.clone()),
         record: view.and_then(EtcdFacts::known).map(|r| wire_db::RecordSummary {
+            paused: false,
             epoch: r.epoch,
             primary: r.primary.host.clone(),
             sync: r.sync.iter().map(|m| m.host.clone()).collect(),

@@ -1,6 +1,7 @@
 //! A MariaDB server on this host, whether alone, in Galera or replicated: questions over its socket, its schemas and
 //! accounts, its settings, what its files tell. And databases elsewhere that somebody else keeps.
 
+pub mod blocker;
 pub mod checksum;
 pub mod columns;
 mod complaint;
@@ -8,6 +9,7 @@ pub mod connections;
 pub mod external;
 pub mod external_probe;
 mod files;
+pub mod guarded;
 pub mod inherited;
 mod initialize;
 pub mod keys;

@@ -119,7 +119,8 @@ mod tests {
             position: "0-1-9".to_owned(),
             ..Server::default()
         };
-        let record = RecordSummary { epoch: 7, primary: "node1".to_owned(), sync: vec!["node2".to_owned()] };
+        let record =
+            RecordSummary { paused: false, epoch: 7, primary: "node1".to_owned(), sync: vec!["node2".to_owned()] };
         Status {
             host: "node2".to_owned(),
             state: MemberState::Following,

@@ -214,7 +214,12 @@ pub fn follower(host: &Host, primary: &str) -> ReplicaFacts {
         state,
         coordinated: true,
         leader: Some(primary.to_owned()),
-        record: Some(RecordSummary { epoch: 7, primary: primary.to_owned(), sync: vec!["node2".to_owned()] }),
+        record: Some(RecordSummary {
+            paused: false,
+            epoch: 7,
+            primary: primary.to_owned(),
+            sync: vec!["node2".to_owned()],
+        }),
         ..Status::default()
     };
     ReplicaFacts { data: true, foreign_schemas: vec!["platform".to_owned()], agent: Some(agent), log: None }

@@ -18,7 +18,12 @@ impl Database {
             state: if leader == Some(host) { MemberState::Primary } else { MemberState::Following },
             coordinated,
             leader: leader.map(HostName::to_string),
-            record: record.map(|primary| RecordSummary { epoch: 1, primary: primary.to_string(), sync: vec![] }),
+            record: record.map(|primary| RecordSummary {
+                paused: false,
+                epoch: 1,
+                primary: primary.to_string(),
+                sync: vec![],
+            }),
             ..Status::default()
         };
         let piloted = replicated && !matches!(server.state, State::Stopped | State::Alone);

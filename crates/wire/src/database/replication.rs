@@ -1,6 +1,7 @@
 //! What the helper and the operator's program ask of a database host's agent over its own socket, [`AGENT_SOCKET`]: one
 //! JSON line there, one JSON line back.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,9 @@ pub const ERRANT: &str = "replication-errant";
 /// The trouble of a former primary whose data is older than that of the replica named by the argument `ahead`.
 pub const ROLLED_BACK: &str = "replication-rolled-back";
 
+/// The reading of a primary that serves without etcd.
+pub const FAILSAFE: &str = "failsafe";
+
 /// Why a server is needed.
 pub const NEEDED: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
 pub const LEADS: &str = "database-leads";
@@ -66,6 +70,10 @@ pub enum Ask {
     /// This host's server is to be stopped. Refused for as long as it is needed, with [`LEADS`], [`AWAITS_RELIEF`] or
     /// [`MAY_TAKE_OVER`]; another replica becomes synchronous meanwhile.
     Rest {},
+    /// Pause automatic failover. Only the primary accepts this.
+    Pause {},
+    /// Resume automatic failover. Only the last primary accepts this, because its fence must be rearmed first.
+    Resume {},
 }
 
 /// What is answered.
@@ -109,6 +117,18 @@ pub struct Status {
     /// Commits have waited for a replica's acknowledgement for longer than it takes to replace the replica.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub writes_stalled: bool,
+    /// Why the primary's heartbeat cannot commit, although its server is alive.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub blocked: Option<Note>,
+    /// The primary serves without etcd, because all other members confirm it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub failsafe: bool,
+    /// The agent understands [`Ask::Pause`].
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub pausable: bool,
+    /// Failover is paused, and this primary's client access and virtual IP do not expire.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub pinned: bool,
     /// A comparison requested by [`Ask::Verify`] has not finished yet.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub verifying: bool,
@@ -124,6 +144,9 @@ pub struct Verification {
     /// The number of identical tables.
     pub identical: usize,
     pub different: Vec<String>,
+    /// The columns that differ, by table. Absent if rows are missing, or if the columns could not be determined.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub columns: BTreeMap<String, Vec<String>>,
     /// Tables that differ between Galera members without a majority for any version.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub disputed: Vec<String>,
@@ -181,6 +204,9 @@ pub struct RecordSummary {
     pub primary: String,
     /// Hosts of which one is sure to have whatever was acknowledged; empty: the primary alone has it.
     pub sync: Vec<String>,
+    /// An operator has paused automatic failover.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub paused: bool,
 }
 
 /// The local server.

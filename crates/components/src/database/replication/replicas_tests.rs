@@ -17,8 +17,12 @@ fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<Ho
                 lag_ms: follows.then_some(0),
                 ..Server::default()
             };
-            let record =
-                RecordSummary { epoch: 7, primary: "a".into(), sync: sync.iter().map(|s| (*s).into()).collect() };
+            let record = RecordSummary {
+                paused: false,
+                epoch: 7,
+                primary: "a".into(),
+                sync: sync.iter().map(|s| (*s).into()).collect(),
+            };
             let status = Status {
                 host: (*host).into(),
                 state: *state,
@@ -156,7 +160,7 @@ fn a_replica_that_had_a_filter_is_the_last_choice() {
 fn nobody_takes_over_without_etcds_quorum() {
     let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
     let if_lost = |coordinated, failed: &[&str]| {
-        let record = RecordSummary { epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
+        let record = RecordSummary { paused: false, epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
         let status = Status { state: MemberState::Primary, coordinated, record: Some(record), ..Status::default() };
         let told = [("node1".into(), status)].into();
         let works = |component: &str, host: &HostName| component != "etcd" || !failed.contains(&host.as_str());
@@ -282,7 +286,8 @@ fn a_takeover_serves_clients_only_with_a_service_link() {
     ];
     let mut told = told(&members, &["node2"]);
     for status in told.values_mut() {
-        status.record = Some(RecordSummary { epoch: 7, primary: "node1".into(), sync: vec!["node2".into()] });
+        status.record =
+            Some(RecordSummary { paused: false, epoch: 7, primary: "node1".into(), sync: vec!["node2".into()] });
     }
     let cases: [(&[&str], _); 3] = [
         (&["node3"], "db-fate-takes-over heir=node2"),

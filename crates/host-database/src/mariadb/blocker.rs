@@ -1,0 +1,40 @@
+//! Finds the client session that delays commits. Statement text is never reported, because it can contain data.
+
+use wire::Note;
+
+use super::{Session, Trouble};
+
+/// Needs the `metadata_lock_info` plugin. The holder of a global read lock is often idle.
+const HOLDS_LOCK: &str = "ID IN (SELECT THREAD_ID FROM information_schema.METADATA_LOCK_INFO \
+    WHERE LOCK_MODE IN ('MDL_BACKUP_FTWRL1', 'MDL_BACKUP_FTWRL2', 'MDL_BACKUP_WAIT_COMMIT') \
+    OR (TABLE_SCHEMA = 'quorate' AND LOCK_MODE IN ('MDL_SHARED_READ_ONLY', 'MDL_SHARED_NO_READ_WRITE')))";
+const RUNS_LONG: &str =
+    "COMMAND IN ('Query', 'Execute', 'Bulk_execute') AND TIME >= 1 AND STATE NOT LIKE 'Waiting for%lock'";
+const COMMITS: &str = "STATE IN ('Commit', 'Commit implicit', 'Writing to binlog')";
+
+/// The holder of a lock on all writes, or else the oldest commit, or else the oldest statement. Needs `PROCESS`.
+pub fn find(session: &mut Session) -> Result<Option<Note>, Trouble> {
+    if let Ok(Some((note, _))) = oldest(session, "database-locked-by", HOLDS_LOCK) {
+        return Ok(Some(note));
+    }
+    Ok(oldest(session, "database-busy-with", RUNS_LONG)?.map(|(note, state)| note.with("state", state)))
+}
+
+/// Whether a commit has been running for seconds. Lock waits may then be mere symptoms of a hung disk.
+pub fn has_slow_commit(session: &mut Session) -> Result<bool, Trouble> {
+    let query = format!("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE {COMMITS} AND TIME >= 2");
+    Ok(session.first::<u64>(&query)? > Some(0))
+}
+
+fn oldest(session: &mut Session, code: &str, condition: &str) -> Result<Option<(Note, String)>, Trouble> {
+    let found: Option<(u64, String, String, String)> = session.first(&format!(
+        "SELECT ID, USER, HOST, IFNULL(STATE, '') FROM information_schema.PROCESSLIST \
+         WHERE ID <> CONNECTION_ID() AND USER <> 'system user' AND {condition} ORDER BY {COMMITS} DESC, TIME_MS DESC LIMIT 1"
+    ))?;
+    Ok(found.map(|(id, user, client, state)| {
+        (
+            Note::new(code).with("id", id).with("user", net::tame(&user)).with("client", net::tame(&client)),
+            net::tame(&state),
+        )
+    }))
+}

@@ -1,0 +1,42 @@
+//! Global variables that the guarantee against lost writes depends on. MariaDB cannot lock them, so the agents restore them.
+
+use host_system::history::notice_repair;
+use wire::Note;
+
+use super::{Session, Trouble};
+
+/// A variable and its required value, as `SELECT` returns it: booleans are `0` and `1`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Guarded {
+    pub name: &'static str,
+    pub value: &'static str,
+}
+
+/// A committed transaction survives a power loss.
+pub const DURABLE: &[Guarded] = &[Guarded { name: "innodb_flush_log_at_trx_commit", value: "1" }];
+
+/// The variables that differ, with their current values.
+pub fn changed(session: &mut Session, variables: &[Guarded]) -> Result<Vec<(Guarded, String)>, Trouble> {
+    let columns: Vec<_> = variables.iter().map(|Guarded { name, .. }| format!("@@GLOBAL.{name} AS {name}")).collect();
+    let mut values = session.named(&format!("SELECT {}", columns.join(", ")))?.pop().unwrap_or_default();
+    let current =
+        variables.iter().filter_map(|variable| Some((*variable, values.remove(&variable.name.to_lowercase())?)));
+    Ok(current.filter(|(variable, found)| !found.eq_ignore_ascii_case(variable.value)).collect())
+}
+
+/// Restores the variables that differ, records each in the history, and returns their number.
+pub fn restore(session: &mut Session, component: &'static str, variables: &[Guarded]) -> Result<usize, Trouble> {
+    let changed = changed(session, variables)?;
+    for (Guarded { name, value }, found) in &changed {
+        let quote = if value.parse::<u64>().is_ok() { "" } else { "'" };
+        session.change(&format!("SET GLOBAL {name} = {quote}{value}{quote}"))?;
+        record(component, name, found, value);
+    }
+    Ok(changed.len())
+}
+
+pub(crate) fn record(component: &'static str, variable: &str, found: &str, value: &str) {
+    tracing::warn!(variable, found, value, "restored a server variable");
+    let note = Note::new("history-setting-restored").with("variable", variable).with("found", net::tame(found));
+    notice_repair(Some(component), note.with("value", value));
+}
