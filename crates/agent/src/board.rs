@@ -16,6 +16,7 @@ use crate::election::Grant;
 use crate::grants::Told;
 use crate::history::WriteReports;
 use crate::links::Links;
+use crate::network::Network;
 
 /// The name of the database's verdict.
 pub const DATABASE: &str = "database";
@@ -105,6 +106,7 @@ pub struct Board {
     galera: RwLock<GaleraState>,
     pub(crate) links: Links,
     pub(crate) writes: WriteReports,
+    pub(crate) network: Network,
 }
 
 impl Board {
@@ -126,6 +128,7 @@ impl Board {
             galera: RwLock::default(),
             links: Links::default(),
             writes: WriteReports::default(),
+            network: Network::default(),
         }
     }
 
@@ -199,6 +202,10 @@ impl Board {
 
     /// What somebody is told who asks for a verdict or a choice; `None` when there is none of this name.
     pub fn answer(&self, name: &str) -> Option<Verdict> {
+        if let Some(choice) = name.strip_prefix(wire::reach::INCUMBENT) {
+            let ok = self.is_incumbent(choice);
+            return Some(Verdict { verdict: name.to_owned(), ok, note: None, age_ms: 0, still: false });
+        }
         let starting = || self.will_answer(name).then(|| Verdict::no(name, Note::new("agent-starting")));
         let mut verdict = self.chosen(name).or_else(|| self.verdict(name)).or_else(starting)?;
         let mut affirmed = self.affirmed.write().unwrap_or_else(PoisonError::into_inner);
@@ -258,6 +265,17 @@ impl Board {
         *self.galera.read().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// The hosts with packet loss, an MTU black hole or a flapping link, possibly including this one. Always a minority.
+    pub fn impaired_hosts(&self) -> BTreeSet<String> {
+        self.network.report().impaired.into_keys().collect()
+    }
+
+    /// Whether this host should keep a virtual IP that another host claims too. Not if it is the one that was cut off.
+    fn is_incumbent(&self, choice: &str) -> bool {
+        let judged = self.judged.read().unwrap_or_else(PoisonError::into_inner);
+        judged.get(choice).is_some_and(|judged| judged.incumbent) && self.network.is_with_majority()
+    }
+
     /// Puts up for which choices this host stands.
     pub fn judge(&self, judged: BTreeMap<String, Judged>) {
         *self.judged.write().unwrap_or_else(PoisonError::into_inner) = judged;
@@ -268,7 +286,9 @@ impl Board {
         let judged = self.judged.read().unwrap_or_else(PoisonError::into_inner);
         let judged = judged.get(choice)?;
         match &judged.opinion {
-            Opinion::Yields(host) => Some(wire::reach::yields(choice, host, judged.maintenance)),
+            Opinion::Yields(host) => {
+                Some(wire::reach::yields(choice, host, judged.maintenance, self.network.is_impaired()))
+            }
             Opinion::Unknown | Opinion::Stands => {
                 judged.successor.as_ref().map(|host| Note::new("galera-writer-hands-over").with("host", host))
             }
@@ -294,7 +314,9 @@ impl Board {
         };
         Some(match judged.opinion {
             _ if !verdict.ok => verdict,
-            Opinion::Yields(host) => no(wire::reach::yields(choice, &host, judged.maintenance)),
+            Opinion::Yields(host) => {
+                no(wire::reach::yields(choice, &host, judged.maintenance, self.network.is_impaired()))
+            }
             Opinion::Unknown if !judged.address.is_some_and(host_system::probes::holds) => {
                 no(Note::new("agent-starting"))
             }
@@ -377,6 +399,7 @@ mod tests {
                 opinion,
                 outdated: None,
                 maintenance: false,
+                incumbent: false,
                 successor: None,
             };
             board.judge([("vip-platform".to_owned(), judged)].into());
@@ -399,6 +422,7 @@ mod tests {
             opinion: Opinion::Stands,
             outdated: Some(4),
             maintenance: false,
+            incumbent: false,
             successor: None,
         };
         board.judge([("vip-platform".to_owned(), judged)].into());

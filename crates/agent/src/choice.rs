@@ -24,6 +24,8 @@ pub struct Judged {
     pub outdated: Option<u64>,
     /// It is left to others because somebody works on this host.
     pub maintenance: bool,
+    /// It is the established holder of the address.
+    pub incumbent: bool,
     /// The member that takes over because the rows of this writer may differ.
     pub successor: Option<String>,
 }

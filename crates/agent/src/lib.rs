@@ -17,6 +17,7 @@ mod grants;
 mod history;
 mod links;
 mod metrics;
+mod network;
 mod port;
 mod reach;
 pub mod recover;
@@ -68,6 +69,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     }
     checks::start("others", &config.others, checks::METRIC, &board)?;
     links::start(&config, &board)?;
+    network::start(&config, &board)?;
     reach::start(&config, &board)?;
     witness::start(&config)?;
     let history = history::start(&config, &board, repairs);

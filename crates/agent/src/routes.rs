@@ -17,7 +17,7 @@ use crate::board::{Board, DATABASE};
 use crate::metrics;
 
 /// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant`,
-/// `/links`, `/brick`, `/bootstrap` and `/metrics`; anything else is not found.
+/// `/links`, `/network`, `/brick`, `/bootstrap` and `/metrics`; anything else is not found.
 pub fn router(board: Arc<Board>) -> Router {
     Router::new()
         .route("/healthz", get(healthz))
@@ -28,6 +28,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route("/server/{name}/last-resort", get(crate::servers::last_resort))
         .route("/server/{name}/beside", get(crate::servers::beside))
         .route("/reach", get(reach))
+        .route(wire::network::ROUTE, get(network))
         .route(wire::link::ROUTE, get(links))
         .route(host_storage::glusterfs::peers::ROUTE, get(brick))
         .route(crate::grants::ROUTE, get(grant))
@@ -44,6 +45,10 @@ pub(crate) fn of_links(board: Arc<Board>) -> Router {
 /// The state of this host's network links; 503 while it is unknown.
 async fn links(State(board): State<Arc<Board>>) -> Response {
     board.links.report().map_or_else(|| StatusCode::SERVICE_UNAVAILABLE.into_response(), |it| Json(it).into_response())
+}
+
+async fn network(State(board): State<Arc<Board>>) -> Response {
+    Json(board.network.report()).into_response()
 }
 
 async fn healthz(State(board): State<Arc<Board>>) -> Response {

@@ -71,14 +71,14 @@ fn conditions(prediction: &Prediction) -> String {
 #[test]
 fn a_host_that_hears_nobody_keeps_the_addresses_of_keepalived() {
     let cases = [
-        ("three-node", "cut host node1 in", "database:node1,node2,node3 ingress:node1,node2,node3"),
+        ("three-node", "cut host node1 in", "database:node1 ingress:node1"),
         ("three-node", "cut host node3 in", "database:node3 ingress:node3"),
         ("three-node", "cut host node3", ""),
         ("three-node", "cut host node3 out", ""),
         // Who holds an address after two faults, nobody knows who sees the first moment.
         ("three-node", "cut host node3 in + kill vip node1", "database:* ingress:*"),
         // The primary of a replicated database loses its address with its lease.
-        ("cloudpods-3", "cut host node1 in", "ingress:node1,node2"),
+        ("cloudpods-3", "cut host node1 in", "ingress:node1"),
         ("cloudpods-3", "cut host node3 in", ""),
         ("five-node", "cut host node4 in", ""),
     ];

@@ -21,7 +21,7 @@ pub struct Coordinator {
     pub index: u64,
     /// Whether it shares its host with a server of the database.
     pub database: bool,
-    /// Whether its host is drained or in maintenance.
+    /// Whether its host is drained, is in maintenance, or has an impaired network.
     pub rests: bool,
 }
 

@@ -1,10 +1,10 @@
 //! Questions to etcd.
 
 use std::fs;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
 use components::agent_config::Access;
@@ -36,7 +36,26 @@ pub struct Client {
 /// The place of the endpoint that answered last. Clients of the same endpoints that share it need not find out one after
 /// another that one is lost.
 #[derive(Clone, Debug, Default)]
-pub struct Answering(Arc<AtomicUsize>);
+pub struct Answering {
+    last: Arc<AtomicUsize>,
+    avoided: Arc<RwLock<Vec<IpAddr>>>,
+}
+
+impl Answering {
+    /// Tries the endpoints on these hosts last. An endpoint that answers slowly would otherwise stay first.
+    pub fn avoid(&self, hosts: Vec<IpAddr>) {
+        *self.avoided.write().unwrap_or_else(PoisonError::into_inner) = hosts;
+    }
+
+    /// The places of the endpoints, in the order in which they are tried.
+    fn order(&self, endpoints: &[SocketAddr]) -> Vec<usize> {
+        let avoided = self.avoided.read().unwrap_or_else(PoisonError::into_inner);
+        let first = self.last.load(Ordering::Relaxed);
+        let mut order: Vec<_> = endpoints.iter().enumerate().collect();
+        order.sort_by_key(|(place, endpoint)| (avoided.contains(&endpoint.ip()), *place < first));
+        order.into_iter().map(|(place, _)| place).collect()
+    }
+}
 
 /// Whether a question may be asked again when nobody knows whether it was carried out.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -191,11 +210,10 @@ impl Client {
         again: Again,
         deadline: Instant,
     ) -> Result<A, Trouble> {
-        let first = self.good.0.load(Ordering::Relaxed);
         let count = self.endpoints.len();
         let reason = if count == 0 { "no endpoint is known" } else { "timed out before the request was sent" };
         let mut last = Trouble::Unsent(reason.to_owned());
-        for place in (0..count).map(|turn| (first + turn) % count) {
+        for place in self.good.order(&self.endpoints) {
             let left = deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 break;
@@ -211,7 +229,7 @@ impl Client {
             }
             match outcome {
                 Ok(answer) => {
-                    self.good.0.store(place, Ordering::Relaxed);
+                    self.good.last.store(place, Ordering::Relaxed);
                     return Ok(answer);
                 }
                 Err(trouble) => {
@@ -222,7 +240,7 @@ impl Client {
                     };
                     // Whatever comes of this question, the next one begins with another endpoint.
                     if trouble.elsewhere() {
-                        self.good.0.store((place + 1) % count, Ordering::Relaxed);
+                        self.good.last.store((place + 1) % count, Ordering::Relaxed);
                     }
                     last = trouble;
                     if !on {
@@ -323,6 +341,16 @@ fn read<P>(path: &Path, parse: impl Fn(&[u8]) -> Result<P, String>) -> Result<P,
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_avoided_endpoint_comes_last_even_if_it_answered() {
+        let (endpoints, answering) =
+            ([1, 2, 3].map(|n| SocketAddr::from(([127, 0, 0, n], 2379))), Answering::default());
+        answering.last.store(1, Ordering::Relaxed);
+        assert_eq!(answering.order(&endpoints), [1, 2, 0]);
+        answering.avoid(vec![endpoints[1].ip()]);
+        assert_eq!(answering.order(&endpoints), [2, 0, 1]);
+    }
 
     #[test]
     fn a_prefix_ends_before_the_next_one() {

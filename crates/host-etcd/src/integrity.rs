@@ -102,6 +102,9 @@ pub fn stopped(unit: &str) -> Result<(), Error> {
 /// Compares the member with its peers for as long as its unit runs.
 pub fn monitor(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
+    let access = member.access.clone();
+    // This is the only daemon that accompanies every member of both etcd clusters.
+    thread::spawn(move || super::leadership::watch(&access));
     let (mut pause, mut suspected) = (RETRY, false);
     loop {
         wait(&member, pause)?;

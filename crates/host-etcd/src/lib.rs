@@ -8,6 +8,7 @@
 mod answer;
 mod client;
 pub mod integrity;
+mod leadership;
 mod membership;
 mod probe;
 mod purge;

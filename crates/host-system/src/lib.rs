@@ -22,6 +22,7 @@ pub mod names;
 pub mod netlink;
 pub mod netns;
 pub mod network;
+pub mod network_quality;
 pub mod probes;
 pub mod processes;
 pub mod procfs;

@@ -13,33 +13,48 @@ use std::time::{Duration, Instant};
 use mio::net::TcpStream;
 use mio::{Events, Interest, Poll, Token};
 
-/// Tries all of them at the same time; `true` where the way is free and somebody listens.
-pub fn knock(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
-    let mut open: BTreeMap<SocketAddr, bool> = doors.iter().map(|door| (*door, false)).collect();
-    // After an error, as after the time limit, the remaining ports count as closed.
-    let _ = await_handshakes(&mut open, Instant::now() + limit);
-    open
+/// The result of one connection attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Handshake {
+    Accepted,
+    Refused,
+    Unanswered,
 }
 
-fn await_handshakes(open: &mut BTreeMap<SocketAddr, bool>, deadline: Instant) -> io::Result<()> {
-    let (mut poll, mut events, mut waiting) = (Poll::new()?, Events::with_capacity(64), BTreeMap::new());
-    for (index, door) in open.keys().enumerate() {
-        let Ok(mut socket) = begin(*door) else { continue };
-        if poll.registry().register(&mut socket, Token(index), Interest::WRITABLE).is_ok() {
-            waiting.insert(Token(index), (*door, socket));
-        }
+/// Tries all of them at the same time; `true` where the way is free and somebody listens.
+pub fn knock(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
+    // After a local error, all ports count as closed.
+    let mut results = handshakes(&Vec::from_iter(doors.iter().copied()), limit).unwrap_or_default().into_iter();
+    doors.iter().map(|door| (*door, results.next() == Some(Handshake::Accepted))).collect()
+}
+
+/// Makes one attempt for each entry, in parallel. With a limit under a second, the kernel repeats no packet.
+pub fn handshakes(targets: &[SocketAddr], limit: Duration) -> io::Result<Vec<Handshake>> {
+    let mut results = vec![Handshake::Unanswered; targets.len()];
+    let (mut poll, mut events, mut waiting) = (Poll::new()?, Events::with_capacity(targets.len()), BTreeMap::new());
+    for (index, (target, result)) in targets.iter().zip(&mut results).enumerate() {
+        let Ok(mut socket) = begin(*target) else { continue };
+        poll.registry().register(&mut socket, Token(index), Interest::WRITABLE)?;
+        waiting.insert(Token(index), (result, socket));
     }
-    while let Some(left) = deadline.checked_duration_since(Instant::now()).filter(|_| !waiting.is_empty()) {
+    let (deadline, mut expired) = (Instant::now() + limit, false);
+    // A process that was paused or starved must not conclude that its peers are down, so the last poll follows the deadline.
+    while !waiting.is_empty() && !expired {
+        let left = deadline.saturating_duration_since(Instant::now());
         match poll.poll(&mut events, Some(left)) {
-            // A process that was paused and resumed must not conclude that its peers are down.
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             other => other?,
         }
-        for (door, socket) in events.iter().filter_map(|event| waiting.remove(&event.token())) {
-            open.insert(door, matches!(socket.take_error(), Ok(None)));
+        expired = left.is_zero();
+        for (result, socket) in events.iter().filter_map(|event| waiting.remove(&event.token())) {
+            *result = match socket.take_error()?.map(|error| error.kind()) {
+                None => Handshake::Accepted,
+                Some(io::ErrorKind::ConnectionRefused) => Handshake::Refused,
+                Some(_) => Handshake::Unanswered,
+            };
         }
     }
-    Ok(())
+    Ok(results)
 }
 
 /// Only Linux can hold back the end of the handshake. The operator's machine probes too rarely for that to matter.

@@ -16,5 +16,5 @@ pub mod rpc;
 mod text;
 pub mod web;
 
-pub use knock::knock;
+pub use knock::{Handshake, handshakes, knock};
 pub use text::{LONGEST_LINE, tame};

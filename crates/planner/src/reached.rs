@@ -149,6 +149,8 @@ fn of_endpoint(
     for place in all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()) {
         let fate = match fate(seen, here, place, &holders) {
             Fate::NotFromHere => hosts_only(seen, place, &holders).map_or(Fate::NotFromHere, Fate::HostsOnly),
+            Fate::Unreached(by) => explained(seen, place, &holders, &by).map_or(Fate::Unreached(by), Fate::LostBecause),
+            Fate::Missed(by) => explained(seen, place, &holders, &by).map_or(Fate::Missed(by), Fate::MissedBecause),
             fate => fate,
         };
         ports.entry(fate).or_default().push(place.address.port.to_string());
@@ -163,6 +165,8 @@ fn of_endpoint(
             Fate::Shut => Finding::Lost(at("endpoint-shut")),
             Fate::Unreached(by) => Finding::Lost(at("endpoint-unreached").with("hosts", by.join(", "))),
             Fate::Missed(by) => Finding::Wrong(at("endpoint-missed").with("hosts", by.join(", "))),
+            Fate::LostBecause((code, by)) => Finding::Lost(at(code).with("hosts", by)),
+            Fate::MissedBecause((code, by)) => Finding::Wrong(at(code).with("hosts", by)),
             Fate::HostsOnly(lines) => Finding::Lost(at("endpoint-hosts-only").with("lines", lines)),
             Fate::NotFromHere => Finding::Remark(at("endpoint-not-from-here")),
         })
@@ -229,6 +233,23 @@ fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
     }
 }
 
+/// The code of a note, and the affected hosts.
+type Cause = (&'static str, String);
+
+/// Why the `failed` hosts get no answer, if the evidence points away from a firewall.
+fn explained(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String], failed: &[String]) -> Option<Cause> {
+    let report = |host: &String, name: &str| seen.reports.get(&host.as_str().into())?.iter().find(|r| r.name == name);
+    let is_impaired = |host| report(host, wire::network::PROBE).is_some_and(|r| r.note.is_some());
+    let connected =
+        |host| report(host, &place.probe.name).is_some_and(|r| r.readings.contains_key(wire::reach::CONNECTED));
+    let code = if holders.iter().any(is_impaired) || failed.iter().all(is_impaired) {
+        "endpoint-network"
+    } else {
+        failed.iter().all(connected).then_some("endpoint-rejects")?
+    };
+    Some((code, failed.join(", ")))
+}
+
 /// How one port fares.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Fate {
@@ -241,6 +262,10 @@ enum Fate {
     Unreached(Vec<String>),
     /// These hosts get none.
     Missed(Vec<String>),
+    /// Like `Unreached`, for a known cause other than a firewall.
+    LostBecause(Cause),
+    /// Like `Missed`, for such a cause.
+    MissedBecause(Cause),
     /// The hosts get one, and the holder's filter lets nobody else in; what opens it.
     HostsOnly(String),
     NotFromHere,

@@ -60,7 +60,9 @@ fn assert_complete(cluster: &Cluster) {
         let values = |keyword: &str| words.windows(2).filter(|w| w[0] == keyword).map(|w| w[1]).collect::<Vec<_>>();
         let distinct = |keyword: &str| values(keyword).into_iter().collect::<BTreeSet<_>>();
         assert!(!values("track_script").is_empty(), "{text}");
-        assert_eq!(distinct("track_script"), distinct("vrrp_script"), "{text}");
+        let blocks = words.split(|word| *word == "track_script").skip(1);
+        let tracked: BTreeSet<_> = blocks.flat_map(|it| it.iter().copied().take_while(|word| *word != "}")).collect();
+        assert_eq!(tracked, distinct("vrrp_script"), "{text}");
         for keyword in ["vrrp_script", "vrrp_instance", "virtual_router_id", "virtual_ipaddress"] {
             assert_eq!(values(keyword).len(), distinct(keyword).len(), "duplicate {keyword}: {text}");
         }

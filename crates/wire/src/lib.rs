@@ -24,6 +24,7 @@ pub mod lock;
 pub mod logs;
 pub mod maintenance;
 pub mod message;
+pub mod network;
 pub mod note;
 pub mod placement;
 pub mod probe;

@@ -100,6 +100,8 @@ pub enum ProbeKind {
     Link {
         address: IpAddr,
     },
+    /// Reports packet loss, an MTU black hole or flapping that the local agent has measured.
+    NetworkQuality,
     /// A daemon has left no [`Note`] in this file, as it does for as long as something is wrong.
     Noted {
         path: PathBuf,

@@ -8,6 +8,11 @@ use serde::{Deserialize, Serialize};
 use crate::maintenance::Maintenance;
 use crate::note::Note;
 
+/// Prefixed to a choice, the name of the verdict on whether this host is the established holder of its address.
+pub const INCUMBENT: &str = "incumbent-";
+/// Reading of a failed endpoint probe: the TCP connection was established, so no firewall blocks the port.
+pub const CONNECTED: &str = "connected";
+
 /// Hosts of which one at a time is chosen to answer for all. Each of them can be tried at its own address, whether it is
 /// the chosen one or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +54,9 @@ pub struct ReachReport {
     /// Who is in maintenance, as far as it knows.
     #[serde(default)]
     pub maintenance: Maintenance,
+    /// Its network is impaired.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub impaired: bool,
     /// The choices that have fallen on it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
@@ -66,9 +74,13 @@ pub struct ReachReport {
     pub outdated: BTreeMap<String, u64>,
 }
 
-/// That a host leaves a choice to another one: others do not reach it, or it is in maintenance.
-pub fn yields(choice: &str, other: &str, maintenance: bool) -> Note {
-    let code = if maintenance { "maintenance-yields" } else { "reach-yields" };
+/// That a host leaves a choice to another one: others do not reach it, it is in maintenance, or its network is impaired.
+pub fn yields(choice: &str, other: &str, maintenance: bool, impaired: bool) -> Note {
+    let code = match (maintenance, impaired) {
+        (true, _) => "maintenance-yields",
+        (false, true) => "network-yields",
+        (false, false) => "reach-yields",
+    };
     Note::new(code).with("choice", choice).with("host", other)
 }
 

@@ -133,6 +133,7 @@ impl Probe {
             | ProbeKind::Expected { address: _, seen: _, notes: _, ours: _ }
             | ProbeKind::Interface { address: _, named_in: _ }
             | ProbeKind::Link { address: _ }
+            | ProbeKind::NetworkQuality
             | ProbeKind::HaproxyAlive { socket: _ }
             | ProbeKind::HaproxyBackends { socket: _ }
             | ProbeKind::HaproxyWriter { socket: _, backend: _ }

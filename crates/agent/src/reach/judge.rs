@@ -108,13 +108,20 @@ pub struct Resolve {
     /// And whether it speaks for standing.
     against: Option<(Duration, bool)>,
     pub bar: Bar,
+    /// It holds the address, and was its only holder at some time since it took it.
+    pub incumbent: bool,
 }
 
 impl Resolve {
     /// At the agent's start; a candidate without others has nothing to wait for.
     pub fn new(choice: &Choice) -> Self {
         let alone = choice.candidates.len() < 2;
-        Self { opinion: if alone { Opinion::Stands } else { Opinion::Unknown }, against: None, bar: Bar::default() }
+        Self {
+            opinion: if alone { Opinion::Stands } else { Opinion::Unknown },
+            against: None,
+            bar: Bar::default(),
+            incumbent: false,
+        }
     }
 
     /// Leaves nothing to others any more, by an operator's word. What spoke against this host until now does not count either.
@@ -123,6 +130,18 @@ impl Resolve {
         if matches!(self.opinion, Opinion::Yields(_)) {
             self.opinion = Opinion::Stands;
         }
+    }
+
+    /// Yields without delay, for evidence that is already confirmed.
+    pub fn yield_to(&mut self, host: String) {
+        (self.opinion, self.against) = (Opinion::Yields(host), None);
+    }
+
+    /// A host that joins another holder does not become the incumbent, and neither does one that receives no reports.
+    pub fn track_incumbency(&mut self, choice: &str, me: &str, reports: &[ReachReport]) {
+        let holders: Vec<_> =
+            reports.iter().filter(|it| it.leads.contains(choice)).map(|it| it.host.as_str()).collect();
+        self.incumbent = holders.contains(&me) && (self.incumbent || (holders.len() == 1 && reports.len() > 1));
     }
 
     /// Takes in the evidence of one round.

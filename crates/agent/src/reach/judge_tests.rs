@@ -267,3 +267,25 @@ fn a_holder_that_is_reached_at_its_own_address_alone_is_barred_for_ever_longer()
     let barred: Vec<u64> = (0..1000).filter(|s| bar.take(is_shut(*s), Duration::from_secs(*s))).collect();
     assert_eq!(barred, (30..150).chain(210..690).collect::<Vec<_>>());
 }
+
+#[test]
+fn only_a_sole_holder_becomes_the_incumbent() {
+    let choice =
+        Choice { name: "vip".into(), verdict: String::new(), address: None, by_ports: false, candidates: vec![] };
+    let mut resolve = Resolve::new(&choice);
+    for (reporting, holders, expected, case) in [
+        ("a", "a", false, "it claims the address while it is isolated"),
+        ("abc", "ab", false, "it joins another holder"),
+        ("ac", "a", true, "it takes over from a dead host"),
+        ("abc", "ab", true, "another host claims the address too"),
+        ("abc", "b", false, "it has released the address"),
+    ] {
+        let report = |host: char| ReachReport {
+            host: host.to_string(),
+            leads: holders.contains(host).then(|| choice.name.clone()).into_iter().collect(),
+            ..ReachReport::default()
+        };
+        resolve.track_incumbency(&choice.name, "a", &reporting.chars().map(report).collect::<Vec<_>>());
+        assert_eq!(resolve.incumbent, expected, "{case}");
+    }
+}

@@ -81,7 +81,7 @@ struct Work {
     doors: BTreeSet<SocketAddr>,
     reach: Reach,
     board: Arc<Board>,
-    /// This host was in maintenance when it last looked.
+    /// This host was in maintenance or impaired when it last looked.
     rested: bool,
     handover: Handover,
 }
@@ -103,11 +103,19 @@ impl Work {
         let resting: BTreeSet<String> = known.hosts.iter().map(|m| m.host.clone()).collect();
         self.board.maintain(known);
         let rests = resting.contains(&self.me);
-        let returns = std::mem::replace(&mut self.rested, rests) && !rests;
+        let withdraws = rests || self.board.network.is_impaired();
+        let returns = std::mem::replace(&mut self.rested, withdraws) && !withdraws;
         let successors = self.connected_successors(&told);
         for (resolve, choice) in &mut self.mine {
             if returns {
                 resolve.stand();
+            }
+            resolve.track_incumbency(&choice.name, &self.me, &told);
+            // It may hold the address only because its service link is down.
+            resolve.incumbent &= choice.address.is_some_and(|address| !self.board.links.is_cut_off_from(address));
+            if let Some(healthy) = self.board.network.successors(&choice.name).into_iter().next() {
+                resolve.yield_to(healthy);
+                continue;
             }
             let held = choice.address.or(self.of_primary).filter(|address| host_system::probes::holds(*address));
             let shut = held.is_some_and(|address| bar::address_shut(choice, address, &self.me, &told));
@@ -122,7 +130,7 @@ impl Work {
         let shut = places.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
         // What it leaves to others and why must be of one moment: a host that has just left maintenance would seem to be cut off.
         let (yields, maintenance) = (self.yields().collect(), self.board.maintained());
-        self.board.tell(ReachReport { shut, yields, maintenance, ..own });
+        self.board.tell(ReachReport { shut, yields, maintenance, impaired: withdraws && !rests, ..own });
         self.board.publish("reach", self.answer(&places));
     }
 
@@ -243,6 +251,7 @@ impl Work {
                     opinion,
                     outdated,
                     maintenance: self.board.maintained().has(&self.me),
+                    incumbent: resolve.incumbent,
                     successor: self.handover.successor(clock::now()).filter(|_| choice.name == WRITER),
                 },
             )
@@ -269,9 +278,9 @@ impl Work {
         }));
         let newer = self.outdated.iter().flatten().next();
         let note = newer.map(|(choice, generation)| wire::reach::outdated(choice, *generation)).or_else(|| {
-            self.yields()
-                .next()
-                .map(|(c, other)| wire::reach::yields(&c, &other, self.board.maintained().has(&self.me)))
+            self.yields().next().map(|(c, other)| {
+                wire::reach::yields(&c, &other, self.board.maintained().has(&self.me), self.board.network.is_impaired())
+            })
         });
         Answer { ok: note.is_none(), note, reports, ..Answer::default() }
     }

@@ -1,5 +1,6 @@
 //! Keeps etcd's leader off the host of the primary: [`failover::coordination`] says when, this asks and does it.
 
+use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -8,7 +9,6 @@ use failover::coordination::{Coordinator, successor};
 use host_database::replication::Site;
 use host_etcd::{Access, Client, Trouble};
 use host_system::clock;
-use wire::maintenance::Maintenance;
 
 use crate::board::Board;
 use crate::{Error, worker};
@@ -36,7 +36,9 @@ pub fn start(access: Access, site: &Site, settled: Settled, board: Arc<Board>) -
             std::thread::sleep(EACH);
             let since = *settled.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(since) = since else { continue };
-            match member.look(clock::now().saturating_sub(since), &board.maintained()) {
+            let mut avoided = board.impaired_hosts();
+            avoided.extend(board.maintained().hosts.into_iter().map(|maintained| maintained.host));
+            match member.look(clock::now().saturating_sub(since), &avoided) {
                 Ok(false) => {}
                 Ok(true) => std::thread::sleep(REST),
                 Err(trouble) => {
@@ -58,7 +60,7 @@ struct Members {
 
 impl Members {
     /// Hands the lead on, if that is to be done; whether it did.
-    fn look(&mut self, primary_for: Duration, listed: &Maintenance) -> Result<bool, Trouble> {
+    fn look(&mut self, primary_for: Duration, avoided: &BTreeSet<String>) -> Result<bool, Trouble> {
         let Some(endpoint) = self.access.endpoints.get(self.place).copied() else { return Ok(false) };
         let client = match self.own.take() {
             Some(client) => client,
@@ -66,7 +68,7 @@ impl Members {
         };
         // One that does not answer does not lead for long.
         let Ok(own) = self.ask(&client, endpoint) else { return Ok(false) };
-        let others = if own.leader == own.id { self.others(&resting(&client, listed)?) } else { vec![] };
+        let others = if own.leader == own.id { self.others(&resting(&client, avoided)?) } else { vec![] };
         let Some(to) = successor(Some(primary_for), &own, &others) else {
             self.own = Some(client);
             return Ok(false);
@@ -98,11 +100,11 @@ impl Members {
     }
 }
 
-/// The members on hosts that are drained or in maintenance.
-fn resting(client: &Client, listed: &Maintenance) -> Result<Vec<String>, Trouble> {
-    if listed.hosts.is_empty() {
+/// The members on hosts that are drained, in maintenance or impaired.
+fn resting(client: &Client, avoided: &BTreeSet<String>) -> Result<Vec<String>, Trouble> {
+    if avoided.is_empty() {
         return Ok(vec![]);
     }
     let members = client.members(Instant::now() + ASK)?;
-    Ok(members.into_iter().filter(|member| listed.has(&member.name)).map(|member| member.id).collect())
+    Ok(members.into_iter().filter(|member| avoided.contains(&member.name)).map(|member| member.id).collect())
 }

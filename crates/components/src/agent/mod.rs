@@ -1,6 +1,7 @@
 //! Quorate's agent: a small daemon on every host that answers what only the host itself can say — may this host's
 //! database be written, is its gateway serving — for HAProxy and keepalived.
 
+mod network;
 pub(crate) mod recovery;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,6 +42,10 @@ const DESCRIPTOR: Descriptor = Descriptor {
         after_configuring: &[ids::REPLICATION],
         ..Order::ANY
     },
+    gauges: &[Gauge::new(
+        "quorate_network_impaired",
+        "Whether packet loss, an MTU black hole or flapping is attributed to this host.",
+    )],
     // It passes on what the database's group says.
     refusals_are_per_host: false,
     // systemd keeps the socket for the next agent.
@@ -154,6 +159,9 @@ impl Monitoring for Agent {
                 .map(|p| p.probe),
         );
         probes.extend(external_balancer::doors_from(self.0, cluster, Some(host)));
+        if !network::peers(self.0, cluster, host).is_empty() {
+            probes.push(probe(ID, wire::network::PROBE, ProbeKind::NetworkQuality));
+        }
         // A member that refuses writes counts like one without its agent: as a vote, not as a writer.
         if mode::galera_members(cluster).iter().any(|h| h.name == host.name) {
             probes.push(probe(ID, "writable", ProbeKind::GaleraWritable));
@@ -170,10 +178,15 @@ impl Monitoring for Agent {
         vec![]
     }
 
-    fn alert_rules(&self, _cluster: &Cluster) -> Vec<AlertRule> {
+    fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // `status` is degraded by any such note. A missing Galera member has alerts of its own.
         let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP);
-        vec![AlertRule { name: "warning", expression, hold_s: 300, critical: false }]
+        let mut rules = vec![AlertRule { name: "warning", expression, hold_s: 300, critical: false }];
+        if cluster.hosts.len() >= network::SMALLEST_GROUP {
+            let expression = "quorate_network_impaired == 1".to_owned();
+            rules.push(AlertRule { name: "network-impaired", expression, hold_s: 30, critical: false });
+        }
+        rules
     }
 }
 
@@ -229,6 +242,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
         replication: replication::of_agent(at),
         reach,
         links: link::monitored(at.cluster, at.host),
+        network_peers: network::peers(catalog, at.cluster, at.host),
         reserve,
         bootstrap_witness: servers::witness_settings(at),
         verdicts: asked

@@ -37,6 +37,9 @@ pub struct Config {
     /// The links of a host with service networks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<MonitoredLink>,
+    /// The agents to which this one measures the network, by host.
+    #[serde(default, rename = "networkPeers", skip_serializing_if = "BTreeMap::is_empty")]
+    pub network_peers: BTreeMap<String, SocketAddr>,
     /// By which the agent reaches its database when clients have taken all other connections.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Reserve>,

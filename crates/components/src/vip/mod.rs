@@ -78,8 +78,9 @@ pub struct Held {
 pub fn held_with_inbound_blocked(catalog: Catalog, cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> {
     let captured = |(endpoint, vip): (&Endpoint, &model::Vip)| {
         let place = vip.candidates.iter().position(|c| c == host)?;
-        // Candidates stand in the order of their priorities.
-        Some((catalog.behind(endpoint), Held { address: vip.address, by: vip.candidates.get(place..)?.to_vec() }))
+        // A holder that still reaches a majority outranks every candidate. Otherwise their order is that of their priorities.
+        let by = if cluster.hosts.len() > 2 { vec![host.clone()] } else { vip.candidates.get(place..)?.to_vec() };
+        Some((catalog.behind(endpoint), Held { address: vip.address, by }))
     };
     moved(cluster).filter_map(captured).collect()
 }
@@ -123,7 +124,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     engine: Some(Engine {
         package: "keepalived",
-        oldest: (2, 0),
+        oldest: (2, 2),
         run: &[(2, 2), (2, 3)],
         steps: UpgradePath::Any,
         noted: &[],
@@ -186,7 +187,7 @@ impl Component for Vip {
                 SETTINGS,
                 render(
                     include_str!("keepalived.conf.j2"),
-                    context! { host => at.host.name.as_str(), interface, instances => instances.clone(), scripts, program, directed => directed.clone() },
+                    context! { host => at.host.name.as_str(), interface, instances => instances.clone(), scripts, program, incumbent => wire::reach::INCUMBENT, directed => directed.clone() },
                 ),
                 vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),

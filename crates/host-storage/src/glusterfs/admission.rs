@@ -16,7 +16,7 @@ use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, Watch};
 
 use super::ledger::LedgerFile;
 use super::peers::{self, Report};
-use super::{brick, healing, refill};
+use super::{brick, healing, refill, withdrawal};
 use crate::told;
 
 /// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
@@ -34,7 +34,7 @@ pub fn is_pending() -> bool {
     Path::new(PENDING).exists()
 }
 
-fn has_process() -> bool {
+pub(super) fn has_process() -> bool {
     !is_pending() && processes::runs(BRICK_UNIT)
 }
 
@@ -75,6 +75,7 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
         view.own.ledger.excluded = view.exclusion();
         grace_since = (admission == Admission::StartAfterGrace).then(|| grace_since.unwrap_or_else(clock::now));
         let refusal = obstacle(&watch, &view).filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE));
+        let refusal = withdrawal::reason().or(refusal);
         for place in view.unreachable().into_iter().filter(|_| refusal.is_none()) {
             view.own.record_absence(place, Contact::Unconfirmed);
         }

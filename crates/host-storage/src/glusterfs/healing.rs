@@ -21,7 +21,7 @@ use wire::storage::{
 };
 use wire::{BEHIND, COPY, Note};
 
-use super::{admission, brick, handles, peers, program, refill, removals, scrub};
+use super::{admission, brick, handles, peers, program, refill, removals, scrub, withdrawal};
 use crate::told;
 
 pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
@@ -139,6 +139,7 @@ pub fn watch() -> Result<(), Error> {
     let data = told(BRICK_DIR)?.directory.join(DATA);
     admission::monitor(&told(BRICK_DIR)?);
     std::thread::spawn(refill::watch);
+    std::thread::spawn(withdrawal::watch);
     scrub::start();
     let (repaired, compared) = (data.clone(), data.clone());
     std::thread::spawn(move || removals::watch(&compared));
@@ -184,7 +185,7 @@ pub fn probe() -> ProbeResult {
     let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
     let result = if !runs.ok {
         let lost = rustix::process::geteuid().is_root().then(|| brick::starting(directory).err()).flatten();
-        lost.map(|error| error.note()).or(report.obstacle).map_or(runs, ProbeResult::bad)
+        lost.map(|error| error.note()).or_else(withdrawal::reason).or(report.obstacle).map_or(runs, ProbeResult::bad)
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
     } else if split > 0 && seen.unhealed > 0 {

@@ -49,6 +49,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         }
         ProbeKind::Interface { address, named_in } => holds::interface(*address, named_in),
         ProbeKind::Link { address } => host_system::link::probe(*address),
+        ProbeKind::NetworkQuality => host_system::network_quality::probe(),
         ProbeKind::Noted { path } | ProbeKind::Delegated { path, .. } => {
             host_system::json_file::read(path).map_or_else(ProbeResult::good, ProbeResult::bad)
         }
@@ -95,8 +96,8 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
     match kind {
         // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
         ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
-        // The probe of the server reports that it hangs.
-        ProbeKind::Import => ProbeResult::good(),
+        // The probe of the server or the agent reports that it hangs.
+        ProbeKind::Import | ProbeKind::NetworkQuality => ProbeResult::good(),
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
         _ => (NETWORK.timed_out)(kind),
     }

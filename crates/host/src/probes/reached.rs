@@ -19,7 +19,7 @@ pub(super) fn here(agent: SocketAddr, choices: &[String], theirs: &BTreeMap<Stri
             let silent =
                 |ports: &Vec<_>| net::knock(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
             (maintenance || !theirs.get(choice).is_some_and(silent))
-                .then(|| wire::reach::yields(choice, other, maintenance))
+                .then(|| wire::reach::yields(choice, other, maintenance, told.impaired))
         })
     };
     let seen = choices.iter().find_map(left).map_or_else(ProbeResult::good, ProbeResult::bad);

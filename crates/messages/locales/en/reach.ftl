@@ -13,3 +13,15 @@ note-no-host-reached = all hosts are unreachable from this machine, so the clust
 note-held-up = { $host } is blocking all writes: see below
 note-hosts-impaired = impaired on { $hosts }
 note-serves-as-before = still serving with the previous configuration, because a change is incomplete. If no run is in progress, run `quorate apply` again
+note-endpoint-rejects = { $hosts } can connect to { $endpoint } (port { $ports }) on { $holder }, but the database does not accept the session: it is out of connections, overloaded or failing over. See the database's component below
+note-endpoint-network = { $hosts } did not get a response from { $endpoint } (port { $ports }) on { $holder }, because the network between them is impaired: see below
+
+## Network quality
+
+note-network-loss = about { $percent }% packet loss
+note-network-mtu = an MTU black hole, which drops full-size packets
+note-network-flapping = a flapping link
+note-network-impaired = the network of this host is impaired by { $fault }. Healthy hosts take over its roles until it is stable again. Check its cable, switch port, MTU and error counters (`ip -s link`)
+note-network-path = the network path to { $hosts } is impaired by { $fault }. The fault cannot be attributed to one host, so no role moves. Check the switches, the MTU and the error counters (`ip -s link`) at both ends
+note-network-yields = { $host } takes over { $choice }, because the network of this host is impaired
+note-network-etcd-leader = etcd leadership moved to { $successor }, because the leader's network is impaired by { $fault }

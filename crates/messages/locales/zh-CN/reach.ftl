@@ -13,3 +13,15 @@ note-no-host-reached = 从本机无法连接任何主机，因此无法得知集
 note-held-up = 所有写入都在等待 { $host }：原因见下
 note-hosts-impaired = 在 { $hosts } 上受损
 note-serves-as-before = 仍按变更前的方式提供服务，变更尚未完成；如果当前没有正在进行的变更，请再次运行 `quorate apply`
+note-endpoint-rejects = { $hosts } 能连接 { $holder } 上的 { $endpoint }（端口 { $ports }），但数据库不接受会话：连接已用尽、负载过高或正在故障切换。见下方的数据库组件
+note-endpoint-network = { $hosts } 未收到 { $holder } 上的 { $endpoint }（端口 { $ports }）的响应，因为它们之间的网络受损：见下文
+
+## Network quality
+
+note-network-loss = 丢包率约 { $percent }%
+note-network-mtu = MTU 黑洞，最大尺寸的数据包被丢弃
+note-network-flapping = 链路抖动
+note-network-impaired = 本机网络受损：{ $fault }。恢复稳定之前，由健康的主机接管其角色。请检查网线、交换机端口、MTU 和错误计数（`ip -s link`）
+note-network-path = 到 { $hosts } 的网络路径受损：{ $fault }。无法把故障归因于某一台主机，因此不迁移角色。请检查交换机，以及两端的 MTU 和错误计数（`ip -s link`）
+note-network-yields = 本机网络受损，由 { $host } 接管 { $choice }
+note-network-etcd-leader = etcd leader 已转移到 { $successor }，因为原 leader 的网络受损：{ $fault }

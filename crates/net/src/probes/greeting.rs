@@ -15,7 +15,15 @@ const ERROR: u8 = 0xff;
 const NO_ACCOUNT_HERE: u16 = 1130;
 
 pub fn greets(address: SocketAddr) -> ProbeResult {
-    match first_packet(address) {
+    let deadline = Instant::now() + LIMIT;
+    let stream = TcpStream::connect_timeout(&address, LIMIT);
+    let connected = stream.is_ok();
+    let result = judge(address, stream.and_then(|stream| first_packet(stream, deadline)));
+    if connected && !result.ok { result.reading(wire::reach::CONNECTED, "yes") } else { result }
+}
+
+fn judge(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResult {
+    match packet {
         Err(error) => ProbeResult::bad(Note::new("sql-silent").with("address", address).with("error", error)),
         Ok(packet) => match packet.split_first() {
             Some((&VERSION_10, rest)) => {
@@ -35,9 +43,7 @@ pub fn greets(address: SocketAddr) -> ProbeResult {
     }
 }
 
-fn first_packet(address: SocketAddr) -> io::Result<Vec<u8>> {
-    let deadline = Instant::now() + LIMIT;
-    let mut stream = TcpStream::connect_timeout(&address, LIMIT)?;
+fn first_packet(mut stream: TcpStream, deadline: Instant) -> io::Result<Vec<u8>> {
     // A deadline that has passed leaves the shortest wait there is: none at all would mean for ever.
     let left = deadline.saturating_duration_since(Instant::now()).max(std::time::Duration::from_millis(1));
     stream.set_read_timeout(Some(left))?;
@@ -71,6 +77,7 @@ mod tests {
         assert!(greeting(b"\x06\0\0\0\xff\x6a\x04bye").ok);
         assert_eq!(greeting(b"SSH-2.0-whoever_it_is").note.unwrap().code, "sql-silent");
         assert_eq!(greeting(b"\x02\0\0\0hi").note.unwrap().code, "sql-stranger");
+        assert!(greeting(b"").readings.contains_key(wire::reach::CONNECTED));
         assert_eq!(greeting(b"").note.unwrap().code, "sql-silent");
     }
 }

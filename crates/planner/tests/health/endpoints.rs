@@ -132,3 +132,28 @@ fn a_candidate_behind_a_filter_does_not_count() {
     let margin = "Degraded: coordination Healthy 1/1; database Degraded 0/1; ingress Degraded 0/2";
     assert_eq!(probed.line(), margin);
 }
+
+#[test]
+fn a_firewall_is_blamed_only_without_another_explanation() {
+    for (answered, connected, impaired, state, code) in [
+        (&["node1"][..], false, "", State::Lost, "endpoint-unreached"),
+        (&["node1"], true, "", State::Lost, "endpoint-rejects"),
+        (&["node1", "node2"], true, "", State::Degraded, "endpoint-rejects"),
+        (&["node1"], false, "node1", State::Lost, "endpoint-network"),
+        (&["node1", "node2"], true, "node3", State::Degraded, "endpoint-network"),
+        (&["node1", "node2"], false, "node2", State::Degraded, "endpoint-missed"),
+    ] {
+        let mut probed = Probed::well(Preset::ThreeNode).silent("database", answered);
+        for (host, reports) in &mut probed.reports {
+            for report in reports {
+                if connected && !report.ok {
+                    report.readings.insert(wire::reach::CONNECTED.to_owned(), "yes".to_owned());
+                }
+                if host.as_str() == impaired && report.name == wire::network::PROBE {
+                    report.note = Some(Note::new("network-impaired"));
+                }
+            }
+        }
+        assert_eq!(state_of(&probed.health(), "database"), (state, code.to_owned()), "{answered:?} {impaired}");
+    }
+}

@@ -22,6 +22,7 @@ note-brick-not-prepared = no brick found in { $directory }: its disk is not moun
 note-brick-not-noted = this empty brick was not started: cannot mark it for healing on the other bricks ({ $why }). Check `quorate status`, then run `quorate apply` again
 note-brick-starting = this brick has just started, and the mounts are connecting to it
 note-brick-not-configured = this host has no brick configuration. If it is a storage host or an arbiter, run `quorate apply`
+note-brick-withdrawn = this brick is stopped so that it does not delay writes: its host's network is impaired by { $fault }. It starts and heals automatically when the network is stable
 note-brick-unconfirmed = this brick waits for { $hosts } to confirm that its data is current. Start those hosts, and check their `quorate-agent` (port { $port }) and `quorate-brick-watch`. A majority of the replica set starts after 30 s. If a host has an outdated release or CA, run `quorate apply`
 note-brick-stale = this brick is stale, for example after a snapshot restore. It is out of service and is refilled automatically from the other bricks
 note-brick-stale-serving = this brick was rolled back and may be serving old files. Run `systemctl stop quorate-brick` on this host now, then `quorate apply`

@@ -22,6 +22,7 @@ note-brick-not-prepared = { $directory } 中没有 brick：其磁盘未挂载或
 note-brick-not-noted = 无法在其他 brick 上将此空 brick 标记为待修复（{ $why }），因此未启动它：请查看 `quorate status`，然后再次运行 `quorate apply`
 note-brick-starting = 此 brick 刚刚启动，各挂载正在连接它
 note-brick-not-configured = 本机没有 brick 配置。如果它是存储主机或仲裁节点，请运行 `quorate apply`
+note-brick-withdrawn = 为避免拖慢写入，此 brick 已停止。其主机网络受损：{ $fault }。网络稳定后它会自动启动并修复
 note-brick-unconfirmed = 此 brick 正在等待 { $hosts } 确认其数据是最新的。请启动这些主机，并检查其 `quorate-agent`（端口 { $port }）和 `quorate-brick-watch`。副本组的多数成员会在 30 秒后启动。如果某台主机的版本或 CA 已过时，请运行 `quorate apply`
 note-brick-stale = 此 brick 已过时（例如从快照恢复）。它已停止服务，将自动从其他 brick 重新填充
 note-brick-stale-serving = 此 brick 已被回滚，可能正在提供旧文件。请立即在本机运行 `systemctl stop quorate-brick`，然后运行 `quorate apply`

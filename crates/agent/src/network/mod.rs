@@ -1,0 +1,179 @@
+//! Measures packet loss, MTU black holes and flapping on the cluster network, and identifies the impaired host.
+//!
+//! The probes go to the peers' agent port, and their kernels answer them. They therefore need no additional firewall rule,
+//! work with agents of any release, and do not depend on how busy a process is. [`path`] classifies the results, and
+//! [`judge`] combines them with the peers' reports.
+
+mod judge;
+mod path;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use components::agent_config::Config;
+use host_etcd::Answering;
+use host_system::{clock, network_quality};
+use wire::ProbeReport;
+use wire::network::{BRICK, NetworkReport, PROBE};
+
+use self::judge::Marks;
+use self::path::{Path, ROUND};
+use crate::board::{Answer, Board};
+use crate::{Error, worker};
+
+const EXCHANGE: Duration = Duration::from_secs(1);
+/// A peer's older measurements are no evidence.
+const MEASUREMENT_AGE: Duration = Duration::from_secs(3);
+/// How long a peer counts as able to take over. Most requests of an impaired host may fail.
+const FITNESS_AGE: Duration = Duration::from_secs(12);
+/// Longer than two holders of a virtual IP need to notice each other after a partition.
+const RECONNECTED: Duration = Duration::from_secs(2);
+
+/// The measurements, for the agent's other threads.
+#[derive(Default)]
+pub(crate) struct Network {
+    state: Mutex<State>,
+    etcd: Answering,
+}
+
+#[derive(Default)]
+struct State {
+    paths: BTreeMap<String, Path>,
+    /// Each peer's last report, and when it arrived.
+    received: BTreeMap<String, (NetworkReport, Duration)>,
+    own: NetworkReport,
+    majority_since: Option<Duration>,
+}
+
+impl State {
+    fn path(&mut self, peer: &str) -> &mut Path {
+        self.paths.entry(peer.to_owned()).or_default()
+    }
+
+    fn reports(&self, max_age: Duration) -> impl Iterator<Item = &NetworkReport> {
+        self.received.values().filter(move |(_, at)| clock::now() <= *at + max_age).map(|(report, _)| report)
+    }
+
+    fn successors(&self, role: &str) -> Vec<String> {
+        let can_take_over = |peer: &&NetworkReport| {
+            self.own.own_impairment().is_some()
+                && peer.fit.contains(role)
+                && !self.own.impaired.contains_key(&peer.host)
+        };
+        self.reports(FITNESS_AGE).filter(can_take_over).map(|peer| peer.host.clone()).collect()
+    }
+}
+
+impl Network {
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn report(&self) -> NetworkReport {
+        self.lock().own.clone()
+    }
+
+    pub(crate) fn is_impaired(&self) -> bool {
+        self.lock().own.own_impairment().is_some()
+    }
+
+    /// If this host is impaired, the healthy hosts that could take over a role.
+    pub(crate) fn successors(&self, role: &str) -> Vec<String> {
+        self.lock().successors(role)
+    }
+
+    /// Whether this host reaches a majority of the measured hosts, and has not just returned from a partition.
+    pub(crate) fn is_with_majority(&self) -> bool {
+        self.lock().majority_since.is_some_and(|since| clock::now() >= since + RECONNECTED)
+    }
+
+    /// The endpoint order for this agent's etcd clients, in which impaired peers come last.
+    pub(crate) fn etcd_endpoints(&self) -> Answering {
+        self.etcd.clone()
+    }
+}
+
+/// Starts measuring, if this host takes part.
+pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
+    if config.network_peers.is_empty() {
+        return Ok(());
+    }
+    // One thread per peer, so that a faulty path does not delay the others.
+    for (peer, agent) in config.network_peers.clone() {
+        let board = Arc::clone(board);
+        worker::start("network-peer", move || repeat(EXCHANGE, || exchange(&peer, agent, &board.network)))?;
+    }
+    let (config, board, mut marks) = (Arc::clone(config), Arc::clone(board), Marks::default());
+    worker::start("network", move || {
+        repeat(ROUND, || {
+            measure(&config, &board.network);
+            conclude(&config, &board, &mut marks);
+            publish(&config, &board);
+        });
+    })
+}
+
+fn repeat(interval: Duration, mut work: impl FnMut()) {
+    loop {
+        let begun = Instant::now();
+        work();
+        std::thread::sleep(interval.saturating_sub(begun.elapsed()));
+    }
+}
+
+fn exchange(peer: &str, agent: SocketAddr, network: &Network) {
+    let fetch = || network_quality::reported_by(agent).filter(|report| report.host == peer);
+    if let Some(report) = fetch().or_else(fetch) {
+        network.lock().received.insert(peer.to_owned(), (report, clock::now()));
+    }
+    if let Ok(dropped) = network_quality::drops_full_segment(agent) {
+        network.lock().path(peer).record_segment(dropped);
+    }
+}
+
+fn measure(config: &Config, network: &Network) {
+    let probes = |(peer, agent): (&String, &SocketAddr)| vec![*agent; network.lock().path(peer).probes()];
+    let targets: Vec<_> = config.network_peers.iter().flat_map(probes).collect();
+    // A lack of local resources is no evidence about the network.
+    let Ok(results) = net::handshakes(&targets, ROUND) else { return };
+    for (peer, agent) in &config.network_peers {
+        let own = targets.iter().zip(&results).filter(|(target, _)| *target == agent).map(|(_, result)| *result);
+        network.lock().path(peer).record_round(&own.collect::<Vec<_>>());
+    }
+}
+
+fn conclude(config: &Config, board: &Board, marks: &mut Marks) {
+    let mut fit: BTreeSet<String> = board.told().map(|report| report.fit).unwrap_or_default();
+    let brick_serves = board.reports("others", FITNESS_AGE).iter().any(|report| report.name == BRICK && report.ok);
+    fit.extend(brick_serves.then(|| BRICK.to_owned()));
+    let (mut state, now) = (board.network.lock(), clock::now());
+    let paths = state.paths.iter().map(|(peer, path)| (peer.clone(), path.state())).collect();
+    let mut own = NetworkReport { host: config.host.clone(), paths, fit, ..NetworkReport::default() };
+    own.impaired = marks.update(&own, &state.reports(MEASUREMENT_AGE).collect::<Vec<_>>(), now);
+    if !own.impaired.keys().eq(state.own.impaired.keys()) {
+        tracing::warn!(impaired = ?own.impaired, "the set of hosts with an impaired network changed");
+    }
+    state.own = own;
+    state.own.bricks = state.successors(BRICK).into_iter().collect();
+    let reached = 1 + state.paths.values().filter(|path| !path.is_unreachable()).count();
+    state.majority_since = (2 * reached > 1 + state.paths.len()).then(|| state.majority_since.unwrap_or(now));
+}
+
+fn publish(config: &Config, board: &Board) {
+    let own = board.network.report();
+    let impaired = own.impaired.keys().filter_map(|host| config.network_peers.get(host));
+    board.network.etcd_endpoints().avoid(impaired.map(SocketAddr::ip).collect());
+    let note = own.warning();
+    let report = ProbeReport {
+        component: "agent".to_owned(),
+        name: PROBE.to_owned(),
+        ok: true,
+        note: note.clone(),
+        readings: BTreeMap::new(),
+        took_ms: 0,
+    };
+    let gauges = [("quorate_network_impaired", u64::from(own.own_impairment().is_some()))].into();
+    board.publish(PROBE, Answer { ok: note.is_none(), note, reports: vec![report], gauges, until: None });
+}

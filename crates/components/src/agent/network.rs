@@ -1,0 +1,59 @@
+//! Selects the hosts whose agents measure the network between each other.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use model::{Cluster, Host};
+use wire::AGENT_PORT;
+
+use crate::shared::{Catalog, ids, memo};
+
+/// The components in which one impaired member can disrupt the others. The order keeps the database in one group.
+const SENSITIVE: [&str; 7] =
+    [ids::GALERA, ids::ARBITRATOR, ids::REPLICATION, ids::ETCD, ids::KUBE_ETCD, ids::VIP, ids::GLUSTERFS];
+/// Attributing a fault takes two other hosts.
+pub(super) const SMALLEST_GROUP: usize = 3;
+/// Bounds the cost for each agent, and the size of its report.
+const LARGEST_GROUP: usize = 12;
+
+/// The other agents in a host's group; empty if the host is not measured.
+pub(super) fn peers(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeMap<String, SocketAddr> {
+    let measured = memo::get(cluster, "agent.network", || measured(catalog, cluster));
+    let is_own = |(name, _): &(String, SocketAddr)| name == host.name.as_str();
+    let group = groups(&measured).find(|group| group.iter().any(is_own));
+    group.into_iter().flatten().filter(|peer| !is_own(peer)).cloned().collect()
+}
+
+fn measured(catalog: Catalog, cluster: &Cluster) -> Vec<(String, SocketAddr)> {
+    let components = SENSITIVE.iter().filter_map(|id| catalog.all().iter().find(|component| component.id() == *id));
+    let members = components.flat_map(|component| component.hosts(cluster)).map(|host| (host, true));
+    let mut measured = Vec::new();
+    for (host, is_member) in members.chain(cluster.hosts.iter().map(|host| (host, false))) {
+        let agent = (host.name.to_string(), SocketAddr::new(host.address, AGENT_PORT));
+        if (is_member || measured.len() < SMALLEST_GROUP) && !measured.contains(&agent) {
+            measured.push(agent);
+        }
+    }
+    measured
+}
+
+/// Splits the hosts into groups of nearly equal size.
+fn groups<T>(hosts: &[T]) -> impl Iterator<Item = &[T]> {
+    let count = hosts.len().div_ceil(LARGEST_GROUP);
+    let start = move |index: usize| (index * hosts.len()).div_ceil(count);
+    (0..count).filter_map(move |index| hosts.get(start(index)..start(index + 1)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_host_is_in_one_group_of_bounded_size() {
+        for count in SMALLEST_GROUP..200 {
+            let hosts = Vec::from_iter(0..count);
+            assert!(groups(&hosts).flatten().eq(&hosts));
+            assert!(groups(&hosts).all(|group| (SMALLEST_GROUP..=LARGEST_GROUP).contains(&group.len())));
+        }
+    }
+}

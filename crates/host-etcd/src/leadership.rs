@@ -1,0 +1,53 @@
+//! Moves leadership off a host with an impaired network. Such a leader sends enough heartbeats to stay elected, and delays
+//! every request.
+
+use std::collections::BTreeSet;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use host_system::{history, network_quality};
+use wire::Note;
+
+use super::{Access, Client, Trouble};
+
+const INTERVAL: Duration = Duration::from_secs(2);
+const QUERY: Duration = Duration::from_millis(500);
+const TRANSFER: Duration = Duration::from_secs(3);
+/// etcd rejects writes for an election timeout during each failed transfer.
+const RETRY: Duration = Duration::from_secs(5);
+
+pub(super) fn watch(own: &Access) -> ! {
+    let mut failures = 0;
+    loop {
+        thread::sleep(INTERVAL);
+        if let Err(error) = resign_if_impaired(own, failures) {
+            tracing::warn!(%error, "cannot transfer etcd leadership away from this impaired host");
+            failures += 1;
+            thread::sleep(RETRY);
+        }
+    }
+}
+
+/// Each earlier failure selects the next candidate.
+fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), Trouble> {
+    let report = network_quality::local().unwrap_or_default();
+    let Some(impairment) = report.own_impairment() else { return Ok(()) };
+    let client = Client::new(own)?;
+    if !client.status(Instant::now() + QUERY).is_ok_and(|status| status.leader == status.member()) {
+        return Ok(());
+    }
+    let mut candidates = client.members(Instant::now() + QUERY)?;
+    candidates.retain(|member| !member.learner && !report.impaired.contains_key(&member.name));
+    // A status request would need a TLS handshake, which does not pass an MTU black hole.
+    candidates.retain(|member| {
+        let endpoints: BTreeSet<_> =
+            member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
+        net::knock(&endpoints, QUERY).into_values().any(|open| open)
+    });
+    let Some(successor) = candidates.iter().cycle().nth(failures) else { return Ok(()) };
+    client.hand_on(&successor.id, Instant::now() + TRANSFER)?;
+    tracing::info!(to = successor.name, "transferred etcd leadership away from this impaired host");
+    let note = Note::new("network-etcd-leader").with("successor", &successor.name);
+    history::notice_repair(None, note.with_note("fault", &impairment.note()));
+    Ok(())
+}

@@ -1,0 +1,89 @@
+//! The quality of the cluster network, as the agents measure it: packet loss, MTU black holes and flapping.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::note::Note;
+
+/// The agent's route that returns its [`NetworkReport`].
+pub const ROUTE: &str = "/network";
+/// The name of the probe that reports an impairment.
+pub const PROBE: &str = "network";
+/// The entry of [`NetworkReport::fit`] for a serving storage brick.
+pub const BRICK: &str = "brick";
+
+/// A fault that lets some traffic through.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Impairment {
+    /// The percentage of lost round trips.
+    Loss(u8),
+    /// Small packets arrive, but full-size ones do not.
+    Mtu,
+    Flapping,
+}
+
+impl Impairment {
+    pub fn note(self) -> Note {
+        match self {
+            Self::Loss(percent) => Note::new("network-loss").with("percent", percent),
+            Self::Mtu => Note::new("network-mtu"),
+            Self::Flapping => Note::new("network-flapping"),
+        }
+    }
+}
+
+/// The state of the path between two hosts. If the two ends disagree, the greater state applies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum PathState {
+    Clean,
+    /// The evidence is insufficient for either verdict.
+    Uncertain,
+    /// The peer is down, partitioned or behind a firewall.
+    Unreachable,
+    Impaired(Impairment),
+}
+
+impl PathState {
+    pub fn impairment(self) -> Option<Impairment> {
+        if let Self::Impaired(impairment) = self { Some(impairment) } else { None }
+    }
+}
+
+/// One agent's measurements and conclusions. It must stay small enough to pass an MTU black hole.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NetworkReport {
+    pub host: String,
+    /// By the peer's name.
+    pub paths: BTreeMap<String, PathState>,
+    /// The hosts to which faults are attributed, possibly including this one.
+    pub impaired: BTreeMap<String, Impairment>,
+    /// The roles that this host could take over.
+    pub fit: BTreeSet<String>,
+    /// While this host is impaired: the healthy peers whose brick serves.
+    pub bricks: BTreeSet<String>,
+}
+
+impl NetworkReport {
+    pub fn own_impairment(&self) -> Option<Impairment> {
+        self.impaired.get(&self.host).copied()
+    }
+
+    /// This host's own impairment, or else a faulty path that no impaired host explains.
+    pub fn warning(&self) -> Option<Note> {
+        if let Some(impairment) = self.own_impairment() {
+            return Some(Note::new("network-impaired").with_note("fault", &impairment.note()));
+        }
+        // Unrelated outages of both ends add up on a path, so flapping counts only once it is attributed.
+        let unexplained = self.paths.iter().filter(|(peer, _)| !self.impaired.contains_key(*peer));
+        let (peers, faults): (Vec<_>, Vec<_>) = unexplained
+            .filter_map(|(peer, path)| Some((peer.as_str(), path.impairment()?)))
+            .filter(|(_, fault)| *fault != Impairment::Flapping)
+            .unzip();
+        let fault = faults.into_iter().max()?.note();
+        Some(Note::new("network-path").with("hosts", peers.join(", ")).with_note("fault", &fault))
+    }
+}
