@@ -20,6 +20,9 @@ pub struct Prediction {
     pub holders: Holders,
     #[serde(default)]
     pub reads: Reads,
+    /// Capabilities with an open outcome that must serve if no degraded member has an active role.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub serve_if_standby: Vec<Capability>,
 }
 
 /// What becomes of a capability while the fault lasts, once failovers are over.
@@ -120,7 +123,40 @@ impl Prediction {
             if trial.may_double_holders() { Holders::TwoUntilHeard { within_ms: HEARD_MS } } else { Holders::One };
         let late = trial.going_on().any(|(host, unit)| components::answers_late(cluster, host, unit));
         let reads = if late { Reads::MayBeLate } else { Reads::Current };
-        Self { trial, capabilities, holders, reads }
+        let prediction = Self { trial, capabilities, holders, reads, serve_if_standby: vec![] };
+        if prediction.trial.is_partial() { prediction.of_partial_fault(cluster, rules) } else { prediction }
+    }
+
+    /// The rules count a partial loss as a complete one. But a degraded member may still serve, and an active one is not
+    /// replaced while it makes progress.
+    fn of_partial_fault(mut self, cluster: &Cluster, rules: &[(Capability, Rule)]) -> Self {
+        let lost = Lost::new(cluster, &self.trial.losses);
+        for Promise { capability, expected } in &mut self.capabilities {
+            let mut leaves = rules.iter().filter(|(of, _)| of == capability).flat_map(|(_, rule)| rule.leaves());
+            if *expected != Expected::Serves {
+                *expected = Expected::Open;
+            } else if self.trial.degrades_member() && leaves.any(|(component, host)| !lost.leaves(component, host)) {
+                *expected = Expected::Open;
+                self.serve_if_standby.push(*capability);
+            }
+        }
+        self
+    }
+
+    /// Narrows the prediction by the hosts' active roles just before the fault.
+    pub fn narrow(&mut self, cluster: &Cluster, has_role: impl Fn(&HostName, &str) -> bool) {
+        let is_standby = |loss: &Loss| {
+            let Loss::Component { component, host } = loss else { return false };
+            let rules = components::of_leaf(component).map_or(vec![], |it| it.failure_model().rules(cluster));
+            let is_database = rules.iter().any(|(capability, _)| *capability == Capability::Database);
+            !has_role(host, if is_database { "writer" } else { component })
+        };
+        // A second fault could move a role to the degraded member.
+        if matches!((&self.trial.strikes[..], &self.trial.losses[..]), ([_], [loss]) if is_standby(loss)) {
+            for promise in self.capabilities.iter_mut().filter(|it| self.serve_if_standby.contains(&it.capability)) {
+                promise.expected = Expected::Serves;
+            }
+        }
     }
 
     /// The services that the trial takes down, including those for which the drill has no client.

@@ -58,7 +58,7 @@ fn words(cluster: &Cluster) -> Vec<String> {
                     Fault::Kill { .. } => "kill",
                     Fault::Freeze { .. } => "freeze",
                     Fault::Stop { .. } => "stop",
-                    Fault::Fill { .. } | Fault::Cut(_) | Fault::CutLink { .. } | Fault::Reset => continue,
+                    _ => continue,
                 };
                 words.push(format!("{verb} {} {}", component.id(), host.name));
             }

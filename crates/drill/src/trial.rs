@@ -5,7 +5,7 @@ use model::{Cluster, Host, HostName};
 use serde::{Deserialize, Serialize};
 use survival::Loss;
 use wire::Fault;
-use wire::fault::{Cut, Direction};
+use wire::fault::{Cut, Direction, Impairment};
 
 /// One fault on one host.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -82,14 +82,7 @@ impl Trial {
     }
 
     fn of_fault(component: &str, host: &Host, fault: Fault) -> Self {
-        let (verb, momentary) = match &fault {
-            Fault::Kill { .. } => ("kill", true),
-            Fault::Freeze { .. } => ("freeze", false),
-            Fault::Stop { .. } => ("stop", false),
-            Fault::Fill { .. } => ("fill", false),
-            Fault::Cut(_) | Fault::CutLink { .. } => ("cut", false),
-            Fault::Reset => ("reset", false),
-        };
+        let (verb, momentary) = (verb_of(&fault), matches!(fault, Fault::Kill { .. } | Fault::Setting { .. }));
         let loss = Loss::Component { component: component.to_owned(), host: host.name.clone() };
         Self {
             name: format!("{verb} {component} {}", host.name),
@@ -108,6 +101,18 @@ impl Trial {
         self
     }
 
+    /// Whether it degrades a member that keeps running, and so may keep an active role.
+    pub fn degrades_member(&self) -> bool {
+        let degrades =
+            |fault: &Fault| matches!(fault, Fault::Stall { .. } | Fault::ExhaustInodes { .. } | Fault::ReadLock);
+        self.strikes.iter().any(|strike| matches!(&strike.how, How::Fault(fault) if degrades(fault)))
+    }
+
+    /// Whether any of its losses is partial. These take longer to detect, and need not cause an outage.
+    pub fn is_partial(&self) -> bool {
+        self.degrades_member() || self.strikes.iter().any(|s| matches!(s.how, How::Fault(Fault::Impair { .. })))
+    }
+
     /// The hosts that send and hear nobody any more.
     pub fn inbound_blocked(&self) -> impl Iterator<Item = &HostName> {
         let inbound_blocked = |s: &&Strike| match &s.how {
@@ -121,8 +126,8 @@ impl Trial {
     pub fn going_on(&self) -> impl Iterator<Item = (&HostName, Option<&str>)> {
         let sides = self.partition.iter().flat_map(|p| p.near.iter().chain(&p.far));
         let struck = self.strikes.iter().filter_map(|s| match &s.how {
-            How::Pause | How::Fault(Fault::Cut(_)) => Some((&s.host, None)),
-            How::Fault(Fault::Freeze { unit }) => Some((&s.host, Some(unit.as_str()))),
+            How::Pause | How::Fault(Fault::Cut(_) | Fault::Impair { .. } | Fault::ReadLock) => Some((&s.host, None)),
+            How::Fault(Fault::Freeze { unit } | Fault::Stall { unit }) => Some((&s.host, Some(unit.as_str()))),
             _ => None,
         });
         struck.chain(sides.map(|host| (host, None)))
@@ -132,12 +137,39 @@ impl Trial {
     pub fn may_double_holders(&self) -> bool {
         let holds = |unit: &str| unit.trim_end_matches(".service") == components::VIP_UNIT.trim_end_matches(".service");
         let silent = |s: &Strike| match &s.how {
-            How::Pause | How::Fault(Fault::Cut(_) | Fault::CutLink { .. }) => true,
+            How::Pause | How::Fault(Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. }) => true,
             How::Fault(Fault::Freeze { unit }) => holds(unit),
             _ => false,
         };
         self.partition.is_some() || self.strikes.iter().any(silent)
     }
+}
+
+fn verb_of(fault: &Fault) -> &'static str {
+    match fault {
+        Fault::Kill { .. } => "kill",
+        Fault::Freeze { .. } => "freeze",
+        Fault::Stop { .. } => "stop",
+        Fault::Fill { .. } => "fill",
+        Fault::Cut(_) | Fault::CutLink { .. } => "cut",
+        Fault::Impair { .. } => "impair",
+        Fault::Stall { .. } => "stall",
+        Fault::ExhaustInodes { .. } => "inodes",
+        Fault::ReadLock => "lock",
+        Fault::Setting { .. } => "misconfigure",
+        Fault::Reset => "reset",
+    }
+}
+
+fn impairment(words: &[&str]) -> Option<Impairment> {
+    Some(match words {
+        ["loss", percent] => {
+            Impairment::Loss { percent: percent.trim_end_matches('%').parse().ok().filter(|it| (1..100).contains(it))? }
+        }
+        ["mtu", bytes] => Impairment::Mtu { bytes: bytes.parse().ok().filter(|it| *it >= 576)? },
+        ["flap"] => Impairment::Flap,
+        _ => return None,
+    })
 }
 
 /// No packets between a host and anybody.
@@ -171,7 +203,8 @@ pub enum Misunderstood {
 
 const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|out], cut node1 from node2,node3, \
                         reset host node2, stop etcd node2, kill galera node2, freeze vip node1, fill galera node3, \
-                        cut link/service node1; \
+                        cut link/service node1, impair host node3 loss 30|mtu 1400|flap, stall etcd node3, \
+                        inodes galera node3, lock galera node3, misconfigure galera node3; \
                         several at once with +";
 
 /// Reads a fault as an operator writes it.
@@ -226,6 +259,12 @@ fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Misun
             };
             Ok(whole_host(text, host(name)?, cut(direction)))
         }
+        ["impair", "host", name, rest @ ..] => {
+            let impairment = impairment(rest).ok_or_else(|| Misunderstood::Grammar(text.to_owned()))?;
+            let others = cluster.hosts.iter().filter(|other| other.name.as_str() != *name);
+            let peers = others.flat_map(Host::own_addresses).collect();
+            Ok(whole_host(text, host(name)?, How::Fault(Fault::Impair { impairment, peers, except_ssh_of: None })))
+        }
         ["cut", near, "from", far] => {
             let list = |names: &str| names.split(',').map(host).collect::<Result<Vec<&Host>, _>>();
             let (near, far) = (list(near)?, list(far)?);
@@ -271,10 +310,14 @@ fn parts(cluster: &Cluster) -> impl Iterator<Item = (String, Vec<&Host>)> {
 
 fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
     let here = components::hosts_of(cluster, part).iter().any(|h| h.name == host.name);
-    components::of_leaf(part)
-        .filter(|_| here)
-        .map(|c| c.failure_model().failure_modes(cluster, host, part))
-        .unwrap_or_default()
+    let Some(component) = components::of_leaf(part).filter(|_| here) else { return vec![] };
+    let modes = component.failure_model().failure_modes(cluster, host, part);
+    let partial = modes.clone().into_iter().filter_map(|fault| match fault {
+        Fault::Freeze { unit } if component.data_unit().is_some() => Some(Fault::Stall { unit }),
+        Fault::Fill { directory } => Some(Fault::ExhaustInodes { directory }),
+        _ => None,
+    });
+    modes.into_iter().chain(partial).collect()
 }
 
 fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) -> Result<Trial, Misunderstood> {
@@ -288,16 +331,7 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
             running: running.join(", "),
         });
     }
-    let fault = known.into_iter().find(|fault| {
-        matches!(
-            (verb, fault),
-            ("kill", Fault::Kill { .. })
-                | ("freeze", Fault::Freeze { .. })
-                | ("stop", Fault::Stop { .. })
-                | ("fill", Fault::Fill { .. })
-                | ("cut", Fault::CutLink { .. })
-        )
-    });
+    let fault = known.into_iter().find(|fault| verb_of(fault) == verb);
     let wrong =
         || Misunderstood::Verb { component: component.to_owned(), host: host.name.to_string(), verb: verb.to_owned() };
     fault.map(|fault| Trial::of_fault(component, host, fault)).ok_or_else(wrong)

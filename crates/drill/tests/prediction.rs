@@ -281,3 +281,32 @@ fn a_service_without_a_drill_client_is_not_taken_down_unannounced() {
     assert_eq!(predicted(&cluster, "kill host node2").lost_services(&cluster), ["worker"]);
     assert!(predicted(&cluster, "kill host node1").lost_services(&cluster).is_empty());
 }
+
+#[test]
+fn partial_faults_are_survived_unless_the_degraded_member_is_active() {
+    // node3's role, and the capabilities whose outcome is open before and after the roles are known.
+    for (name, fault, role, before, after) in [
+        ("three-node", "impair host node3 loss 30", "writer", "", ""),
+        ("three-node", "impair host node3 flap + stop etcd node1", "", "coordination", "coordination"),
+        ("three-node", "stall galera node3", "etcd", "database", ""),
+        ("three-node", "stall galera node3", "writer", "database", "database"),
+        ("three-node", "stall galera node3 + kill galera node1", "", "database", "database"),
+        ("three-node", "inodes etcd node3", "etcd", "coordination", "coordination"),
+        ("replication", "lock replication node3", "", "database", ""),
+        ("replication", "misconfigure replication node3", "writer", "", ""),
+        ("single", "stall mariadb node1", "", "database", "database"),
+    ] {
+        let open = |prediction: &Prediction| {
+            let open = prediction.capabilities.iter().filter(|it| it.expected == Expected::Open);
+            open.map(|it| it.capability.id()).collect::<Vec<_>>().join(" ")
+        };
+        let cluster = example(name);
+        let mut prediction = predicted(&cluster, fault);
+        assert_eq!((open(&prediction).as_str(), lost(&prediction).as_str()), (before, ""), "{fault}");
+        prediction.narrow(&cluster, |host, asked| host.as_str() == "node3" && asked == role);
+        assert_eq!(open(&prediction), after, "{fault}");
+    }
+    for invalid in ["", "loss", "loss 0", "loss 100", "mtu 20", "flap 2"] {
+        assert!(parse(&format!("impair host node3 {invalid}"), &example("three-node"), ALL).is_err(), "{invalid}");
+    }
+}

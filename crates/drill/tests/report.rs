@@ -24,6 +24,7 @@ fn trial(outcome: Outcome, seen: &[(Capability, bool, Observed, Option<f64>)]) -
     TrialReport {
         round: 1,
         prediction: Prediction {
+            serve_if_standby: vec![],
             trial: Trial { name: "kill host node1".into(), strikes: vec![], losses: vec![], partition: None },
             capabilities: promises.collect(),
             holders: Holders::One,

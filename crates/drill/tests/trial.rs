@@ -33,6 +33,13 @@ fn words(trial: &Trial) -> String {
         How::Fault(Fault::Stop { unit }) => format!("stop {unit}"),
         How::Fault(Fault::Fill { directory }) => format!("fill {}", directory.display()),
         How::Fault(Fault::CutLink { address, .. }) => format!("cut {address}"),
+        How::Fault(
+            fault @ (Fault::Impair { .. }
+            | Fault::Stall { .. }
+            | Fault::ExhaustInodes { .. }
+            | Fault::ReadLock
+            | Fault::Setting { .. }),
+        ) => fault.note().to_string(),
         How::Fault(Fault::Cut(cut)) => {
             assert_eq!((&cut.from[..], cut.except_ssh_of), (&[][..], None));
             let direction = match cut.direction {

@@ -14,6 +14,7 @@ fn prediction(holders: Holders) -> Prediction {
     let expected = |capability| if capability == Database { Expected::Lost } else { Expected::Serves };
     let promise = |capability| Promise { capability, expected: expected(capability) };
     Prediction {
+        serve_if_standby: vec![],
         trial: Trial { name: "kill host node1".into(), strikes: vec![], losses: vec![], partition: None },
         capabilities: [Coordination, Database, Ingress].map(promise).to_vec(),
         holders,

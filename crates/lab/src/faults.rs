@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
+use wire::fault::{FLAP, Impairment};
 
 use crate::Result;
 use crate::command::{program, run};
@@ -26,13 +27,17 @@ pub enum Cut {
     /// One link of a host, or of the [`OPERATOR`], passes no packets. `network` is its number; an `unplugged` container
     /// also loses the carrier until it is restarted.
     Link { host: String, network: usize, unplugged: bool },
+    /// The host's network is degraded. Only flapping also affects the operator's machine.
+    Impaired { host: String, impairment: Impairment },
 }
 
 impl Cut {
     /// The names it mentions.
     pub fn names(&self) -> impl Iterator<Item = &String> {
         let (a, b): (&[String], &[String]) = match self {
-            Self::Host(h) | Self::Link { host: h, .. } => (std::slice::from_ref(h), &[]),
+            Self::Host(h) | Self::Link { host: h, .. } | Self::Impaired { host: h, .. } => {
+                (std::slice::from_ref(h), &[])
+            }
             Self::Between(a, b) => (a, b),
         };
         a.iter().chain(b)
@@ -93,11 +98,45 @@ pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
         chain("between", "forward", "iifname . oifname", &between),
         chain("to_operator", "input", "iifname", &operator),
         chain("from_operator", "output", "oifname", &operator),
+        impairments(names, hosts, cuts),
     ]
     .concat();
     // Adding before deleting makes the deletion succeed whether or not the table exists.
     let fresh = format!("add table bridge {table}\ndelete table bridge {table}\n");
     if chains.is_empty() { fresh } else { format!("{fresh}table bridge {table} {{\n{chains}}}\n") }
+}
+
+fn impairments(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
+    let chains = |(number, cut): (usize, &Cut)| {
+        let Cut::Impaired { host, impairment } = cut else { return None };
+        let (host, name) = (hosts.iter().find(|it| it.name == *host)?, format!("impair{number}"));
+        let cables: Vec<_> = host.networks().map(|network| quoted(&names.cable(host.index, network))).collect();
+        let cables = cables.join(", ");
+        let hook = |hook: &str, key: &str, action: &str| {
+            format!(
+                "  chain {name}_{hook} {{ type filter hook {hook} priority -300; {key} {{ {cables} }} {action}; }}\n"
+            )
+        };
+        let jump = format!("jump {name}");
+        Some(match impairment.selector() {
+            Some(selector) => hook("forward", "oifname", &format!("{selector} drop")),
+            None => flapping(&name) + &hook("prerouting", "iifname", &jump) + &hook("postrouting", "oifname", &jump),
+        })
+    };
+    cuts.iter().enumerate().filter_map(chains).collect()
+}
+
+/// Two expiring set elements with a constant key are the timers, so no process has to switch the rules.
+fn flapping(name: &str) -> String {
+    let (down, cycle) = (FLAP.0.as_secs(), (FLAP.0 + FLAP.1).as_secs());
+    format!(
+        "  set {name}_cycle {{ type mark; flags dynamic,timeout; timeout {cycle}s; }}
+  set {name}_down {{ type mark; flags dynamic,timeout; timeout {down}s; }}
+  chain {name} {{
+    meta mark & 0 != @{name}_cycle add @{name}_cycle {{ meta mark & 0 }} add @{name}_down {{ meta mark & 0 }}
+    meta mark & 0 @{name}_down drop
+  }}\n"
+    )
 }
 
 /// A chain that drops what matches any of the elements; nothing when there are none.

@@ -216,7 +216,7 @@ impl Lab {
     /// Adds a network fault. Cuts add up until [`Lab::heal`] or [`Lab::heal_cut`].
     pub fn cut(&mut self, cut: Cut) -> Result<()> {
         let _held = self.refresh()?;
-        for name in cut.names().filter(|n| matches!(cut, Cut::Host(_)) || *n != OPERATOR) {
+        for name in cut.names().filter(|n| matches!(cut, Cut::Host(_) | Cut::Impaired { .. }) || *n != OPERATOR) {
             self.state.host(name)?;
         }
         let unplugged = self.unplugged_cable(&cut)?;

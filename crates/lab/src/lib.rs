@@ -19,6 +19,7 @@
 //! | [`network`] | bridge, free subnets |
 //! | `links` | additional networks |
 //! | [`faults`] | cuts and pauses as one nftables ruleset |
+//! | `host_faults` | stalling processes and exhausted inodes |
 //! | [`cgroup`] | one cgroup per host: kill and freeze |
 //! | [`disk`] | what distinguishes one host's disk from another's |
 //! | [`container`] | starting a host, running a command in it |
@@ -40,6 +41,7 @@ mod emulator;
 mod error;
 pub mod faults;
 mod guard;
+mod host_faults;
 pub mod kernel;
 mod lab;
 mod links;
@@ -75,6 +77,7 @@ pub use site::Site;
 pub use state::{HostState, Kind, Size};
 pub use undo::{Armed, Supervisor, Undo, supervise};
 pub use wire::Architecture;
+pub use wire::fault::Impairment;
 
 /// What the operations of this crate return.
 pub type Result<T> = std::result::Result<T, Error>;

@@ -155,6 +155,17 @@ impl Lab {
         ids
     }
 
+    /// Cancels the scheduled ends of impairments. After a manual heal, they would cut the next such fault short.
+    pub fn cancel_heals(&self) -> Result<()> {
+        for path in self.undo_orders().iter().map(|id| path_of(&self.dir, id)) {
+            let Ok(order) = File::open(&path) else { continue };
+            if let Ok(Order { what: Undo::Heal(Cut::Impaired { .. }), .. }) = serde_json::from_reader(&order) {
+                Armed { path, order }.disarm()?;
+            }
+        }
+        Ok(())
+    }
+
     fn undo(&mut self, what: &Undo) -> Result<()> {
         let hosts: Vec<&str> = match what {
             Undo::Start(hosts) | Undo::Resume(hosts) => hosts.iter().map(String::as_str).collect(),

@@ -112,6 +112,7 @@ fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
         residue: if wrong { vec![format!("nftables table of {host}")] } else { vec![] },
     };
     let prediction = Prediction {
+        serve_if_standby: vec![],
         trial: Trial {
             name: format!("kill host {host}"),
             strikes: vec![Strike { host: host.into(), how: How::Kill }],

@@ -5,6 +5,7 @@
 
 use std::net::IpAddr;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +27,16 @@ pub enum Fault {
     Cut(Cut),
     /// All packets on the interface that has this address are dropped; the carrier stays. See [`Cut::except_ssh_of`].
     CutLink { address: IpAddr, cluster_address: IpAddr, except_ssh_of: Option<IpAddr> },
+    /// The traffic from `peers` is degraded, or the whole link flaps. See [`Cut::except_ssh_of`].
+    Impair { impairment: Impairment, peers: Vec<IpAddr>, except_ssh_of: Option<IpAddr> },
+    /// The unit's processes are repeatedly stopped and continued; see [`STALL`].
+    Stall { unit: String },
+    /// No more files can be created on the filesystem of this directory.
+    ExhaustInodes { directory: PathBuf },
+    /// A session holds the database server's global read lock, as a dump does.
+    ReadLock,
+    /// A global variable of the database server is changed. Quorate must restore it by itself.
+    Setting { variable: String, value: u64 },
     /// The host is reset at once, as if its power had failed: nothing is written out, nobody is told.
     Reset,
 }
@@ -40,7 +51,46 @@ impl Fault {
             Self::Fill { directory } => Note::new("history-drill-fill").with("path", directory.display()),
             Self::Cut(_) => Note::new("history-drill-cut"),
             Self::CutLink { address, .. } => Note::new("history-drill-cut-link").with("address", address),
+            Self::Impair { impairment, .. } => match impairment {
+                Impairment::Loss { percent } => Note::new("history-drill-loss").with("percent", percent),
+                Impairment::Mtu { bytes } => Note::new("history-drill-mtu").with("bytes", bytes),
+                Impairment::Flap => Note::new("history-drill-flap"),
+            },
+            Self::Stall { unit } => Note::new("history-drill-stall").with("unit", unit),
+            Self::ExhaustInodes { directory } => Note::new("history-drill-inodes").with("path", directory.display()),
+            Self::ReadLock => Note::new("history-drill-lock"),
+            Self::Setting { variable, value } => {
+                Note::new("history-drill-setting").with("variable", variable).with("value", value)
+            }
             Self::Reset => Note::new("history-drill-reset"),
+        }
+    }
+}
+
+/// How long a stalling process is stopped, and how long it then runs.
+pub const STALL: (Duration, Duration) = (Duration::from_millis(1200), Duration::from_millis(200));
+/// How long a flapping link is down, and how long it is then up.
+pub const FLAP: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(3));
+
+/// A partial network failure of one host. Drills and the lab share its rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Impairment {
+    /// This share of inbound packets is dropped.
+    Loss { percent: u8 },
+    /// Larger inbound packets are dropped without an ICMP error.
+    Mtu { bytes: u16 },
+    /// The host is repeatedly isolated, also from clients; see [`FLAP`].
+    Flap,
+}
+
+impl Impairment {
+    /// The nftables expression that matches the packets to drop. `None` if that depends on the time.
+    pub fn selector(self) -> Option<String> {
+        match self {
+            Self::Loss { percent } => Some(format!("numgen random mod 100 < {percent}")),
+            Self::Mtu { bytes } => Some(format!("meta length > {bytes}")),
+            Self::Flap => None,
         }
     }
 }

@@ -115,7 +115,10 @@ impl Conductor<'_> {
     /// A cut leaves the connection that the drill sees and undoes by.
     fn spare_us(&self, fault: &Fault, host: &HostName) -> Fault {
         let mut fault = fault.clone();
-        if let Fault::Cut(Cut { except_ssh_of, .. }) | Fault::CutLink { except_ssh_of, .. } = &mut fault {
+        if let Fault::Cut(Cut { except_ssh_of, .. })
+        | Fault::CutLink { except_ssh_of, .. }
+        | Fault::Impair { except_ssh_of, .. } = &mut fault
+        {
             *except_ssh_of = self.cluster.host(host).and_then(|h| own_address_towards(h.ssh_address()));
         }
         fault

@@ -177,7 +177,7 @@ impl Conductor<'_> {
             differences: vec![],
             timeline: Default::default(),
         };
-        match self.broken(number, &report.prediction, not_tested) {
+        match self.broken(number, &mut report.prediction, not_tested) {
             Ok((observation, timeline)) => {
                 report.differences = differences(&report.prediction, &observation);
                 if !report.differences.is_empty() {
@@ -194,14 +194,16 @@ impl Conductor<'_> {
     fn broken(
         &mut self,
         number: usize,
-        prediction: &Prediction,
+        prediction: &mut Prediction,
         not_tested: &mut Vec<NotTested>,
     ) -> Result<(Observation, crate::report::Timeline), Note> {
         let mut fleet = self.all_hosts()?;
         let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
         let held = self.runtime.block_on(runner::lock::Held::take(self.cluster, &fleet, &facts, holder, run))?;
-        self.steady(&mut fleet)?;
+        let hosts = self.steady(&mut fleet)?.hosts;
+        prediction
+            .narrow(self.cluster, |host, role| hosts.iter().any(|it| it.host == *host && it.leads.contains(role)));
         // On disk before anything is broken; from here on the rules are not asked again.
         self.keep(&format!("{number}-prediction.json"), &serde_json::to_vec_pretty(prediction).unwrap_or_default())?;
 
@@ -299,12 +301,12 @@ impl Conductor<'_> {
     }
 
     /// Waits until every part of the cluster is well.
-    fn steady(&self, fleet: &mut Fleet) -> Result<(), Note> {
+    fn steady(&self, fleet: &mut Fleet) -> Result<Health, Note> {
         let deadline = Instant::now() + STEADY_LIMIT;
         loop {
             let health = self.runtime.block_on(runner::status::status(self.cluster, fleet, LIMIT));
             if health.state == State::Healthy {
-                return Ok(());
+                return Ok(health);
             }
             if Instant::now() >= deadline || self.stopped() {
                 return Err(Note::new("drill-not-steady").with("what", wrong(&health)));

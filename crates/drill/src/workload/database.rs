@@ -219,8 +219,11 @@ pub(super) fn rows<R: FromRow>(connection: &mut Conn, query: &str) -> Result<Vec
 /// Writes a value; the server that acknowledged it.
 fn insert(connection: &mut Conn, table: &str, value: Value) -> Result<Option<String>, mysql::Error> {
     let Value { writer, sequence } = value;
+    // Some rows must fill a packet, or an MTU black hole would have no effect.
+    let padding = if sequence % 32 == 0 { 2000 } else { 0 };
     let insert = format!(
-        "INSERT INTO `{table}` (writer, sequence, host) VALUES ({writer}, {sequence}, @@hostname) RETURNING @@hostname"
+        "INSERT INTO `{table}` (writer, sequence, host, padding) \
+         VALUES ({writer}, {sequence}, @@hostname, REPEAT('x', {padding})) RETURNING @@hostname"
     );
     Ok(rows::<Option<String>>(connection, &insert)?.pop().flatten())
 }

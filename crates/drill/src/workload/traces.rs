@@ -67,7 +67,7 @@ impl Traces {
             // Any number of rows may hold a value: what was written twice must be seen, not prevented.
             let statement = format!(
                 "CREATE TABLE `{}` (n BIGINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, writer SMALLINT UNSIGNED NOT NULL, \
-                 sequence BIGINT UNSIGNED NOT NULL, host VARCHAR(255), KEY (writer, sequence)) ENGINE=InnoDB",
+                 sequence BIGINT UNSIGNED NOT NULL, host VARCHAR(255), padding BLOB, KEY (writer, sequence)) ENGINE=InnoDB",
                 self.table
             );
             at(target, target.address, "create a table", |c| c.query_drop(statement))?;

@@ -16,7 +16,7 @@ use host_system::Error;
 use host_system::addresses::interface_of;
 use host_system::command::{self, SHORT};
 use wire::Note;
-use wire::fault::{Cut, Direction};
+use wire::fault::{Cut, Direction, FLAP};
 
 use super::{PREFIX, name, not_undone};
 
@@ -51,6 +51,22 @@ pub fn cut(id: &str, cut: &Cut) -> Result<(), Error> {
     load(id, &ruleset(&name(id), cut, &kept, &hardware(&cut.from), None))?;
     silence_arp(id, cut, &kept);
     Ok(())
+}
+
+/// Drops the selected packets from the peers, except SSH: one of them may be the operator's bastion.
+pub fn impair(id: &str, selector: &str, peers: &[IpAddr]) -> Result<(), Error> {
+    let ssh = format!("tcp dport {} accept", connection().map_or(SSH, |(_, _, port)| port));
+    let rule = |peer: &IpAddr| format!("{} saddr {peer} {selector} drop", if peer.is_ipv4() { "ip" } else { "ip6" });
+    let rules: Vec<_> = std::iter::once(ssh).chain(peers.iter().map(rule)).collect();
+    let table = format!("table inet {} {{\n{}}}\n", name(id), chain("incoming", "prerouting", &rules));
+    command::succeed("nft", &[&table], SHORT).map(drop)
+}
+
+/// Isolates the host once, briefly.
+pub fn flap(id: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
+    cut(id, &Cut { from: vec![], direction: Direction::Both, except_ssh_of })?;
+    thread::sleep(FLAP.0);
+    heal(id)
 }
 
 /// The interface that has a service address, provided that cluster traffic uses another one.

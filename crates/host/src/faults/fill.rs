@@ -19,11 +19,13 @@ use super::{PREFIX, name, not_undone};
 /// The most that is filled, in bytes. A drill is for a filesystem that holds an engine's data and little else; more
 /// than this takes long, and is hardly meant.
 const LARGEST: u64 = 4 << 30;
+/// The inodes of an ext4 filesystem of that size.
+const MOST_INODES: u64 = 1 << 18;
 /// The first and the last amount that is asked for, in bytes: a block of the smallest usual size.
 const STEPS: (u64, u64) = (1 << 30, 1 << 10);
 
 /// Refuses a directory whose filesystem must not be filled. Returns the file that will fill it, and its device.
-pub fn check(store: &Store, directory: &Path, id: &str) -> Result<(PathBuf, u64), Error> {
+pub fn check(store: &Store, directory: &Path, id: &str, of_inodes: bool) -> Result<(PathBuf, u64), Error> {
     let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).map_err(Error::file("cannot inspect", path));
     let mount = mount_of(directory)?;
     let note = |code: Note| Error::Noted(code.with("directory", directory.display()).with("mount", mount.display()));
@@ -33,8 +35,12 @@ pub fn check(store: &Store, directory: &Path, id: &str) -> Result<(PathBuf, u64)
     if shared.into_iter().chain([state]).any(|path| device(path).is_ok_and(|d| d == ours)) {
         return Err(note(Note::new("fault-fill-shared")));
     }
-    let free = free(&mount)?;
-    if free > LARGEST {
+    let usage = statvfs(&mount).map_err(|e| Error::file("cannot inspect", &mount)(e.into()))?;
+    if of_inodes && (usage.f_files == 0 || usage.f_ffree > MOST_INODES) {
+        return Err(note(Note::new("fault-inodes-many").with("most", MOST_INODES)));
+    }
+    let free = usage.f_bfree.saturating_mul(usage.f_frsize);
+    if !of_inodes && free > LARGEST {
         return Err(note(Note::new("fault-fill-large").with("free", free >> 20).with("most", LARGEST >> 20)));
     }
     Ok((mount.join(format!(".{}", name(id))), ours))
@@ -54,9 +60,14 @@ fn mount_of(directory: &Path) -> Result<PathBuf, Error> {
     Ok(mount)
 }
 
-fn free(mount: &Path) -> Result<u64, Error> {
-    let state = statvfs(mount).map_err(|e| Error::file("cannot inspect", mount)(e.into()))?;
-    Ok(state.f_bfree.saturating_mul(state.f_frsize))
+/// Creates a directory with as many empty files as fit.
+pub fn exhaust_inodes(path: &Path) -> Result<(), Error> {
+    fs::create_dir(path).map_err(Error::file("cannot create the directory", path))?;
+    match (0..=MOST_INODES).try_for_each(|number| File::create_new(path.join(number.to_string())).map(drop)) {
+        Err(e) if e.kind() == ErrorKind::StorageFull || e.kind() == ErrorKind::QuotaExceeded => Ok(()),
+        Err(error) => Err(Error::file("cannot fill", path)(error)),
+        Ok(()) => Err(Error::Damaged(format!("the filesystem of {} did not run out of inodes", path.display()))),
+    }
 }
 
 /// Takes all that is left.
@@ -97,6 +108,7 @@ pub fn empty(path: &Path) -> Result<(), Error> {
     // Looked for first: where nothing may be written, removing fails even if there is nothing.
     match fs::symlink_metadata(path) {
         Err(e) if e.kind() == ErrorKind::NotFound => return Ok(()),
+        Ok(found) if found.is_dir() => fs::remove_dir_all(path).map_err(Error::file("cannot remove", path))?,
         _ => fs::remove_file(path).map_err(Error::file("cannot remove", path))?,
     }
     // Some filesystems give freed blocks out again only once the removal is safe on disk.
@@ -143,10 +155,10 @@ mod tests {
     #[test]
     fn the_root_filesystem_is_never_filled() {
         let store = Store::new("/var/lib/quorate");
-        let error = check(&store, Path::new("/usr"), "one").unwrap_err().note();
+        let error = check(&store, Path::new("/usr"), "one", false).unwrap_err().note();
         assert_eq!(error.code, "fault-fill-shared");
         assert_eq!(error.args["mount"], "/");
-        assert!(check(&store, Path::new("/does/not/exist"), "one").is_err());
+        assert!(check(&store, Path::new("/does/not/exist"), "one", false).is_err());
     }
 
     #[test]

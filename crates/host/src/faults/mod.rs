@@ -12,11 +12,13 @@
 //! | `units` | killed, frozen and stopped units |
 //! | `fill` | a full filesystem |
 //! | `group` | a database member that a full disk put out of its group |
+//! | `database` | a held lock and a changed setting |
 //! | `cut` | dropped packets |
 //! | `reset` | the host itself |
 //! | `residue` | what is left of any drill |
 
 mod cut;
+mod database;
 mod fill;
 mod group;
 mod record;
@@ -28,10 +30,13 @@ pub(crate) mod units;
 use std::collections::BTreeSet;
 use std::io::Write;
 use std::process::ExitCode;
+use std::thread;
+use std::time::Duration;
 
 use host_system::Error;
 use host_system::lock::Moment;
 use host_system::store::Store;
+use wire::fault::{FLAP, STALL};
 use wire::{Fault, Injection, Note, STATE_DIR};
 
 use self::record::{Held, Record};
@@ -56,7 +61,7 @@ pub(crate) fn inject(store: &Store, injection: &Injection) -> Result<(), Error> 
     check(store, injection)?;
     let record = prepare(store, injection)?;
     let held = record::create(store, &record)?;
-    let outcome = timer::arm(&record).and_then(|()| break_it(&record));
+    let outcome = timer::arm(&record).and_then(|()| break_it(store, &record));
     drop(held);
     let Err(error) = outcome else { return Ok(()) };
     match undo(store, &injection.id) {
@@ -134,34 +139,65 @@ fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
         units: vec![],
         file: None,
         grouped: false,
+        setting: None,
     };
     match &injection.fault {
-        Fault::Kill { unit } | Fault::Freeze { unit } | Fault::Stop { unit } => {
+        Fault::Kill { unit } | Fault::Freeze { unit } | Fault::Stop { unit } | Fault::Stall { unit } => {
             record.units = units::check(unit)?;
         }
-        Fault::Fill { directory } => {
-            let (file, device) = fill::check(store, directory, &injection.id)?;
+        fault @ (Fault::Fill { directory } | Fault::ExhaustInodes { directory }) => {
+            let of_inodes = matches!(fault, Fault::ExhaustInodes { .. });
+            let (file, device) = fill::check(store, directory, &injection.id, of_inodes)?;
             record.file = Some(file);
             record.units = units::using(device)?;
             record.grouped = group::member(&record.units);
         }
-        Fault::Cut(_) => cut::check()?,
+        Fault::Cut(_) | Fault::Impair { .. } => cut::check()?,
         Fault::CutLink { address, cluster_address, .. } => {
             cut::check()?;
             cut::own_interface(*address, *cluster_address)?;
         }
-        Fault::Reset => {}
+        Fault::Setting { variable, .. } => record.setting = Some(database::read(variable)?),
+        Fault::Reset | Fault::ReadLock => {}
     }
     Ok(record)
 }
 
-fn break_it(record: &Record) -> Result<(), Error> {
+fn break_it(store: &Store, record: &Record) -> Result<(), Error> {
     let id = &record.injection.id;
     match &record.injection.fault {
         Fault::Kill { unit } => units::kill(unit),
         Fault::Freeze { unit } => units::freeze(unit),
         Fault::Stop { unit } => units::stop(unit),
         Fault::Fill { .. } => record.file.as_deref().map_or(Ok(()), fill::fill),
+        Fault::ExhaustInodes { .. } => record.file.as_deref().map_or(Ok(()), fill::exhaust_inodes),
+        Fault::Stall { unit } => {
+            units::freeze(unit)?;
+            let unit = unit.clone();
+            repeat_until_undone(store, id, STALL.0, move || {
+                // The unit may be restarting.
+                let _ = units::thaw(&unit);
+                thread::sleep(STALL.1);
+                let _ = units::signal_stop(&unit);
+            });
+            Ok(())
+        }
+        Fault::ReadLock => {
+            let mut session = database::lock()?;
+            // The query keeps the session within `wait_timeout`. The lock ends with the session.
+            repeat_until_undone(store, id, Duration::from_millis(200), move || drop(session.change("DO 0")));
+            Ok(())
+        }
+        Fault::Setting { variable, value } => database::set(variable, *value),
+        Fault::Impair { impairment, peers, except_ssh_of } => match impairment.selector() {
+            Some(selector) => cut::impair(id, &selector, peers),
+            None => {
+                let (fault, operator) = (id.clone(), *except_ssh_of);
+                cut::flap(id, operator)?;
+                repeat_until_undone(store, id, FLAP.1, move || drop(cut::flap(&fault, operator)));
+                Ok(())
+            }
+        },
         Fault::Cut(cut) => cut::cut(id, cut),
         Fault::CutLink { address, cluster_address, except_ssh_of } => {
             cut::cut_link(id, &cut::own_interface(*address, *cluster_address)?, *except_ssh_of)
@@ -171,6 +207,18 @@ fn break_it(record: &Record) -> Result<(), Error> {
             Ok(())
         }
     }
+}
+
+/// Each step runs under the record's lock, so none can follow the undo. The steps also end with the helper.
+fn repeat_until_undone(store: &Store, id: &str, interval: Duration, mut step: impl FnMut() + Send + 'static) {
+    let (store, id) = (store.clone(), id.to_owned());
+    thread::spawn(move || {
+        loop {
+            thread::sleep(interval);
+            let Ok(Some(_held)) = record::hold(&store, &id) else { return };
+            step();
+        }
+    });
 }
 
 /// Undoes what the record says, and sees that it is undone.
@@ -183,13 +231,19 @@ fn repair(record: &Record) -> Result<(), Error> {
         return Ok(());
     }
     match &record.injection.fault {
-        Fault::Freeze { unit } => units::thaw(unit).and_then(|()| units::start_all(&record.units)),
+        Fault::Freeze { unit } | Fault::Stall { unit } => {
+            units::thaw(unit).and_then(|()| units::start_all(&record.units))
+        }
         Fault::Kill { .. } | Fault::Stop { .. } => units::start_all(&record.units),
-        Fault::Fill { .. } => {
+        Fault::Fill { .. } | Fault::ExhaustInodes { .. } => {
             units::start_all(&record.units)?;
             if record.grouped { group::rejoin() } else { Ok(()) }
         }
-        Fault::Cut(_) | Fault::CutLink { .. } | Fault::Reset => cut::heal(&record.injection.id),
+        Fault::ReadLock => Ok(()),
+        Fault::Setting { variable, value } => {
+            record.setting.map_or(Ok(()), |original| database::restore(variable, *value, original))
+        }
+        Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. } | Fault::Reset => cut::heal(&record.injection.id),
     }
 }
 

@@ -27,6 +27,8 @@ pub struct Record {
     pub file: Option<PathBuf>,
     /// This host's database was a member of a group, and its disk is the one that is filled.
     pub grouped: bool,
+    /// The original value of a changed variable.
+    pub setting: Option<u64>,
 }
 
 impl Record {
@@ -44,6 +46,11 @@ fn describe(fault: &Fault) -> String {
         Fault::Fill { directory } => format!("fill {}", directory.display()),
         Fault::Cut(_) => "cut".to_owned(),
         Fault::CutLink { address, .. } => format!("cut link {address}"),
+        Fault::Impair { .. } => "impair".to_owned(),
+        Fault::Stall { unit } => format!("stall {unit}"),
+        Fault::ExhaustInodes { directory } => format!("inodes {}", directory.display()),
+        Fault::ReadLock => "lock".to_owned(),
+        Fault::Setting { variable, .. } => format!("misconfigure {variable}"),
         Fault::Reset => "reset".to_owned(),
     }
 }
@@ -127,8 +134,14 @@ mod tests {
             fault: Fault::Kill { unit: "a.service".into() },
             undo_after_ms: 1000,
         };
-        let record =
-            Record { injection, boot_id: "b".into(), units: vec!["a.service".into()], file: None, grouped: false };
+        let record = Record {
+            injection,
+            boot_id: "b".into(),
+            units: vec!["a.service".into()],
+            file: None,
+            grouped: false,
+            setting: None,
+        };
         drop(create(&store, &record).unwrap());
         assert!(create(&store, &record).is_err(), "an identifier is used once at a time");
         assert_eq!(all(&store), [("one".to_owned(), Some(record.clone()))]);

@@ -38,7 +38,9 @@ fn known_units(store: &Store, records: &[(String, Option<Record>)]) -> Result<BT
     let manifest = store.manifest()?.map(|m| m.entries).unwrap_or_default();
     let ours = manifest.iter().filter_map(|e| e.key.strip_prefix("unit:")).map(str::to_owned);
     let broken = records.iter().filter_map(|(_, record)| match &record.as_ref()?.injection.fault {
-        Fault::Kill { unit } | Fault::Freeze { unit } | Fault::Stop { unit } => Some(unit.clone()),
+        Fault::Kill { unit } | Fault::Freeze { unit } | Fault::Stop { unit } | Fault::Stall { unit } => {
+            Some(unit.clone())
+        }
         _ => None,
     });
     Ok(ours.chain(broken).collect())

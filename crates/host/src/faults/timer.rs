@@ -177,7 +177,7 @@ mod tests {
             undo_after_ms: 1000,
         };
         let file = Some(PathBuf::from("/data/.quorate-drill-one"));
-        let mut record = Record { injection, boot_id: "b".into(), units: vec![], file, grouped: false };
+        let mut record = Record { injection, boot_id: "b".into(), units: vec![], file, grouped: false, setting: None };
         let text = service_text(&record, Path::new("/opt/100% q"));
         assert!(text.contains("\nRequiresMountsFor=\"/data\"\n"), "{text}");
         assert!(text.contains("\nExecStart=\"/opt/100%% q\" undo-fault one\n"), "{text}");

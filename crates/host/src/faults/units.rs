@@ -77,7 +77,7 @@ pub fn freeze(unit: &str) -> Result<(), Error> {
     let mut since = Instant::now();
     wait(unit, || {
         // Again for those that were born while the first ones were being stopped.
-        command::succeed("systemctl", &["kill", "--signal=STOP", "--", unit], SHORT)?;
+        signal_stop(unit)?;
         let processes = processes(unit)?;
         if !processes.is_empty() && processes.iter().all(|p| p.stopped() || p.ended()) {
             return Ok(true);
@@ -90,6 +90,10 @@ pub fn freeze(unit: &str) -> Result<(), Error> {
         }
         Ok(false)
     })
+}
+
+pub fn signal_stop(unit: &str) -> Result<(), Error> {
+    command::succeed("systemctl", &["kill", "--signal=STOP", "--", unit], SHORT).map(drop)
 }
 
 /// SIGCONT to every process of the unit; returns when none of them stands still.

@@ -57,6 +57,13 @@ note-history-drill-fill = drill: filling the disk of { $path }
 note-history-drill-cut = drill: dropping network traffic
 note-history-drill-cut-link = drill: dropping traffic on the link with { $address }
 note-history-drill-reset = drill: resetting the host
+note-history-drill-loss = drill: dropping { $percent }% of the packets from other hosts
+note-history-drill-mtu = drill: dropping packets larger than { $bytes } bytes
+note-history-drill-flap = drill: flapping the network link
+note-history-drill-stall = drill: stalling { $unit }
+note-history-drill-inodes = drill: exhausting the inodes of { $path }
+note-history-drill-lock = drill: holding the global read lock
+note-history-drill-setting = drill: setting { $variable } to { $value }
 note-history-hung-unit = the watchdog is restarting { $unit }, which hung
 note-history-galera-recovered = bootstrapped Galera from this member after a full outage
 

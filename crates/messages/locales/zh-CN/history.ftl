@@ -57,6 +57,13 @@ note-history-drill-fill = 演练：写满 { $path } 所在的磁盘
 note-history-drill-cut = 演练：丢弃网络流量
 note-history-drill-cut-link = 演练：丢弃 { $address } 所在链路的流量
 note-history-drill-reset = 演练：重置主机
+note-history-drill-loss = 演练：丢弃来自其他主机的 { $percent }% 的数据包
+note-history-drill-mtu = 演练：丢弃大于 { $bytes } 字节的数据包
+note-history-drill-flap = 演练：使网络链路反复通断
+note-history-drill-stall = 演练：使 { $unit } 反复停顿
+note-history-drill-inodes = 演练：耗尽 { $path } 的 inode
+note-history-drill-lock = 演练：持有全局读锁
+note-history-drill-setting = 演练：将 { $variable } 设为 { $value }
 note-history-hung-unit = watchdog 正在重启挂起的 { $unit }
 note-history-galera-recovered = 全部成员停机后，已从此成员重新引导 Galera
 

@@ -14,7 +14,7 @@ use lab::{
 };
 use model::{Cluster, EndpointKind, SshAuth, USUAL_KEY};
 
-use super::lab_networks;
+use super::{lab_inject, lab_networks};
 use crate::render;
 
 /// What to do with a lab.
@@ -107,7 +107,9 @@ enum Action {
         #[arg(long, requires = "network")]
         unplug: bool,
     },
-    /// Clear all network partitions, or only the one created with these arguments
+    /// Inject a partial fault for a limited time: `inject node3 loss 30`
+    Inject(lab_inject::InjectArgs),
+    /// Clear all partitions and injected faults, or only the partition created with these arguments
     Heal {
         #[arg(value_name = "HOST[,HOST…]")]
         side: Option<String>,
@@ -220,7 +222,8 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         Action::Cut { side, from, .. } => {
             cuts(side, from.as_deref()).into_iter().try_for_each(|cut| open()?.cut(cut))?
         }
-        Action::Heal { side: None, .. } => open()?.heal()?,
+        Action::Inject(fault) => lab_inject::inject(&mut open()?, fault)?,
+        Action::Heal { side: None, .. } => lab_inject::heal(&mut open()?)?,
         Action::Heal { side: Some(side), from, .. } => {
             cuts(side, from.as_deref()).iter().try_for_each(|cut| open()?.heal_cut(cut))?;
         }

@@ -7,6 +7,7 @@ mod engines;
 mod hooks;
 mod lab;
 mod lab_faults;
+mod lab_inject;
 mod lab_networks;
 
 use std::ffi::OsString;

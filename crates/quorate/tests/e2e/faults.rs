@@ -232,6 +232,14 @@ fn every_fault_ends_without_its_operator() {
 
     scene.prove("kill", Fault::Kill { unit: unit() }, || !scene.is_active());
     scene.prove("freeze", Fault::Freeze { unit: unit() }, || scene.is_active() && !scene.ticks());
+    let is_stopped = format!("grep -q '^State:.T' /proc/$(systemctl show -p MainPID --value {UNIT})/status");
+    scene.prove("stall", Fault::Stall { unit: unit() }, || (0..10).any(|_| scene.sh_on("node1", &is_stopped).0 == 0));
+    scene.prove("inodes", Fault::ExhaustInodes { directory: "/var/lib/etcd".into() }, || !scene.writable());
+    let (impairment, peers) = (lab::Impairment::Mtu { bytes: 1400 }, vec![scene.address("node2")]);
+    let large = format!("ping -c1 -W1 -s 1450 {}", scene.address("node1"));
+    scene.prove("mtu", Fault::Impair { impairment, peers, except_ssh_of: None }, || {
+        scene.reached() && scene.sh_on("node2", &large).0 != 0
+    });
     scene.prove("stop", Fault::Stop { unit: unit() }, || !scene.is_active());
     // A service that a full disk has ended runs again once there is space.
     let ended = Cell::new(false);

@@ -215,7 +215,13 @@ impl FailureModel for Replication {
     fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         // Not stopped: the agent starts a stopped server again, and what undoes the stop would start it in no role.
         let unit = || UNIT.to_owned();
-        vec![Fault::Kill { unit: unit() }, Fault::Freeze { unit: unit() }, Fault::Fill { directory: DATA.into() }]
+        vec![
+            Fault::Kill { unit: unit() },
+            Fault::Freeze { unit: unit() },
+            Fault::Fill { directory: DATA.into() },
+            Fault::ReadLock,
+            Fault::Setting { variable: "rpl_semi_sync_master_timeout".to_owned(), value: 1000 },
+        ]
     }
 }
 

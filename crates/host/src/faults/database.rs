@@ -1,0 +1,42 @@
+//! Faults that an administrator causes in the local database server.
+
+use std::time::Duration;
+
+use host_database::mariadb::{Session, Trouble, UNIT, quote};
+use host_system::{Error, procfs};
+use wire::Note;
+
+const LIMIT: Duration = Duration::from_secs(10);
+
+/// A session that holds the global read lock.
+pub fn lock() -> Result<Session, Error> {
+    let mut session = Session::open(LIMIT).map_err(failed)?;
+    // A request that waits for a long query also blocks writes, so it must not outlive this call.
+    session.change("SET SESSION lock_wait_timeout = 5").map_err(failed)?;
+    session.change("FLUSH TABLES WITH READ LOCK").map_err(failed)?;
+    Ok(session)
+}
+
+pub fn read(variable: &str) -> Result<u64, Error> {
+    let query = format!("SELECT @@GLOBAL.{}", quote(variable));
+    let value = Session::open(LIMIT).and_then(|mut session| session.first(&query)).map_err(failed)?;
+    value.ok_or_else(|| Error::Sql(format!("{variable} has no value")))
+}
+
+pub fn set(variable: &str, value: u64) -> Result<(), Error> {
+    let statement = format!("SET GLOBAL {} = {value}", quote(variable));
+    Session::open(LIMIT).and_then(|mut session| session.change(&statement)).map(drop).map_err(failed)
+}
+
+/// Fails if the variable still had the injected value, which fails the drill. The next attempt succeeds.
+pub fn restore(variable: &str, injected: u64, original: u64) -> Result<(), Error> {
+    if injected == original || procfs::processes(UNIT)?.is_empty() || read(variable)? != injected {
+        return Ok(());
+    }
+    set(variable, original)?;
+    Err(Error::Noted(Note::new("fault-setting-kept").with("variable", variable)))
+}
+
+fn failed(trouble: Trouble) -> Error {
+    Error::Noted(trouble.note())
+}
