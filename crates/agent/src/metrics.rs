@@ -5,6 +5,7 @@ use std::fmt::Write;
 
 use components::Gauge;
 use components::agent_config::Metric;
+use wire::database::pause;
 use wire::maintenance::Maintained;
 use wire::{AWAITED, ProbeReport};
 
@@ -102,7 +103,8 @@ fn of_cluster(text: &str, cluster: &str) -> String {
 }
 
 /// Metric, help, and the reading that it is, of whatever component has such a probe.
-const OF_ALL: [(&str, &str, &str); 6] = [
+const OF_ALL: [(&str, &str, &str); 7] = [
+    (pause::METRIC, "Whether automatic database failover is paused.", pause::PAUSED),
     ("quorate_disk_size_bytes", "Size of the filesystem on which a component keeps its data.", "diskSize"),
     ("quorate_disk_free_bytes", "Free space on the filesystem that holds a component's data.", "diskFree"),
     ("quorate_disk_inodes", "Inodes of the filesystem that holds a component's data.", "inodes"),

@@ -61,6 +61,7 @@ pub use component::{
     Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity, Snapshots, Start,
     UpgradePath, VipRoles, quorum, succession, unit_failures,
 };
+pub use database::balancer::SOCKET as BALANCER_SOCKET;
 pub use database::external::version as external_version;
 pub use database::galera::group::{FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
 pub use database::galera::{DONORS as GALERA_DONORS, advice as galera_advice, answers_late};

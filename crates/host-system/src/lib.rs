@@ -23,6 +23,7 @@ pub mod netlink;
 pub mod netns;
 pub mod network;
 pub mod network_quality;
+pub mod pause;
 pub mod probes;
 pub mod processes;
 pub mod procfs;

@@ -244,6 +244,10 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Undone
         }
         Request::Database(ask) => database(&ask),
+        Request::Pause(pause) => {
+            pause.as_ref().map_or_else(crate::pause::end, crate::pause::begin)?;
+            Reply::Noted
+        }
         Request::VerifyTables => {
             Reply::Verified(host_database::galera::verify(&|| connection.ended.load(Ordering::SeqCst)))
         }

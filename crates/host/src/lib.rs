@@ -7,6 +7,7 @@ pub mod faults;
 pub mod helper;
 mod logs;
 mod maintenance;
+mod pause;
 pub mod probes;
 mod queries;
 mod resources;

@@ -1,5 +1,6 @@
 //! The status of the database, and switchover, forced failover and reinitialization of a replicated one.
 
+pub mod pause;
 pub mod status;
 pub mod verify;
 
@@ -29,6 +30,8 @@ const LIMITS: Limits = Limits { connect: Duration::from_millis(1500), ..crate::s
 /// The new primary may first have to catch up and become synchronous.
 pub(crate) const SWITCHOVER_LIMIT: Duration = Duration::from_secs(70);
 const FAILOVER_LIMIT: Duration = Duration::from_secs(60);
+/// For the lease and the connections of a primary that has just failed to end.
+const DETECTION_LIMIT: Duration = Duration::from_secs(15);
 /// For a copy of all data.
 const REINIT_LIMIT: Duration = Duration::from_secs(24 * 3600);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
@@ -81,6 +84,7 @@ pub async fn switchover(session: &Session, file: &ClusterFile, to: Option<&str>)
 /// Promotes a host that may lack acknowledged writes. `to` defaults to the most up-to-date one.
 pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&str>) -> Result<RoleChange, Failure> {
     let (cluster, fleet) = connect_replicated(session, file).await?;
+    require_lost_primary(&cluster, &fleet).await?;
     let (members, unreachable) = statuses(&cluster, &fleet).await;
     let replicas = Replicas::new(&cluster, &members);
     let (to, record) = (replicas.force(to)?, replicas.record());
@@ -92,8 +96,29 @@ pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&s
         .with("sync", or_dash(record.map(|record| record.sync.join(", ")).unwrap_or_default()))
         .with("silent", or_dash(comma_separated(unreachable.keys())));
     confirm(session, warning).await?;
+    require_lost_primary(&cluster, &fleet).await?;
     order(&fleet, &to, Ask::Force {}).await?;
-    Ok(await_primary(&cluster, &fleet, &to, FAILOVER_LIMIT).await?.reported(session, Note::new("db-forced")))
+    let change = await_primary(&cluster, &fleet, &to, FAILOVER_LIMIT).await?.reported(session, Note::new("db-forced"));
+    if record.is_some_and(|record| record.paused) {
+        pause::finish_resume(session, &cluster, &fleet).await;
+    }
+    Ok(change)
+}
+
+/// Refuses while a primary that did not answer shows signs of life: it may have lost only its SSH path.
+async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
+    let alive = |members: &Statuses| {
+        let replicas = Replicas::new(cluster, members);
+        let record = replicas.record().filter(|record| members.keys().all(|host| host.0 != record.primary))?;
+        let has_lease = members.values().any(|it| it.coordinated && it.leader.as_ref() == Some(&record.primary));
+        // A paused primary serves without its agent, and so without a lease.
+        let is_followed = record.paused && members.keys().any(|host| replicas.follows(host));
+        (has_lease || is_followed).then(|| Note::new("db-force-primary-alive").with("host", &record.primary))
+    };
+    match runner::database::until(cluster, fleet, DETECTION_LIMIT, |members| alive(members).is_none()).await {
+        Some(_) => Ok(()),
+        None => alive(&statuses(cluster, fleet).await.0).map_or(Ok(()), Err),
+    }
 }
 
 /// Replaces a replica's data by a copy of the primary's.

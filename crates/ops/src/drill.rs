@@ -22,6 +22,8 @@ use crate::session::Session;
 
 /// The time at the end of a fault in which it is judged whether a capability serves.
 const JUDGED_MS: u64 = 5000;
+/// The default duration of a partial fault, which is detected only after it has recurred.
+const PARTIAL_HOLD_S: u64 = 30;
 /// For the cluster to recover. A database that copies its state again takes a while.
 const PATIENCE_MS: u64 = 180_000;
 /// The time after the end of a fault at which hosts and supervisors undo it by themselves.
@@ -79,6 +81,8 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
         || components::registry::name_servers(&file.cluster).is_some();
     let hold_s = options.hold_s.unwrap_or(if slow { 20 } else { 15 });
     let (predictions, not_tested) = predict(&file.cluster, &options, hold_s)?;
+    let is_partial = predictions.iter().any(|prediction| prediction.trial.is_partial());
+    let hold_s = options.hold_s.unwrap_or(if is_partial { PARTIAL_HOLD_S } else { hold_s });
     let trials = Section::Trials { predictions: predictions.clone(), not_tested: not_tested.clone() };
     let preview = Preview { sections: vec![trials] };
     if predictions.is_empty() {
@@ -87,6 +91,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     }
     session.confirm(&preview, Question::InjectFaults, Note::new("drill-declined")).await?;
     session.require_applied(file).await?;
+    runner::pause::require_failover(&file.cluster, &session.connect(file).await?).await?;
 
     let directory = file.directory.join("drills").join(OffsetDateTime::now_utc().unix_timestamp().to_string());
     write_private(&directory.join("predictions.json"), &serde_json::to_vec_pretty(&predictions).unwrap_or_default())?;

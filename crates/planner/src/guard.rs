@@ -45,6 +45,7 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
     let seen = ClusterReports { reports: adjusted.as_ref().unwrap_or(seen.reports), ..seen };
     let unit = data_unit(component);
     let keeps_data = unit.is_some();
+    crate::pause::guard(seen, &|c, h| is_part(c, component) && h == host)?;
     crate::leases::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
     let under_way = |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_UNDER_WAY);
     if keeps_data && let Some(report) = seen.reports.get(host).into_iter().flatten().find(under_way) {
@@ -193,6 +194,8 @@ pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note>
 
 /// Refuses to shrink a cluster where something that works now would not with the hosts that are left.
 pub fn shrinks(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
+    // Removing any host rotates the CAs, which restarts the members.
+    crate::pause::guard(seen, &|_, _| true)?;
     let up = |c: &str, h: &HostName| seen.up(c, h);
     let now = requirements(seen.cluster);
     let works = |next: &Requirement| {

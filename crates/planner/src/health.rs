@@ -269,7 +269,9 @@ impl Health {
             resting == c.notes.len() && c.healthy + resting >= c.total
         };
         let resting = self.components.iter().any(|c| c.notes.iter().any(|(_, note)| note.code == MAINTENANCE));
-        let works = |c: &CapabilityHealth| c.state == State::Healthy || (resting && c.state == State::Degraded);
+        let paused = |c: &CapabilityHealth| c.notes.iter().any(|note| note.code == wire::database::pause::NOTE);
+        let works =
+            |c: &CapabilityHealth| c.state == State::Healthy || ((resting || paused(c)) && c.state == State::Degraded);
         self.hosts.iter().all(|h| h.reached)
             && self.capabilities.iter().all(works)
             && self.components.iter().all(|c| rests(c) || stays(c))
@@ -378,6 +380,9 @@ fn capability(
 ) -> CapabilityHealth {
     let leased = crate::leases::reports_for(seen, capability, rule);
     let seen = ClusterReports { reports: leased.as_ref().unwrap_or(seen.reports), ..seen };
+    let paused = crate::pause::Paused::find(seen.reports).filter(|pause| pause.affects(rule));
+    let without_agents = paused.map(|pause| pause.without_agents(seen.reports));
+    let seen = ClusterReports { reports: without_agents.as_ref().unwrap_or(seen.reports), ..seen };
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let up = |c: &str, h: &HostName| seen.up(c, h);
     let settled = seen.effective(rule);
@@ -405,7 +410,7 @@ fn capability(
         most = 0;
         notes.push(Note::new(wire::NO_FAILOVER));
     }
-    for finding in found {
+    for finding in paused.into_iter().flat_map(|pause| pause.findings(seen)).chain(found) {
         match finding {
             Finding::Lost(note) => {
                 works = false;

@@ -16,6 +16,7 @@ pub mod moving;
 mod order;
 pub mod outage;
 pub mod owed;
+pub mod pause;
 mod placement;
 pub mod plan;
 pub mod preflight;

@@ -77,6 +77,7 @@ pub fn describe(note: Note, subjects: &BTreeSet<Subject>) -> Note {
 /// stopped too, but an acceptable outage that involves none of `hosts` is no reason to refuse.
 pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[HostName]) -> Result<(), Box<Refusal>> {
     let stopped = [hosts, in_maintenance].concat();
+    crate::pause::guard(seen, &|_, host| hosts.contains(host)).map_err(Refusal::busy)?;
     crate::leases::guard(seen, &|_, host| stopped.contains(host)).map_err(Refusal::busy)?;
     // If a silent link failure cannot be located, the only working link may be that of a stopped host.
     let is_in_doubt =

@@ -135,6 +135,7 @@ pub(crate) async fn review(
 ) -> Result<Vec<ImageCopy>, Error> {
     let (source, signer) = (options.engines.as_ref(), options.cluster.signer());
     let image_copies = at_hand(&fleet.links, plan, state.engines.as_ref(), source, signer).await?;
+    crate::pause::allows(plan, fleet, facts).await?;
     maintenance::allows(&options.cluster, plan, facts)?;
     let warnings = rollout_warnings(&options.cluster, fleet, plan).await;
     plan.remarks.extend(image_copies.iter().map(ImageCopy::note).chain(warnings));

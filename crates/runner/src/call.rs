@@ -113,6 +113,7 @@ calls! {
     pub database_status(): Database[replication::Ask::Status {}]
         => Database(replication::Told::Status(status)) -> Status = *status;
     pub database_order(order: replication::Ask): Database[order] => Database(replication::Told::Accepted);
+    pub pause(pause: Option<wire::database::pause::Pause>): Pause[pause] => Noted;
     pub verify_tables(): VerifyTables => Verified(verification) -> Verification = verification;
     pub sql(statement: Statement): Sql[statement] => Rows(rows) -> Option<Rows> = rows;
     pub backup(request: BackupRequest): Backup[request] => Backup(reply) -> BackupReply = *reply;

@@ -106,6 +106,7 @@ pub(crate) async fn lost_links(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName
 
 /// The primary and the host that it can hand over to, also right after another switchover.
 pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
+    crate::pause::require_failover(cluster, fleet).await?;
     let maintained = maintenance_list::peek(fleet).await;
     let lost = lost_links(cluster, fleet).await;
     let begun = Instant::now();

@@ -36,6 +36,7 @@ mod options;
 pub mod outside;
 mod pacing;
 mod passes;
+pub mod pause;
 pub mod placement;
 pub mod platform;
 mod progress;

@@ -127,8 +127,11 @@ pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
         .await?)
 }
 
-/// Refuses if moving the active roles off these hosts would interrupt a restore.
+/// Refuses if moving the active roles off these hosts would interrupt a restore, or needs the paused failover.
 pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+    if cluster.database_members().iter().any(|member| hosts.contains(&member.name)) {
+        crate::pause::require_failover(cluster, fleet).await?;
+    }
     if cluster.backups_to().is_none() {
         return Ok(());
     }

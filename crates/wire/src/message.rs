@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::backup::{BackupReply, BackupRequest};
 use crate::database::import::{ImportReply, ImportRequest};
+use crate::database::pause::Pause;
 use crate::database::replication::{Ask, Told, Verification};
 use crate::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use crate::facts::{FactQuery, Facts};
@@ -106,6 +107,8 @@ pub enum Request {
     },
     /// What this host's agent is asked about the replicated database.
     Database(Ask),
+    /// Set or clear this host's pause marker, and pin or release its load balancer.
+    Pause(Option<Pause>),
     /// Compare this Galera member's tables with the other members'.
     VerifyTables,
     /// Make, list or restore backups of the database.

@@ -48,6 +48,8 @@ pub enum ProbeKind {
     },
     /// No variable of the local member keeps clients from writing there.
     GaleraWritable,
+    /// Whether automatic database failover is paused. It always passes, and needs no agent.
+    FailoverPause,
     /// The unit runs, and a member that is in the primary component sees an arbitrator there, as the agents of the members
     /// tell.
     Arbitrator {

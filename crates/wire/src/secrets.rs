@@ -160,6 +160,7 @@ impl Probe {
             | ProbeKind::Clock { own: _, sources: _ }
             | ProbeKind::Prints { run: _, text: _, input: _ }
             | ProbeKind::GaleraWritable
+            | ProbeKind::FailoverPause
             | ProbeKind::Names { addresses: _ }
             | ProbeKind::NameListed { name: _ }
             | ProbeKind::Delegated { path: _, kind: _ }

@@ -186,6 +186,10 @@ impl Monitoring for Agent {
             let expression = "quorate_network_impaired == 1".to_owned();
             rules.push(AlertRule { name: "network-impaired", expression, hold_s: 30, critical: false });
         }
+        if cluster.database_members().len() > 1 {
+            let expression = format!("max({}) == 1", wire::database::pause::METRIC);
+            rules.push(AlertRule { name: "failover-paused", expression, hold_s: 60, critical: false });
+        }
         rules
     }
 }

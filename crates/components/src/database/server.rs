@@ -192,7 +192,14 @@ pub(crate) fn contents(component: &str, cluster: &Cluster) -> Vec<Probe> {
     let schemas = (!names.is_empty()).then(|| probe(component, "schemas", ProbeKind::Schemas { names }));
     let loads = placement::settings(cluster).map(|_| probe(component, "loads", ProbeKind::CutOffLoads));
     let zone = (cluster.database_members().len() > 1).then(|| probe(component, "time-zone", ProbeKind::TimeZone));
-    schemas.into_iter().chain(loads).chain(zone).chain([probe(component, "import", ProbeKind::Import)]).collect()
+    let pause = (cluster.database_members().len() > 1).then(|| probe(component, "pause", ProbeKind::FailoverPause));
+    schemas
+        .into_iter()
+        .chain(loads)
+        .chain(zone)
+        .chain(pause)
+        .chain([probe(component, "import", ProbeKind::Import)])
+        .collect()
 }
 
 /// How many connections a server accepts from clients; `None` where somebody else keeps it.

@@ -11,6 +11,8 @@ use wire::Note;
 
 /// An answer is a few kilobytes; more is not HAProxy's.
 const LONGEST: usize = 4 << 20;
+/// The state of a server that takes connections while its health check is disabled.
+pub(crate) const UNCHECKED: &str = "no check";
 
 pub(super) fn alive(socket: &Path) -> ProbeResult {
     match ask(socket, "show info") {
@@ -80,16 +82,20 @@ fn judge(backend: &str, table: &str) -> ProbeResult {
 }
 
 /// A server of a backend, as HAProxy sees it.
-struct Server<'t> {
-    name: &'t str,
-    state: &'t str,
+pub(crate) struct Server<'t> {
+    pub name: &'t str,
+    pub state: &'t str,
+    /// The result of its last health check.
+    pub check: &'t str,
+    /// Shown only on privileged sockets.
+    pub address: Option<std::net::SocketAddr>,
     /// Whether it stands in for the others.
     backup: bool,
 }
 
 impl Server<'_> {
     fn up(&self) -> bool {
-        self.state.starts_with("UP")
+        self.state.starts_with("UP") || self.state == UNCHECKED
     }
 }
 
@@ -98,7 +104,7 @@ fn states(servers: &[Server<'_>]) -> String {
 }
 
 /// The servers of a backend, from the table of `show stat`, which names its own columns.
-fn servers<'t>(backend: &str, table: &'t str) -> Vec<Server<'t>> {
+pub(crate) fn servers<'t>(backend: &str, table: &'t str) -> Vec<Server<'t>> {
     let mut lines = table.lines();
     let Some(header) = lines.find_map(|l| l.strip_prefix("# ")) else { return vec![] };
     let column = |name: &str| header.split(',').position(|c| c == name);
@@ -109,8 +115,9 @@ fn servers<'t>(backend: &str, table: &'t str) -> Vec<Server<'t>> {
         .map(|line| line.split(',').collect::<Vec<_>>())
         .filter(|row| row.get(proxy) == Some(&backend))
         .filter_map(|row| {
-            let backup = column("bck").and_then(|c| row.get(c)).is_some_and(|b| *b == "1");
-            Some(Server { name: row.get(server)?, state: row.get(status)?, backup })
+            let field = |name| column(name).and_then(|c| row.get(c).copied()).unwrap_or_default();
+            let (check, address, backup) = (field("check_status"), field("addr").parse().ok(), field("bck") == "1");
+            Some(Server { name: row.get(server)?, state: row.get(status)?, check, address, backup })
         })
         .filter(|s| !matches!(s.name, "FRONTEND" | "BACKEND"))
         .collect()
@@ -120,7 +127,7 @@ fn silent(socket: &Path, error: &io::Error) -> ProbeResult {
     ProbeResult::bad(Note::new("haproxy-silent").with("socket", socket.display()).with("error", error))
 }
 
-fn ask(socket: &Path, command: &str) -> io::Result<String> {
+pub(crate) fn ask(socket: &Path, command: &str) -> io::Result<String> {
     let deadline = Instant::now() + LIMIT;
     let mut stream = connect(socket)?;
     stream.set_write_timeout(Some(LIMIT))?;

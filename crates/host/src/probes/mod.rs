@@ -7,6 +7,7 @@ mod director;
 mod expected;
 pub(crate) mod haproxy;
 mod import;
+mod pause;
 mod reached;
 
 use host_backup::probe;
@@ -36,6 +37,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::GaleraWritable => galera::could_write(),
         ProbeKind::Arbitrator { unit, agents } => galera::counted(unit, agents),
         ProbeKind::Replication => replication::member(),
+        ProbeKind::FailoverPause => pause::probe(),
         ProbeKind::Mariadb => mariadb::writable(),
         ProbeKind::Http { .. }
         | ProbeKind::Listens { .. }
@@ -98,6 +100,7 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
         // The probe of the server or the agent reports that it hangs.
         ProbeKind::Import | ProbeKind::NetworkQuality => ProbeResult::good(),
+        ProbeKind::FailoverPause => pause::timed_out(),
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
         _ => (NETWORK.timed_out)(kind),
     }

@@ -75,7 +75,7 @@ impl Watchdog {
             self.detectors.remove(name);
             outcome = outcome.and(restart(name));
         }
-        outcome
+        outcome.and(crate::pause::maintain())
     }
 
     /// Until `apply` has reached a unit, it may run with a configuration that is not the cluster's.

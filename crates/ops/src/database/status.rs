@@ -11,6 +11,7 @@ use planner::health::{ComponentHealth, State};
 use runner::Fleet;
 use runner::database::DatabaseHealth;
 use serde::Serialize;
+use wire::database::pause;
 use wire::database::replication::{RecordSummary, Status};
 use wire::facts::GaleraPosition;
 use wire::{Note, query};
@@ -180,6 +181,9 @@ async fn replication(
         !failed && !fleet.absent.contains_key(host)
     };
     let if_lost = |host: &HostName| {
+        if notes.iter().any(|note| note.code == pause::NOTE && note.args.get("host") == Some(&host.0)) {
+            return Note::new("db-fate-paused");
+        }
         if no_failover && record.is_some_and(|r| r.primary == host.0 || r.sync.contains(&host.0)) {
             return Note::new("db-fate-no-failover");
         }

@@ -11,6 +11,7 @@ mod instances;
 mod links;
 mod outages;
 mod parts;
+mod pause;
 mod placement;
 mod reboots;
 mod restarts;

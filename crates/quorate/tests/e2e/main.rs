@@ -84,6 +84,8 @@ mod outside;
 mod outside_services;
 mod packages;
 mod pair;
+mod partial_faults;
+mod pause;
 mod platform;
 mod power;
 mod profiles;

@@ -2,5 +2,6 @@
 
 pub mod external;
 pub mod import;
+pub mod pause;
 pub mod replication;
 pub mod time_zone;

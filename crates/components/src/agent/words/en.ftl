@@ -1,6 +1,7 @@
 component-agent = Quorate agent
 watch-agent-warning = a health check passes, but reports a problem
 watch-agent-network-impaired = a host has packet loss, an MTU black hole or a flapping link. `quorate status` shows the fault; check the cable, the switch port and the MTU
+watch-agent-failover-paused = automatic database failover is paused
 note-agent-silent = the agent at { $address } is not responding ({ $error }), so a database on this host receives no writes. Check `journalctl -u quorate-agent`, then run `quorate apply`
 note-agent-status = the agent port { $address } returned status { $status }: another process is using it. Stop that process, then run `quorate apply`
 note-agent-socket-silent = cannot query the agent for the database state ({ $error }). Check `journalctl -u quorate-agent` on the host; if the agent is stopped, run `quorate apply`

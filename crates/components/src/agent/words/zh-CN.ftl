@@ -1,6 +1,7 @@
 component-agent = Quorate agent
 watch-agent-warning = 健康检查通过，但报告了问题
 watch-agent-network-impaired = 某台主机出现丢包、MTU 黑洞或链路抖动。`quorate status` 会显示具体故障；请检查网线、交换机端口和 MTU
+watch-agent-failover-paused = 数据库自动故障切换已暂停
 note-agent-silent = { $address } 的 agent 无响应（{ $error }）：本机上的数据库不会收到写入；请查看 `journalctl -u quorate-agent`，然后运行 `quorate apply`
 note-agent-status = { $address } 的 agent 返回状态 { $status }：端口被其他程序占用；请停止该程序并运行 `quorate apply`
 note-agent-socket-silent = 无法向该主机的 agent 查询数据库状态（{ $error }）：请在该主机查看 `journalctl -u quorate-agent`；若未运行，请执行 `quorate apply`

@@ -18,7 +18,7 @@ use crate::shared::{credentials, packages, plain_file, probe, render};
 pub struct Balancer;
 declare_component!(Balancer, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
 
-pub(crate) const SOCKET: &str = "/run/haproxy/quorate.sock";
+pub const SOCKET: &str = "/run/haproxy/quorate.sock";
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },

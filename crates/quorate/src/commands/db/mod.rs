@@ -28,6 +28,10 @@ pub enum DbAction {
     Switchover(orders::SwitchoverArgs),
     /// Promote a host that may be missing acknowledged writes; requires --force
     Failover(orders::FailoverArgs),
+    /// Pause automatic failover, to work on a server or stop the agents
+    Pause(crate::args::FileArgs),
+    /// Resume automatic failover
+    Resume(orders::ResumeArgs),
     /// Reinitialize a replica with a copy of the primary's data
     Reinit(orders::ReinitArgs),
     /// Compare the tables of all replicas or Galera members
@@ -50,6 +54,8 @@ pub async fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         DbAction::Status(args) => status::run(&args, texts).await,
         DbAction::Switchover(args) => orders::switchover(&args, texts).await,
         DbAction::Failover(args) => orders::failover(&args, texts).await,
+        DbAction::Pause(args) => orders::pause(&args, texts).await,
+        DbAction::Resume(args) => orders::resume(&args, texts).await,
         DbAction::Reinit(args) => orders::reinit(&args, texts).await,
         DbAction::Verify(args) => verify::run(&args, texts).await,
         DbAction::Backup(args) => backup::run(&args, texts).await,

@@ -1,4 +1,4 @@
-//! `quorate db switchover`, `db failover` and `db reinit`.
+//! `quorate db switchover`, `db failover`, `db pause`, `db resume` and `db reinit`.
 
 use std::process::ExitCode;
 
@@ -9,6 +9,7 @@ use ops::Failure;
 use wire::Note;
 
 use crate::args::FileArgs;
+use crate::exit;
 use crate::terminal::{self, View};
 use crate::usage::complete;
 
@@ -46,6 +47,26 @@ pub struct ReinitArgs {
     /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct ResumeArgs {
+    #[command(flatten)]
+    pub file: FileArgs,
+    /// Resume even if agents are stopped, which can interrupt clients
+    #[arg(long)]
+    pub force: bool,
+}
+
+pub async fn pause(args: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(args, View::default(), texts)?;
+    ops::database::pause::pause(&session, &file).await.map(|_| ExitCode::SUCCESS)
+}
+
+pub async fn resume(args: &ResumeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(&args.file, View::default(), texts)?;
+    let missed = ops::database::pause::resume(&session, &file, args.force).await?;
+    Ok(ExitCode::from(if missed.is_empty() { exit::DONE } else { exit::DEGRADED }))
 }
 
 pub async fn switchover(args: &SwitchoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {

@@ -1,0 +1,135 @@
+//! Keeps HAProxy on one writer while failover is paused, because stopped agents fail its health checks.
+//!
+//! The writer's check is disabled. The other servers are drained: they get no connections, but are still checked. If one
+//! of them passes, this host has missed the end of the pause, and ends it here. The pin is runtime state, because a reload
+//! would close all sessions. The watchdog restores it after a restart of HAProxy.
+
+use std::fs::File;
+use std::io::ErrorKind;
+use std::net::SocketAddr;
+use std::path::Path;
+
+use host_system::{Error, history, json_file, pause, store};
+use wire::database::pause::Pause;
+use wire::{AGENT_PORT, Note};
+
+use crate::probes::haproxy::{self, Server, UNCHECKED};
+
+/// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
+const MASTER: &str = "/run/haproxy-master.sock";
+const BACKEND: &str = "database";
+
+pub fn begin(pause: &Pause) -> Result<(), Error> {
+    if pause::current().as_ref() != Some(pause) {
+        end()?;
+        json_file::publish(pause::path(), pause)?;
+    }
+    maintain()
+}
+
+pub fn end() -> Result<(), Error> {
+    let Some(_lock) = lock()? else { return Ok(()) };
+    release(&haproxy::servers(BACKEND, &statistics()?))
+}
+
+/// Pins HAProxy if there is a marker.
+pub fn maintain() -> Result<(), Error> {
+    let (Some(_lock), Some(Pause { writer })) = (lock()?, pause::current()) else { return Ok(()) };
+    let table = statistics()?;
+    let servers = haproxy::servers(BACKEND, &table);
+    match pin(&writer, &servers) {
+        Ok(commands) => commands.iter().try_for_each(|command| execute(command)),
+        Err(successor) => {
+            release(&servers)?;
+            history::notice_repair(None, Note::new("pause-superseded").with("host", successor));
+            Ok(())
+        }
+    }
+}
+
+/// The commands that complete the pin, or the name of another server that has become the writer.
+fn pin<'t>(writer: &str, servers: &[Server<'t>]) -> Result<Vec<String>, &'t str> {
+    let (own, others): (Vec<_>, Vec<_>) = servers.iter().partition(|server| server.name == writer);
+    if let Some(successor) = others.iter().find(|server| server.check.ends_with("L7OK")) {
+        return Err(successor.name);
+    }
+    // A new HAProxy process has yet to check whether another server is the writer.
+    if own.iter().all(|server| server.state == UNCHECKED) || others.iter().any(|it| !it.state.starts_with("DOWN")) {
+        return Ok(vec![]);
+    }
+    let drain = others.iter().map(|server| format!("set server {BACKEND}/{} state drain", server.name));
+    let keep = [format!("disable health {BACKEND}/{writer}"), format!("set server {BACKEND}/{writer} health up")];
+    Ok(drain.chain(keep).collect())
+}
+
+/// The marker is removed last, so that an interrupted release is repeated.
+fn release(servers: &[Server<'_>]) -> Result<(), Error> {
+    // Failing its checks would take longer than the election of a successor, and both would have sessions meanwhile.
+    for server in servers.iter().filter(|server| server.state == UNCHECKED && !is_writer(server)) {
+        execute(&format!("set server {BACKEND}/{} health down", server.name))?;
+    }
+    for Server { name, .. } in servers {
+        execute(&format!("enable health {BACKEND}/{name}"))?;
+        execute(&format!("set server {BACKEND}/{name} state ready"))?;
+    }
+    store::remove_if_present(&pause::path()).map(drop)
+}
+
+fn is_writer(server: &Server<'_>) -> bool {
+    let agent = server.address.map(|address| SocketAddr::new(address.ip(), AGENT_PORT));
+    agent.and_then(|agent| net::probes::http::body(agent, "/verdict/database")).is_some()
+}
+
+/// Serializes the helper and the watchdog. `None` if there is no marker.
+fn lock() -> Result<Option<File>, Error> {
+    match File::open(pause::path()).and_then(|file| file.lock().map(|()| file)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        locked => locked.map(Some).map_err(Error::file("cannot lock", pause::path())),
+    }
+}
+
+/// Empty unless the cluster's load balancer runs on this host.
+fn statistics() -> Result<String, Error> {
+    match haproxy::connect(Path::new(components::BALANCER_SOCKET)) {
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::ConnectionRefused) => Ok(String::new()),
+        _ => Some(ask("show stat")?).filter(|table| table.starts_with('#')).ok_or_else(|| rejected("show stat", "")),
+    }
+}
+
+fn execute(command: &str) -> Result<(), Error> {
+    match ask(command)?.trim() {
+        "" => Ok(()),
+        message => Err(rejected(command, message)),
+    }
+}
+
+fn ask(command: &str) -> Result<String, Error> {
+    haproxy::ask(Path::new(MASTER), &format!("@1 {command}; quit"))
+        .map_err(Error::file("cannot control HAProxy at", MASTER))
+}
+
+fn rejected(command: &str, message: &str) -> Error {
+    Error::Command { program: command.to_owned(), outcome: "failed in HAProxy".to_owned(), message: message.to_owned() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_writer_is_pinned_only_while_no_other_server_can_be_the_writer() {
+        let all = "set server database/b state drain; disable health database/a; set server database/a health up";
+        for (writer, other, expected) in [
+            ("UP,L7OK", "DOWN,L7STS", Ok(all)),
+            ("DOWN,L4CON", "DOWN,* L4CON", Ok(all)),
+            ("no check,", "DOWN,L4CON", Ok("")),
+            ("UP 1/2,INI", "UP 1/2,INI", Ok("")),
+            ("no check,", "DRAIN,* L7OK", Err("b")),
+            ("DOWN,L7STS", "UP,L7OK", Err("b")),
+        ] {
+            let table = format!("# pxname,svname,status,check_status\ndatabase,a,{writer}\ndatabase,b,{other}\n");
+            let commands = pin("a", &haproxy::servers(BACKEND, &table)).map(|commands| commands.join("; "));
+            assert_eq!(commands, expected.map(str::to_owned), "{table}");
+        }
+    }
+}

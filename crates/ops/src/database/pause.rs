@@ -1,0 +1,195 @@
+//! Pauses and resumes automatic failover.
+//!
+//! Each database host and load balancer stores a marker. Galera's agents obey it directly. With replication, the agents
+//! obey their record in etcd, and the marker serves HAProxy and `status` while they are stopped.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use components::Replicas;
+use model::{Cluster, DatabaseMode, HostName};
+use runner::database::{order, statuses, until};
+use runner::lock::Held;
+use runner::{Fleet, call, fleet};
+use wire::database::pause::{METRIC, Pause};
+use wire::database::replication::{Ask, Status};
+use wire::{AGENT_PORT, Note};
+
+use super::FAILOVER_LIMIT;
+use crate::cluster_file::{ClusterFile, comma_separated};
+use crate::failure::Failure;
+use crate::preview::Level;
+use crate::session::Session;
+
+const LIMIT: Duration = Duration::from_secs(20);
+/// For agents that were just started.
+const STARTUP: Duration = Duration::from_secs(10);
+
+/// Returns the host that stays the writer. From then on, the agents can be stopped.
+pub async fn pause(session: &Session, file: &ClusterFile) -> Result<HostName, Failure> {
+    let (cluster, mut fleet) = connect(session, file).await?;
+    let facts = runner::observe::facts(&cluster, &mut fleet, LIMIT, |_| vec![]).await.facts;
+    session.checkpoint()?;
+    // A running `apply` or drill relies on failover.
+    let lock =
+        Held::take(&cluster, &fleet, &facts, session.settings.lock_holder(), runner::unique::name("pause")).await?;
+    let outcome = begin(&cluster, &fleet).await;
+    lock.release().await;
+    let writer = outcome?;
+    session.report(Level::Info, Note::new("pause-begun").with("host", &writer));
+    Ok(writer)
+}
+
+async fn begin(cluster: &Cluster, fleet: &Fleet) -> Result<HostName, Note> {
+    let was_paused = runner::pause::is_paused(cluster, fleet).await;
+    let agents = Agents::when(cluster, fleet, |it| it.unsupported(cluster).is_empty() && it.writer().is_some()).await;
+    let unsupported = agents.unsupported(cluster);
+    if !unsupported.is_empty() {
+        let note = if was_paused { Note::new("pause-unconfirmed") } else { Note::new("pause-needs-agents") };
+        return Err(note.with("hosts", comma_separated(&unsupported)));
+    }
+    let writer = agents.writer().ok_or_else(|| Note::new("pause-no-writer"))?;
+    let outcome = pin(cluster, fleet, writer).await;
+    // If the rollback fails too, `status` keeps showing the pause.
+    if outcome.is_err() && !was_paused && resume_agents(cluster, fleet).await.is_ok() {
+        mark(cluster, fleet, None).await;
+    }
+    outcome.map(|()| writer.clone())
+}
+
+async fn pin(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Result<(), Note> {
+    if let Some((host, error)) = mark(cluster, fleet, Some(Pause { writer: writer.to_string() })).await.pop_first() {
+        return Err(Note::new("at-host").with("host", host).with_note("error", &error));
+    }
+    let unconfirmed = || Note::new("pause-not-pinned").with("host", writer);
+    if is_replicated(cluster) {
+        if let Some((host, _)) = statuses(cluster, fleet).await.0.into_iter().find(|(_, status)| !status.pausable) {
+            return Err(Note::new("pause-needs-agents").with("hosts", host));
+        }
+        order(fleet, writer, Ask::Pause {}).await?;
+        until(cluster, fleet, LIMIT, |all| all.get(writer).is_some_and(|it| it.pinned))
+            .await
+            .ok_or_else(unconfirmed)?;
+    }
+    // The role may have moved before all hosts had the marker.
+    let agents = Agents::when(cluster, fleet, |it| it.writer().is_some()).await;
+    if agents.writer() == Some(writer) { Ok(()) } else { Err(unconfirmed()) }
+}
+
+/// Returns the hosts that keep their marker until this is repeated. Stopped agents are refused without `force`, because
+/// clients depend on them again afterwards.
+pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Result<Vec<HostName>, Failure> {
+    let (cluster, fleet) = connect(session, file).await?;
+    if !cluster.database_members().iter().any(|host| fleet.links.contains_key(&host.name)) {
+        return Err(Note::new("no-host-reached").into());
+    }
+    if !force && runner::pause::is_paused(&cluster, &fleet).await {
+        let agents = Agents::when(&cluster, &fleet, |it| it.stopped().is_empty() && it.writer().is_some()).await;
+        if !agents.stopped().is_empty() {
+            return Err(Note::new("resume-needs-agents").with("hosts", comma_separated(agents.stopped())).into());
+        }
+    }
+    session.checkpoint()?;
+    resume_agents(&cluster, &fleet).await?;
+    Ok(finish_resume(session, &cluster, &fleet).await)
+}
+
+/// Clears the markers, and returns the hosts on which that failed.
+pub(super) async fn finish_resume(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Vec<HostName> {
+    let missed = mark(cluster, fleet, None).await;
+    session.report(Level::Info, Note::new("pause-ended"));
+    for (host, why) in &missed {
+        session.report(Level::Notice, Note::new("resume-missed").with("host", host).with_note("why", why));
+    }
+    missed.into_keys().collect()
+}
+
+async fn resume_agents(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
+    if !is_replicated(cluster) {
+        return Ok(());
+    }
+    let (members, _) = statuses(cluster, fleet).await;
+    let failed = |why: Note| Note::new("resume-not-recorded").with_note("why", &why);
+    let record = Replicas::new(cluster, &members).record().ok_or_else(|| failed(Note::new("db-no-primary")))?;
+    let primary = HostName::from(record.primary.as_str());
+    // The order also cancels a pause that is not in the record yet.
+    match order(fleet, &primary, Ask::Resume {}).await {
+        Err(why) if record.paused => return Err(failed(why)),
+        _ => {}
+    }
+    let resumed = |all: &BTreeMap<HostName, Status>| {
+        let mut current = all.values().filter(|status| status.coordinated).peekable();
+        current.peek().is_some() && current.all(|it| !it.pinned && it.record.as_ref().is_none_or(|it| !it.paused))
+    };
+    // A stopped primary is started first.
+    let took = until(cluster, fleet, FAILOVER_LIMIT, resumed).await;
+    took.map(drop).ok_or_else(|| failed(Replicas::new(cluster, &members).not_done(&primary, FAILOVER_LIMIT.as_secs())))
+}
+
+/// Sets or clears the markers, and returns the failures.
+async fn mark(cluster: &Cluster, fleet: &Fleet, pause: Option<Pause>) -> BTreeMap<HostName, Note> {
+    let hosts = participants(cluster);
+    let replies =
+        fleet::ask(&fleet.links, LIMIT, |host| hosts.contains(host).then(|| call::pause(pause.clone()))).await;
+    let failed = replies.into_iter().filter_map(|(host, reply)| Some((host, reply.err()?)));
+    fleet.absent.clone().into_iter().filter(|(host, _)| hosts.contains(host)).chain(failed).collect()
+}
+
+fn participants(cluster: &Cluster) -> BTreeSet<HostName> {
+    cluster.database_members().into_iter().chain(cluster.balancers()).map(|host| host.name.clone()).collect()
+}
+
+fn is_replicated(cluster: &Cluster) -> bool {
+    cluster.database.as_ref().is_some_and(|database| matches!(database.mode, DatabaseMode::Replication(_)))
+}
+
+async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
+    let (cluster, fleet) = super::connect(session, file).await?;
+    if cluster.database_members().len() < 2 || components::uses_maxscale(&cluster) {
+        return Err(Failure::input(Note::new("pause-unsupported")));
+    }
+    Ok((cluster, fleet))
+}
+
+/// The metrics of the reachable database hosts, which cover both modes. `None` for an agent that does not answer.
+struct Agents(BTreeMap<HostName, Option<String>>);
+
+impl Agents {
+    /// Polls until the agents are `ready`, or have had time to start.
+    async fn when(cluster: &Cluster, fleet: &Fleet, ready: impl Fn(&Self) -> bool) -> Self {
+        let (members, deadline) = (cluster.database_members(), Instant::now() + STARTUP);
+        let request = |name: &HostName| {
+            let host = members.iter().find(|host| host.name == *name)?;
+            Some(call::agent_metrics(SocketAddr::new(host.address, AGENT_PORT)))
+        };
+        loop {
+            let replies = fleet::ask(&fleet.links, LIMIT, request).await;
+            let agents = Self(replies.into_iter().map(|(host, reply)| (host, reply.ok().flatten())).collect());
+            if ready(&agents) || Instant::now() >= deadline {
+                return agents;
+            }
+            tokio::time::sleep(Duration::from_millis(250)).await;
+        }
+    }
+
+    fn value(&self, host: &HostName, series: &str) -> Option<&str> {
+        self.0.get(host)?.as_ref()?.lines().find(|line| line.starts_with(series))?.rsplit(' ').next()
+    }
+
+    fn writer(&self) -> Option<&HostName> {
+        let mut writers =
+            self.0.keys().filter(|host| self.value(host, "quorate_verdict{name=\"database\"") == Some("1"));
+        writers.next().filter(|_| writers.next().is_none())
+    }
+
+    fn stopped(&self) -> Vec<&HostName> {
+        self.0.iter().filter(|(_, metrics)| metrics.is_none()).map(|(host, _)| host).collect()
+    }
+
+    /// The members that are not known to obey a pause.
+    fn unsupported(&self, cluster: &Cluster) -> Vec<HostName> {
+        let members = cluster.database_members().into_iter().map(|host| host.name.clone());
+        members.filter(|host| self.value(host, METRIC).is_none()).collect()
+    }
+}
