@@ -1,6 +1,7 @@
 //! Hosts with separate management, cluster and service networks: what each lost link moves, and what it does not.
 
 mod emulated;
+mod impaired;
 mod zones;
 
 use std::time::{Duration, Instant};

@@ -1,0 +1,108 @@
+//! One host with packet loss, an MTU black hole or a flapping link does not disrupt virtual IPs, etcd or storage.
+
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpStream;
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+use lab::{Cut, Impairment};
+
+use crate::storage::{self, Users};
+use crate::support::{Demo, HOSTS, eventually};
+
+const FILE: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway, storage] }
+    - { name: node2, address: 10.88.0.12, roles: [control, gateway, storage] }
+    - { name: node3, address: 10.88.0.13, roles: [control, gateway, storage] }
+  endpoints: [{ name: platform, vip: 10.88.0.100 }]
+  storage:
+    glusterfs: { replicas: 3 }
+    mounts: [{ path: /grdata }]
+";
+/// It has the highest VRRP priority.
+const SICK: &str = "node1";
+const HEALTHY: [&str; 2] = ["node2", "node3"];
+const LIMIT: Duration = Duration::from_secs(60);
+/// Covers the time before any of the faults is detected.
+const SESSION: Duration = Duration::from_secs(20);
+
+#[test]
+fn an_impaired_host_is_named_and_leaves_its_roles() {
+    let mut demo = storage::fresh("e2e-impaired", FILE, HOSTS.len());
+    demo.apply().expect(0);
+    let vip = demo.platform_vip();
+    eventually("the first host holds the address", LIMIT, || {
+        let others = demo.holders(&HEALTHY, &vip);
+        others.iter().for_each(|host| drop(demo.sh(host, "systemctl restart keepalived")));
+        demo.holders(&HOSTS, &vip) == [SICK]
+    });
+    // The first fault hits the holder, and the others a standby.
+    for (impairment, code) in [
+        (Impairment::Mtu { bytes: 1400 }, "network-mtu"),
+        (Impairment::Loss { percent: 30 }, "network-loss"),
+        (Impairment::Flap, "network-flapping"),
+    ] {
+        demo.give_etcds_lead_to(SICK);
+        let (holder, users) = (demo.holders(&HEALTHY, &vip), Users::start(&demo, code, &HEALTHY));
+        let session = (!holder.is_empty()).then(|| use_one_connection(&vip));
+        demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment }).unwrap();
+        await_withdrawal(&demo, code);
+        if let Some(session) = session {
+            session.join().unwrap();
+            assert_eq!(demo.holders(&HOSTS, &vip), holder, "{code}");
+        }
+        users.go_on(&demo, SICK);
+        users.stop(&demo, SICK);
+        demo.lab.heal().unwrap();
+        demo.wait_for_recovery("the host returns by itself");
+    }
+}
+
+fn await_withdrawal(demo: &Demo, code: &str) {
+    let begun = Instant::now();
+    let step = |what: &str, holds: &dyn Fn() -> bool| {
+        eventually(what, LIMIT, holds);
+        println!("{code}: {what} after {:.1?}", begun.elapsed());
+    };
+    let is_marked = |host: &str| {
+        let metrics =
+            "bash -c 'exec 3<>/dev/tcp/127.0.0.1/9346; printf \"GET /metrics HTTP/1.0\\r\\n\\r\\n\" >&3; cat <&3'";
+        demo.sh(host, metrics).contains("quorate_network_impaired{cluster=\"demo\"} 1")
+    };
+    step("the host is marked", &|| is_marked(SICK));
+    step(
+        "a healthy host holds the address",
+        &|| matches!(demo.holders(&HOSTS, &demo.platform_vip())[..], [holder] if holder != SICK),
+    );
+    step("the brick is stopped", &|| demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
+    step("a healthy host leads etcd", &|| HEALTHY.iter().any(|host| demo.leads_etcd(host)));
+    step("status names the fault", &|| {
+        let status = demo.status();
+        let has = |code: &&str| status.stdout.contains(&format!("\"{code}\""));
+        status.code == 3
+            && ["network-impaired", code, "brick-withdrawn"].iter().all(has)
+            && !["reach-yields", "endpoint-missed"].iter().any(has)
+    });
+    assert!(!HEALTHY.into_iter().any(is_marked), "{code}");
+}
+
+/// Panics if the connection breaks.
+fn use_one_connection(vip: &str) -> JoinHandle<()> {
+    let (stream, begun) = (TcpStream::connect((vip, 80)).unwrap(), Instant::now());
+    stream.set_read_timeout(Some(SESSION)).unwrap();
+    thread::spawn(move || {
+        let mut lines = BufReader::new(&stream).lines();
+        while begun.elapsed() < SESSION {
+            (&stream).write_all(b"HEAD / HTTP/1.1\r\nHost: demo\r\n\r\n").unwrap();
+            assert!(lines.any(|line| line.unwrap().is_empty()), "the connection was closed");
+            thread::sleep(Duration::from_millis(50));
+        }
+    })
+}
