@@ -11,5 +11,7 @@ pub mod record;
 pub const WRITER: &str = "writer";
 /// A reading that the writer reports while its commits are waiting. It keeps its role meanwhile.
 pub const COMMITS_BLOCKED: &str = "commits-blocked";
+/// A reading of the database's members while failover is paused. The writer then serves without its agent.
+pub const FAILOVER_PAUSED: &str = "failover-paused";
 /// A heartbeat per second cannot distinguish a shorter interruption of writes from a late heartbeat.
 const MIN_STALL_MS: i64 = 2000;

@@ -32,6 +32,9 @@ pub fn snapshot(config: &Config, board: &Board, running_ms: i64, stalled: bool) 
             if is_writer && stalled {
                 report.readings.insert(history::COMMITS_BLOCKED.to_owned(), "yes".to_owned());
             }
+            if name == DATABASE && host_system::pause::current().is_some() {
+                report.readings.insert(history::FAILOVER_PAUSED.to_owned(), "yes".to_owned());
+            }
             // The probe runs too seldom to time the move of a virtual IP.
             let address = report.readings.get("address").filter(|_| report.name.starts_with("holds-"));
             if let Some(address) = address.and_then(|address| address.parse().ok()) {

@@ -59,7 +59,8 @@ pub fn poll(tracker: &mut HeartbeatTracker, board: &Board, offset_ms: i64) -> Ve
 
 /// The heartbeat from which the next agent measures the outage, should this one end now.
 pub fn latest(tracker: &HeartbeatTracker, config: &Config, board: &Board, offset_ms: i64) -> Option<Heartbeat> {
-    let at_ms = tracker.latest_ms()?;
+    // While failover is paused, clients need no agent.
+    let at_ms = tracker.latest_ms().filter(|_| host_system::pause::current().is_none())?;
     let serves_until_ms = if config.replication.is_some() {
         let lease = board.all().into_iter().find(|(name, ..)| *name == DATABASE).and_then(|(.., answer)| answer.until);
         lease.map_or(at_ms, millis)

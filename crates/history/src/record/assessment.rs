@@ -10,7 +10,7 @@ use wire::{COPYING, HEALING, Note, Probe, ProbeReport};
 
 use super::agentless;
 use super::local::Snapshot;
-use crate::WRITER;
+use crate::{FAILOVER_PAUSED, WRITER};
 
 #[derive(Clone, Copy)]
 pub struct Evidence<'a> {
@@ -144,10 +144,13 @@ pub(super) fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: 
         .filter(|port| components::behind(port.endpoint) == Capability::Database)
         .filter_map(|port| evidence.as_client.iter().find(|report| report.name == port.probe.name));
     let reachable = results.map(|report| report.ok).reduce(|a, b| a || b).unwrap_or(true);
+    let has_agentless_writer = evidence.snapshots.values().any(|it| it.has_reading(FAILOVER_PAUSED))
+        && evidence.snapshots.values().all(|it| !it.writer)
+        && members.iter().any(|host| evidence.agentless.contains(&host.name));
     // MaxScale chooses a writer by itself, and ignores the agents' election.
     let has_writer = match components::uses_maxscale(cluster) {
         true => health.capabilities.iter().any(|it| it.capability == Capability::Database && it.state != State::Lost),
-        false => members.iter().any(writes),
+        false => members.iter().any(writes) || has_agentless_writer,
     };
     (!members.is_empty()).then_some(has_writer && reachable)
 }
@@ -206,6 +209,22 @@ mod tests {
             let assessment = assess(&cluster, None, evidence);
             assert_eq!(assessment.subjects["database"], !blocked);
             assert_eq!(assessment.writers, [host.name.clone()].into());
+        }
+    }
+
+    #[test]
+    fn a_writer_without_an_agent_serves_only_while_failover_is_paused() {
+        let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
+        for (paused, answers, works) in [(true, true, true), (true, false, false), (false, true, false)] {
+            let host = &cluster.hosts[1];
+            let mut reports: Vec<_> = probes(&cluster, host).into_iter().map(assume_passed).collect();
+            reports[0].readings.extend(paused.then(|| (FAILOVER_PAUSED.to_owned(), "yes".to_owned())));
+            let snapshots = [(host.name.clone(), Arc::new(Snapshot { reports, writer: false }))].into();
+            let report = |probe| ProbeReport { ok: answers, ..assume_passed(probe) };
+            let as_client: Vec<_> = client_probes(&cluster, "node2").into_iter().map(report).collect();
+            let evidence =
+                Evidence { snapshots: &snapshots, agentless: &["node1".into()].into(), as_client: &as_client };
+            assert_eq!(assess(&cluster, None, evidence).subjects["database"], works, "{paused} {answers}");
         }
     }
 

@@ -44,7 +44,11 @@ impl Snapshot {
     }
 
     pub(super) fn acknowledges_writes(&self) -> bool {
-        self.writer && !self.reports.iter().any(|report| report.readings.contains_key(COMMITS_BLOCKED))
+        self.writer && !self.has_reading(COMMITS_BLOCKED)
+    }
+
+    pub(super) fn has_reading(&self, name: &str) -> bool {
+        self.reports.iter().any(|report| report.readings.contains_key(name))
     }
 
     fn roles(&self) -> BTreeSet<String> {

@@ -1,6 +1,6 @@
 //! Situations with a faulty link.
 
-use lab::Cut;
+use lab::{Cut, Impairment};
 
 use super::scene::{Scene, others, wait};
 
@@ -8,42 +8,32 @@ use super::scene::{Scene, others, wait};
 const FAULT_SECONDS: u64 = 20;
 
 pub fn drop_large_packets(scene: &mut Scene) {
-    drop_from_peers(scene, "meta length gt 1400");
+    impair_member(scene, Impairment::Mtu { bytes: 1400 });
 }
 
 pub fn lose_packets(scene: &mut Scene) {
-    drop_from_peers(scene, "numgen random mod 100 lt 30");
-}
-
-fn drop_from_peers(scene: &Scene, condition: &str) {
-    let (demo, holder) = (&scene.demo, scene.demo.primary());
-    let peers = others(scene.member).into_iter().map(|host| demo.lab.host(host).unwrap().address.to_string());
-    let rules = format!(
-        "add table inet everyday; add chain inet everyday input {{ type filter hook input priority -300; }}; \
-         add rule inet everyday input ip saddr {{ {} }} {condition} drop",
-        Vec::from_iter(peers).join(", ")
-    );
-    demo.sh(scene.member, &format!("nft '{rules}'"));
-    wait(FAULT_SECONDS);
-    assert_eq!(demo.primary(), holder, "a healthy holder must keep the virtual IP");
-    demo.run(&["status"]).expect(3);
+    impair_member(scene, Impairment::Loss { percent: 30 });
 }
 
 pub fn flap_writer(scene: &mut Scene) {
-    flap(scene, scene.writer);
+    impair(scene, scene.writer, Impairment::Flap);
 }
 
 pub fn flap_member(scene: &mut Scene) {
-    flap(scene, scene.member);
+    impair(scene, scene.member, Impairment::Flap);
 }
 
-fn flap(scene: &mut Scene, host: &str) {
-    for _ in 0..4 {
-        scene.demo.lab.cut(Cut::Host(host.to_owned())).unwrap();
-        wait(2);
-        scene.demo.lab.heal().unwrap();
-        wait(3);
-    }
+fn impair_member(scene: &mut Scene, impairment: Impairment) {
+    let holder = scene.demo.primary();
+    impair(scene, scene.member, impairment);
+    assert_eq!(scene.demo.primary(), holder, "a healthy holder must keep the virtual IP");
+    let status = scene.demo.status().expect(3).stdout;
+    assert!(status.contains("network-impaired"), "status does not name the link");
+}
+
+fn impair(scene: &mut Scene, host: &str, impairment: Impairment) {
+    scene.demo.lab.cut(Cut::Impaired { host: host.to_owned(), impairment }).unwrap();
+    wait(FAULT_SECONDS);
 }
 
 /// The client still reaches the isolated primary, which must not acknowledge writes by itself.

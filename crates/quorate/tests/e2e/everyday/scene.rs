@@ -15,7 +15,7 @@ pub const LIMIT: Duration = Duration::from_secs(120);
 const TABLES: &str = "CREATE TABLE written (v BIGINT UNSIGNED PRIMARY KEY, payload TEXT);
     CREATE TABLE items (id INT PRIMARY KEY, n INT, payload TEXT);
     INSERT INTO items SELECT seq, 0, REPEAT(MD5(seq), 64) FROM seq_1_to_2000";
-const REMOVE_FAULTS: &str = "nft delete table inet everyday; rm -rf /var/lib/mysql/.inodes; \
+const REMOVE_FAULTS: &str = "rm -rf /var/lib/mysql/.inodes; \
     systemctl kill -s CONT --kill-whom=main mariadb; systemctl start --no-block etcd quorate-agent";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
