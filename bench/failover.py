@@ -17,7 +17,7 @@ from measure.lab import Lab
 from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-AIMS = {"database": 1500.0, "ingress": 800.0}
+AIMS = {"database": 5000.0, "ingress": 800.0}
 """Milliseconds."""
 STATUS_AIM_MS = 2000.0
 DEGRADED = 3

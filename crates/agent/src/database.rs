@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use components::agent_config::{Config, Writer as Candidate};
 use host_database::galera::writer::{self, Writer};
-use host_database::galera::{Divergence, Membership, Status};
+use host_database::galera::{Divergence, Membership, Status, delay_cause, safeguards};
 use host_database::mariadb::{Session, Trouble};
 use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
@@ -24,10 +24,12 @@ use crate::{Error, checks, clock, reach, replication, worker};
 const EACH: Duration = Duration::from_millis(150);
 /// For an answer of the server to a look.
 const LOOK: Duration = Duration::from_millis(500);
-/// For the acknowledgement of a write. Longer than a view change, shorter than the lease.
+/// For the acknowledgement of a write. Shorter than the lease.
 const WRITE: Duration = Duration::from_secs(2);
 /// For a member to keep up. Galera gives up after half a minute; a session that is left before that would stay.
 const KEEP_UP: Duration = Duration::from_secs(35);
+/// How long Galera may need to remove a failed member from its view. No heartbeat commits meanwhile.
+const VIEW_CHANGE_MS: u64 = 10_000;
 /// How long a lost inconsistency vote is exported. The member may be repaired between two scrapes.
 const EVICTION_REPORTED: Duration = Duration::from_secs(300);
 
@@ -72,7 +74,8 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
     let (wish, wishes) = mpsc::channel();
     let (end, ends) = mpsc::channel();
     let me = config.host.clone();
-    worker::start("writer", move || write(&me, &wishes, &end))?;
+    let heartbeats = Arc::clone(board);
+    worker::start("writer", move || write(&me, &wishes, &end, &heartbeats))?;
     let (keep_up, kept_up) = keeper()?;
     let mut others = Others::start(config)?;
     let (config, board) = (Arc::clone(config), Arc::clone(board));
@@ -82,6 +85,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
         let mut line = Line::new(LOOK);
         let mut changes = Changes::default();
         let mut canary = Canary { last: None, at: clock::now() };
+        let mut read_only = false;
         let mut evicted_until = Duration::ZERO;
         loop {
             let since = Instant::now();
@@ -98,17 +102,23 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
                 election.kept_up(done);
             }
             // Balancers on other hosts would not find their way here, or somebody works on this one.
-            let yields = board.yields(reach::WRITER);
+            let is_paused = host_system::pause::current().is_some();
+            let yields = board.yields(reach::WRITER).filter(|_| !is_paused);
             member.leaves = yields.is_some();
             let decision = election.look(&member);
-            if let Some(action) = decision.action {
-                let _ = wish.send(action);
+            match decision.action {
+                Some(Action::Claim { .. }) if is_paused => election.done(Outcome::Refused),
+                Some(action) => drop(wish.send(action)),
+                None => {}
             }
             if decision.keep_up {
                 let _ = keep_up.send(());
             }
             if let Some(epoch) = decision.ask {
-                others.ask(epoch, &member.view, now);
+                // The member that Galera is about to remove grants nothing. Clients must stay connected all the same.
+                let may_be_changing = !member.backlog && canary.age(now) < VIEW_CHANGE_MS;
+                let minority = reading.as_ref().map_or(0, |(status, _)| status.size.saturating_sub(1) / 2);
+                others.ask(epoch, &member.view, if may_be_changing { minority } else { 0 }, now);
             }
             board.grant(decision.grant.clone());
             changes.see(member.row.as_ref());
@@ -117,6 +127,9 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
                 Ok((status, _)) => status.judge(members),
                 Err(trouble) => host_database::galera::silent(trouble),
             };
+            if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
+                board.writes_blocked_by(cause);
+            }
             let mut answer = answer(&decision, &seen, &reading);
             answer.gauges = gauges(&config.host, &reading, changes.count);
             answer.gauges.insert("quorate_canary_age_milliseconds", canary.age(now));
@@ -127,10 +140,11 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             let diverged = host_database::galera::was_switched_off() || !Divergence::read().is_empty();
             answer.gauges.insert("quorate_galera_diverged", u64::from(diverged));
             answer.gauges.insert("quorate_galera_avoided", u64::from(doubtful));
+            answer.gauges.insert("quorate_galera_unsafe", u64::from(read_only || safeguards::hazard().is_some()));
             answer.note = yields.or(answer.note);
             answer.reports = vec![seen.into_report(&probe, since.elapsed())];
             board.publish_at(DATABASE, answer, now);
-            let read_only = reading.is_ok() && line.with(Session::writable) == Ok(false);
+            read_only = reading.is_ok() && line.with(Session::writable) == Ok(false);
             board.set_galera(GaleraState { doubtful, read_only });
             // The end of a write is looked at at once: it may be what the verdict waits for.
             if let Ok(outcome) = ends.recv_timeout(EACH.saturating_sub(since.elapsed())) {
@@ -179,11 +193,6 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
     MemberState { now, fitness, view, row, paused: status.paused, backlog, granted: None, leaves: false }
 }
 
-/// Votes without data: Galera lists where each member is reached, and of an arbitrator nothing.
-fn arbitrators(incoming: &str) -> u64 {
-    if incoming.is_empty() { 0 } else { incoming.split(',').filter(|e| e.trim().is_empty()).count() as u64 }
-}
-
 /// The view's members by name. Galera lists where each is reached; an arbitrator without data has an empty entry.
 fn view(incoming: &str, writers: &[Candidate]) -> Group {
     let mut view = Group::default();
@@ -220,7 +229,7 @@ fn gauges(me: &str, reading: &Reading, changes: u64) -> BTreeMap<&'static str, u
     let mut gauges = BTreeMap::from([("quorate_writer_changes_total", changes)]);
     if let Ok((status, row)) = reading {
         gauges.insert("quorate_galera_cluster_size", status.size as u64);
-        gauges.insert("quorate_galera_arbitrators", arbitrators(&status.incoming));
+        gauges.insert("quorate_galera_arbitrators", status.arbitrators() as u64);
         gauges.insert("quorate_galera_primary", u64::from(status.primary));
         gauges.insert("quorate_galera_ready", u64::from(status.ready));
         for (gauge, variable) in [
@@ -279,7 +288,7 @@ impl Canary {
 }
 
 /// Carries out the election's writes, one after the other.
-fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>) {
+fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>, board: &Board) {
     let mut line = Line::new(WRITE);
     for action in wishes {
         let written = line.with(|session| {
@@ -297,6 +306,9 @@ fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>
         };
         if let (Action::Claim { seen, .. }, Outcome::Done) = (action, outcome) {
             tracing::info!(epoch = seen + 1, "this host is now the writer");
+        }
+        if let (Action::Claim { .. } | Action::Beat { .. }, Outcome::Done) = (action, outcome) {
+            board.heartbeat_committed();
         }
         if ends.send(outcome).is_err() {
             return;
@@ -320,17 +332,17 @@ fn keeper() -> Result<(mpsc::Sender<()>, mpsc::Receiver<bool>), Error> {
 }
 
 /// A connection to the local server that is opened when it is needed and dropped when the server falls silent.
-struct Line {
+pub(crate) struct Line {
     limit: Duration,
     session: Option<Session>,
 }
 
 impl Line {
-    fn new(limit: Duration) -> Self {
+    pub(crate) fn new(limit: Duration) -> Self {
         Self { limit, session: None }
     }
 
-    fn with<T>(&mut self, work: impl FnOnce(&mut Session) -> Result<T, Trouble>) -> Result<T, Trouble> {
+    pub(crate) fn with<T>(&mut self, work: impl FnOnce(&mut Session) -> Result<T, Trouble>) -> Result<T, Trouble> {
         let done = work(Session::kept(&mut self.session, self.limit)?);
         if matches!(done, Err(Trouble::Silent(_))) {
             self.session = None;
@@ -365,11 +377,6 @@ mod tests {
         assert_eq!(view("10.0.0.1:3306,10.0.0.9:3306"), ("a".into(), 1));
         assert_eq!(view("10.0.0.1:3306,AUTO"), ("a".into(), 1));
         assert_eq!(view(""), (String::new(), 0));
-    }
-
-    #[test]
-    fn a_vote_without_data_is_counted() {
-        assert_eq!(["", "10.0.0.1:3306", ",10.0.0.1:3306", "10.0.0.1:3306,,"].map(arbitrators), [0, 0, 1, 2]);
     }
 
     #[test]

@@ -20,7 +20,8 @@
 //! * **As long again.** The writer may need longer than this member for the same change. Its silence counts only once it has had
 //!   as long again as this member was held up, or has written since.
 //! * **The others' grant.** Each member says for how long it leaves the writer alone. A writer without an acknowledged beat
-//!   asks them, and goes on for as long as all of them grant.
+//!   asks them, and goes on for as long as all of them grant. While Galera may be removing a failed member, a majority
+//!   is enough: no claim can commit until then.
 //!
 //! The writer is sticky: a host that comes back does not take over, so a failover is one interruption, not two.
 

@@ -18,6 +18,8 @@ pub const ROUTE: &str = "/grant";
 
 /// Between two questions to the others.
 const ASK: Duration = Duration::from_millis(300);
+/// For each answer beyond those that are needed. The lease would end during a full timeout.
+const GRACE: Duration = Duration::from_millis(100);
 
 /// A grant as one agent tells it another, at `/grant`: clocks differ, durations do not.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,14 +55,14 @@ impl Others {
         Ok(Self { agents, wish, ends, asked: None, granted: None })
     }
 
-    /// Asks those in the view, unless there is somebody in it that nobody knows.
-    pub fn ask(&mut self, epoch: u64, view: &Group, now: Duration) {
+    /// Asks those in the view, unless there is somebody in it that nobody knows. `excused` of them need not grant.
+    pub fn ask(&mut self, epoch: u64, view: &Group, excused: usize, now: Duration) {
         if view.strangers > 0 || self.asked.is_some_and(|last| now.saturating_sub(last) < ASK) {
             return;
         }
         self.asked = Some(now);
-        let agents = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
-        let _ = self.wish.send(Question { epoch, agents });
+        let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
+        let _ = self.wish.send(Question { epoch, needed: agents.len().saturating_sub(excused), agents });
     }
 
     /// What was granted last; who refuses now has not taken back what he said before.
@@ -73,17 +75,18 @@ impl Others {
 /// Who is to grant this host its epoch.
 struct Question {
     epoch: u64,
+    needed: usize,
     agents: Vec<SocketAddr>,
 }
 
-/// Asks all agents of a question at a time, and ends with what all of them grant, if they do.
+/// Asks all agents of a question at a time, and ends with what they grant, if enough of them do.
 fn asker(me: String) -> Result<(mpsc::Sender<Question>, mpsc::Receiver<Option<Grant>>), Error> {
     let (wish, wishes) = mpsc::channel::<Question>();
     let (end, ends) = mpsc::channel();
     worker::start("grants", move || {
-        for Question { epoch, agents } in wishes {
+        for Question { epoch, needed, agents } in wishes {
             let sent = clock::now();
-            let granted = common(&me, epoch, &told(&agents), agents.len());
+            let granted = common(&me, epoch, &told(&agents, needed), needed);
             if end.send(granted.map(|time| Grant { host: me.clone(), epoch, until: sent + time })).is_err() {
                 return;
             }
@@ -100,17 +103,20 @@ fn fetch(agent: SocketAddr) -> Option<Told> {
     challenge.verify(&signed::credentials(), agent.ip(), &report)
 }
 
-fn told(agents: &[SocketAddr]) -> Vec<Told> {
-    std::thread::scope(|scope| {
-        let asked: Vec<_> = agents.iter().map(|agent| scope.spawn(move || fetch(*agent))).collect();
-        asked.into_iter().filter_map(|a| a.join().ok().flatten()).collect()
-    })
+fn told(agents: &[SocketAddr], needed: usize) -> Vec<Told> {
+    let (sender, answers) = mpsc::channel();
+    for (&agent, sender) in agents.iter().zip(std::iter::repeat(sender)) {
+        std::thread::spawn(move || fetch(agent).map(|told| sender.send(told)));
+    }
+    let mut told: Vec<_> = answers.iter().take(needed).collect();
+    told.extend(std::iter::from_fn(|| answers.recv_timeout(GRACE).ok()));
+    told
 }
 
 /// The shortest of so many grants, if all are for this writer in this epoch. Where there is nobody else, nobody can replace
 /// it: who joins now watches it for longer than this.
 fn common(me: &str, epoch: u64, told: &[Told], of: usize) -> Option<Duration> {
-    let all = told.len() == of && told.iter().all(|t| t.host == me && t.epoch == epoch);
+    let all = told.len() >= of && told.iter().all(|t| t.host == me && t.epoch == epoch);
     let shortest = told.iter().map(|t| Duration::from_millis(t.for_ms)).min();
     all.then(|| shortest.unwrap_or(LEASE))
 }
@@ -135,7 +141,13 @@ mod tests {
             assert!(BufReader::new(&stream).lines().any(|line| line.unwrap().is_empty()));
             write!(stream, "HTTP/1.1 200 OK\r\n\r\n{}", serde_json::to_string(&told("a", 3, 2000)).unwrap()).unwrap();
         });
-        assert!(super::told(&[address]).is_empty());
+        assert!(super::told(&[address], 1).is_empty());
+    }
+
+    #[test]
+    fn a_member_that_was_excused_still_counts_if_it_answers() {
+        assert_eq!(common("a", 3, &[told("a", 3, 2000), told("a", 3, 0)], 1), Some(Duration::ZERO));
+        assert_eq!(common("a", 3, &[told("a", 3, 2000), told("b", 4, 900)], 1), None);
     }
 
     #[test]

@@ -19,6 +19,7 @@ mod links;
 mod metrics;
 mod network;
 mod port;
+mod quarantine;
 mod reach;
 pub mod recover;
 pub mod replication;

@@ -2,7 +2,7 @@
 //! since it must stop and start the server and read its files, which the agent may not.
 //!
 //! It reports its member to etcd, reads what the others report, and does what [`failover::galera::decide`] says; where
-//! that is nothing, it says why, and `status` shows it.
+//! that is nothing, it says why, and `status` shows it. The member's other tasks that need root run here too.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,17 +11,19 @@ use std::time::{Duration, Instant};
 
 use components::agent_config::Recovery as Config;
 use failover::galera::{Act, Position, Report, Since, State, decide};
-use host_database::galera::{self, Doing};
+use host_database::galera::{self, Doing, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
-use host_database::mariadb::Session;
+use host_database::mariadb::{Session, orphans};
 use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
+use host_system::history::notice_repair;
+use host_system::pause;
 use wire::Note;
 use wire::facts::GaleraPosition;
 
 use crate::config::load;
 use crate::replication::events::{self, Leads};
 use crate::replication::verifier::Verifier;
-use crate::{Error, clock};
+use crate::{Error, clock, quarantine, worker};
 
 /// Between two looks.
 const EACH: Duration = Duration::from_secs(2);
@@ -34,6 +36,12 @@ const REPORT_LASTS: u64 = 15;
 const LOCK_LASTS: u64 = 120;
 /// For the server's answer.
 const LIMIT: Duration = Duration::from_secs(1);
+/// A server that stops in order leaves the group first, and then flushes its data for as long as it needs.
+const LEAVE: Duration = Duration::from_secs(20);
+/// For a scan of all table definitions.
+const SCAN: Duration = Duration::from_secs(300);
+/// The pause after such a scan is this multiple of its duration.
+const SCAN_PAUSE_FACTOR: u32 = 100;
 const REPORTS: &str = "quorate/galera/member/";
 const LOCK: &str = "quorate/galera/lead";
 
@@ -57,22 +65,55 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         told: None,
         since: Since::default(),
         stopped: None,
+        leaving_since: None,
         word: None,
     };
     let writes = Leads::default();
     events::start(Arc::clone(&writes), host_database::replication::hand_over)?;
     // Here and not in the agent, which has no access to application data.
     Verifier::start(|| Some(galera::verify(&|| false)))?;
+    quarantine::start(recovery.config.host.clone())?;
+    worker::start("upkeep", upkeep)?;
+    worker::start("hazards", scan_for_hazards)?;
     let (me, mut session) = (recovery.config.host.clone(), None);
     loop {
         let next = Instant::now() + EACH;
         recovery.look();
-        if let Ok(Err(error)) = Session::kept(&mut session, LIMIT).map(galera::note_switched_off) {
-            tracing::warn!(%error, "cannot record that Galera replication was disabled on this member");
-        }
         // A member runs only the events that it made itself, so the writer makes them its own.
         *writes.lock().unwrap_or_else(PoisonError::into_inner) = writer_here(&mut session, &me);
         std::thread::sleep(next.saturating_duration_since(Instant::now()));
+    }
+}
+
+/// The tasks that must not wait for etcd.
+fn upkeep() {
+    let mut kept = None;
+    loop {
+        std::thread::sleep(EACH / 2);
+        let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
+        let results = [
+            galera::note_switched_off(session),
+            preserve::note_eviction(session),
+            preserve::after_start(session),
+            orphans::close(session, "galera").map_err(Into::into),
+            if pause::current().is_some() { Ok(()) } else { safeguards::restore_settings(session).map_err(Into::into) },
+        ];
+        // Reconnecting after other errors could fail at the connection limit.
+        if session.connection().ping().is_err() {
+            kept = None;
+        } else if let Some(error) = results.into_iter().find_map(Result::err) {
+            tracing::warn!(%error, "cannot check or repair this member");
+        }
+    }
+}
+
+fn scan_for_hazards() {
+    loop {
+        let started = Instant::now();
+        if let Ok(Err(error)) = Session::open(SCAN).map(|mut session| safeguards::publish_hazard(&mut session)) {
+            tracing::warn!(%error, "cannot check the binary log and the tables' engines");
+        }
+        std::thread::sleep((started.elapsed() * SCAN_PAUSE_FACTOR).clamp(5 * EACH, SCAN));
     }
 }
 
@@ -97,6 +138,7 @@ struct Recovery {
     since: Since,
     /// Where the member stood when it was stopped, and when that was: found out once.
     stopped: Option<(String, GaleraPosition)>,
+    leaving_since: Option<Instant>,
     /// For the log: what was said last.
     word: Option<Note>,
 }
@@ -127,6 +169,11 @@ impl Recovery {
     /// What the member says of itself now.
     fn report(&mut self) -> Report {
         let doing = galera::doing();
+        self.leaving_since = (doing == Doing::Leaves).then(|| self.leaving_since.unwrap_or_else(Instant::now));
+        // A quarantined member is not stuck.
+        if QuarantineReport::current().is_some_and(|report| report.note.is_some()) {
+            self.since = Since::default();
+        }
         let catching_up = if let Doing::Runs { catching_up, .. } = doing { catching_up } else { None };
         let (state, position) = match doing {
             Doing::Runs { primary, uuid, .. } => {
@@ -134,7 +181,7 @@ impl Recovery {
                 (if primary { State::Primary } else { State::Outside }, position)
             }
             Doing::Waits => (State::Waiting, galera::group()),
-            Doing::Busy => (State::Busy, galera::group()),
+            Doing::Busy | Doing::Leaves => (State::Busy, galera::group()),
             Doing::Failed => (State::Failed, galera::group()),
             Doing::Held(position) => (State::Held, position),
             Doing::Stopped(at) => {
@@ -149,6 +196,10 @@ impl Recovery {
 
     /// Reports, reads, decides and acts; what the operator should know.
     fn step(&mut self, own: &Report) -> Result<Option<Note>, Failed> {
+        if self.leaving_since.take_if(|since| since.elapsed() >= LEAVE).is_some() {
+            notice_repair(Some("galera"), Note::new("history-galera-stop-forced"));
+            galera::force_stop()?;
+        }
         let deadline = Instant::now() + ASK;
         self.tell(own, deadline)?;
         if own.state == State::Primary {
@@ -164,6 +215,12 @@ impl Recovery {
         let reports = reports(&entries);
         let act = decide(&self.config.host, &self.config.members, &reports, locked);
         if !matches!(act, Act::Nothing | Act::Say(_)) {
+            if pause::current().is_some() {
+                return Ok(Some(Note::new("galera-recovery-paused")));
+            }
+            if let Some(refusal) = matches!(act, Act::Join | Act::Rejoin).then(preserve::restart_refusal).flatten() {
+                return Ok(Some(refusal));
+            }
             // etcd may have taken seconds, in which the member found its group or was stopped by hand.
             if self.report().state != own.state {
                 return Ok(self.word.clone());
@@ -173,13 +230,19 @@ impl Recovery {
         match act {
             Act::Nothing => return Ok(None),
             Act::Say(note) => return Ok(Some(note)),
-            Act::Hold => galera::hold().map(drop)?,
+            Act::Hold => {
+                notice_repair(Some("galera"), Note::new("history-galera-held"));
+                galera::hold()?;
+            }
             Act::Join => galera::join()?,
-            Act::Rejoin => galera::rejoin()?,
+            Act::Rejoin => {
+                notice_repair(Some("galera"), Note::new("history-galera-restarted"));
+                galera::rejoin()?;
+            }
             Act::Lead => {
                 if self.lock(&entries, Instant::now() + ASK)? {
                     galera::lead(&self.config.flag, &self.config.lead)?;
-                    host_system::history::notice_repair(Some("galera"), Note::new("history-galera-recovered"));
+                    notice_repair(Some("galera"), Note::new("history-galera-recovered"));
                 }
             }
         }

@@ -32,6 +32,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route(wire::link::ROUTE, get(links))
         .route(host_storage::glusterfs::peers::ROUTE, get(brick))
         .route(crate::grants::ROUTE, get(grant))
+        .route(crate::quarantine::ROUTE, get(galera))
         .route(witness::ROUTE, get(bootstrap))
         .route("/metrics", get(metrics))
         .with_state(board)
@@ -138,6 +139,12 @@ async fn bootstrap(Query(query): Query<ReportQuery>) -> Response {
 /// For how long this host leaves the one that writes alone; 503 where it grants nobody anything.
 async fn grant(State(board): State<Arc<Board>>, Query(query): Query<ReportQuery>) -> Response {
     report(crate::grants::ROUTE, query, move || board.granted()).await
+}
+
+/// The condition of this host's Galera member; 503 while it is unknown.
+async fn galera(Query(query): Query<ReportQuery>) -> Response {
+    let read = || Some(host_database::galera::QuarantineReport::current()?.condition);
+    report(crate::quarantine::ROUTE, query, read).await
 }
 
 async fn metrics(State(board): State<Arc<Board>>) -> Response {

@@ -63,8 +63,13 @@ pub use component::{
 };
 pub use database::balancer::SOCKET as BALANCER_SOCKET;
 pub use database::external::version as external_version;
-pub use database::galera::group::{FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP};
-pub use database::galera::{DONORS as GALERA_DONORS, advice as galera_advice, answers_late};
+pub use database::galera::group::{
+    FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP, node_name as galera_node_name,
+};
+pub use database::galera::{
+    DONORS as GALERA_DONORS, NOT_COPIED as GALERA_UNREPLICATED, PRESERVED as GALERA_PRESERVED, advice as galera_advice,
+    answers_late,
+};
 pub use database::mode::uses_maxscale;
 pub use database::replication::replicas::Replicas;
 pub use database::server;

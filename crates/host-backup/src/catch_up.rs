@@ -54,8 +54,7 @@ pub(super) fn catch_up() -> Result<Has, Error> {
 }
 
 fn is_galera_writer(session: &mut Session) -> Result<bool, Error> {
-    let name = session.first::<String>("SELECT @@GLOBAL.wsrep_node_name")?;
-    Ok(writer::read(session)?.map(|row| row.host) == name)
+    Ok(writer::read(session)?.map(|row| row.host) == host_database::agent::host_name())
 }
 
 fn with_the_primary() -> Result<Has, Error> {

@@ -32,7 +32,7 @@ pub fn host_name() -> Option<String> {
 }
 
 /// The Galera members in the cluster file's order, rotated so that this host is first. Empty on other hosts.
-pub(crate) fn galera_members() -> Vec<Writer> {
+pub fn galera_members() -> Vec<Writer> {
     let Some(Config { host, mut writers, .. }) = json_file::read(components::AGENT_CONFIGURATION) else {
         return vec![];
     };

@@ -17,6 +17,8 @@ pub struct Socket {
     pub local: SocketAddr,
     pub peer: SocketAddr,
     pub inode: String,
+    /// Consecutive retransmissions or keepalive probes without a reply.
+    pub unanswered: u32,
 }
 
 /// This host's TCP sockets in a state.
@@ -24,9 +26,15 @@ pub fn sockets(state: &str) -> Vec<Socket> {
     let of_table = |(path, v6)| {
         let socket = |line: &str| {
             let fields: Vec<_> = line.split_whitespace().collect();
-            let [_, local, peer, its_state, _, _, _, _, _, inode, ..] = fields[..] else { return None };
+            let [_, local, peer, its_state, _, _, retransmits, _, probes, inode, ..] = fields[..] else { return None };
             (its_state == state).then_some(())?;
-            Some(Socket { local: socket_address(local, v6)?, peer: socket_address(peer, v6)?, inode: inode.to_owned() })
+            let unanswered = u32::from_str_radix(retransmits, 16).ok()?.max(probes.parse().ok()?);
+            Some(Socket {
+                local: socket_address(local, v6)?,
+                peer: socket_address(peer, v6)?,
+                inode: inode.to_owned(),
+                unanswered,
+            })
         };
         fs::read_to_string(path).unwrap_or_default().lines().filter_map(socket).collect::<Vec<_>>()
     };

@@ -26,6 +26,11 @@ pub trait Preflight: markers::Preflight {
         vec![]
     }
 
+    /// A known bug in this patch release of its engine. The planner adds the arguments `package` and `version`.
+    fn version_warning(&self, cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {
+        None
+    }
+
     /// The memory that the cluster file reserves for its buffer pool.
     fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {
         None

@@ -96,6 +96,12 @@ pub(crate) fn inherited_options(at: At<'_>) -> Option<Finding> {
     Some(Finding { severity: Severity::Warning, note, of_cluster: false })
 }
 
+/// The release among `fixes` that is in the series of `version`, if `version` is older.
+pub(crate) fn missing_fix(version: (u32, u32, u32), fixes: &[(u32, u32, u32)]) -> Option<String> {
+    let (major, minor, patch) = fixes.iter().find(|fix| (fix.0, fix.1) == (version.0, version.1) && version < **fix)?;
+    Some(format!("{major}.{minor}.{patch}"))
+}
+
 /// The choice of the member that is written.
 pub(crate) fn writer(candidates: Vec<Candidate>) -> Option<Choice> {
     let (name, verdict) = ("writer".to_owned(), model::DATABASE.to_owned());
@@ -245,4 +251,18 @@ pub(crate) fn application_accounts(cluster: &Cluster) -> Vec<Resource> {
     }
     resources.extend(accounts::installer(cluster));
     resources
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fix_is_missing_only_in_earlier_releases_of_its_series() {
+        for (version, expected) in
+            [((10, 11, 18), Some("10.11.19")), ((10, 11, 19), None), ((11, 4, 1), None), ((11, 8, 3), Some("11.8.9"))]
+        {
+            assert_eq!(missing_fix(version, &[(10, 11, 19), (11, 8, 9)]).as_deref(), expected, "{version:?}");
+        }
+    }
 }

@@ -12,6 +12,7 @@
 
 mod decide;
 mod lasting;
+pub mod quarantine;
 
 use std::time::Duration;
 

@@ -1,7 +1,7 @@
 //! Decides by majority whether this member's rows differ, and records the affected tables. The record is in the data
 //! directory, so it survives restarts and disappears with a full state transfer.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use host_system::{Error, json_file};
@@ -18,7 +18,7 @@ pub(super) enum Outcome {
     /// A majority of the members has this member's rows.
     Identical,
     Skipped,
-    /// The members differ, and no version has a majority.
+    /// The members differ, and no version has a majority, or the majority contradicts the writer.
     Disputed,
     /// A majority of the members agrees on other rows.
     Outvoted,
@@ -43,6 +43,9 @@ pub(super) fn vote<T: PartialEq>(checksums: &[T], members: usize) -> Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Divergence {
     tables: BTreeMap<String, Outcome>,
+    /// The tables whose difference was first found while this member was the writer.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    served: BTreeSet<String>,
 }
 
 impl Divergence {
@@ -51,29 +54,40 @@ impl Divergence {
     }
 
     /// Reads the record anew for each change: a state transfer or a concurrent comparison may have replaced it.
-    pub(super) fn update(change: impl FnOnce(&mut Self)) -> Result<(), Error> {
+    pub(super) fn update<T>(change: impl FnOnce(&mut Self) -> T) -> Result<T, Error> {
         let before = Self::read();
         let mut after = before.clone();
-        change(&mut after);
-        if after == before {
-            return Ok(());
+        let result = change(&mut after);
+        if after != before {
+            json_file::publish(path(), &after)?;
         }
-        json_file::publish(path(), &after)
+        Ok(result)
     }
 
     /// Only agreement with a majority lifts a verdict. A peer that stops voting does not.
-    pub(super) fn record(&mut self, table: &str, outcome: Outcome) {
+    ///
+    /// Clients have seen the writer's rows, and all appliers can make the same mistake. A majority therefore only disputes
+    /// those rows, even after a failover. Returns the outcome with that correction.
+    pub(super) fn record(&mut self, table: &str, outcome: Outcome, is_writer: bool) -> Outcome {
         let known = self.tables.remove(table);
+        if outcome == Outcome::Identical {
+            self.served.remove(table);
+        } else if is_writer && known.is_none() && outcome != Outcome::Skipped {
+            self.served.insert(table.to_owned());
+        }
+        let outcome = if self.served.contains(table) { outcome.min(Outcome::Disputed) } else { outcome };
         let kept = match outcome {
             Outcome::Identical => None,
             Outcome::Skipped => known,
             Outcome::Disputed | Outcome::Outvoted => known.max(Some(outcome)),
         };
         self.tables.extend(kept.map(|outcome| (table.to_owned(), outcome)));
+        outcome
     }
 
     pub(super) fn retain(&mut self, exists: impl Fn(&str) -> bool) {
         self.tables.retain(|table, _| exists(table));
+        self.served.retain(|table| exists(table));
     }
 
     pub fn is_empty(&self) -> bool {
@@ -123,6 +137,21 @@ mod tests {
     }
 
     #[test]
+    fn a_majority_does_not_outvote_rows_that_the_writer_served() {
+        let mut divergence = Divergence::default();
+        for (outcome, is_writer, expected, case) in [
+            (Outvoted, true, Disputed, "both appliers are wrong"),
+            (Outvoted, false, Disputed, "after a failover"),
+            (Identical, false, Identical, "repaired"),
+            (Outvoted, false, Outvoted, "this applier is wrong"),
+            (Outvoted, true, Outvoted, "it became the writer as a last resort"),
+        ] {
+            assert_eq!(divergence.record("app.t", outcome, is_writer), expected, "{case}");
+            assert_eq!(divergence.is_outvoted(), expected == Outvoted, "{case}");
+        }
+    }
+
+    #[test]
     fn a_verdict_lasts_until_a_majority_agrees() {
         for (outcomes, expected) in [
             (&[Skipped][..], None),
@@ -135,8 +164,10 @@ mod tests {
             (&[Disputed, Identical], None),
         ] {
             let mut divergence = Divergence::default();
-            outcomes.iter().for_each(|outcome| divergence.record("app.t", *outcome));
-            divergence.record("app.other", Identical);
+            for outcome in outcomes {
+                divergence.record("app.t", *outcome, false);
+            }
+            divergence.record("app.other", Identical, false);
             assert_eq!(divergence.note(), expected.map(|code| Note::new(code).with("tables", "app.t")), "{outcomes:?}");
             assert_eq!(divergence.is_outvoted(), expected == Some(GALERA_ROWS_DIFFER), "{outcomes:?}");
             divergence.retain(|table| table != "app.t");

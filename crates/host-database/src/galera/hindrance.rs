@@ -7,7 +7,7 @@ use host_system::{Error, store};
 use net::probes::{LIMIT, ProbeResult, http};
 use wire::{AGENT_PORT, Note};
 
-use super::{Divergence, Status};
+use super::{Divergence, Status, safeguards};
 use crate::mariadb::{DATA, Session, takes_writes};
 
 /// The writer beats once a second. A member that is merely slow pauses the others too, and still gets the beats.
@@ -53,18 +53,24 @@ pub fn could_write() -> ProbeResult {
         () if !takes_writes(&read_only) => refuses("read_only", "OFF"),
         () if rejects != "NONE" => refuses("wsrep_reject_queries", "NONE"),
         // Only a warning: a diverged member still becomes the writer if no other does.
-        () => ProbeResult { note: Divergence::read().note(), ..ProbeResult::good() },
+        () => ProbeResult { note: Divergence::read().note().or_else(safeguards::hazard), ..ProbeResult::good() },
     }
 }
 
 /// That this member has told all others to wait, and has taken in nothing of the writer's for a while.
 pub(super) fn holds_all_up(status: &Status, session: &mut Session) -> Option<Note> {
-    if !status.primary || status.value("wsrep_flow_control_requested") != "true" {
+    if !status.pauses_others() {
         return None;
     }
     let age = canary_age_ms().filter(|age| *age >= STALLED_MS)?;
     let state = session.first::<String>(APPLIER).ok().flatten().unwrap_or_else(|| "-".to_owned());
     Some(Note::new("galera-holds-all-up").with("seconds", age / 1000).with("state", state))
+}
+
+/// For the history: how this member delays commits, if it has applied no heartbeat for this long. The agent cannot see
+/// other accounts' sessions.
+pub fn delay_cause(status: &Status, canary_age_ms: u64) -> Option<Note> {
+    (status.pauses_others() && canary_age_ms >= STALLED_MS / 2).then(|| Note::new("galera-flow-control"))
 }
 
 /// As the alerts have it: only the agent looks all the time.

@@ -6,8 +6,11 @@ mod bootstrap;
 mod divergence;
 mod donors;
 mod hindrance;
+mod isolation;
 mod position_lock;
+pub mod preserve;
 mod recovery;
+pub mod safeguards;
 mod status;
 mod transfer;
 mod verify;
@@ -17,9 +20,10 @@ pub use arbitrator::counted;
 pub use bootstrap::{lead as mark_leader, lead_again, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
-pub use hindrance::{could_write, is_doubtful, note_switched_off, was_switched_off};
+pub use hindrance::{could_write, delay_cause, is_doubtful, note_switched_off, was_switched_off};
+pub use isolation::{QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
 pub use recovery::{
-    Doing, comes_back, doing, facts, group, hold, is_held, join, lead, position, rejoin, say, starting,
+    Doing, comes_back, doing, facts, force_stop, group, hold, is_held, join, lead, position, rejoin, say, starting,
     stop_without_peers, waits_for_peers,
 };
 pub use status::{Membership, Status, member, position as known_position, silent};

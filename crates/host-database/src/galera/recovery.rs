@@ -15,7 +15,7 @@ use wire::facts::GaleraPosition;
 
 use super::position_lock::PositionLock;
 use super::status::{self, Status, is_uuid};
-use super::{GROUP_PORT, bootstrap, donors, writer};
+use super::{GROUP_PORT, bootstrap, donors, preserve, writer};
 use crate::mariadb;
 use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas};
 
@@ -49,6 +49,8 @@ pub enum Doing {
     Waits,
     /// Its unit starts or stops, or its server does not answer.
     Busy,
+    /// Its unit stops, but its server still has the group's port open.
+    Leaves,
     Failed,
     /// Stopped by [`hold`], at this position.
     Held(GaleraPosition),
@@ -72,6 +74,7 @@ pub fn doing() -> Doing {
             (None, _) => Doing::Stopped(value("InactiveEnterTimestampMonotonic").to_owned()),
         },
         "activating" if value("SubState") == "start" && network::listens(GROUP_PORT) => Doing::Waits,
+        "deactivating" if network::listens(GROUP_PORT) => Doing::Leaves,
         _ => Doing::Busy,
     }
 }
@@ -151,13 +154,24 @@ pub fn join() -> Result<(), Error> {
 pub fn starting() -> Result<(), Error> {
     chroot::leave();
     PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
-    donors::choose_donors()
+    preserve::before_start().and(donors::choose_donors())
 }
 
 /// Ends a server that is in no group, and starts it again.
 pub fn rejoin() -> Result<(), Error> {
     unit::kill(UNIT)?;
     join()
+}
+
+/// Kills a server that does not stop. The queued stop or restart of its unit then continues.
+pub fn force_stop() -> Result<(), Error> {
+    command::succeed("systemctl", &["kill", "--signal=KILL", UNIT], command::SHORT)?;
+    let deadline = Instant::now() + command::SHORT;
+    while systemd::unit(UNIT).active == "deactivating" && Instant::now() < deadline {
+        std::thread::sleep(AGAIN);
+    }
+    // The recovery would start a failed unit again.
+    command::succeed("systemctl", &["reset-failed", UNIT], command::SHORT).map(drop)
 }
 
 /// Whether a unit is the member's and is held for a recovery.

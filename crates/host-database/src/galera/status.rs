@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
+use failover::galera::quarantine::Standing;
 use host_system::probes::unit;
 use host_system::{command, disk, systemd};
 use net::probes::{LIMIT, ProbeResult};
@@ -13,7 +14,8 @@ use wire::{HOLDS_UP, Note};
 
 use super::bootstrap::formed;
 use super::position_lock::PositionLock;
-use super::{hindrance, recovery, transfer, writer};
+use super::preserve::ONLY_COPY;
+use super::{QuarantineReport, hindrance, recovery, transfer, writer};
 use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
 
 /// What Galera writes for a member that never was one, or whose data it no longer trusts.
@@ -78,7 +80,13 @@ impl Status {
     pub fn judge(&self, members: usize) -> ProbeResult {
         let comment = self.value("wsrep_local_state_comment");
         let mut seen = if self.is_inconsistent() {
-            ProbeResult::bad(Note::new("galera-inconsistent"))
+            ProbeResult::bad(
+                recovery::word()
+                    .filter(|word| word.code == ONLY_COPY)
+                    .unwrap_or_else(|| Note::new("galera-inconsistent")),
+            )
+        } else if let Some(note) = QuarantineReport::current().and_then(|report| report.note) {
+            ProbeResult::bad(note)
         } else if !self.primary && !self.catching_up() {
             ProbeResult::bad(recovery::word().unwrap_or_else(|| Note::new("galera-not-primary")))
         } else if self.membership == Membership::Other && !comment.is_empty() {
@@ -120,6 +128,30 @@ impl Status {
         seen
     }
 
+    /// Whether this member has paused the cluster with flow control.
+    pub fn pauses_others(&self) -> bool {
+        // A member learns of its own isolation only when it has applied the writes before it.
+        let is_isolated = || QuarantineReport::current().is_some_and(|report| report.isolated);
+        self.primary && self.value("wsrep_flow_control_requested") == "true" && !is_isolated()
+    }
+
+    pub fn standing(&self) -> Standing {
+        if self.primary && self.membership == Membership::Synced {
+            Standing::Synced { votes: self.size, arbitrators: self.arbitrators() }
+        } else if self.primary || self.catching_up() {
+            Standing::Transferring
+        } else if self.value("wsrep_cluster_status") == "non-Primary" && self.size > 0 {
+            Standing::NonPrimary
+        } else {
+            Standing::Unknown
+        }
+    }
+
+    /// The votes without data. An arbitrator has an empty entry in the list of addresses.
+    pub fn arbitrators(&self) -> usize {
+        if self.incoming.is_empty() { 0 } else { self.incoming.split(',').filter(|e| e.trim().is_empty()).count() }
+    }
+
     /// Whether the member left the cluster because it lost an inconsistency vote.
     pub fn is_inconsistent(&self) -> bool {
         self.value("wsrep_local_state_comment") == "Inconsistent"
@@ -150,11 +182,16 @@ pub fn silent(trouble: &Trouble) -> ProbeResult {
     ProbeResult::bad(recovery::word().unwrap_or_else(|| trouble.note()))
 }
 
+/// A server accepts no connections until it has found a primary component and requested the writes that it missed.
+fn starting() -> Option<Note> {
+    recovery::waits_for_peers(UNIT).then(|| Note::new("galera-starting"))
+}
+
 pub fn member(members: usize) -> ProbeResult {
     let mut session = match Session::open(LIMIT) {
         Ok(session) => session,
         Err(trouble) => {
-            let explained = || recovery::word().or_else(not_started).map(ProbeResult::bad);
+            let explained = || recovery::word().or_else(not_started).or_else(starting).map(ProbeResult::bad);
             return transfer::receiving_sst().or_else(explained).unwrap_or_else(|| silent(&trouble));
         }
     };
@@ -351,6 +388,12 @@ mod tests {
         assert!(!Status::new(BTreeMap::new()).judge(3).ok);
         let full = Status { full: true, ..status(&[]) }.judge(3);
         assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));
+    }
+
+    #[test]
+    fn a_vote_without_data_is_counted() {
+        let arbitrators = |incoming| status(&[("wsrep_incoming_addresses", incoming)]).arbitrators();
+        assert_eq!(["", "10.0.0.1:3306", ",10.0.0.1:3306", "10.0.0.1:3306,,"].map(arbitrators), [0, 0, 1, 2]);
     }
 
     #[test]

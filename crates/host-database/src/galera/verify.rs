@@ -23,7 +23,7 @@ use wire::database::replication::Verification;
 use super::divergence::{Divergence, Outcome, is_majority, vote};
 use super::{Membership, Status, writer};
 use crate::agent;
-use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, MAX_LOCKED_ROWS, TIMEOUT, Table};
+use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
 use crate::mariadb::{Session, Trouble};
 
 /// Clients would wait for the lock about as long as the comparison without locks took.
@@ -94,6 +94,8 @@ struct Comparison<'c> {
     members: Vec<Member>,
     /// The number of members in the cluster file.
     total: usize,
+    /// The columns that differ in the last confirmed mismatch.
+    columns: Vec<String>,
     is_cancelled: &'c dyn Fn() -> bool,
 }
 
@@ -114,7 +116,7 @@ impl<'c> Comparison<'c> {
             let note = Note::new("galera-verify-too-few").with("size", members.len()).with("members", hosts.len());
             return Err(Error::Noted(note));
         }
-        Ok(Self { members, total: hosts.len(), is_cancelled })
+        Ok(Self { members, total: hosts.len(), columns: vec![], is_cancelled })
     }
 
     fn run(&mut self, result: &mut Verification) -> Result<(), Error> {
@@ -134,7 +136,10 @@ impl<'c> Comparison<'c> {
                 // A mismatch proves nothing if a member has stopped replicating, and the next table would fail too.
                 self.members.iter_mut().rev().try_for_each(|member| member.synced_status().map(drop))?;
             }
-            Divergence::update(|known| known.record(&name, outcome))?;
+            let is_writer = outcome > Outcome::Skipped && self.writer()? == self.members[0].name;
+            let outcome = Divergence::update(|known| known.record(&name, outcome, is_writer))?;
+            let columns = std::mem::take(&mut self.columns);
+            result.columns.extend((!columns.is_empty()).then(|| (name.clone(), columns)));
             match outcome {
                 Outcome::Identical => result.identical += 1,
                 Outcome::Skipped => result.skipped.push(name),
@@ -173,8 +178,7 @@ impl<'c> Comparison<'c> {
             }
             let started = Instant::now();
             let through = table.chunk_end(&mut self.members[reference].session, after.as_ref(), CHUNK_ROWS)?;
-            let query = table.checksum_query(after.as_ref(), through.as_ref());
-            outcome = outcome.max(self.compare_chunk(&table, &query)?);
+            outcome = outcome.max(self.compare_chunk(&table, (after.as_ref(), through.as_ref()))?);
             if through.is_none() || outcome > Outcome::Skipped {
                 return Ok(outcome);
             }
@@ -184,7 +188,8 @@ impl<'c> Comparison<'c> {
         }
     }
 
-    fn compare_chunk(&mut self, table: &Table, query: &str) -> Result<Outcome, Trouble> {
+    fn compare_chunk(&mut self, table: &Table, chunk: Chunk<'_>) -> Result<Outcome, Trouble> {
+        let query = &table.checksum_query(chunk.0, chunk.1);
         for attempt in 0..ATTEMPTS {
             let started = Instant::now();
             let checksums = self.checksums(query)?;
@@ -198,6 +203,10 @@ impl<'c> Comparison<'c> {
             // A separate session, because reads inside a transaction ignore `wsrep_sync_wait`.
             let mut lock = open(self.members[anchor].address)?;
             let outcome = self.compare_locked(&mut lock, anchor, table, query);
+            if matches!(outcome, Ok(Outcome::Disputed | Outcome::Outvoted)) {
+                self.columns =
+                    table.different_columns(chunk, self.members.iter_mut().map(|member| &mut member.session));
+            }
             // Fails if the transaction was aborted or has timed out. Its locks are released either way.
             let _ = lock.change("ROLLBACK");
             match outcome {
@@ -221,9 +230,13 @@ impl<'c> Comparison<'c> {
         Ok(checksums)
     }
 
+    fn writer(&mut self) -> Result<String, Trouble> {
+        Ok(writer::read(&mut self.members[0].session)?.unwrap_or_default().host)
+    }
+
     /// Any member that has the chunk is correct, but only a lock on the writer survives application writes.
     fn anchor(&mut self, checksums: &[Checksum]) -> Result<Option<usize>, Trouble> {
-        let writer = writer::read(&mut self.members[0].session)?.unwrap_or_default().host;
+        let writer = self.writer()?;
         let is_lockable = |index: &usize| checksums[*index].as_ref().is_some_and(|(rows, _)| *rows <= MAX_LOCKED_ROWS);
         Ok((0..checksums.len()).filter(is_lockable).min_by_key(|index| self.members[*index].name != writer))
     }

@@ -61,6 +61,8 @@ pub(crate) fn with_time_limit(query: &str) -> String {
 
 /// SQL literals for the leading columns of a primary key.
 pub type Key = Vec<String>;
+/// The rows after the first key, up to and including the second.
+pub(crate) type Chunk<'k> = (Option<&'k Key>, Option<&'k Key>);
 
 #[derive(Clone, Debug)]
 pub struct Table {
@@ -147,6 +149,32 @@ impl Table {
         )
     }
 
+    /// A query for a chunk's row count and a checksum of each column, separated by commas.
+    fn columns_query(&self, (after, through): Chunk<'_>) -> String {
+        let key: String = self.key.iter().map(|column| column.digest() + ", ").collect();
+        let sum = |column: &Column| format!("SUM(CRC32(CRC32(CONCAT_WS(',', {key}{}))))", column.digest());
+        let sums: Vec<_> = self.columns.iter().map(sum).collect();
+        with_time_limit(&format!(
+            "SELECT SQL_NO_CACHE CONCAT_WS(',', COUNT(*), {}) FROM {} WHERE {}",
+            sums.join(", "),
+            self.all_rows(),
+            self.range(after, through)
+        ))
+    }
+
+    /// The columns of a chunk that differ between these servers. They only explain a confirmed
+    /// difference, so errors are ignored.
+    pub(crate) fn different_columns<'s>(
+        &self,
+        chunk: Chunk<'_>,
+        sessions: impl IntoIterator<Item = &'s mut Session>,
+    ) -> Vec<String> {
+        let query = self.columns_query(chunk);
+        let results: Vec<String> = sessions.into_iter().filter_map(|session| session.first(&query).ok()?).collect();
+        let columns = different_positions(&results).into_iter().filter_map(|position| self.columns.get(position));
+        columns.map(|column| column.name.trim_matches('`').replace("``", "`")).collect()
+    }
+
     /// The condition that selects a chunk.
     pub fn range(&self, after: Option<&Key>, through: Option<&Key>) -> String {
         let lower = after.map_or_else(|| "TRUE".to_owned(), |key| self.greater_than(key));
@@ -163,6 +191,15 @@ impl Table {
             }
         })
     }
+}
+
+/// Empty if the servers have different sets of rows, which changes every column's checksum.
+fn different_positions(results: &[String]) -> Vec<usize> {
+    let rows: Vec<Vec<_>> = results.iter().map(|result| result.split(',').collect()).collect();
+    let Some(first) = rows.first() else { return vec![] };
+    let differs = |field: &usize| rows.iter().any(|row| row.get(*field) != first.get(*field));
+    let positions: Vec<_> = (1..first.len()).filter(differs).map(|field| field - 1).collect();
+    if differs(&0) || positions.len() + 1 == first.len() { vec![] } else { positions }
 }
 
 /// A column of a primary key, its direction, and the length of its indexed prefix.
@@ -182,6 +219,23 @@ fn chunk_key(parts: &[KeyPart], columns: &[Column]) -> Vec<Column> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn columns_are_named_only_if_the_same_rows_exist() {
+        for (results, expected) in [
+            ("2,5,6,7 2,5,9,7", &[1][..]),
+            ("2,5,6,7 2,5,6,7 2,5,8,9", &[1, 2]),
+            ("2,5,6,7 2,1,2,3", &[]),
+            ("2,5,6,7 0", &[]),
+            ("2,5,6,7", &[]),
+        ] {
+            assert_eq!(
+                different_positions(&Vec::from_iter(results.split(' ').map(str::to_owned))),
+                expected,
+                "{results}"
+            );
+        }
+    }
 
     #[test]
     fn chunks_use_the_key_columns_that_the_index_orders() {

@@ -17,6 +17,7 @@ mod login;
 pub mod neighbours;
 mod option_files;
 mod options;
+pub mod orphans;
 pub mod schemas;
 mod session;
 pub mod settings;

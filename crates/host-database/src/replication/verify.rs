@@ -13,7 +13,7 @@ use host_system::Error;
 use wire::database::replication::Verification;
 
 use super::{divergence, source_login};
-use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, MAX_LOCKED_ROWS, TIMEOUT, Table};
+use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
 use crate::mariadb::{Session, Trouble, literal};
 
 const CATCH_UP: Duration = Duration::from_secs(20);
@@ -46,6 +46,8 @@ struct Comparison {
     replica: Session,
     primary: Session,
     source: SocketAddr,
+    /// The columns that differ in the last confirmed mismatch.
+    columns: Vec<String>,
 }
 
 impl Comparison {
@@ -55,7 +57,7 @@ impl Comparison {
         checksum::prepare(&mut replica)?;
         // Fails without the SELECT privilege. The table list would merely be empty.
         primary.first::<u8>("SELECT 1 FROM quorate.canary")?;
-        Ok(Self { replica, primary, source: source.address })
+        Ok(Self { replica, primary, source: source.address, columns: vec![] })
     }
 
     fn run(&mut self, data: &Path, result: &mut Verification) -> Result<(), Error> {
@@ -67,6 +69,8 @@ impl Comparison {
             match self.compare_table(&schema, &table, has_row_locks) {
                 Ok(Outcome::Identical) => result.identical += 1,
                 Ok(Outcome::Different) => {
+                    let columns = std::mem::take(&mut self.columns);
+                    result.columns.extend((!columns.is_empty()).then(|| (name.clone(), columns)));
                     recorded.insert(name.clone());
                     result.different.push(name);
                     divergence::record_tables(data, &recorded)?;
@@ -89,8 +93,7 @@ impl Comparison {
         loop {
             let started = Instant::now();
             let through = table.chunk_end(&mut self.primary, after.as_ref(), CHUNK_ROWS)?;
-            let query = table.checksum_query(after.as_ref(), through.as_ref());
-            outcome = outcome.max(self.compare_chunk(&query, has_row_locks)?);
+            outcome = outcome.max(self.compare_chunk(&table, (after.as_ref(), through.as_ref()), has_row_locks)?);
             if through.is_none() || outcome == Outcome::Different {
                 return Ok(outcome);
             }
@@ -100,7 +103,8 @@ impl Comparison {
         }
     }
 
-    fn compare_chunk(&mut self, query: &str, has_row_locks: bool) -> Result<Outcome, Trouble> {
+    fn compare_chunk(&mut self, table: &Table, chunk: Chunk<'_>, has_row_locks: bool) -> Result<Outcome, Trouble> {
+        let query = &table.checksum_query(chunk.0, chunk.1);
         for attempt in 0..ATTEMPTS {
             let expected: Checksum = self.primary.first(query)?;
             if !self.catch_up(CATCH_UP)? {
@@ -112,6 +116,9 @@ impl Comparison {
             if attempt > 0 && has_row_locks && expected.is_some_and(|(rows, _)| rows <= MAX_LOCKED_ROWS) {
                 self.primary.change("BEGIN")?;
                 let outcome = self.compare_locked(query);
+                if outcome == Ok(Outcome::Different) {
+                    self.columns = table.different_columns(chunk, [&mut self.primary, &mut self.replica]);
+                }
                 self.primary.change("ROLLBACK AND NO CHAIN NO RELEASE")?;
                 match outcome {
                     // A client holds a lock, or the replica lags.

@@ -130,6 +130,9 @@ fn describe(result: &Verification, identical: Note, different: Note) -> Vec<Note
     let mut notes = Vec::from_iter(has_started.then(|| identical.with("count", result.identical)));
     notes.extend(listing(different, &result.different));
     notes.extend(listing(Note::new(GALERA_ROWS_DISPUTED), &result.disputed));
+    for (table, columns) in &result.columns {
+        notes.push(Note::new("db-verify-columns").with("table", table).with("columns", columns.join(", ")));
+    }
     notes.extend(listing(Note::new("db-verify-skipped"), &result.skipped));
     notes.extend(result.error.as_ref().map(|error| Note::new("db-verify-failed").with_note("error", error)));
     notes

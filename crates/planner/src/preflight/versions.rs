@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, Deployable, Engine, installed};
+use components::{At, Component, Deployable, Engine, installed};
 use model::{Cluster, Engines, Host, HostName};
 use wire::engines::ImageSet;
 use wire::query::{self, Query, Versions};
@@ -117,6 +117,9 @@ pub(super) fn check(check: &mut Check<'_>) {
                 check.on(Severity::Warning, host, note("preflight-engine-unrun").with("run", run.join(", ")));
             }
         }
+        for note in known_bugs(check.cluster, host, offered) {
+            check.on(Severity::Warning, host, note);
+        }
         if installs_nothing(facts) {
             check.on(Severity::Warning, host, Note::new("preflight-installs-nothing"));
         } else if !missing.is_empty() {
@@ -124,6 +127,16 @@ pub(super) fn check(check: &mut Check<'_>) {
             check.on(Severity::Warning, host, note);
         }
     }
+}
+
+fn known_bugs(cluster: &Cluster, host: &Host, offered: &Versions) -> Vec<Note> {
+    let warning = |component: &dyn Component| {
+        let (package, version) = offered.get_key_value(component.descriptor().engine?.package)?;
+        let (major, minor) = numbers(version)?;
+        let note = component.preflight().version_warning(cluster, (major, minor, patch(version)))?;
+        Some(note.with("package", package).with("version", version))
+    };
+    components::on(cluster, host).filter_map(warning).collect()
 }
 
 /// Hosts that are to join members of a newer engine: etcd refuses them, and a database does not read a newer one's data.

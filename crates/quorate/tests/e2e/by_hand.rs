@@ -26,6 +26,13 @@ fn galera_members_that_hinder_writes_are_named() {
     let writer = &demo.galera_writer();
     let others: Vec<_> = HOSTS.into_iter().filter(|host| host != writer).collect();
 
+    sql(&demo, writer, "SET GLOBAL innodb_flush_log_at_trx_commit = 2, GLOBAL wsrep_osu_method = RSU");
+    sql(&demo, writer, "SET GLOBAL wsrep_provider_options = 'pc.ignore_sb=true;pc.weight=3'");
+    let settings = "SELECT @@innodb_flush_log_at_trx_commit, @@wsrep_osu_method, \
+        @@wsrep_provider_options LIKE '%pc.ignore_sb = false%pc.weight = 1;%'";
+    eventually("the settings are restored", LIMIT, || sql(&demo, writer, settings) == "1\tTOI\t1\n");
+    eventually("the history records that", LIMIT, || demo.run(&["history"]).stdout.contains("pc.weight"));
+
     sql(&demo, others[0], "SET GLOBAL read_only = ON");
     sql(&demo, others[1], "SET GLOBAL wsrep_reject_queries = ALL");
     status_says(&demo, 3, &["SET GLOBAL read_only = OFF", "SET GLOBAL wsrep_reject_queries = NONE"]);
@@ -36,6 +43,8 @@ fn galera_members_that_hinder_writes_are_named() {
     demo.wait_for_recovery("all could write");
 
     let locker = others[0];
+    // Without this daemon, the member is not quarantined.
+    demo.sh(locker, "systemctl stop quorate-galera-recover");
     sql(&demo, locker, "CREATE TABLE t (id SERIAL)");
     let start =
         |host, script: &str| demo.sh(host, &format!("systemd-run --quiet sh -c \"{script} | mariadb platform\""));
@@ -50,6 +59,9 @@ fn galera_members_that_hinder_writes_are_named() {
     eventually("status says what it waits for", LIMIT, || {
         demo.run(&["status"]).stdout.contains(&format!("({})", sql(&demo, locker, waits).trim()))
     });
+    demo.sh(locker, "systemctl start quorate-galera-recover");
+    status_says(&demo, 3, &[msg!("note-galera-applier-locked")]);
+    eventually("the others accept writes", LIMIT, || sql(&demo, writer, "SELECT COUNT(*) FROM t") == "100\n");
     sql(&demo, locker, &format!("KILL {}", session()));
     demo.wait_for_recovery("writes go on");
 

@@ -316,6 +316,16 @@ fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_third() {
     sql(&demo, others[0], "INSERT INTO child VALUES (2)");
     wait_for_rows(&demo, &HOSTS, "SELECT id FROM parent UNION ALL SELECT id FROM child", "2\n2\n");
     demo.wait_for_recovery("the former writer has a new copy");
+
+    // The acknowledged row survives in the replaced data, which is read as the manual describes.
+    let copy = "cp -a /var/lib/mysql/.quorate-old.sst/[0-9]* /var/tmp/old";
+    eventually("the replaced data is kept", LIMIT, || demo.try_sh(writer, copy).0 == 0);
+    let server =
+        "mariadbd --no-defaults --user=mysql --datadir=/var/tmp/old --socket=/var/tmp/old/socket --skip-networking";
+    demo.sh(writer, &format!("systemd-run --quiet {server}"));
+    eventually("it has the row", LIMIT, || {
+        demo.try_sh(writer, "mariadb -S /var/tmp/old/socket -NBe 'SELECT id FROM platform.child'").1 == "1\n"
+    });
 }
 
 #[test]
@@ -323,10 +333,13 @@ fn galera_members_with_different_rows_are_outvoted() {
     let demo = Demo::fresh("e2e-galera-diverged");
     demo.add_backups("    schemas:", "    backup: { to: { directory: { host: node1, path: /mnt } } }\n    schemas:");
     demo.apply().expect(0);
+    let move_writer_from = |hosts: &str| {
+        demo.run(&["node", "drain", hosts]).expect(0);
+        demo.run(&["node", "undrain", hosts]).expect(0);
+        demo.wait_for_recovery("no host is drained");
+    };
     // The backup host is to be the writer.
-    demo.run(&["node", "drain", "node2,node3"]).expect(0);
-    demo.run(&["node", "undrain", "node2,node3"]).expect(0);
-    demo.wait_for_recovery("no host is drained");
+    move_writer_from("node2,node3");
     let writer = &demo.galera_writer();
     // Unless it is outvoted, `odd` is the first to claim the writer role.
     let others: Vec<_> = HOSTS.into_iter().filter(|host| host != writer).collect();
@@ -355,6 +368,9 @@ fn galera_members_with_different_rows_are_outvoted() {
     demo.sh(intact, "systemctl stop toggle");
     client.stop();
     assert_eq!(verify().expect(0).json()["members"][odd]["identical"], 4);
+    wait_for_note(&demo, "preflight-tables-not-copied");
+    wait_for_gauge(&demo, odd, "quorate_galera_unsafe");
+    sql(&demo, writer, "DROP TABLE unreplicated");
 
     let login = |certificate: &str| {
         let address = demo.lab.host(odd).unwrap().address;
@@ -374,21 +390,38 @@ fn galera_members_with_different_rows_are_outvoted() {
     wait_for_note(&demo, "galera-rows-disputed");
     eventually("the database is degraded, not down", LIMIT, || demo.status().code == 3);
 
-    // No intact member can write, so the diverged writer keeps its role.
-    let set_read_only =
-        |value: &str| others.iter().for_each(|host| drop(sql(&demo, host, &format!("SET GLOBAL read_only = {value}"))));
-    set_read_only("ON");
+    // Two appliers do not outvote the writer. Rewriting the column there repairs them.
     unreplicated(odd, "UPDATE t SET v = 0 WHERE id = 4999");
+    let found = verify().expect(3).json();
+    assert_eq!(found["members"][writer]["disputed"], json!(["platform.t"]), "{found}");
+    assert_eq!(found["members"][writer]["columns"], json!({ "platform.t": ["v"] }), "{found}");
+    sql(&demo, writer, "BEGIN; UPDATE t SET v = v + 1; UPDATE t SET v = v - 1; COMMIT");
+    verify().expect(0);
+    demo.wait_for_recovery("the appliers have the writer's rows");
+    assert_eq!(&demo.galera_writer(), writer);
+
+    // An outvoted member is the writer only while no intact member can write.
+    move_writer_from(writer);
+    unreplicated(writer, "DELETE FROM t WHERE id = 1");
     let found = verify().expect(3).json();
     assert_eq!(found["members"][writer]["different"], json!(["platform.t"]), "{found}");
     assert_eq!(found["members"][odd]["identical"], 4, "{found}");
-    demo.assert_both_vips_answer();
+    let set_read_only =
+        |value: &str| others.iter().for_each(|host| drop(sql(&demo, host, &format!("SET GLOBAL read_only = {value}"))));
+    let first_id = || {
+        let mut session = writer::connect(&demo.database_vip(), &demo.password("platform")).ok()?;
+        session.query_first::<u32, _>("SELECT MIN(id) FROM t").ok()?
+    };
+    set_read_only("ON");
+    eventually("clients read the outvoted member's rows", LIMIT, || first_id() == Some(2));
     let backup = demo.run(&["db", "backup"]).expect(0).stdout;
     assert!(backup.says(msg!("backup-diverged")), "{backup}");
-    unreplicated(writer, "UPDATE t SET v = 0 WHERE id = 4999");
-    verify().expect(0);
     set_read_only("OFF");
+    eventually("clients read the majority's rows", LIMIT, || first_id() == Some(1));
+    unreplicated(writer, "INSERT INTO t VALUES (1, 0)");
+    verify().expect(0);
     demo.wait_for_recovery("corrected rows need no copy");
+    move_writer_from("node2,node3");
 
     unreplicated(odd, "DELETE FROM t WHERE id = 1; DROP TABLE dropped; CREATE TABLE extra (id INT PRIMARY KEY)");
     let found = verify().expect(3).json();
@@ -430,12 +463,6 @@ fn galera_members_with_different_rows_are_outvoted() {
     demo.wait_for_recovery("the member has a new copy");
 
     assert_eq!(demo.galera_writer(), intact);
-    unreplicated(intact, "DELETE FROM t WHERE id = 1");
-    verify().expect(3);
-    eventually("clients read the majority's rows", LIMIT, || {
-        let session = writer::connect(&demo.database_vip(), &demo.password("platform"));
-        session.is_ok_and(|mut session| session.query_first("SELECT MIN(id) FROM t").is_ok_and(|id| id == Some(1)))
-    });
 }
 
 /// The lagging member gives no grant, like one that is catching up after a disk stall.
@@ -444,7 +471,7 @@ fn flow_control_keeps_the_writer(demo: &Demo, writer: &str, lagging: &str) {
     let start =
         |host, script: &str| demo.sh(host, &format!("systemd-run --quiet sh -c \"{script} | mariadb platform\""));
     wait_for_rows(demo, &[writer], "SELECT COUNT(*) FROM queue", "0\n");
-    demo.sh(lagging, "systemctl stop quorate-agent");
+    demo.sh(lagging, "systemctl stop quorate-galera-recover quorate-agent");
     start(lagging, "echo 'LOCK TABLES queue READ; DO SLEEP(600)'");
     let session = || sql(demo, lagging, "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'");
     eventually("the table is locked", LIMIT, || !session().is_empty());
@@ -456,5 +483,5 @@ fn flow_control_keeps_the_writer(demo: &Demo, writer: &str, lagging: &str) {
     eventually("clients can connect", LIMIT, || writer::connect(&demo.database_vip(), &password).is_ok());
     assert!(paused());
     sql(demo, lagging, &format!("KILL {}", session()));
-    demo.sh(lagging, "systemctl start quorate-agent");
+    demo.sh(lagging, "systemctl start quorate-galera-recover quorate-agent");
 }

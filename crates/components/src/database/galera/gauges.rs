@@ -12,6 +12,10 @@ pub(super) const ALL: &[Gauge] = &[
     ),
     Gauge::new("quorate_galera_diverged", "Whether this member's rows differ, or may differ, from other members'."),
     Gauge::new("quorate_galera_avoided", "Whether other members are preferred because this member's rows may differ."),
+    Gauge::new(
+        "quorate_galera_unsafe",
+        "Whether this member is read-only, has unreplicated tables or a failed binary log.",
+    ),
     Gauge::new("quorate_galera_ready", "Whether this member accepts queries."),
     Gauge::new("quorate_galera_local_state", "Galera state of this member (wsrep_local_state); 4 is Synced."),
     Gauge::new("quorate_galera_conf_id", "Galera cluster configuration ID, the same on all members."),

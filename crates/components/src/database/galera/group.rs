@@ -11,10 +11,14 @@ pub const GROUP_PORT: u16 = 4567;
 /// The note of a Galera member whose primary component has fewer members than the cluster file.
 pub const REDUCED_GROUP: &str = "galera-cluster-small";
 
-/// A silent one is suspected after 1 s, gone after 3 s; the other times follow from it.
-pub(crate) const TIMES: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.1S;evs.suspect_timeout=PT1S;\
-    evs.inactive_timeout=PT3S;evs.install_timeout=PT3S;evs.join_retrans_period=PT0.2S;gmcast.time_wait=PT1S;\
-    pc.announce_timeout=PT1S";
+/// If a member that hears only one peer accuses the other, that peer evicts both, and the quorum is lost. Behind an MTU black
+/// hole, a member must therefore lose its direct and its relayed connection before it suspects anyone. That takes up to
+/// twice `peer_timeout` plus 1.5 s. The keepalive period suits members of earlier releases, which suspect a peer after 1 s.
+pub(crate) const TIMES: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.1S;evs.suspect_timeout=PT4S;\
+    evs.inactive_timeout=PT10S;evs.install_timeout=PT7S;evs.join_retrans_period=PT0.2S;gmcast.peer_timeout=PT1S;\
+    gmcast.time_wait=PT1S;pc.announce_timeout=PT1S";
+/// Identifies the configuration of those releases.
+pub(super) const FORMER_TIMEOUT: &str = "evs.suspect_timeout=PT1S;";
 
 /// The server's settings as a member.
 const SETTINGS: &str = "90-quorate-galera.cnf";
@@ -40,6 +44,12 @@ pub(crate) fn votes(cluster: &Cluster) -> Vec<&Host> {
     votes.extend(cluster.arbitrator());
     votes.sort_by_key(|h| h.address);
     votes
+}
+
+/// Galera matches donors by prefix, so `db1` needs a terminator if there is a `db10`.
+pub fn node_name<'m>(host: &str, mut members: impl Iterator<Item = &'m str>) -> String {
+    let is_ambiguous = members.any(|other| other != host && other.starts_with(host));
+    format!("{host}{}", if is_ambiguous { "_" } else { "" })
 }
 
 pub(super) fn settings_path() -> String {

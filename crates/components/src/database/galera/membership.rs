@@ -9,7 +9,7 @@ use model::{Host, HostName};
 use wire::facts::GaleraPosition;
 use wire::{Note, Resource, query};
 
-use super::group::{FLAG, LEAD, settings_path};
+use super::group::{FLAG, FORMER_TIMEOUT, LEAD, settings_path};
 use crate::component::{COPY_LIMIT, ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
@@ -45,7 +45,9 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let members = members(view);
     let absent = view.absent(&members);
     let reached = reached(view);
-    let mut remarks = vec![];
+    let mut settings = members.iter().filter_map(|host| view.fact(&host.name, &super::settings_file())?.as_ref());
+    let has_former_timeouts = settings.any(|text| text.contains(FORMER_TIMEOUT));
+    let mut remarks = Vec::from_iter(has_former_timeouts.then(|| Note::new("plan-galera-timeouts")));
     let starts = if reached.iter().any(|(_, p)| p.primary) {
         join(view, &reached)
     } else if let Some(leader) = view.recover_with {

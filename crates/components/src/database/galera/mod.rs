@@ -34,7 +34,10 @@ declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Mon
 
 /// In which the members agree on one writer.
 const WRITER_TABLE: &str = "writer";
-const NOT_COPIED: Tables = Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
+pub const NOT_COPIED: Tables =
+    Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
+/// Holds replaced data, inside the data directory. A state transfer does not delete names with this suffix.
+pub const PRESERVED: &str = ".quorate-old.sst";
 /// The environment file that names the preferred donors for the next start.
 pub const DONORS: &str = "/run/quorate/galera-donors.env";
 
@@ -63,10 +66,8 @@ impl Component for Galera {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let own_domain = placement::wants_binlogs(cluster).then(|| settings_file().into());
-        [FactQuery::Galera, server::neighbours(cluster)]
+        [FactQuery::Galera, server::neighbours(cluster), settings_file().into()]
             .into_iter()
-            .chain(own_domain)
             .chain(settings::query(cluster, host))
             .chain([FactQuery::TimeZone])
             .collect()
@@ -76,6 +77,7 @@ impl Component for Galera {
         let Some(settings) = mode::galera(at.cluster) else { return vec![] };
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let votes: Vec<_> = group::votes(at.cluster).iter().map(|h| h.address.to_string()).collect();
+        let name = group::node_name(at.host.name.as_str(), self.hosts(at.cluster).iter().map(|h| h.name.as_str()));
         let mut resources = packages();
         resources.push(directory(CERTIFICATES, "root", "mysql", 0o755));
         resources.push(certificate(at, true));
@@ -84,7 +86,7 @@ impl Component for Galera {
             render(
                 include_str!("90-quorate-galera.cnf.j2"),
                 context! {
-                    cluster => at.cluster.name.as_str(), name => at.host.name.as_str(),
+                    cluster => at.cluster.name.as_str(), name, preserved => PRESERVED,
                     address => at.host.address.to_string(), port => PORT, votes => votes.join(","),
                     certificates => CERTIFICATES, buffer_pool => settings.buffer_pool_mib,
                     gcache => settings.gcache_mib, max_connections => settings.max_connections,
@@ -155,6 +157,11 @@ impl Preflight for Galera {
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
         NOT_COPIED.finding(at).into_iter().chain(server::inherited_options(at)).collect()
+    }
+
+    fn version_warning(&self, cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {
+        let fixed = server::missing_fix(version, &[(10, 11, 19), (11, 8, 9)])?;
+        placement::wants_binlogs(cluster).then(|| Note::new("preflight-mariadb-joiner-bug").with("fixed", fixed))
     }
 
     fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {

@@ -84,6 +84,7 @@ pub fn watches(votes: usize, members: usize) -> Vec<AlertRule> {
         watch("not-primary", 15, "quorate_galera_primary == 0".to_owned()),
         watch("inconsistent", 5, "quorate_galera_inconsistent == 1".to_owned()),
         watch("diverged", 5, "quorate_galera_diverged == 1".to_owned()),
+        watch("unsafe", 60, "quorate_galera_unsafe == 1".to_owned()),
         watch("not-ready", 15, "quorate_galera_ready == 0".to_owned()),
         watch("not-synced", 60, "quorate_galera_local_state != 4".to_owned()),
         watch("several-clusters", 5, "count(count by (uuid) (quorate_galera_group)) > 1".to_owned()),

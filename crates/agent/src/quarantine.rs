@@ -1,0 +1,150 @@
+//! Observes the local Galera member, and carries out the decisions of [`failover::galera::quarantine`]. It runs in the
+//! recovery daemon, because the agent's database account cannot change settings.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::thread;
+use std::time::Duration;
+
+use failover::galera::quarantine::{Condition, Observation, Quarantine, Standing};
+use host_database::galera::{self, QuarantineReport, Status};
+use host_database::mariadb::UNIT;
+use host_system::history::notice_repair;
+use host_system::{network_quality, pause, systemd};
+use wire::{AGENT_PORT, Note};
+
+use crate::database::Line;
+use crate::election::BEAT;
+use crate::{Error, client, clock, worker};
+
+/// Serves this member's [`Condition`].
+pub const ROUTE: &str = "/galera";
+
+const INTERVAL: Duration = Duration::from_millis(250);
+/// A stalling server must still receive the statement that isolates it.
+const SQL_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a client's lock on this member may block replication.
+const MAX_LOCK_WAIT: Duration = Duration::from_secs(5);
+/// For each peer. The requests cross the faulty link.
+const ATTEMPTS: usize = 2;
+
+pub fn start(host: String) -> Result<(), Error> {
+    let mut monitor = Monitor {
+        host,
+        last_commit: (None, Duration::ZERO),
+        line: Line::new(SQL_TIMEOUT),
+        invocation: systemd::invocation(UNIT),
+        quarantine: Quarantine::default(),
+        applied: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
+        recorded: false,
+    };
+    worker::start("quarantine", move || {
+        loop {
+            if let Err(error) = monitor.step() {
+                tracing::warn!(%error, "cannot update this member's quarantine");
+                thread::sleep(SQL_TIMEOUT);
+            }
+        }
+    })
+}
+
+struct Monitor {
+    host: String,
+    /// The server's position, and when it last changed.
+    last_commit: (Option<u64>, Duration),
+    line: Line,
+    /// Identifies the server process.
+    invocation: Option<PathBuf>,
+    quarantine: Quarantine,
+    /// Whether the server is isolated; `None` if that is unknown.
+    applied: Option<bool>,
+    /// The history has the start of the current quarantine.
+    recorded: bool,
+}
+
+impl Monitor {
+    fn step(&mut self) -> Result<(), host_system::Error> {
+        let seen = self.observe();
+        let invocation = systemd::invocation(UNIT);
+        if invocation != self.invocation {
+            (self.invocation, self.quarantine, self.applied) = (invocation, Quarantine::default(), Some(false));
+            return Ok(());
+        }
+        let condition = self.quarantine.observe(&seen);
+        self.publish(condition)?;
+        self.quarantine.decide(&seen, peers);
+        let isolated = self.quarantine.is_isolated();
+        if self.applied != Some(isolated) && seen.standing != Standing::Unknown {
+            tracing::info!(isolated, ?seen, "changing this member's isolation");
+            // Published first, so that a restarted daemon does not leave the server isolated.
+            self.applied = None;
+            self.publish(condition)?;
+            self.line.with(|session| galera::set_isolated(session, isolated))?;
+            self.applied = Some(isolated);
+        }
+        self.record();
+        Ok(())
+    }
+
+    fn observe(&mut self) -> Observation {
+        // The sleep is part of the measurement, because the whole host may stall. A ping waits for no lock, so a server
+        // that is merely busy answers it.
+        let due = clock::now() + INTERVAL;
+        thread::sleep(INTERVAL);
+        let ping = self.line.with(|session| Ok(session.connection().ping()?));
+        let delay = if ping.is_ok() { clock::now().saturating_sub(due) } else { Duration::ZERO };
+        let link = network_quality::local().and_then(|report| report.own_impairment().map(|it| it.note()));
+        let (status, now) = (self.line.with(Status::read).ok(), clock::now());
+        let committed = status.as_ref().and_then(|status| status.number("wsrep_last_committed"));
+        if committed.is_none() || committed != self.last_commit.0 {
+            self.last_commit = (committed, now);
+        }
+        let idle = now.saturating_sub(self.last_commit.1);
+        let may_block = self.quarantine.is_isolated() || status.as_ref().is_some_and(Status::pauses_others);
+        let is_locked = idle >= MAX_LOCK_WAIT && may_block && self.line.with(galera::is_applier_locked) == Ok(true);
+        Observation {
+            now,
+            standing: status.map_or(Standing::Unknown, |status| status.standing()),
+            delay,
+            fault: link.or_else(|| is_locked.then(|| Note::new("galera-applier-locked"))),
+            // One short outage of the writer's link costs less than a failover.
+            disconnected: idle >= BEAT && self.is_standby() && galera::is_disconnected(),
+            paused: pause::current().is_some(),
+        }
+    }
+
+    fn is_standby(&mut self) -> bool {
+        matches!(self.line.with(galera::writer::read), Ok(Some(writer)) if writer.host != self.host)
+    }
+
+    fn publish(&self, condition: Condition) -> Result<(), host_system::Error> {
+        let note = self.quarantine.reason().map(|(reason, hold)| {
+            Note::new("galera-quarantined").with_note("reason", reason).with("seconds", hold.as_secs())
+        });
+        QuarantineReport { at: clock::now(), condition, isolated: self.applied != Some(false), note }.publish()
+    }
+
+    fn record(&mut self) {
+        let note = match (self.recorded, self.quarantine.reason()) {
+            (false, Some((reason, _))) => Note::new("history-galera-quarantined").with_note("reason", reason),
+            (true, None) => Note::new("history-galera-released"),
+            _ => return,
+        };
+        self.recorded = !self.recorded;
+        notice_repair(Some("galera"), note);
+    }
+}
+
+/// The reports are unsigned, because a certificate would not pass an MTU black hole.
+fn peers() -> Vec<Condition> {
+    let fetch = |agent| {
+        let (_, body) = (0..ATTEMPTS).find_map(|_| client::get(agent, ROUTE).ok())?;
+        serde_json::from_str(&body).ok()
+    };
+    let peers = host_database::agent::galera_members().into_iter().skip(1);
+    thread::scope(|scope| {
+        let requests: Vec<_> =
+            peers.map(|peer| scope.spawn(move || fetch(SocketAddr::new(peer.address, AGENT_PORT)))).collect();
+        requests.into_iter().filter_map(|request| request.join().ok().flatten()).collect()
+    })
+}

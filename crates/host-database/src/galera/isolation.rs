@@ -1,0 +1,57 @@
+//! Disconnects the local member from its peers, and publishes that state. `failover::galera::quarantine` decides when.
+
+use std::time::Duration;
+
+use failover::galera::quarantine::Condition;
+use host_system::{Error, clock, json_file, network};
+use serde::{Deserialize, Serialize};
+use wire::Note;
+
+use super::GROUP_PORT;
+use crate::mariadb::{Session, Trouble};
+
+const PATH: &str = "/run/quorate/galera-quarantine.json";
+/// An older report is from a stopped daemon, or one that waits for a hung server.
+const MAX_AGE: Duration = Duration::from_secs(3);
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct QuarantineReport {
+    /// On [`clock::now`].
+    pub at: Duration,
+    pub condition: Condition,
+    /// The server may be isolated.
+    pub isolated: bool,
+    pub note: Option<Note>,
+}
+
+impl QuarantineReport {
+    pub fn publish(&self) -> Result<(), Error> {
+        json_file::publish(PATH, self)
+    }
+
+    pub fn last() -> Option<Self> {
+        json_file::read(PATH)
+    }
+
+    pub fn current() -> Option<Self> {
+        Self::last().filter(|report| clock::now().saturating_sub(report.at) < MAX_AGE)
+    }
+}
+
+/// Whether the server has no connection to another member.
+pub fn is_disconnected() -> bool {
+    let mut sockets = network::sockets(network::ESTABLISHED).into_iter();
+    !sockets.any(|socket| socket.local.port() == GROUP_PORT || socket.peer.port() == GROUP_PORT)
+}
+
+/// Whether a replicated write waits for a client's lock. A long statement is different: it delays all members.
+pub fn is_applier_locked(session: &mut Session) -> Result<bool, Trouble> {
+    let query =
+        "SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting for table%'";
+    Ok(session.first::<u64>(query)?.is_some())
+}
+
+/// The server keeps running, so it can be observed and keeps its buffer pool. A restart ends the isolation.
+pub fn set_isolated(session: &mut Session, isolated: bool) -> Result<(), Trouble> {
+    session.change(&format!("SET GLOBAL wsrep_provider_options = 'gmcast.isolate={}'", u8::from(isolated))).map(drop)
+}

@@ -1,0 +1,167 @@
+//! Keeps the data of a member that may have rows of its own when a full state transfer (SST) replaces it. Root only.
+//!
+//! Galera decides on an SST only after the server has started, and then deletes the files. Hard links that are created
+//! before the start outlive that. They take no time, and leave the data in place if no SST follows.
+
+use std::fs;
+use std::io;
+use std::os::unix::fs::{MetadataExt, lchown};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use components::GALERA_PRESERVED;
+use host_system::history::notice_repair;
+use host_system::{Error, clock, disk, json_file, store};
+use wire::Note;
+
+use super::{Divergence, Status, was_switched_off, writer};
+use crate::agent;
+use crate::mariadb::{DATA, Session};
+
+pub(super) const ONLY_COPY: &str = "galera-only-copy";
+/// The links, until it is known whether the data was replaced.
+const PENDING: &str = "pending";
+/// Every server has this file, and only an SST replaces it.
+const TABLESPACE: &str = "ibdata1";
+/// Marks a member that lost an inconsistency vote, and holds whether it was the writer. The SST deletes it.
+const EVICTED: &str = "quorate-evicted";
+/// The SST keeps these, and the server then overwrites them.
+const REUSED: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat", "lost+found"];
+/// The share of the disk that must remain free after the SST.
+const RESERVE_PERCENT: u64 = 10;
+
+/// Records a lost inconsistency vote. The writer has acknowledged the transaction that the others could not apply.
+pub fn note_eviction(session: &mut Session) -> Result<(), Error> {
+    let marker = Path::new(DATA).join(EVICTED);
+    if marker.exists() || !Status::read(session)?.is_inconsistent() {
+        return Ok(());
+    }
+    let row = Session::open(Duration::from_secs(1)).and_then(|mut session| {
+        session.change("SET SESSION wsrep_dirty_reads = ON, wsrep_sync_wait = 0")?;
+        writer::read(&mut session)
+    });
+    let was_writer = row.ok().flatten().is_none_or(|row| Some(row.host) == agent::host_name());
+    json_file::publish(marker, &was_writer)?;
+    let code = if was_writer { "history-galera-writer-evicted" } else { "history-galera-evicted" };
+    notice_repair(Some("galera"), Note::new(code));
+    Ok(())
+}
+
+/// Why the member must not be restarted automatically.
+pub fn restart_refusal() -> Option<Note> {
+    let data = Path::new(DATA);
+    let was_writer = json_file::read(data.join(EVICTED)) == Some(true);
+    (was_writer && !has_room(data)).then(|| Note::new(ONLY_COPY).with("path", DATA))
+}
+
+/// Runs before each start of the server.
+pub(super) fn before_start() -> Result<(), Error> {
+    let data = Path::new(DATA);
+    // The links from before an interrupted SST are the only complete copy.
+    if data.join(".sst").exists() && data.join(GALERA_PRESERVED).join(PENDING).exists() {
+        return Ok(());
+    }
+    settle(data).map_err(Error::file("cannot preserve the data in", data))?;
+    let may_differ = data.join(EVICTED).exists() || was_switched_off() || !Divergence::read().is_empty();
+    if may_differ && has_room(data) {
+        link(data).map_err(Error::file("cannot preserve the data in", data))?;
+    }
+    Ok(())
+}
+
+/// Settles the links once the server is in the primary component.
+pub fn after_start(session: &mut Session) -> Result<(), Error> {
+    let data = Path::new(DATA);
+    let is_due = data.join(GALERA_PRESERVED).join(PENDING).exists() || data.join(EVICTED).exists();
+    if !is_due || !Status::read(session)?.primary {
+        return Ok(());
+    }
+    if let Some(path) = settle(data).map_err(Error::file("cannot preserve the data in", data))? {
+        notice_repair(Some("galera"), Note::new("history-galera-preserved").with("path", path.display()));
+    }
+    store::remove_if_present(&data.join(EVICTED))
+}
+
+fn has_room(data: &Path) -> bool {
+    let Some((disk, entries)) = disk::room(data).zip(entries(data).ok()) else { return false };
+    let size: u64 = entries.iter().map(|(_, metadata)| metadata.len()).sum();
+    disk.free > size + disk.size / 100 * RESERVE_PERCENT
+}
+
+/// The data's files and directories by relative path, parents first.
+fn entries(data: &Path) -> io::Result<Vec<(PathBuf, fs::Metadata)>> {
+    let (mut found, mut directories) = (vec![], vec![PathBuf::new()]);
+    while let Some(directory) = directories.pop() {
+        for entry in fs::read_dir(data.join(&directory))? {
+            let entry = entry?;
+            let name = entry.file_name();
+            if !name.as_encoded_bytes().starts_with(b".") && !REUSED.iter().any(|reused| name == *reused) {
+                let (path, metadata) = (directory.join(name), entry.metadata()?);
+                directories.extend(metadata.is_dir().then(|| path.clone()));
+                found.push((path, metadata));
+            }
+        }
+    }
+    Ok(found)
+}
+
+fn link(data: &Path) -> io::Result<()> {
+    let create = |path: &Path, like: &fs::Metadata| {
+        fs::create_dir_all(path)?;
+        lchown(path, Some(like.uid()), Some(like.gid()))
+    };
+    let (root, owner) = (data.join(GALERA_PRESERVED), fs::metadata(data)?);
+    let pending = root.join(PENDING);
+    create(&root, &owner)?;
+    create(&pending, &owner)?;
+    entries(data)?.iter().try_for_each(|(path, metadata)| match metadata.is_dir() {
+        true => create(&pending.join(path), metadata),
+        false => fs::hard_link(data.join(path), pending.join(path)),
+    })
+}
+
+/// Returns the permanent path of the pending links if the data was replaced, and deletes them otherwise.
+fn settle(data: &Path) -> io::Result<Option<PathBuf>> {
+    let root = data.join(GALERA_PRESERVED);
+    let pending = root.join(PENDING);
+    if !pending.exists() {
+        return Ok(None);
+    }
+    let inode = |directory: &Path| fs::metadata(directory.join(TABLESPACE)).map(|metadata| metadata.ino()).ok();
+    if inode(data).is_some() && inode(data) == inode(&pending) {
+        fs::remove_dir_all(&pending)?;
+        // Fails if there are earlier copies.
+        let _ = fs::remove_dir(&root);
+        return Ok(None);
+    }
+    let kept = root.join(clock::now_ms().to_string());
+    fs::rename(&pending, &kept)?;
+    Ok(Some(kept))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_data_is_kept_only_if_it_was_replaced() {
+        let directory = tempfile::tempdir().unwrap();
+        let (data, files) = (directory.path(), [TABLESPACE, "shop/orders.ibd", "galera.cache"]);
+        fs::create_dir(data.join("shop")).unwrap();
+        files.iter().for_each(|name| fs::write(data.join(name), "old").unwrap());
+
+        link(data).unwrap();
+        assert_eq!(settle(data).unwrap(), None);
+        assert!(!data.join(GALERA_PRESERVED).exists());
+
+        link(data).unwrap();
+        for name in files {
+            fs::remove_file(data.join(name)).unwrap();
+            fs::write(data.join(name), "new").unwrap();
+        }
+        let kept = settle(data).unwrap().unwrap();
+        link(data).unwrap();
+        assert_eq!(settle(data).unwrap(), None);
+        assert_eq!(files.map(|name| fs::read_to_string(kept.join(name)).unwrap_or_default()), ["old", "old", ""]);
+    }
+}

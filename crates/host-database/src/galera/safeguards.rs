@@ -1,0 +1,88 @@
+//! The settings and states on which Galera's guarantees depend. Settings are restored. States that only an operator can
+//! repair are published for `status` and the agent. Changes need root.
+
+use host_system::{Error, json_file};
+use wire::Note;
+
+use crate::mariadb::guarded::{self, Guarded};
+use crate::mariadb::{Session, Trouble};
+
+const HAZARD: &str = "/run/quorate/galera-hazard.json";
+const VARIABLES: &[Guarded] = &[
+    // With other values, members apply a write differently or not at all.
+    Guarded { name: "binlog_format", value: "ROW" },
+    Guarded { name: "default_storage_engine", value: "InnoDB" },
+    Guarded { name: "wsrep_certify_nonpk", value: "1" },
+    Guarded { name: "wsrep_forced_binlog_format", value: "NONE" },
+    Guarded { name: "wsrep_osu_method", value: "TOI" },
+    Guarded { name: "wsrep_slave_fk_checks", value: "1" },
+    // A member without quorum would serve stale rows.
+    Guarded { name: "wsrep_dirty_reads", value: "0" },
+];
+/// With a binary log, its flush makes a commit durable.
+const BINLOG: &[Guarded] = &[Guarded { name: "sync_binlog", value: "1" }];
+/// With other values, a minority could accept writes.
+const PROVIDER_OPTIONS: [(&str, &str); 3] =
+    [("pc.ignore_quorum", "false"), ("pc.ignore_sb", "false"), ("pc.weight", "1")];
+
+/// Reverts the settings that were changed at runtime, and records each one.
+pub fn restore_settings(session: &mut Session) -> Result<(), Trouble> {
+    let options = session.first::<Option<String>>("SELECT @@GLOBAL.wsrep_provider_options")?.flatten();
+    // The distribution's server runs without a provider until the first deployment restarts it.
+    let Some(options) = options.filter(|options| !options.is_empty()) else { return Ok(()) };
+    let binlog = if has_binlog(session)? { BINLOG } else { &[] };
+    guarded::restore(session, "galera", &[guarded::DURABLE, VARIABLES, binlog].concat())?;
+    for (name, found, value) in changed_options(&options) {
+        session.change(&format!("SET GLOBAL wsrep_provider_options = '{name}={value}'"))?;
+        guarded::record("galera", name, found, value);
+    }
+    Ok(())
+}
+
+fn has_binlog(session: &mut Session) -> Result<bool, Trouble> {
+    Ok(session.first("SELECT @@GLOBAL.log_bin")? == Some(true))
+}
+
+/// The name, the current value and the required value of each changed option.
+fn changed_options(options: &str) -> impl Iterator<Item = (&str, &str, &str)> {
+    options.split(';').filter_map(|option| {
+        let (name, found) = option.trim().split_once(" = ")?;
+        let (_, value) = PROVIDER_OPTIONS.into_iter().find(|(guarded, value)| *guarded == name && *value != found)?;
+        Some((name, found, value))
+    })
+}
+
+/// Checks for writes that miss the other members or the backups. It reads every table definition, which is too slow for
+/// a probe.
+pub fn publish_hazard(session: &mut Session) -> Result<(), Error> {
+    // After an error, the server stops logging until its next start, but `log_bin` stays on.
+    let log_failed = has_binlog(session)? && session.named("SHOW MASTER STATUS")?.is_empty();
+    let tables = components::GALERA_UNREPLICATED;
+    let note = if log_failed {
+        Some(Note::new("galera-binlog-failed"))
+    } else {
+        let names: Vec<String> = session.column(&tables.statement())?;
+        tables.report(names.iter().map(|name| net::tame(name)).collect())
+    };
+    json_file::publish(HAZARD, &note)
+}
+
+/// The last result of [`publish_hazard`].
+pub fn hazard() -> Option<Note> {
+    json_file::read(HAZARD)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_changed_quorum_options_are_restored() {
+        let options =
+            "gcs.fc_limit = 99; pc.ignore_quorum = false; pc.ignore_sb = yes; pc.weight = 3; socket.ssl_cipher = ; ";
+        assert_eq!(
+            Vec::from_iter(changed_options(options)),
+            [("pc.ignore_sb", "yes", "false"), ("pc.weight", "3", "1")]
+        );
+    }
+}
