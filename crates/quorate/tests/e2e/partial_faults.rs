@@ -11,7 +11,7 @@ const LIMIT: Duration = Duration::from_secs(60);
 
 #[test]
 fn the_lab_injects_and_clears_them() {
-    let filesystems = vec!["/var/lib/etcd=16M".parse().unwrap()];
+    let filesystems = vec!["/var/lib/etcd=64M".parse().unwrap()];
     let mut lab = LabGuard::up(Options { filesystems, ..Options::new("e2e-partial", 2) }).unwrap();
     let address = lab.host("node1").unwrap().address.to_string();
     for (impairment, size, expected) in [
