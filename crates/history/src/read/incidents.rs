@@ -230,8 +230,9 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
             _ => {}
         }
     }
-    let first =
-        members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(|entry| entry.kind)?;
+    // A host that is lost can boot again within seconds.
+    let rank = |entry: &&Entry| if entry.kind == Kind::HostBooted { Kind::HostUnreachable } else { entry.kind };
+    let first = members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(rank)?;
     let mut during = group.during.map(|place| &entries[place]);
     // Without a failure to blame, the command has caused it.
     let is_planned = first.note.code == "history-member-stopped" || first.kind > Kind::MemberFailed;

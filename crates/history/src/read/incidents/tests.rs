@@ -156,6 +156,12 @@ fn a_host_that_is_lost_long_after_its_agent_resolves_both_incidents_when_it_retu
 }
 
 #[test]
+fn a_quick_boot_is_not_the_cause_of_the_loss_before_it() {
+    let rows = [(0, HostUnreachable, "a", 0), (0, OutageStarted, "/database", 0), (2, HostBooted, "a", 0)];
+    assert_eq!(assert_grouped("a quick boot", &rows)[0].cause.kind, HostUnreachable);
+}
+
+#[test]
 fn an_outage_during_a_command_is_not_blamed_on_a_failure_that_has_recovered() {
     let lost: &[Row] = &[(10, HostUnreachable, "c", 0)];
     let returned: &[Row] = &[(10, HostUnreachable, "c", 0), (43, HostBooted, "c", 0), (47, HostReachable, "c", 0)];

@@ -111,4 +111,11 @@ pub fn restore_writer_from_snapshot(scene: &mut Scene) {
     scene.switch_to_member();
     wait(2);
     with_disks(&mut scene.demo, host, "rm -r upper fs0.img; mv snapshot/* .; rmdir snapshot");
+    scene.find_writer(&others(host));
+    scene.demo.lab.start(host).unwrap();
+    // etcd stops if it notices that its log was rolled back, and `apply` then replaces its data.
+    eventually("the restored host has rejoined", LIMIT, || {
+        let status = scene.demo.status();
+        status.code == 0 || (status.stdout.contains("etcd-damaged") && scene.demo.apply().code == 0)
+    });
 }
