@@ -85,7 +85,10 @@ pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Resul
         return Err(Note::new("no-host-reached").into());
     }
     if !force && runner::pause::is_paused(&cluster, &fleet).await {
-        let agents = Agents::when(&cluster, &fleet, |it| it.stopped().is_empty() && it.writer().is_some()).await;
+        // A restarted agent needs a moment to confirm its writer, but a lost writer must not delay the failover.
+        let lacks_member = cluster.database_members().iter().any(|host| fleet.absent.contains_key(&host.name));
+        let ready = |it: &Agents| it.stopped().is_empty() && (lacks_member || it.writer().is_some());
+        let agents = Agents::when(&cluster, &fleet, ready).await;
         if !agents.stopped().is_empty() {
             return Err(Note::new("resume-needs-agents").with("hosts", comma_separated(agents.stopped())).into());
         }
