@@ -63,7 +63,7 @@ pub struct NetworkReport {
     pub impaired: BTreeMap<String, Impairment>,
     /// The roles that this host could take over.
     pub fit: BTreeSet<String>,
-    /// While this host is impaired: the healthy peers whose brick serves.
+    /// The healthy peers whose brick serves.
     pub bricks: BTreeSet<String>,
 }
 

@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 
 use components::agent_config::Config;
 use host_etcd::Answering;
+use host_storage::glusterfs::healing::STALLING;
 use host_system::{clock, network_quality};
 use wire::ProbeReport;
 use wire::network::{BRICK, NetworkReport, PROBE};
@@ -56,13 +57,10 @@ impl State {
         self.received.values().filter(move |(_, at)| clock::now() <= *at + max_age).map(|(report, _)| report)
     }
 
-    fn successors(&self, role: &str) -> Vec<String> {
-        let can_take_over = |peer: &&NetworkReport| {
-            self.own.own_impairment().is_some()
-                && peer.fit.contains(role)
-                && !self.own.impaired.contains_key(&peer.host)
-        };
-        self.reports(FITNESS_AGE).filter(can_take_over).map(|peer| peer.host.clone()).collect()
+    /// The healthy peers that could take over a role.
+    fn fit_peers(&self, role: &str) -> Vec<String> {
+        let is_fit = |peer: &&NetworkReport| peer.fit.contains(role) && !self.own.impaired.contains_key(&peer.host);
+        self.reports(FITNESS_AGE).filter(is_fit).map(|peer| peer.host.clone()).collect()
     }
 }
 
@@ -81,7 +79,7 @@ impl Network {
 
     /// If this host is impaired, the healthy hosts that could take over a role.
     pub(crate) fn successors(&self, role: &str) -> Vec<String> {
-        self.lock().successors(role)
+        if self.is_impaired() { self.lock().fit_peers(role) } else { vec![] }
     }
 
     /// Whether this host reaches a majority of the measured hosts, and has not just returned from a partition.
@@ -146,7 +144,8 @@ fn measure(config: &Config, network: &Network) {
 
 fn conclude(config: &Config, board: &Board, marks: &mut Marks) {
     let mut fit: BTreeSet<String> = board.told().map(|report| report.fit).unwrap_or_default();
-    let brick_serves = board.reports("others", FITNESS_AGE).iter().any(|report| report.name == BRICK && report.ok);
+    let serves = |report: &ProbeReport| report.ok && report.note.as_ref().is_none_or(|note| note.code != STALLING);
+    let brick_serves = board.reports("others", FITNESS_AGE).iter().any(|report| report.name == BRICK && serves(report));
     fit.extend(brick_serves.then(|| BRICK.to_owned()));
     let (mut state, now) = (board.network.lock(), clock::now());
     let paths = state.paths.iter().map(|(peer, path)| (peer.clone(), path.state())).collect();
@@ -156,7 +155,7 @@ fn conclude(config: &Config, board: &Board, marks: &mut Marks) {
         tracing::warn!(impaired = ?own.impaired, "the set of hosts with an impaired network changed");
     }
     state.own = own;
-    state.own.bricks = state.successors(BRICK).into_iter().collect();
+    state.own.bricks = state.fit_peers(BRICK).into_iter().collect();
     let reached = 1 + state.paths.values().filter(|path| !path.is_unreachable()).count();
     state.majority_since = (2 * reached > 1 + state.paths.len()).then(|| state.majority_since.unwrap_or(now));
 }

@@ -10,7 +10,8 @@ use wire::network::{Impairment, PathState};
 
 pub(super) const ROUND: Duration = Duration::from_millis(250);
 const SECOND: usize = 4;
-/// Probes per round after a recent loss. Otherwise one is enough.
+/// Probes per round, normally and after a recent loss.
+const PROBES: usize = 2;
 const BURST: usize = 4;
 const LOSS_WINDOW: usize = 10 * SECOND;
 /// Rounds with a loss in that window; this corresponds to about 5 % of the probes.
@@ -48,7 +49,7 @@ pub(super) struct Path {
 impl Path {
     /// The number of probes for the next round.
     pub(super) fn probes(&self) -> usize {
-        if self.rounds.iter().take(LOSS_WINDOW).any(|round| round.lost > 0) { BURST } else { 1 }
+        if self.rounds.iter().take(LOSS_WINDOW).any(|round| round.lost > 0) { BURST } else { PROBES }
     }
 
     pub(super) fn record_round(&mut self, results: &[Handshake]) {

@@ -24,6 +24,8 @@ use wire::{BEHIND, COPY, Note};
 use super::{admission, brick, handles, peers, program, refill, removals, scrub, withdrawal};
 use crate::told;
 
+/// The note of a brick that serves, but is suspended repeatedly.
+pub const STALLING: &str = "brick-stalling";
 pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
 const SEEN: &str = "/run/quorate-brick/seen.json";
 /// Files are counted up to here each second, and of so many it is read who lacks them.
@@ -188,6 +190,8 @@ pub fn probe() -> ProbeResult {
         lost.map(|error| error.note()).or_else(withdrawal::reason).or(report.obstacle).map_or(runs, ProbeResult::bad)
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
+    } else if withdrawal::is_stalling() {
+        remark(Note::new(STALLING))
     } else if split > 0 && seen.unhealed > 0 {
         let judge = program::words(&JUDGES).join(" ");
         let keep = format!("{judge} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");

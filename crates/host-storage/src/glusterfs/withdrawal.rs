@@ -1,4 +1,4 @@
-//! Keeps the brick of a host with an impaired network stopped. Every write waits for all connected bricks, so one that
+//! Keeps a brick stopped while it stalls or its network is impaired. Every write waits for all connected bricks, so one that
 //! responds slowly, or reconnects repeatedly, stalls the clients on all hosts.
 
 use std::collections::BTreeSet;
@@ -7,9 +7,11 @@ use std::{fs, thread};
 
 use host_system::json_file::{publish, read};
 use host_system::{Error, clock, history, network_quality, processes};
+use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, Watch};
 
+use super::stalls::{self, StallDetector};
 use super::{admission, healing};
 use crate::told;
 
@@ -17,35 +19,54 @@ const MARKER: &str = "/run/quorate-brick/withdrawn.json";
 const INTERVAL: Duration = Duration::from_secs(1);
 /// The marker outlasts a slow response from the agent, but a stopped agent or watcher does not keep the brick down.
 const MARKER_LIFETIME: Duration = Duration::from_secs(10);
+/// A stalling brick first reports that to its peers, so that two of them do not withdraw together.
+const ANNOUNCEMENT: Duration = Duration::from_secs(6);
+
+#[derive(Serialize, Deserialize)]
+struct Marker {
+    until: Duration,
+    withdrawn: Option<Note>,
+    stalling: bool,
+}
+
+fn marker() -> Option<Marker> {
+    read::<Marker>(MARKER).filter(|marker| clock::now() < marker.until)
+}
 
 /// Why the brick must not start, while it is withdrawn.
 pub(super) fn reason() -> Option<Note> {
-    read::<(Duration, Note)>(MARKER).filter(|(until, _)| clock::now() < *until).map(|(_, note)| note)
+    marker()?.withdrawn
+}
+
+pub(super) fn is_stalling() -> bool {
+    marker().is_some_and(|marker| marker.stalling)
 }
 
 pub(super) fn watch() {
+    let mut detector = StallDetector::default();
     loop {
-        if let Err(error) = update() {
-            tracing::warn!(%error, "cannot withdraw the brick of this impaired host");
+        if let Err(error) = update(detector.update(stalls::suspension(), clock::now())) {
+            tracing::warn!(%error, "cannot withdraw the brick");
         }
         thread::sleep(INTERVAL);
     }
 }
 
-fn update() -> Result<(), Error> {
+fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
     let (Some(report), Ok(watch)) = (network_quality::local(), told(BRICK_DIR)) else { return Ok(()) };
-    let impairment = report.own_impairment();
-    let Some(impairment) = impairment.filter(|_| is_dispensable(&watch, &report.bricks, &healing::blamed(&watch)))
-    else {
+    let impaired = report.own_impairment().map(|it| Note::new("brick-withdrawn").with_note("fault", &it.note()));
+    if impaired.is_none() && stalling_for.is_none() {
         let _ = fs::remove_file(MARKER);
         return Ok(());
-    };
-    let note = Note::new("brick-withdrawn").with_note("fault", &impairment.note());
-    publish(MARKER, &(clock::now() + MARKER_LIFETIME, &note))?;
-    if admission::has_process() {
+    }
+    let stalled = (stalling_for >= Some(ANNOUNCEMENT)).then(|| Note::new("brick-withdrawn-stalling"));
+    let withdrawn = impaired.or(stalled).filter(|_| is_dispensable(&watch, &report.bricks, &healing::blamed(&watch)));
+    let marker = Marker { until: clock::now() + MARKER_LIFETIME, withdrawn, stalling: stalling_for.is_some() };
+    publish(MARKER, &marker)?;
+    if let Some(reason) = marker.withdrawn.filter(|_| admission::has_process()) {
+        tracing::warn!(%reason, "stopping the brick");
+        history::notice_repair(Some("glusterfs"), reason);
         processes::kill(BRICK_UNIT);
-        tracing::warn!(?impairment, "stopped the brick of this impaired host");
-        history::notice_repair(None, note);
     }
     Ok(())
 }

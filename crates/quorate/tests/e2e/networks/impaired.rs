@@ -63,6 +63,13 @@ fn an_impaired_host_is_named_and_leaves_its_roles() {
         demo.lab.heal().unwrap();
         demo.wait_for_recovery("the host returns by itself");
     }
+    let users = Users::start(&demo, "stalling", &HEALTHY);
+    demo.lab.stall(SICK, "quorate-brick.service", LIMIT).unwrap();
+    eventually("the stalling brick is stopped", LIMIT, || {
+        demo.status().stdout.contains("\"brick-withdrawn-stalling\"")
+    });
+    users.go_on(&demo, SICK);
+    users.stop(&demo, SICK);
 }
 
 fn await_withdrawal(demo: &Demo, code: &str) {

@@ -1,0 +1,70 @@
+//! Detects a brick process that is suspended repeatedly, each time too briefly for clients to disconnect from it.
+//!
+//! The evidence is the scheduler's state, not response times: a busy brick must stay in service.
+
+use std::collections::VecDeque;
+use std::fs;
+use std::time::Duration;
+
+use host_system::processes;
+use wire::storage::BRICK_UNIT;
+
+const STALLS: usize = 3;
+const WINDOW: Duration = Duration::from_secs(30);
+/// How long the verdict outlasts the last stall.
+const HOLD: Duration = Duration::from_secs(60);
+
+/// If the brick is suspended now, its number of context switches, which distinguishes one suspension from the next.
+pub(super) fn suspension() -> Option<u64> {
+    processes::ids(BRICK_UNIT).into_iter().find_map(|process| {
+        let status = fs::read_to_string(format!("/proc/{process}/status")).ok()?;
+        let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
+        field("State:").filter(|state| state.starts_with('T'))?;
+        field("voluntary_ctxt_switches:")?.parse().ok()
+    })
+}
+
+#[derive(Debug, Default)]
+pub(super) struct StallDetector {
+    previous: Option<u64>,
+    /// When the last stalls were seen, newest first.
+    stalls: VecDeque<Duration>,
+    since: Option<Duration>,
+}
+
+impl StallDetector {
+    /// For how long the brick has counted as stalling, if it does.
+    pub(super) fn update(&mut self, suspension: Option<u64>, now: Duration) -> Option<Duration> {
+        if std::mem::replace(&mut self.previous, suspension) != suspension && suspension.is_some() {
+            self.stalls.push_front(now);
+            self.stalls.truncate(STALLS);
+        }
+        let begins = self.stalls.get(STALLS - 1).is_some_and(|oldest| now < *oldest + WINDOW);
+        let lasts = self.stalls.front().is_some_and(|newest| now < *newest + HOLD);
+        self.since = self.since.or(begins.then_some(now)).filter(|_| lasts);
+        self.since.map(|since| now.saturating_sub(since))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_repeated_suspensions_count() {
+        let mut detector = StallDetector::default();
+        for (second, suspension, expected, case) in [
+            (0, Some(1), None, "suspended"),
+            (1, Some(1), None, "the same suspension"),
+            (2, Some(1), None, "still the same"),
+            (40, Some(2), None, "the second"),
+            (41, Some(3), None, "the first was long ago"),
+            (43, Some(4), Some(0), "three within the window"),
+            (102, None, Some(59), "hold"),
+            (103, None, None, "recovered"),
+        ] {
+            let lasted = detector.update(suspension, Duration::from_secs(second));
+            assert_eq!(lasted.map(|lasted| lasted.as_secs()), expected, "{case}");
+        }
+    }
+}
