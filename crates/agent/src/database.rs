@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use components::agent_config::{Config, Writer as Candidate};
 use host_database::galera::writer::{self, Writer};
 use host_database::galera::{Divergence, Membership, Status, delay_cause, safeguards};
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, Trouble, UNIT};
 use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
 
@@ -30,6 +30,8 @@ const WRITE: Duration = Duration::from_secs(2);
 const KEEP_UP: Duration = Duration::from_secs(35);
 /// How long Galera may need to remove a failed member from its view. No heartbeat commits meanwhile.
 const VIEW_CHANGE_MS: u64 = 10_000;
+/// How the client library reports that nothing listens on the socket.
+const NO_SOCKET: &str = "Could not connect";
 /// How long a lost inconsistency vote is exported. The member may be repaired between two scrapes.
 const EVICTION_REPORTED: Duration = Duration::from_secs(300);
 
@@ -85,6 +87,8 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
         let mut line = Line::new(LOOK);
         let mut changes = Changes::default();
         let mut canary = Canary { last: None, at: clock::now() };
+        // The start of the server's unit in which its socket last existed.
+        let mut last_listening = None;
         let mut read_only = false;
         let mut evicted_until = Duration::ZERO;
         loop {
@@ -123,9 +127,14 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             board.grant(decision.grant.clone());
             changes.see(member.row.as_ref());
             canary.see(now, member.row.as_ref());
+            let invocation = host_system::systemd::invocation(UNIT);
+            if !matches!(&reading, Err(Trouble::Silent(error)) if error.starts_with(NO_SOCKET)) {
+                last_listening.clone_from(&invocation);
+            }
+            let is_starting = invocation.is_some() && invocation != last_listening;
             let seen = match &reading {
                 Ok((status, _)) => status.judge(members),
-                Err(trouble) => host_database::galera::silent(trouble),
+                Err(trouble) => host_database::galera::silent(trouble, is_starting),
             };
             if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
                 board.writes_blocked_by(cause);

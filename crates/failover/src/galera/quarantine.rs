@@ -125,8 +125,7 @@ impl Quarantine {
             Standing::Transferring => None,
         };
         self.was_synced = reason.is_none() && matches!(seen.standing, Standing::Synced { .. });
-        let relapse = self.last_return.filter(|(at, _)| seen.now.saturating_sub(*at) < RELAPSE);
-        let hold = relapse.map_or(MIN_HOLD, |(_, hold)| MAX_HOLD.min(2 * hold));
+        let hold = backoff(MIN_HOLD, self.last_return, seen.now);
         self.isolation =
             reason.map(|reason| Isolation { reason, hold, last_fault: seen.now, confirmed: false, had_contact: false });
     }
@@ -172,6 +171,12 @@ impl Quarantine {
     pub fn reason(&self) -> Option<(&Note, Duration)> {
         self.isolation.as_ref().filter(|it| it.confirmed).map(|it| (&it.reason, it.hold))
     }
+}
+
+/// How long a member that fails now stays out. `last_return` is the time of its last return, and how long it had to wait.
+pub fn backoff(initial: Duration, last_return: Option<(Duration, Duration)>, now: Duration) -> Duration {
+    let relapse = last_return.filter(|(at, _)| now.saturating_sub(*at) < RELAPSE);
+    relapse.map_or(initial, |(_, hold)| MAX_HOLD.min(2 * hold))
 }
 
 fn has_primary(peers: &[Condition]) -> bool {

@@ -13,6 +13,8 @@ use crate::mariadb::{Session, Trouble};
 const PATH: &str = "/run/quorate/galera-quarantine.json";
 /// An older report is from a stopped daemon, or one that waits for a hung server.
 const MAX_AGE: Duration = Duration::from_secs(3);
+/// Retransmissions, which take about 1.5 s.
+const MAX_UNANSWERED: u32 = 3;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub struct QuarantineReport {
@@ -38,16 +40,17 @@ impl QuarantineReport {
     }
 }
 
-/// Whether the server has no connection to another member.
+/// Whether the server has no working connection to another member. Galera leaves failed sockets open.
 pub fn is_disconnected() -> bool {
-    let mut sockets = network::sockets(network::ESTABLISHED).into_iter();
+    let mut sockets =
+        network::sockets(network::ESTABLISHED).into_iter().filter(|socket| socket.unanswered < MAX_UNANSWERED);
     !sockets.any(|socket| socket.local.port() == GROUP_PORT || socket.peer.port() == GROUP_PORT)
 }
 
 /// Whether a replicated write waits for a client's lock. A long statement is different: it delays all members.
 pub fn is_applier_locked(session: &mut Session) -> Result<bool, Trouble> {
-    let query =
-        "SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting for table%'";
+    // MariaDB 10.11 calls this state "Waiting to execute in isolation".
+    let query = "SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%'";
     Ok(session.first::<u64>(query)?.is_some())
 }
 

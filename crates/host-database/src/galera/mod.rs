@@ -2,6 +2,7 @@
 //! after a full outage, who writes, and whether the arbitrator's vote is counted.
 
 mod arbitrator;
+mod backoff;
 mod bootstrap;
 mod divergence;
 mod donors;

@@ -15,7 +15,7 @@ use wire::facts::GaleraPosition;
 
 use super::position_lock::PositionLock;
 use super::status::{self, Status, is_uuid};
-use super::{GROUP_PORT, bootstrap, donors, preserve, writer};
+use super::{GROUP_PORT, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
 use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas};
 
@@ -154,7 +154,7 @@ pub fn join() -> Result<(), Error> {
 pub fn starting() -> Result<(), Error> {
     chroot::leave();
     PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
-    preserve::before_start().and(donors::choose_donors())
+    backoff::wait().and(preserve::before_start()).and(donors::choose_donors())
 }
 
 /// Ends a server that is in no group, and starts it again.

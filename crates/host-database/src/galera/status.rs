@@ -12,6 +12,7 @@ use net::probes::{LIMIT, ProbeResult};
 use wire::facts::GaleraPosition;
 use wire::{HOLDS_UP, Note};
 
+use super::backoff::starting_note;
 use super::bootstrap::formed;
 use super::position_lock::PositionLock;
 use super::preserve::ONLY_COPY;
@@ -178,25 +179,21 @@ impl Status {
 }
 
 /// The server did not answer; what the recovery after a full outage has to say of that is worth more.
-pub fn silent(trouble: &Trouble) -> ProbeResult {
-    ProbeResult::bad(recovery::word().unwrap_or_else(|| trouble.note()))
-}
-
-/// A server accepts no connections until it has found a primary component and requested the writes that it missed.
-fn starting() -> Option<Note> {
-    recovery::waits_for_peers(UNIT).then(|| Note::new("galera-starting"))
+pub fn silent(trouble: &Trouble, is_starting: bool) -> ProbeResult {
+    ProbeResult::bad(recovery::word().unwrap_or_else(|| if is_starting { starting_note() } else { trouble.note() }))
 }
 
 pub fn member(members: usize) -> ProbeResult {
     let mut session = match Session::open(LIMIT) {
         Ok(session) => session,
         Err(trouble) => {
-            let explained = || recovery::word().or_else(not_started).or_else(starting).map(ProbeResult::bad);
-            return transfer::receiving_sst().or_else(explained).unwrap_or_else(|| silent(&trouble));
+            let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
+            let explained = || recovery::word().or_else(not_started).map(ProbeResult::bad);
+            return transfer::receiving_sst().or_else(explained).unwrap_or_else(|| silent(&trouble, is_starting()));
         }
     };
     match Status::read(&mut session) {
-        Err(trouble) => silent(&trouble),
+        Err(trouble) => silent(&trouble, false),
         Ok(status) => {
             let mut seen = transfer::report(status.judge(members), &status);
             if status.full {
