@@ -13,5 +13,7 @@ pub const WRITER: &str = "writer";
 pub const COMMITS_BLOCKED: &str = "commits-blocked";
 /// A reading of the database's members while failover is paused. The writer then serves without its agent.
 pub const FAILOVER_PAUSED: &str = "failover-paused";
+/// The component under which a host's impaired link is recorded.
+const NETWORK: &str = "network";
 /// A heartbeat per second cannot distinguish a shorter interruption of writes from a late heartbeat.
 const MIN_STALL_MS: i64 = 2000;

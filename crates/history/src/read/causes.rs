@@ -122,7 +122,10 @@ pub(super) fn reworded(entry: &Entry, note: Note) -> Note {
 
 /// A failed backup or service on the previous primary is no reason for a failover.
 pub(super) fn affects_primary(entry: &Entry) -> bool {
-    entry.component.as_deref().is_some_and(|id| ["galera", "replication", "mariadb", "etcd"].contains(&id))
+    entry
+        .component
+        .as_deref()
+        .is_some_and(|id| ["galera", "replication", "mariadb", "etcd", crate::NETWORK].contains(&id))
 }
 
 /// The duration of the database's outage around a failover.

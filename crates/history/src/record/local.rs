@@ -8,7 +8,7 @@ use wire::history::{Event, day_of};
 use wire::{AWAITED, Note, ProbeReport};
 
 use super::debounce::Debounced;
-use crate::{COMMITS_BLOCKED, WRITER};
+use crate::{COMMITS_BLOCKED, NETWORK, WRITER};
 
 /// Longer than two rounds of probes, so that one late probe is no event.
 const MEMBER_HOLD_MS: i64 = 3000;
@@ -67,7 +67,12 @@ impl Snapshot {
                 && !report.readings.contains_key(AWAITED)
         };
         for report in self.reports.iter().filter(is_local) {
-            members.entry(report.component.as_str()).or_default().extend((!report.ok).then_some(report));
+            // An impaired link only warns, because its host's members may still work.
+            let (member, failed) = match (report.component.as_str(), report.name.as_str()) {
+                ("agent", wire::network::PROBE) => (NETWORK, report.note.is_some()),
+                (component, _) => (component, !report.ok),
+            };
+            members.entry(member).or_default().extend(failed.then_some(report));
         }
         members
     }
@@ -236,6 +241,16 @@ mod tests {
         let events: Vec<_> = (0..3600).flat_map(|second| tracker.observe(&flap(second), second * 1000)).collect();
         assert!((2..30).contains(&events.len()), "{events:?}");
         assert!(!format!("{events:?}").contains("hunter2"));
+    }
+
+    #[test]
+    fn an_impaired_link_is_recorded_although_its_probe_passes() {
+        let (mut tracker, mut host) = (LocalTracker::new(LocalMemory::default()), snapshot("agent", true, false));
+        host.reports[0].name = wire::network::PROBE.to_owned();
+        assert_eq!(run(&mut tracker, 0..10, &host), []);
+        host.reports[0].note = Some(Note::new("network-mtu"));
+        let failed = Event::MemberFailed { component: NETWORK.into(), reason: host.reports[0].note.clone() };
+        assert_eq!(run(&mut tracker, 10..20, &host), [(10_000, failed)]);
     }
 
     #[test]

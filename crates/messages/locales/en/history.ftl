@@ -13,6 +13,7 @@ note-history-host-partitioned = { $host } is running, but cut off by a network p
 note-history-host-reachable = { $host } is reachable again
 note-history-host-removed = { $host } was removed from the cluster, or renamed
 note-history-agent-unresponsive = the agent on { $host } is unresponsive
+component-network = network link
 note-history-member-failed = { $component } failed
 note-history-member-failed-because = { $component } failed: { $reason }
 note-history-member-stopped = { $component } went down during `{ $command }`

@@ -13,6 +13,7 @@ note-history-host-partitioned = { $host } 仍在运行，但被网络分区隔�
 note-history-host-reachable = { $host } 恢复可达
 note-history-host-removed = { $host } 已从集群中移除或已改名
 note-history-agent-unresponsive = { $host } 上的 agent 无响应
+component-network = 网络链路
 note-history-member-failed = 成员故障：{ $component }
 note-history-member-failed-because = 成员故障：{ $component }：{ $reason }
 note-history-member-stopped = 成员在 `{ $command }` 执行期间停止：{ $component }

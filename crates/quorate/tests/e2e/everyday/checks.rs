@@ -29,6 +29,8 @@ pub enum Expect {
     NoClone,
     /// The history has the kill, fence, clone or reverted setting.
     Repair,
+    /// An outage has a cause with this message.
+    Cause(&'static str),
 }
 
 /// Identifies each host's server process and copy of the data.
@@ -71,6 +73,7 @@ pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[E
         Expect::Outage => pauses > 0,
         Expect::NoKill => after.processes == before.processes,
         Expect::NoClone => after.copies == before.copies,
+        Expect::Cause(code) => causes.contains(&code),
         Expect::Repair => list(&history["events"]).any(|event| event["kind"] == "repair"),
     };
     problems.extend(expected.iter().filter(|expect| !is_met(**expect)).map(|expect| format!("expected {expect:?}")));

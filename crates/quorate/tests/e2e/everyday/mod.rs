@@ -11,7 +11,7 @@ mod statements;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use self::checks::Expect::{self, NoClone, NoGap, NoKill, OnePause, Outage, Repair};
+use self::checks::Expect::{self, Cause, NoClone, NoGap, NoKill, OnePause, Outage, Repair};
 use self::client::Client;
 use self::scene::{Mode, Scene};
 use crate::support::timed;
@@ -20,20 +20,24 @@ use crate::support::timed;
 /// Every row must also end healthy, lose no acknowledged write, and have a history that agrees with the client.
 type Situation = (&'static str, fn(&mut Scene), Option<&'static [Expect]>, Option<&'static [Expect]>);
 
+const BLOCKED: Expect = Cause("history-writes-blocked");
+const AGENT_DOWN: Expect = Cause("history-writer-agent-down");
+const HOST_DOWN: Expect = Cause("history-writer-host-down");
+
 const SITUATIONS: &[Situation] = &[
     ("reset-master", statements::reset_binary_log, Some(&[Repair]), None),
     ("semi-sync-timeout", network::shorten_timeout_and_partition, Some(&[Repair]), None),
     ("inodes", hosts::exhaust_inodes, Some(&[]), Some(&[])),
     ("mtu", network::drop_large_packets, Some(&[OnePause]), Some(&[OnePause])),
     ("loss", network::lose_packets, Some(&[OnePause]), Some(&[OnePause])),
-    ("dump", statements::dump_slowly, Some(&[NoKill]), Some(&[NoKill])),
-    ("read-lock", statements::hold_read_lock, Some(&[NoKill]), Some(&[NoKill])),
+    ("dump", statements::dump_slowly, Some(&[NoKill, BLOCKED]), Some(&[NoKill])),
+    ("read-lock", statements::hold_read_lock, Some(&[NoKill, BLOCKED]), Some(&[NoKill])),
     ("stalled-writer", hosts::stall_writer, Some(&[]), Some(&[])),
     ("frozen-writer", hosts::freeze_writer, Some(&[Repair]), Some(&[])),
     ("stalled-member", hosts::starve_member, Some(&[OnePause]), Some(&[OnePause])),
     ("etcd-quorum", hosts::lose_etcd_quorum, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("agents-restarted", hosts::restart_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
-    ("agents-stopped", hosts::stop_agents, Some(&[Outage]), Some(&[Outage])),
+    ("agents-stopped", hosts::stop_agents, Some(&[Outage, AGENT_DOWN]), Some(&[Outage, AGENT_DOWN])),
     ("agents-paused", hosts::pause_and_stop_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("table-lock", statements::lock_table_on_member, Some(&[OnePause]), Some(&[OnePause])),
     ("long-alter", statements::alter_slowly, Some(&[NoGap, NoKill]), Some(&[Outage, NoKill])),
@@ -45,7 +49,7 @@ const SITUATIONS: &[Situation] = &[
     ("checksums", statements::verify_unusual_tables, Some(&[NoGap, NoClone]), Some(&[NoGap, NoClone])),
     ("etcd-restart", hosts::restart_etcd, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("database-restart", hosts::restart_servers, Some(&[]), Some(&[Outage])),
-    ("power-loss", hosts::lose_power, Some(&[Outage]), Some(&[Outage])),
+    ("power-loss", hosts::lose_power, Some(&[Outage, HOST_DOWN]), Some(&[Outage, HOST_DOWN])),
     ("flapping-member", network::flap_member, Some(&[OnePause]), Some(&[OnePause])),
     ("reboot", hosts::reboot_writer, Some(&[NoGap]), Some(&[NoGap])),
     ("read-only", statements::set_read_only, Some(&[Repair, NoKill]), Some(&[NoKill])),
@@ -79,6 +83,7 @@ fn run_table(mode: Mode) {
         println!("=== {name}");
         let problems = timed(name, || attempt(|| run(scene, fault, expected))).unwrap_or_else(|panic| vec![panic]);
         if problems.is_empty() {
+            scene.print_history();
             println!("=== {name} passed");
             continue;
         }

@@ -52,7 +52,8 @@ impl Scene {
         let filesystems = vec!["/var/lib/mysql=4096M".parse().unwrap()];
         let demo = Demo::of_options(file, Options { filesystems, ..options(name, HOSTS.len()) });
         demo.apply().expect(0);
-        let scene = Self { password: demo.password("platform"), demo, mode, writer: "", member: "", begun_ms: 0 };
+        let scene =
+            Self { password: demo.password("platform"), demo, mode, writer: "", member: "", begun_ms: now_ms() };
         scene.sql(scene.find_writer(&HOSTS), TABLES);
         eventually("all hosts have the tables, and record the history", LIMIT, || {
             let records = format!("grep -q '\"up\":[^]]*database' {}/*.jsonl", wire::history::DIRECTORY);
@@ -62,6 +63,11 @@ impl Scene {
     }
 
     pub fn begin(&mut self) {
+        // An incident attracts new failures for ten seconds after its end, and would lend them its cause.
+        let history = self.history();
+        let ends = history["incidents"].as_array().unwrap().iter().filter_map(|it| it["endedMs"].as_i64());
+        let left_ms = ends.max().map_or(0, |end_ms| end_ms + 11_000 - now_ms());
+        std::thread::sleep(Duration::from_millis(left_ms.try_into().unwrap_or(0)));
         self.writer = self.find_writer(&HOSTS);
         let sync = (self.mode == Mode::Replication).then(|| self.demo.pair().1);
         let holder = self.demo.primary();
@@ -151,12 +157,20 @@ impl Scene {
         format!("[{}]", Vec::from_iter(periods.iter().map(text)).join(", "))
     }
 
+    pub fn print_history(&self) {
+        self.print(&["history", &self.since()]);
+    }
+
+    fn print(&self, words: &[&str]) {
+        let ended = self.demo.to_its_end(words);
+        println!("--- {}\n{}{}", words.join(" "), ended.stdout, ended.stderr);
+    }
+
     pub fn print_evidence(&self) {
+        self.print(&["status"]);
+        self.print(&["db", "status"]);
+        self.print_history();
         let since = self.since();
-        for words in [&["status"][..], &["db", "status"], &["history", &since]] {
-            let ended = self.demo.to_its_end(words);
-            println!("--- {}\n{}{}", words.join(" "), ended.stdout, ended.stderr);
-        }
         let journal = format!("journalctl -u 'quorate-*' {since} -o short-precise --no-hostname | cut -c 8-260");
         for host in HOSTS {
             println!("--- {host}\n{}", self.demo.try_sh(host, &format!("{journal} | head -n 80")).1);
