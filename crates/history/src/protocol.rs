@@ -47,6 +47,9 @@ pub struct Status {
     pub fingerprint: Option<u64>,
     /// Unless the recorder has it.
     pub snapshot: Option<Snapshot>,
+    /// Whether its database is the writer. A starting agent knows this before it has a snapshot.
+    #[serde(default)]
+    pub writer: bool,
 }
 
 /// What a console needs from one agent.

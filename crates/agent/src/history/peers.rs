@@ -90,6 +90,14 @@ impl Poller {
         let counts = precise || peer.time.is_none();
         peer.log = status.log;
         peer.time = Some((status.time_ms, middle_ms)).filter(|_| counts).or(peer.time);
+        // The last snapshot stands in for a starting agent, whose host may have become the writer since.
+        if status.writer
+            && status.fingerprint.is_none()
+            && let Some((fingerprint, snapshot)) = &mut peer.snapshot
+        {
+            Arc::make_mut(snapshot).writer = true;
+            *fingerprint = snapshot.fingerprint();
+        }
         if let Some(snapshot) = status.fingerprint.zip(status.snapshot.map(Arc::new)) {
             peer.snapshot = Some(snapshot);
             state.changed_ms = received_ms;

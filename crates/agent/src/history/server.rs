@@ -19,7 +19,7 @@ use wire::maintenance::Maintenance;
 use super::protocol::{Overview, Request, Status, receive, send};
 use super::shared::{Shared, uptime_ms};
 use super::store::StoreHandle;
-use crate::board::Board;
+use crate::board::{Board, DATABASE};
 use crate::metrics;
 
 /// Five recorders need two each. The rest is for connections that a partition has left behind.
@@ -126,6 +126,7 @@ impl Server {
             time_ms: state.clock.at(uptime_ms),
             log: self.store.digest(),
             fingerprint: state.own.as_ref().map(|(fingerprint, _)| *fingerprint),
+            writer: self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok),
             snapshot: changed.map(|(_, snapshot)| (**snapshot).clone()),
         }
     }
