@@ -43,6 +43,14 @@ pub enum Task {
     Quiesce,
     /// Replace the data by a copy of this host's, keeping the old beside. The server is stopped or will be.
     Rebuild(String),
+    /// Restore the variables that the guarantee depends on.
+    RestoreSettings,
+    /// Revert a manual change of `read_only` to this value, without closing sessions.
+    RestoreReadOnly(bool),
+    /// Close all sessions, disable semi-synchronous commits, and start an empty binary log after this sequence number.
+    RestartLog { after: u64 },
+    /// Decide whether a replica's suspicious log entries changed data. Afterwards it is either diverged or can follow.
+    AuditLog,
 }
 
 /// A change of the record.
@@ -78,6 +86,8 @@ pub enum Action {
     Claim { record: u64 },
     /// Prolong the lease.
     Renew,
+    /// Call [`crate::Node::confirm_primary`] on all other members. Ends with [`Event::PeersAnswered`].
+    AskPeers,
     /// Give the lead of this epoch up.
     Release { epoch: u64 },
     /// Delete another host's leader key of this epoch, if these hosts' reports are still at these revisions. Ends with
@@ -125,10 +135,13 @@ pub enum Order {
     Rebuild,
     /// This host's server is about to be stopped: another one should be synchronous.
     Rest,
+    /// Pause automatic failover, or resume it.
+    Pause(bool),
 }
 
 /// What has happened.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::large_enum_variant, reason = "events are consumed one at a time")]
 pub enum Event {
     /// Nothing but that time has passed.
     Tick,
@@ -172,5 +185,12 @@ pub enum Event {
     Admitted(BTreeSet<String>),
     /// Somebody works on these hosts: others are synchronous, where there are any.
     Resting(BTreeSet<String>),
+    /// These hosts have packet loss, an MTU problem or a flapping link.
+    Impaired(BTreeSet<String>),
+    /// The members that answered the request sent at `sent`, each with the duration of its confirmation.
+    PeersAnswered {
+        sent: Duration,
+        confirmed: BTreeMap<String, Duration>,
+    },
     Ordered(Order),
 }

@@ -8,6 +8,19 @@ pub struct LocalState {
     /// The identity of the data directory; `None` before it has one.
     pub data: Option<String>,
     pub server: Server,
+    /// The server is slow for a known reason: commits wait for a client's lock, or it is writing much data.
+    pub busy: bool,
+}
+
+/// Whether commits reach the binary log. A commit that is not logged does not wait for a replica either.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum BinaryLog {
+    #[default]
+    Complete,
+    /// MariaDB has turned it off after an error, until its next start.
+    Failed,
+    /// An option file excludes some commits.
+    Filtered,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -43,6 +56,13 @@ pub struct Up {
     pub acknowledged: u64,
     /// Whether a write of the agent's own was completed lately; `None` while none was tried.
     pub canary: Option<bool>,
+    pub log: BinaryLog,
+    /// The data directory has run out of blocks or inodes.
+    pub out_of_space: bool,
+    /// A variable that the guarantee depends on does not have its required value.
+    pub settings_changed: bool,
+    /// A client that is not a member reads the binary log, and might acknowledge commits.
+    pub foreign_replica: bool,
 }
 
 /// Where a replica's log comes from.
@@ -58,6 +78,8 @@ pub struct Source {
     /// The source does not have what this server asks for (error 1236): their logs differ, or it was thrown away.
     /// Also of a server that has left writes out.
     pub diverged: bool,
+    /// Its own log has transactions that the source never sent, or may lack one that failed. See [`crate::Task::AuditLog`].
+    pub unaudited: bool,
     /// Table checksums differ from the source's. Either side may be the damaged one, so the data is not replaced automatically.
     pub rows_differ: bool,
 }

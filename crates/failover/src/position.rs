@@ -50,6 +50,11 @@ impl Position {
         self
     }
 
+    /// The sequence number in domain 0, in which the primary writes.
+    pub fn sequence(&self) -> u64 {
+        self.0.get(&0).map_or(0, |gtid| gtid.sequence)
+    }
+
     /// Whether nothing was ever written.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

@@ -30,6 +30,12 @@ pub struct Record {
     /// The host for which the primary stands back: for a moment nobody else takes the lead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handover: Option<String>,
+    /// An operator has paused automatic failover: only the primary may acquire the lease.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub paused: bool,
+    /// The primary's binary log failed or was reset after this sequence number, so no replica can catch up from it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub log_broken_at: Option<u64>,
 }
 
 /// A host and its data directory. A directory that was recreated is another place.
@@ -84,6 +90,9 @@ pub struct Report {
     /// See [`crate::Source::rows_differ`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub rows_differ: bool,
+    /// See [`crate::Up::out_of_space`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub out_of_space: bool,
     /// The last position received from the primary of `lineage`. Unlike `received`, it is kept while the server is down.
     #[serde(default, skip_serializing_if = "Position::is_empty")]
     pub watermark: Position,

@@ -43,7 +43,7 @@ pub struct Timing {
     /// So long may commits wait for the synchronous host without any progress, or may it be missing, before it counts
     /// as lost.
     pub patience: Duration,
-    /// So long may the server leave a look unanswered before it counts as dead.
+    /// The unit of the limits for an unresponsive server. A primary that can be replaced is killed after twice this.
     pub silence: Duration,
     /// So long the last primary waits before it takes the lead again, where another host could: that one is ready.
     pub courtesy: Duration,

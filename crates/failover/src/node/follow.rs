@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::{At, Node, Phase, StoreWork};
-use crate::{Action, Amendment, EtcdFacts, Leader, Member, Record, Role, Server, Task, Up};
+use crate::{Action, Amendment, BinaryLog, EtcdFacts, Leader, Member, Record, Role, Server, Task, Up};
 
 /// How long a host for which the primary stood back is left alone with the lead.
 const HANDOVER: Duration = Duration::from_secs(2);
@@ -16,10 +16,7 @@ impl Node {
             self.door.open_until = None;
             out.push(Action::Shut);
         }
-        if self.door.address {
-            self.door.address = false;
-            out.push(Action::Withdraw);
-        }
+        self.withdraw(out);
         let waits = self.followed(now, out);
         if let Phase::Follow { waits: known } = &mut self.phase {
             *known = waits;
@@ -32,7 +29,11 @@ impl Node {
     fn lend(&mut self, now: Duration, out: &mut Vec<Action>) {
         let reads = match self.local().map(|s| &s.server) {
             Some(Server::Up(up)) => {
-                !up.writable && up.source.as_ref().is_some_and(|s| !s.diverged && !s.rows_differ) && !self.lanes.killing
+                let current = self.record().is_none_or(|record| record.log_broken_at.is_none());
+                current
+                    && !up.writable
+                    && up.source.as_ref().is_some_and(|s| !s.diverged && !s.rows_differ)
+                    && !self.lanes.killing
             }
             Some(Server::Silent) if !self.lanes.killing => return,
             _ => false,
@@ -51,11 +52,17 @@ impl Node {
     /// One thing at a time; what it waits for, if it is not simply following.
     fn followed(&mut self, now: Duration, out: &mut Vec<Action>) -> Option<&'static str> {
         // A server that takes writes without a lead, as an agent may find that was away for too long.
-        if self.up().is_some_and(|up| up.writable) && self.server_idle() {
-            self.fence("stray-primary", false, out);
+        if let Some(up) = self.up().filter(|up| up.writable && self.server_idle() && !self.is_paused()) {
+            if up.source.is_some() {
+                self.serve_task(Task::RestoreReadOnly(true), out);
+            } else {
+                self.fence("stray-primary", false, out);
+            }
             return None;
         }
-        if self.silent.is_some_and(|since| now.saturating_sub(since) >= 5 * self.settings.timing.silence)
+        if self.silent.is_some_and(|since| self.is_hung(now, since, 5 * self.settings.timing.silence))
+            // A restart would disqualify the only host that can take over.
+            && (self.leaderless.is_none() || self.orders.force || self.record().is_none_or(|r| r.member(self.me()).is_none()))
             // These two are silent for long while they do well; any other task waits for a server that hangs.
             && !matches!(self.lanes.server, Some(Task::Start(_) | Task::Rebuild(_)))
             && !self.lanes.killing
@@ -105,7 +112,7 @@ impl Node {
             },
             _ => false,
         };
-        if self.orders.found && view.leader.is_none() && fit && now >= self.retry {
+        if self.orders.found && view.leader.is_none() && fit && now >= self.retry.max(self.promised_until) {
             self.claim(view, out);
         }
         Some("no-record")
@@ -122,14 +129,28 @@ impl Node {
     ) -> Option<&'static str> {
         // Whomever this host stood back for has had the lead, and somebody owns it.
         self.hold_off = Duration::ZERO;
+        self.orders.pause = None;
+        if record.log_broken_at.is_some() {
+            return Some("log-broken");
+        }
         if self.orders.rebuild {
-            return self.rebuild(now, record, leader, out);
+            return self.rebuild(now, "ordered", record, leader, out);
+        }
+        if record.paused {
+            // Commits must not wait for a replica that the operator has stopped, so its role still moves.
+            if let Some(up) = self.up().filter(|up| up.source.as_ref().is_some_and(|s| s.io && s.sql)).cloned() {
+                self.acknowledge(record, &up, view, out);
+            }
+            return Some("paused");
+        }
+        if self.log_broken_at.is_some() {
+            return self.rebuild(now, "log-broken", record, leader, out);
         }
         let Some(local) = self.local() else { return Some("no-sight") };
         let up = match &local.server {
             Server::Up(up) => up.clone(),
             // Whoever owns the record has every acknowledged write; what this log has beyond them goes with the data.
-            Server::Stopped if self.uncut => return self.rebuild(now, record, leader, out),
+            Server::Stopped if self.uncut => return self.rebuild(now, "unacknowledged", record, leader, out),
             Server::Stopped => {
                 if now >= self.retry {
                     self.serve_task(Task::Start(Role::Replica), out);
@@ -138,17 +159,28 @@ impl Node {
             }
             Server::Silent => return Some("server-silent"),
         };
+        if up.source.as_ref().is_some_and(|source| source.unaudited) {
+            if now >= self.retry {
+                self.serve_task(Task::AuditLog, out);
+            }
+            return Some("audit");
+        }
+        if up.log == BinaryLog::Failed && !up.out_of_space && self.server_idle() && self.needed(now).is_none() {
+            self.fence("log-failed", false, out);
+            return None;
+        }
         let copies = self.lineage() == Some(record.lineage);
         let Some(source) = up.source.as_ref().filter(|s| copies && s.host == leader.host) else {
             // What this log has beyond the primary's beginning nobody acknowledged, and the primary does not have.
             if !copies && !record.begins.covers(&up.written) {
-                return self.rebuild(now, record, leader, out);
+                let why = if record.begins.is_empty() { "log-broken" } else { "unacknowledged" };
+                return self.rebuild(now, why, record, leader, out);
             }
             self.copy(now, record, Task::Follow(leader.host.clone()), out);
             return Some("follow");
         };
         if source.diverged {
-            return self.rebuild(now, record, leader, out);
+            return self.rebuild(now, "diverged", record, leader, out);
         }
         if !source.sql {
             if self.copy(now, record, Task::Follow(leader.host.clone()), out) {
@@ -167,11 +199,14 @@ impl Node {
     fn rebuild(
         &mut self,
         now: Duration,
+        why: &'static str,
         record: &Record,
         leader: &Leader,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
-        self.copy(now, record, Task::Rebuild(leader.host.clone()), out);
+        if self.copy(now, record, Task::Rebuild(leader.host.clone()), out) {
+            self.clone_reason = why;
+        }
         Some("rebuild")
     }
 
@@ -228,10 +263,20 @@ impl Node {
         let since = self.leaderless.unwrap_or(now);
         let waited = now.saturating_sub(since);
         let reserved = record.handover.as_deref().is_some_and(|h| h != self.me());
-        if now < self.hold_off || (reserved && waited < HANDOVER) {
+        if now < self.hold_off.max(self.promised_until) || (reserved && waited < HANDOVER) {
             return Some("courtesy");
         }
         match self.right(record, view) {
+            Right::Primary if record.paused => {
+                // The operator decides when a stopped server starts.
+                if now < self.retry || (self.up().is_none() && self.orders.pause != Some(false) && !self.orders.force) {
+                    return Some("paused");
+                }
+                if self.orders.force {
+                    self.orders.pause = Some(false);
+                }
+                self.claim(view, out);
+            }
             Right::Member => self.claim(view, out),
             // Whoever is synchronous is ready at once; this server may first have to come up.
             Right::Primary if !record.sync.is_empty() && waited < self.settings.timing.courtesy => {
@@ -262,7 +307,7 @@ impl Node {
                 // What another one has received can be told only in the life in which it received it.
                 let known = |m: &&Member| view.report(&m.host).is_some_and(|r| r.instance == m.instance);
                 let told = record.sync.iter().filter(|m| m.host != self.me()).all(|m| known(&m));
-                if same && applies && told { Right::Member } else { Right::None }
+                if same && applies && told && !record.paused { Right::Member } else { Right::None }
             }
             Server::Stopped | Server::Silent => Right::None,
         }
@@ -291,7 +336,7 @@ impl Node {
         }
         if self.store_idle() && self.server_idle() {
             let member = Member { host: self.me().to_owned(), instance: up.instance.clone() };
-            let record = Record { sync: vec![member], wanted: None, handover: None, ..record.clone() };
+            let record = Record { sync: vec![member], wanted: None, handover: None, paused: false, ..record.clone() };
             let amendment = Amendment { record, seen: view.record_revision(), epoch: None, unchanged: [].into() };
             self.amend(amendment, out);
         }

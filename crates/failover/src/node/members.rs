@@ -158,13 +158,16 @@ impl Node {
         let wanted = self.candidate(now, record, view).filter(|c| *c != one.host);
         if self.lost(one, up, view) || (wanted.is_some() && self.unattended(&one.host)) {
             if let Phase::Lead(lead) = &mut self.phase {
-                lead.lost.insert(one.host.clone(), Lost { since: now, mark: None });
+                let known = lead.lost.insert(one.host.clone(), Lost { since: now, mark: None });
+                if known.is_none() {
+                    lead.losses.add(now, &one.host);
+                }
             }
             return Some(Record { sync: vec![], wanted, handover: None, ..record.clone() }.into());
         }
         // Writes would wait for it when it is stopped.
-        let relief = if self.rests(&one.host, view) { self.candidate(now, record, view) } else { None };
-        let relief = relief.filter(|host| !self.rests(host, view));
+        let relief = if self.avoids(now, &one.host, view) { self.candidate(now, record, view) } else { None };
+        let relief = relief.filter(|host| !self.avoids(now, host, view));
         let Phase::Lead(lead) = &mut self.phase else { return None };
         lead.mark = None;
         let to = lead.handover.as_ref().map(|h| h.to.clone()).or(relief).filter(|to| *to != one.host);
@@ -194,6 +197,10 @@ impl Node {
             }
             return Some(Record { sync: vec![], wanted: None, handover: None, ..record.clone() }.into());
         }
+        // It would never report that it has stopped acknowledging, and no promotion is possible without its position.
+        if record.sync.iter().any(|member| member.host != stays.host && self.unattended(&member.host)) {
+            return Some(Record { sync: vec![], handover: None, ..record.clone() }.into());
+        }
         let left =
             record.sync.iter().filter(|m| m.host != stays.host).all(|m| view.report(&m.host).is_some_and(|r| !r.semi));
         let report = view.report(&stays.host)?;
@@ -220,35 +227,47 @@ impl Node {
         view.report(&member.host).is_none_or(|r| r.instance != member.instance)
             || (up.semi_primary && lead.stalled.is_some_and(|(since, _)| over(since)))
             || lead.alone.is_some_and(over)
+            || self.obstacle().is_some()
     }
 
     /// Whether a host's agent has said nothing for long. Its server goes on acknowledging, and nobody would promote it.
     fn unattended(&self, host: &str) -> bool {
         let (Phase::Lead(lead), Some(At { asked, .. })) = (&self.phase, &self.view) else { return false };
-        let silent = |heard: Duration| asked.saturating_sub(heard.max(lead.since));
+        let silent = |heard: Duration| asked.saturating_sub(heard.max(lead.since).max(self.reconnected));
         self.heard.get(host).is_some_and(|(_, heard)| silent(*heard) > self.settings.timing.report)
     }
 
     /// The host that is asked to become synchronous: the one that is already asked, while it is fit, or the first.
     fn candidate(&self, now: Duration, record: &Record, view: &EtcdFacts) -> Option<String> {
         let Phase::Lead(lead) = &self.phase else { return None };
-        if now < lead.no_adding_before {
+        if now < lead.no_adding_before || self.obstacle().is_some() {
             return None;
         }
         // A host that is frozen or cut off goes on saying what it said last.
         let moved = |host: &String, report: &Report| {
             lead.lost.get(host).is_none_or(|lost| lost.mark.as_ref().is_some_and(|mark| report.received.covers(mark)))
         };
+        // Each return would pause writes again. With `block`, a bad replica is better than none.
+        let keeps_failing = |host: &String| {
+            let sick =
+                lead.losses.count(now, host) >= 3 || (self.impaired.contains(host) && lead.lost.contains_key(host));
+            sick && self.settings.on_replica_loss == OnReplicaLoss::Degrade
+        };
         let fit = |host: &&String| {
-            let near = |r: &Report| self.fit(r) && moved(host, r);
+            let near = |r: &Report| self.fit(r) && moved(host, r) && !keeps_failing(host);
             **host != self.me() && self.heard_lately(now, host) && view.report(host).is_some_and(near)
         };
         let wished = lead.handover.as_ref().map(|h| &h.to);
         let known = [wished, record.wanted.as_ref()].into_iter().flatten().find(fit);
-        let rests = |host: &&String| self.rests(host, view);
+        let rests = |host: &&String| self.avoids(now, host, view);
         let mut others =
             self.settings.hosts.iter().filter(|h| !rests(h)).chain(self.settings.hosts.iter().filter(rests));
         known.or_else(|| others.find(fit)).cloned()
+    }
+
+    /// Whether another replica should be synchronous instead, if there is one.
+    fn avoids(&self, now: Duration, host: &str, view: &EtcdFacts) -> bool {
+        self.rests(host, view) || matches!(&self.phase, Phase::Lead(lead) if lead.stalls.count(now, host) >= 2)
     }
 
     /// Whether a host copies this one's log, closely.

@@ -8,9 +8,16 @@
 //! `follow` is what a host does that does not lead, `promote` how the lead becomes an open primary, `serve` what a
 //! primary does, `members` how it changes the synchronous hosts, `rest` when a server may be stopped, `tell` what a
 //! host says of itself. `renewal` extends the lease, and `takeover` deposes a holder that has stopped doing so.
+//! `failsafe` and `expiry` cover a lease that cannot be renewed, `guarantee` a server that no longer protects writes, `hang`
+//! one that stalls, and `pause` an operator who takes control.
 
+mod expiry;
+mod failsafe;
 mod follow;
+mod guarantee;
+mod hang;
 mod members;
+mod pause;
 mod promote;
 mod renewal;
 mod rest;
@@ -19,15 +26,18 @@ mod serve;
 mod take_in;
 mod takeover;
 mod tell;
+mod unsteady;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use self::failsafe::Failsafe;
 use self::renewal::Renewal;
 pub use self::rest::Needed;
 use self::takeover::Heartbeat;
+use self::unsteady::Strikes;
 use crate::{Action, Amendment, EtcdFacts, Event, LocalState, Record, Report, Server, Settings, Task, Up};
 
 /// So long an operator's word holds.
@@ -43,6 +53,9 @@ pub struct Lease {
     /// Whether the server was told to take writes: then only its end is sure to stop them. So it is where that is not known.
     #[serde(default = "unknown")]
     pub opened: bool,
+    /// Failover is paused, and client access does not end at `until`.
+    #[serde(default)]
+    pub pinned: bool,
 }
 
 fn unknown() -> bool {
@@ -102,6 +115,20 @@ pub struct Node {
     orders: Orders,
     /// Hosts that may be stopped at any moment.
     resting: BTreeSet<String>,
+    impaired: BTreeSet<String>,
+    /// When etcd first answered.
+    first_view: Option<Duration>,
+    /// When etcd last answered after an interruption.
+    reconnected: Duration,
+    /// See [`Node::confirm_primary`].
+    promised_until: Duration,
+    /// When the server was last [busy](LocalState::busy).
+    busy_at: Duration,
+    /// [`Record::log_broken_at`], until the record has it or the data is replaced.
+    log_broken_at: Option<u64>,
+    /// The first and the latest attempt to restore changed settings.
+    restoring: Option<(Duration, Duration)>,
+    clone_reason: &'static str,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -129,6 +156,8 @@ struct Lead {
     waits: &'static str,
     /// Since when commits wait without progress, and the count of acknowledged ones then.
     stalled: Option<(Duration, u64)>,
+    /// That wait has been observed for [`unsteady::STALL`].
+    long_stall: bool,
     /// Since when nobody acknowledges.
     alone: Option<Duration>,
     /// Since when the agent's own write has not come through.
@@ -146,6 +175,18 @@ struct Lead {
     handover: Option<Handover>,
     /// Whether the sessions were ended that could keep the applying thread waiting.
     dismissed: bool,
+    /// This process has seen the server accept writes.
+    was_writable: bool,
+    failsafe: Failsafe,
+    /// The highest sequence number that the log has shown.
+    highest: u64,
+    /// Commits have not waited for the replica in the record.
+    unconfirmed: bool,
+    /// [`Task::RestartLog`] has succeeded, and the record does not say so yet.
+    log_restarted: bool,
+    /// Replicas that acknowledged late, and those that were removed for not acknowledging.
+    stalls: Strikes,
+    losses: Strikes,
 }
 
 /// A host for which commits waited in vain.
@@ -202,6 +243,7 @@ struct Lanes {
     /// Decisions on the record wait for a view that was asked for after this.
     store_floor: Duration,
     renewal: bool,
+    asking: bool,
     telling: Option<Report>,
     /// When the report in `telling` was sent, if it is a heartbeat.
     heartbeat: Option<Duration>,
@@ -217,6 +259,7 @@ struct Lanes {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum StoreWork {
     Claim,
+    Reacquire,
     Amend(Box<Amendment>),
     Release,
     Depose,
@@ -243,6 +286,7 @@ struct Orders {
     /// Since when.
     rest: Option<Duration>,
     switchover: Option<Option<String>>,
+    pause: Option<bool>,
 }
 
 impl Node {
@@ -253,7 +297,8 @@ impl Node {
             None => Phase::Follow { waits: None },
         };
         // With a lease the door is as the earlier process left it: open for no longer than the lease.
-        let door = Door { known: kept.is_some(), open_until: kept.map(|l| l.until), read_until: None, address: true };
+        let door =
+            Door { known: kept.is_some(), open_until: kept.map(Lease::gate_deadline), read_until: None, address: true };
         Self {
             settings,
             phase,
@@ -274,6 +319,14 @@ impl Node {
             tell_after: Duration::ZERO,
             orders: Orders::default(),
             resting: BTreeSet::new(),
+            impaired: BTreeSet::new(),
+            first_view: None,
+            reconnected: Duration::ZERO,
+            promised_until: Duration::ZERO,
+            busy_at: Duration::ZERO,
+            log_broken_at: None,
+            restoring: None,
+            clone_reason: "ordered",
         }
     }
 
@@ -285,11 +338,8 @@ impl Node {
         }
         self.take_in(now, event, &mut out);
         self.observe_challenge(now);
-        if let Phase::Lead(lead) = &self.phase
-            && now >= lead.lease.until
-        {
-            self.lose("lease-over", true, now, &mut out);
-        }
+        self.check_guarantee(&mut out);
+        self.check_lease(now, &mut out);
         match &self.phase {
             Phase::Follow { .. } => self.follow(now, &mut out),
             Phase::Claim => {}
@@ -300,6 +350,7 @@ impl Node {
             }
         }
         self.tell(now, &mut out);
+        self.restore_settings(now, &mut out);
         out
     }
 
@@ -333,9 +384,16 @@ impl Node {
         }
     }
 
-    /// Whether the record is this lead's and the server takes writes.
+    /// Why the latest clone was started.
+    pub fn clone_reason(&self) -> &'static str {
+        self.clone_reason
+    }
+
+    /// Whether a host whose gate is open counts as the primary. A stall does not end that, or load balancers would close
+    /// the sessions of a busy server.
     fn serves(&self, lead: &Lead) -> bool {
-        self.record().is_some_and(|r| r.epoch == lead.lease.epoch) && self.up().is_some_and(|up| up.writable)
+        let known = self.own_record().is_some() || lead.lease.pinned || lead.failsafe.was_confirmed();
+        known && (lead.was_writable || self.up().is_some_and(|up| up.writable || lead.lease.pinned))
     }
 
     /// How soon the server should be looked at again. Its end is noticed without a look.
@@ -372,7 +430,7 @@ impl Node {
             Phase::Claim | Phase::Fence { .. } => (true, false),
             Phase::Follow { .. } => {
                 let next = record.and_then(|r| r.handover.as_deref()) == Some(self.me());
-                let urgent = next || self.leaderless.is_some() || self.leader_overdue();
+                let urgent = !self.is_paused() && (next || self.leaderless.is_some() || self.leader_overdue());
                 (urgent, self.view().is_none_or(|view| self.awaited(view)))
             }
             Phase::Lead(lead) => {
@@ -415,6 +473,11 @@ impl Node {
 
     fn record(&self) -> Option<&Record> {
         self.view().and_then(EtcdFacts::known)
+    }
+
+    /// The record, if it names this host as the primary.
+    fn own_record(&self) -> Option<&Record> {
+        self.record().filter(|record| record.primary.host == self.me())
     }
 
     fn up(&self) -> Option<&Up> {
@@ -491,10 +554,7 @@ impl Node {
             return;
         }
         // Only now: the sessions that ended with the server could still say so to their clients.
-        if self.door.address {
-            self.door.address = false;
-            out.push(Action::Withdraw);
-        }
+        self.withdraw(out);
         match release {
             Some(epoch) if self.lanes.store.is_none() => {
                 self.release(now, epoch, out);
@@ -515,6 +575,20 @@ impl Node {
         self.phase = Phase::Follow { waits: None };
     }
 
+    fn withdraw(&mut self, out: &mut Vec<Action>) {
+        if std::mem::take(&mut self.door.address) {
+            out.push(Action::Withdraw);
+        }
+    }
+
+    /// Replaces the record as the lease holder, unless another change is in progress.
+    fn update_record(&mut self, record: Record, out: &mut Vec<Action>) {
+        if let Some(view) = self.view().filter(|_| self.store_idle()) {
+            let (seen, epoch) = (view.record_revision(), Some(record.epoch));
+            self.amend(Amendment { record, seen, epoch, unchanged: [].into() }, out);
+        }
+    }
+
     fn amend(&mut self, amendment: Amendment, out: &mut Vec<Action>) {
         self.lanes.store = Some(StoreWork::Amend(Box::new(amendment.clone())));
         out.push(Action::Amend(amendment));
@@ -530,6 +604,7 @@ impl Lead {
             renewal: Renewal::new(lease.until),
             waits: "look",
             stalled: None,
+            long_stall: false,
             alone: None,
             stuck: None,
             mark: None,
@@ -539,6 +614,13 @@ impl Lead {
             no_adding_before: Duration::ZERO,
             handover: None,
             dismissed: false,
+            was_writable: false,
+            failsafe: Failsafe::default(),
+            highest: 0,
+            unconfirmed: false,
+            log_restarted: false,
+            stalls: Strikes::default(),
+            losses: Strikes::default(),
         }
     }
 }

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Action, Amendment, EtcdFacts, Member, Place, Position, Record, Role, Server, Task, Up};
+use crate::{Action, BinaryLog, EtcdFacts, Member, Place, Position, Record, Role, Server, Task, Up};
 
 /// How long the report of the other one of two synchronous hosts is waited for.
 const OTHER: Duration = Duration::from_secs(3);
@@ -18,6 +18,14 @@ const START: Duration = Duration::from_secs(60);
 
 impl Node {
     pub(super) fn lead(&mut self, now: Duration, out: &mut Vec<Action>) {
+        self.ask_peers(now, out);
+        // Without the record, only a server whose commits wait is known to be safe.
+        if self.view.is_some() || self.up().is_some_and(|up| up.semi_primary && up.log == BinaryLog::Complete) {
+            self.renew_gate(out);
+        }
+        if self.has_lost_key() {
+            return self.reacquire(out);
+        }
         let heard = self.hears(now);
         let Phase::Lead(lead) = &mut self.phase else { return };
         if heard && !self.lanes.renewal && now >= lead.renew_at {
@@ -26,13 +34,20 @@ impl Node {
             lead.renewal.heartbeat_due = true;
             out.push(Action::Renew);
         }
-        let (epoch, since) = (lead.lease.epoch, lead.since);
+        if lead.lease.has_expired(now) {
+            return;
+        }
+        let (epoch, since, opened) = (lead.lease.epoch, lead.since, lead.lease.opened);
         let Some(view) = self.view().cloned() else { return };
         if self.local.as_ref().is_none_or(|at| at.asked < since) {
             return;
         }
         match view.known() {
             Some(record) if record.epoch == epoch => self.serve(now, &record.clone(), &view, out),
+            // The lease was reacquired, and the server has kept running.
+            Some(record) if opened && record.primary.host == self.me() => {
+                self.update_record(Record { epoch, ..record.clone() }, out);
+            }
             known => {
                 let waits = self.promote(now, since, known, &view, out);
                 if let (Phase::Lead(lead), Some(waits)) = (&mut self.phase, waits) {
@@ -108,7 +123,7 @@ impl Node {
             self.stand_down(now, "not-eligible", out);
             return None;
         }
-        let sync = record.map(|r| r.sync.clone()).unwrap_or_default();
+        let sync = record.filter(|_| self.log_broken_at.is_none()).map(|r| r.sync.clone()).unwrap_or_default();
         if !sync.is_empty() && !up.semi_primary {
             self.serve_task(Task::SemiPrimary(true), out);
             return Some("semi");
@@ -213,12 +228,17 @@ impl Node {
         let Phase::Lead(lead) = &self.phase else { return };
         let epoch = lead.lease.epoch;
         let Some(data) = self.local().and_then(|s| s.data.clone()) else { return };
-        if self.store_idle() && self.server_idle() {
+        if self.server_idle() {
             let primary = Place { host: self.me().to_owned(), data };
             let (lineage, begins) = (log.0.unwrap_or(epoch), log.1);
-            let record = Record { epoch, primary, lineage, begins, sync, wanted: None, handover: None };
-            let seen = view.record_revision();
-            self.amend(Amendment { record, seen, epoch: Some(epoch), unchanged: [].into() }, out);
+            let paused = view.known().is_some_and(|record| record.paused);
+            let (wanted, handover) = (None, None);
+            // Also after a forced failover: the former primary has writes that its position does not show.
+            let log_broken_at = view.known().and_then(|record| record.log_broken_at).or(self.log_broken_at);
+            self.update_record(
+                Record { epoch, primary, lineage, begins, sync, wanted, handover, paused, log_broken_at },
+                out,
+            );
         }
     }
 

@@ -36,7 +36,10 @@ impl Lead {
     }
 
     fn extend(&mut self, out: &mut Vec<Action>) {
-        let until = self.renewal.kept_alive.min(self.renewal.unopposed);
+        self.extend_to(self.renewal.kept_alive.min(self.renewal.unopposed), out);
+    }
+
+    pub(super) fn extend_to(&mut self, until: Duration, out: &mut Vec<Action>) {
         if until > self.lease.until {
             self.lease.until = until;
             out.push(Action::Keep(Some(self.lease)));
@@ -56,10 +59,10 @@ impl Node {
     pub(super) fn heartbeat_ended(&mut self, now: Duration, committed: bool, out: &mut Vec<Action>) {
         let (Some(sent), Phase::Lead(lead)) = (self.lanes.heartbeat.take(), &mut self.phase) else { return };
         // After the deadline, the write may have been committed behind a takeover.
-        if committed && now < lead.lease.until {
+        if committed && now < lead.renewal.unopposed.min(lead.lease.until) {
             lead.renewal.unopposed = lead.renewal.unopposed.max(sent + self.settings.timing.fence);
             lead.extend(out);
-        } else {
+        } else if !committed {
             lead.renewal.heartbeat_due = true;
         }
     }

@@ -63,8 +63,11 @@ impl Node {
     }
 
     /// Whether a host may be stopped at any moment: it is in maintenance, or says so itself. A replica whose
-    /// rows differ counts too: it cannot be promoted, so another one should be synchronous.
+    /// rows differ counts too: it cannot be promoted, so another one should be synchronous. So does one that is
+    /// out of space or has a bad link.
     pub(super) fn rests(&self, host: &str, view: &EtcdFacts) -> bool {
-        self.resting.contains(host) || view.report(host).is_some_and(|report| report.rests || report.rows_differ)
+        self.resting.contains(host)
+            || self.impaired.contains(host)
+            || view.report(host).is_some_and(|report| report.rests || report.rows_differ || report.out_of_space)
     }
 }

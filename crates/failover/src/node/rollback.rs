@@ -11,6 +11,10 @@ impl Node {
     pub fn rolled_back_behind(&self) -> Option<&str> {
         let (view, up) = (self.view()?, self.up()?);
         let record = view.known().filter(|record| record.primary.host == self.me() && !up.writable)?;
+        if record.log_broken_at.or(self.log_broken_at).is_some() {
+            // Only its log went back. Its tables are the best copy.
+            return None;
+        }
         let ahead = self.settings.hosts.iter().filter(|host| *host != self.me()).filter_map(|host| {
             let report = view.report(host).filter(|report| report.lineage == Some(record.lineage))?;
             let lost = up.written.behind(&report.watermark);

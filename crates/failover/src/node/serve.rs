@@ -4,8 +4,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use super::unsteady::STALL;
 use super::{At, Handover, Lead, Node, Phase};
-use crate::{Action, Amendment, EtcdFacts, OnReplicaLoss, Record, Server, Task, Up};
+use crate::{Action, EtcdFacts, OnReplicaLoss, Record, Server, Task, Up};
 
 /// After so long a handover that does not succeed is taken back.
 const HANDOVER: Duration = Duration::from_secs(3);
@@ -16,11 +17,15 @@ const PREPARE: Duration = Duration::from_secs(60);
 
 impl Node {
     pub(super) fn serve(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
+        if self.breach().is_some() {
+            return self.withdraw_promise(record, out);
+        }
+        self.apply_pause(now, record, view, out);
+        self.admit(record, view, out);
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) => up,
             Some(Server::Silent) => {
-                let since = self.silent.unwrap_or(now);
-                if now.saturating_sub(since) >= self.settings.timing.silence {
+                if self.primary_is_hung(now, self.silent.unwrap_or(now)) {
                     self.fence("server-silent", true, out);
                 }
                 return;
@@ -30,10 +35,12 @@ impl Node {
         if up.source.is_some() {
             return self.fence("follows", true, out);
         }
-        self.watch(now, &up);
-        self.admit(record, view, out);
-        if self.stuck(now, record, view) {
+        self.watch(now, record, &up);
+        if self.cannot_commit(now, record) {
             return self.fence("server-stuck", true, out);
+        }
+        if self.repair_log(record, &up, view, out) {
+            return;
         }
         self.take_order(now, record);
         if self.hand_over(now, record, &up, view, out) {
@@ -44,13 +51,20 @@ impl Node {
     }
 
     /// Notes since when commits wait in vain.
-    fn watch(&mut self, now: Duration, up: &Up) {
+    fn watch(&mut self, now: Duration, record: &Record, up: &Up) {
         let Phase::Lead(lead) = &mut self.phase else { return };
+        let (before, observed) = (lead.stalled, self.local.as_ref().map_or(now, |at| at.asked));
         lead.stalled = match lead.stalled {
             _ if up.waiting == 0 => None,
             Some((since, count)) if count == up.acknowledged => Some((since, count)),
             _ => Some((now, up.acknowledged)),
         };
+        // A wait counts once it has ended. One that does not end removes the replica anyway.
+        if lead.stalled == before {
+            lead.long_stall = before.is_some_and(|(since, _)| observed >= since + STALL);
+        } else if let (true, [replica]) = (std::mem::take(&mut lead.long_stall), record.sync.as_slice()) {
+            lead.stalls.add(now, &replica.host);
+        }
         let alone = up.semi_primary && up.acknowledging == 0;
         lead.alone = if alone { lead.alone.or(Some(now)) } else { None };
         // A write that waits for an acknowledgement is the replica's matter.
@@ -58,33 +72,12 @@ impl Node {
         lead.stuck = if stuck { lead.stuck.or(Some(now)) } else { None };
     }
 
-    /// Whether this server, and not its replica, keeps writes from being done, while another host, or this one after a new
-    /// start, could do them.
-    fn stuck(&self, now: Duration, record: &Record, view: &EtcdFacts) -> bool {
-        let Phase::Lead(Lead { stuck, stalled, .. }) = &self.phase else { return false };
-        let long = |since: Duration| now.saturating_sub(since) >= 2 * self.settings.timing.silence;
-        // Nobody is synchronous, so commits were told to go on, and do not: the server hangs for whoever connects to tell it,
-        // while looks over an open connection go on to be answered. Only a new start helps, whoever else is ready.
-        let degrades = record.sync.is_empty() && self.settings.on_replica_loss == OnReplicaLoss::Degrade;
-        let patience = self.settings.timing.patience;
-        if degrades && stalled.is_some_and(|(since, _)| long(since + patience)) {
-            return true;
-        }
-        // Not whether it has all that the own log says was written: with its disk full a server counts what it cannot write,
-        // and what was acknowledged the synchronous host has in any case.
-        let ready = record.sync.iter().any(|m| {
-            self.heard_lately(now, &m.host)
-                && view.report(&m.host).is_some_and(|r| r.instance == m.instance && r.io && r.sql && !r.rows_differ)
-        });
-        ready && stuck.is_some_and(long)
-    }
-
     /// Who may copy the log: all but those that might acknowledge without being asked to.
     pub(super) fn may_copy(&self, record: &Record, view: &EtcdFacts) -> BTreeSet<String> {
         let trusted = |host: &&String| {
             let asked =
                 record.member(host).is_some() || (record.sync.is_empty() && record.wanted.as_ref() == Some(*host));
-            asked || view.report(host).is_some_and(|r| !r.semi)
+            record.log_broken_at.is_none() && (asked || view.report(host).is_some_and(|r| !r.semi))
         };
         self.settings.hosts.iter().filter(|h| *h != self.me()).filter(trusted).cloned().collect()
     }
@@ -113,20 +106,23 @@ impl Node {
             if self.lanes.settled == Some(view.record_revision()) {
                 self.serve_task(Task::SemiPrimary(false), out);
             } else {
-                let seen = view.record_revision();
-                let epoch = Some(record.epoch);
-                self.amend(Amendment { record: record.clone(), seen, epoch, unchanged: [].into() }, out);
+                self.update_record(record.clone(), out);
             }
         }
         let Phase::Lead(lead) = &mut self.phase else { return };
         let until = lead.lease.until;
         let protected = if record.sync.is_empty() {
-            self.settings.on_replica_loss == OnReplicaLoss::Degrade || lead.lease.opened
+            self.settings.on_replica_loss == OnReplicaLoss::Degrade || (lead.lease.opened && up.semi_primary)
         } else {
             up.semi_primary
         };
         if !protected {
-            lead.waits = "synchronous";
+            return self.close_gate("synchronous", out);
+        }
+        if !up.writable && self.door.open_until.is_some() && (lead.was_writable || lead.lease.pinned) {
+            if !record.paused {
+                self.serve_task(Task::RestoreReadOnly(false), out);
+            }
             return;
         }
         if !up.writable {
@@ -139,10 +135,35 @@ impl Node {
             self.serve_task(Task::Writable { until }, out);
             return;
         }
-        if self.door.open_until.is_none_or(|open| open < until) {
-            self.door.open_until = Some(until);
+        lead.was_writable = true;
+        self.open_gate(out);
+    }
+
+    fn open_gate(&mut self, out: &mut Vec<Action>) {
+        let Phase::Lead(lead) = &self.phase else { return };
+        let until = lead.lease.gate_deadline();
+        if self.door.open_until.replace(until) != Some(until) {
             self.door.address = true;
             out.push(Action::Open { until });
+        }
+    }
+
+    /// Moves an open gate's deadline with the lease, even while the server stalls. A new agent first checks its server.
+    pub(super) fn renew_gate(&mut self, out: &mut Vec<Action>) {
+        let Phase::Lead(lead) = &self.phase else { return };
+        let serving = lead.was_writable || self.up().is_some_and(|up| up.writable);
+        if self.door.open_until.is_some_and(|until| serving || lead.lease.gate_deadline() < until) {
+            self.open_gate(out);
+        }
+    }
+
+    /// Blocks clients, but keeps the server and the lease.
+    pub(super) fn close_gate(&mut self, why: &'static str, out: &mut Vec<Action>) {
+        if let Phase::Lead(lead) = &mut self.phase {
+            lead.waits = why;
+        }
+        if self.door.open_until.take().is_some() {
+            out.push(Action::Shut);
         }
     }
 
@@ -152,7 +173,7 @@ impl Node {
         if self.orders.switchover == Some(None) && record.sync.is_empty() {
             return;
         }
-        let Some(to) = self.orders.switchover.take() else { return };
+        let Some(to) = self.orders.switchover.take().filter(|_| !record.paused) else { return };
         let to = to.or_else(|| record.sync.first().map(|m| m.host.clone()));
         let me = self.settings.me.clone();
         let known = |host: &String| *host != me && self.settings.hosts.contains(host);
@@ -192,14 +213,11 @@ impl Node {
         if handover.shut.is_none() {
             // Not while it has much to apply first, or one large change: clients would wait for it.
             let much = report.applied.behind(&up.written) > 1000 || !self.near(&report.applied);
-            if much || !self.server_idle() || !self.store_idle() {
+            if much || self.may_have_bound_peers(now) || !self.server_idle() || !self.store_idle() {
                 return false;
             }
             if record.handover.as_ref() != Some(&handover.to) {
-                let record = Record { handover: Some(handover.to.clone()), ..record.clone() };
-                let amendment =
-                    Amendment { record, seen: view.record_revision(), epoch: Some(epoch), unchanged: [].into() };
-                self.amend(amendment, out);
+                self.update_record(Record { handover: Some(handover.to.clone()), ..record.clone() }, out);
                 return false;
             }
             let Phase::Lead(Lead { handover: Some(handover), .. }) = &mut self.phase else { return false };

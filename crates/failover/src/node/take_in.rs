@@ -9,12 +9,16 @@ use crate::{Action, Ended, Event, Leader, Order, Server, Stored, Task};
 const AGAIN: Duration = Duration::from_secs(3);
 /// What was refused once is so until there is news.
 const NEWS: Duration = Duration::from_millis(100);
+/// Reads of etcd that are further apart were interrupted by an outage.
+const INTERRUPTION: Duration = Duration::from_secs(1);
 
 impl Node {
     pub(super) fn take_in(&mut self, now: Duration, event: Event, out: &mut Vec<Action>) {
         match event {
             Event::Tick => {}
             Event::Resting(hosts) => self.resting = hosts,
+            Event::Impaired(hosts) => self.impaired = hosts,
+            Event::PeersAnswered { sent, confirmed } => self.peers_answered(now, sent, &confirmed, out),
             Event::EtcdFacts { view, asked } => self.take_etcd_facts(now, view, asked, out),
             Event::ServerFacts { local, asked } => {
                 if self.local.as_ref().is_some_and(|at| at.asked > asked) {
@@ -24,8 +28,14 @@ impl Node {
                     Server::Silent => self.silent = self.silent.or(Some(asked)),
                     Server::Up(_) | Server::Stopped => self.silent = None,
                 }
+                if local.busy {
+                    self.busy_at = now;
+                }
                 self.orders.rest = self.orders.rest.filter(|_| local.server != Server::Stopped);
                 self.local = Some(At { what: local, asked });
+            }
+            Event::Claimed { stored, sent } if self.lanes.store == Some(StoreWork::Reacquire) => {
+                self.reacquired(now, stored, sent, out);
             }
             Event::Claimed { stored, sent } => self.claimed(now, stored, sent, out),
             Event::Renewed { sent } => {
@@ -34,7 +44,7 @@ impl Node {
             }
             Event::NotRenewed { gone } => {
                 self.lanes.renewal = false;
-                if gone && matches!(self.phase, Phase::Lead(_)) {
+                if gone && matches!(self.phase, Phase::Lead(_)) && !self.may_reacquire(now) {
                     self.lose("lease-gone", false, now, out);
                 } else if let Phase::Lead(lead) = &mut self.phase {
                     lead.renew_at = now + self.settings.timing.renew / 5;
@@ -84,9 +94,16 @@ impl Node {
                 match task {
                     // What it cannot take back will not change by trying again.
                     Task::Start(_) if ended == Ended::Uncut => {}
-                    Task::Start(_) | Task::Rebuild(_) | Task::Follow(_) if !done => self.retry = now + AGAIN,
+                    Task::Start(_) | Task::Rebuild(_) | Task::Follow(_) | Task::AuditLog if !done => {
+                        self.retry = now + AGAIN
+                    }
                     // A rebuilt directory asks for nothing more.
-                    Task::Rebuild(_) => self.orders.rebuild = false,
+                    Task::Rebuild(_) => (self.orders.rebuild, self.log_broken_at) = (false, None),
+                    Task::RestartLog { .. } => {
+                        if let Phase::Lead(lead) = &mut self.phase {
+                            lead.log_restarted = done;
+                        }
+                    }
                     Task::Quiesce if done => {
                         if let Phase::Lead(Lead { handover: Some(handover), .. }) = &mut self.phase {
                             handover.quiesced = Some(now);
@@ -105,6 +122,7 @@ impl Node {
                     Order::Found => self.orders.found = true,
                     Order::Force => self.orders.force = true,
                     Order::Rest => self.orders.rest = self.orders.rest.or(Some(now)),
+                    Order::Pause(paused) => self.orders.pause = self.own_record().and(Some(paused)),
                     Order::Rebuild => self.orders.rebuild = true,
                     // Whoever does not lead has nothing to hand over, and shall not do so when it does lead one day.
                     Order::Switchover { to } => {
@@ -119,6 +137,10 @@ impl Node {
         if self.view.as_ref().is_some_and(|at| at.what.revision > view.revision) {
             return;
         }
+        self.first_view.get_or_insert(now);
+        if self.view.as_ref().is_none_or(|previous| now > previous.asked + INTERRUPTION) {
+            self.reconnected = now;
+        }
         self.leaderless = if view.leader.is_some() { None } else { self.leaderless.or(Some(asked)) };
         for (host, (_, revision)) in &view.reports {
             let heard = self.heard.entry(host.clone()).or_insert((*revision, now));
@@ -128,13 +150,10 @@ impl Node {
         }
         self.observe_heartbeat(now, &view);
         if let Phase::Lead(lead) = &self.phase
-            && view.leader.as_ref().is_none_or(|l| l.epoch != lead.lease.epoch)
+            && view.leader.as_ref().is_some_and(|leader| leader.epoch == lead.lease.epoch)
         {
-            self.view = Some(At { what: view, asked });
-            self.lose("lease-gone", false, now, out);
-            return;
+            self.extend_by_read(&view, asked, out);
         }
-        self.extend_by_read(&view, asked, out);
         self.view = Some(At { what: view, asked });
     }
 
@@ -146,7 +165,7 @@ impl Node {
             self.phase = Phase::Follow { waits: None };
             return;
         };
-        let lease = Lease { epoch, until: sent + self.settings.timing.fence, opened: false };
+        let lease = Lease { epoch, until: sent + self.settings.timing.fence, opened: false, pinned: false };
         let me = self.settings.me.clone();
         if let Some(at) = &mut self.view {
             at.what.leader = Some(Leader { host: me, epoch });

@@ -83,7 +83,7 @@ impl Node {
         };
         let Some(leader) = &view.leader else { return };
         let fenced = now >= sent_by + terms.ttl && now + terms.suspicion >= challenged + terms.ttl;
-        if fenced && self.challenge(now, view).is_some() && self.store_idle() {
+        if fenced && now >= self.promised_until && self.challenge(now, view).is_some() && self.store_idle() {
             let own = (self.me().to_owned(), view.report_revision(self.me()));
             self.lanes.store = Some(StoreWork::Depose);
             out.push(Action::Depose { epoch: leader.epoch, unchanged: [(leader.host.clone(), revision), own].into() });

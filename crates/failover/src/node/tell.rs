@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Action, EtcdFacts, Report, Server, Task, Up};
+use crate::{Action, BinaryLog, EtcdFacts, Report, Server, Task, Up};
 
 /// A report that says nothing new is repeated so often: a heartbeat.
 const HEARTBEAT: Duration = Duration::from_secs(2);
@@ -48,6 +48,8 @@ impl Node {
     /// The report, and the record's revision that it holds for only.
     fn report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
         let up = match &self.local()?.server {
+            // The previous report is the evidence for an agent that restarts now.
+            Server::Up(_) if self.breach().is_some() => return None,
             Server::Up(up) => up,
             // A server that is gone acknowledges nothing, and starts without.
             Server::Stopped => {
@@ -67,7 +69,7 @@ impl Node {
         let report = Report {
             lineage: self.lineage(),
             stopped_for: self.stopped_for(up, view),
-            rests: self.orders.rest.is_some(),
+            rests: self.orders.rest.is_some() || up.log != BinaryLog::Complete,
             watermark: self.watermark(view),
             ..Self::said_of(up, semi)
         };
@@ -85,6 +87,7 @@ impl Node {
             received: source.map(|s| s.received.clone()).unwrap_or_default().or_further(&up.written),
             applied: up.written.clone(),
             rows_differ: source.is_some_and(|s| s.rows_differ),
+            out_of_space: up.out_of_space,
             ..Report::default()
         }
     }

@@ -74,7 +74,8 @@ impl Small {
         loop {
             Self::schedule(world);
             let ready = |op: &Op| {
-                let expired = !matches!(op.what, What::Expire) || world.now >= world.store.expires;
+                let expired =
+                    !matches!(op.what, What::Expire) || (world.store.quorum && world.now >= world.store.expires);
                 !op.held && op.due <= world.now && expired && (commits || !moves(&op.what))
             };
             let Some(place) = world.ops.iter().position(ready) else { return };
@@ -179,6 +180,9 @@ impl Model for Small {
         }
         let repaired = world.cuts.iter().map(|(from, to)| Fault::Join(*from, *to));
         actions.extend(repaired.map(Next::Strike));
+        if !world.store.quorum {
+            actions.extend([Fault::EtcdUp, Fault::EtcdUpWithoutElection].map(Next::Strike));
+        }
         actions.extend(world.store.refuses.iter().map(|host| Next::Strike(Fault::AcceptWrites(*host))));
         for host in 0..world.hosts.len() {
             if state.writes < self.writes && world.takes_writes(host) {
@@ -213,7 +217,14 @@ impl Model for Small {
                 }
             }
             Next::Strike(fault) => {
-                let repairs = matches!(fault, Fault::Resume(_) | Fault::Join(..) | Fault::AcceptWrites(_));
+                let repairs = matches!(
+                    fault,
+                    Fault::Resume(_)
+                        | Fault::Join(..)
+                        | Fault::AcceptWrites(_)
+                        | Fault::EtcdUp
+                        | Fault::EtcdUpWithoutElection
+                );
                 state.disturbances += u8::from(!repairs);
                 world.strike(&fault, 0);
                 Self::settle(world, false);
@@ -278,6 +289,26 @@ fn the_small_world_catches_an_ignored_challenge() {
     let (strides, disturbances, _) = BOUNDS[0];
     let (_, broken) = explore(small(Some(Breakage::IgnoresChallenge), strides, disturbances, 0));
     assert!(broken.as_ref().is_some_and(|path| path.contains("was taken over")), "{broken:?}");
+}
+
+/// Starts from a primary that has served without etcd for longer than its lease. etcd may return at any moment.
+#[test]
+fn every_course_after_an_etcd_outage_has_one_writer() {
+    for broken in [None, Some(Breakage::BreaksPromise)] {
+        let mut small = small(broken, 7, 1, 1);
+        let mut world = Small::begin(small.start);
+        world.strike(&Fault::EtcdDown, 0);
+        for _ in 0..30 {
+            world.now += ms(100);
+            (0..2).for_each(|host| Small::turn(&mut world, host));
+            Small::settle(&mut world, true);
+        }
+        assert!(world.takes_writes(0) && world.now > world.store.expires);
+        small.start = world;
+        let (states, violation) = explore(small);
+        println!("{broken:?}: {states} states");
+        assert_eq!(violation.is_some(), broken.is_some(), "{}", violation.unwrap_or_default());
+    }
 }
 
 /// FAILOVER_BOUND=STRIDES,DISTURBANCES,WRITES for another bound.

@@ -6,8 +6,13 @@
 mod bad_data;
 mod durability;
 mod exhaustive;
+mod failsafe;
+mod guarantee;
+mod hang;
 mod mutants;
+mod pause;
 mod scenarios;
 mod simulation;
+mod stages;
 mod takeover;
 mod world;

@@ -5,14 +5,17 @@
 
 use std::time::Duration;
 
-use failover::{Action, EtcdFacts, Event, Member, Node, OnReplicaLoss, Position, Role, Server, Stored, Task, Timing};
+use failover::{
+    Action, BinaryLog, EtcdFacts, Event, LocalState, Member, Node, OnReplicaLoss, Position, Role, Server, Stored, Task,
+    Timing, Up,
+};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
 use crate::scenarios::{inbound_blocked, writes_go_on};
 use crate::simulation::{bootstrapped, run, soup};
 use crate::world::fault::Fault;
-use crate::world::{Setup, ms};
+use crate::world::{Setup, ms, name};
 
 /// The rule that is broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -65,6 +68,26 @@ pub enum Breakage {
     BackdatesHeartbeats,
     /// A replica applies a faster timing than the one that the primary has published.
     IgnoresPublishedTerms,
+    /// A replica confirms the primary, and acquires the lease all the same.
+    BreaksPromise,
+    /// A restarted agent does not know that it has confirmed the primary.
+    ForgetsPromise,
+    /// A primary without etcd is content with the confirmations of some members.
+    CountsMissingPeers,
+    IgnoresFailedLog,
+    /// A primary does not notice that its log went backwards.
+    IgnoresResetLog,
+    /// The log of a new lineage continues the old sequence numbers.
+    ReusesPositions,
+    IgnoresChangedSettings,
+    /// A primary assumes that its commits wait.
+    IgnoresFallback,
+    IgnoresForeignReplica,
+    IgnoresBusy,
+    /// A replica is promoted while failover is paused.
+    IgnoresPause,
+    /// A primary resumes failover while its gate is pinned.
+    StaysPinned,
 }
 
 /// What such an agent believes to hear.
@@ -131,7 +154,31 @@ pub fn hears(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut
             }
         }
         (Breakage::CountsUnconfirmedHeartbeat, Event::Told(stored @ Stored::Unknown)) => *stored = Stored::Done(0),
+        (Breakage::CountsMissingPeers, Event::PeersAnswered { confirmed, .. }) => {
+            if let Some(valid_for) = confirmed.values().next().copied() {
+                confirmed.extend((0..3).map(|host| (name(host), valid_for)));
+            }
+        }
+        (Breakage::IgnoresPause, Event::EtcdFacts { view, .. }) => {
+            view.record.iter_mut().for_each(|(record, _)| record.paused &= record.primary.host == me);
+        }
+        (Breakage::IgnoresBusy, Event::ServerFacts { local, .. }) => local.busy = false,
+        (_, Event::ServerFacts { local: LocalState { server: Server::Up(up), .. }, .. }) => {
+            misreads_server(broken, node, up)
+        }
         (_, Event::EtcdFacts { view, asked }) => misreads_takeover(broken, me, view, asked),
+        _ => {}
+    }
+}
+
+fn misreads_server(broken: Breakage, node: &Node, up: &mut Up) {
+    let Some(LocalState { server: Server::Up(before), .. }) = node.local() else { return };
+    match broken {
+        Breakage::IgnoresFailedLog => up.log = BinaryLog::Complete,
+        Breakage::IgnoresResetLog if up.writable => up.written = before.written.clone().or_further(&up.written),
+        Breakage::IgnoresChangedSettings => up.settings_changed = false,
+        Breakage::IgnoresFallback => up.semi_primary |= before.semi_primary,
+        Breakage::IgnoresForeignReplica => up.foreign_replica = false,
         _ => {}
     }
 }
@@ -169,10 +216,15 @@ fn misreads_takeover(broken: Breakage, me: &str, view: &mut EtcdFacts, asked: &m
 pub fn does(broken: Breakage, node: &Node, actions: &mut Vec<Action>) {
     let later = Duration::from_secs(3600);
     let mut sooner = None;
+    let is_first_primary = node.view().and_then(EtcdFacts::known).is_some_and(|record| record.primary.host == name(0));
     for action in actions.iter_mut() {
         match (broken, action) {
             (Breakage::OpensForLong, Action::Open { until } | Action::Serve(Task::Writable { until })) => {
                 *until += later
+            }
+            (Breakage::ReusesPositions, Action::Serve(Task::RestartLog { after })) => *after -= 1_000_000,
+            (Breakage::StaysPinned, action @ Action::Open { .. }) if is_first_primary && !node.is_pinned() => {
+                *action = Action::Withdraw
             }
             (Breakage::StartsAsPrimary, Action::Serve(Task::Start(role))) => *role = Role::Primary,
             (Breakage::DegradesFirst, Action::Amend(amendment)) => {
@@ -279,7 +331,9 @@ fn who_decides_unheard_cannot_be_followed() {
 #[test]
 #[ignore = "a tool"]
 fn hunt_for_broken_rules() {
-    for (broken, rule, hosts, _) in CASES {
-        println!("{broken:?}: {:?}", shown(*broken, rule, *hosts, 0..20_000, 3));
+    for (broken, rule, hosts, seeds) in CASES {
+        if shown(*broken, rule, *hosts, seeds.iter().copied(), 1).is_empty() {
+            println!("{broken:?}: {:?}", shown(*broken, rule, *hosts, 0..20_000, 1));
+        }
     }
 }

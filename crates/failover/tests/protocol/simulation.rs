@@ -43,7 +43,7 @@ pub struct Simulation {
     pub world: World,
     chance: StdRng,
     /// Whether requests are lost now.
-    lossy: bool,
+    pub lossy: bool,
     pub events: usize,
     trace: Option<VecDeque<String>>,
 }
@@ -71,7 +71,7 @@ impl Simulation {
             What::Turn { .. } => between(0, 3),
             What::Carry { .. } | What::Deliver { .. } => between(0, if slow { 30 } else { 2 }),
             What::Request { answered: false, .. } => between(100, 6000),
-            What::Request { .. } => between(1, if slow { 400 } else { 8 }),
+            What::Request { .. } | What::AskPeers { .. } => between(1, if slow { 400 } else { 8 }),
             What::Look { .. } | What::Kill { .. } => between(1, if slow { 200 } else { 8 }),
             What::Admit { .. } | What::Serve { .. } => between(1, if slow { 500 } else { 20 }),
             What::Started { .. } => between(100, if slow { 3000 } else { 600 }),
@@ -163,7 +163,7 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
         format!("log {}", h.disk.log.last().map_or_else(String::new, |w| format!("{}@{}", w.sequence, name(w.server))))
     };
     match what {
-        What::Turn { .. } | What::Client | What::Notice { .. } => String::new(),
+        What::Turn { .. } | What::AskPeers { .. } | What::Client | What::Notice { .. } => String::new(),
         What::Look { .. } | What::Flow { .. } | What::Acknowledge { .. } | What::Apply { .. } => String::new(),
         What::Request { request: Request::Read | Request::Renew { .. }, .. } => String::new(),
         What::Expire if world.now < world.store.expires => String::new(),
@@ -306,7 +306,7 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
             plan.push((when, fault));
             plan.push((when + lasting, undo));
         };
-        match chance.random_range(0..21) {
+        match chance.random_range(0..24) {
             0 | 1 => plan.push((when, Fault::KillServer(host))),
             2 => during(Fault::Freeze(host), Fault::Thaw(host)),
             3 => during(Fault::Stick(host), Fault::Thaw(host)),
@@ -348,6 +348,9 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
             }
             19 => during(Fault::RefuseWrites(host), Fault::AcceptWrites(host)),
             20 => (0..setup.hosts).for_each(|host| during(Fault::RefuseWrites(host), Fault::AcceptWrites(host))),
+            21 => during(Fault::EtcdDown, Fault::EtcdUpWithoutElection),
+            22 => during(Fault::Busy(host), Fault::Thaw(host)),
+            23 => plan.push((when, Fault::SetTimeout(host))),
             _ => {}
         }
         when +=

@@ -1,13 +1,15 @@
 //! The process around a state machine: it hands events over one at a time, carries out what comes back in order, and can
 //! stand still or die between any two of these.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 use failover::{Action, Event, Node, Task};
 
 use super::store::Request;
 use super::{What, World, settings};
-use crate::{mutants, takeover};
+use crate::mutants::{self, Breakage};
+use crate::takeover;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
@@ -96,6 +98,30 @@ impl World {
         self.hear(host, event);
     }
 
+    pub(super) fn ask_peers(&mut self, host: usize, life: u32, sent: Duration) {
+        let mut confirmed = BTreeMap::new();
+        for peer in (0..self.hosts.len()).filter(|peer| *peer != host) {
+            // The request needs a TCP connection.
+            let connects = self.passes(host, peer) && self.passes(peer, host);
+            let h = &mut self.hosts[peer];
+            if !connects || h.legacy || !h.agent.alive || h.agent.paused || !h.agent.outbox.is_empty() {
+                continue;
+            }
+            let valid_for = match self.setup.broken {
+                Some(Breakage::BreaksPromise) => h.agent.node.clone().confirm_primary(self.now),
+                _ => h.agent.node.confirm_primary(self.now),
+            };
+            if self.setup.broken != Some(Breakage::ForgetsPromise) {
+                h.promised_until = h.agent.node.promised_until();
+            }
+            confirmed.extend(valid_for.map(|valid_for| (super::name(peer), valid_for)));
+        }
+        if confirmed.len() + 1 == self.hosts.len() {
+            self.ledger.confirmed_until = sent + self.setup.timing.fence;
+        }
+        self.answer(host, life, Event::PeersAnswered { sent, confirmed });
+    }
+
     fn hear(&mut self, host: usize, event: Event) {
         self.hosts[host].agent.inbox.push_back(event);
         self.think(host);
@@ -162,7 +188,7 @@ impl World {
         if !h.powered || h.agent.life != life || h.agent.alive {
             return;
         }
-        h.agent = Agent { life, ..Agent::new(Node::new(settings(setup, host), h.kept)) };
+        h.agent = Agent { life, ..Agent::new(Node::new(settings(setup, host), h.kept).with_promise(h.promised_until)) };
         self.ask(What::Turn { host, life });
     }
 }

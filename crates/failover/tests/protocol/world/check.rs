@@ -1,6 +1,7 @@
 //! What must hold after everything that happens.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use failover::Record;
 
@@ -16,6 +17,10 @@ pub struct Ledger {
     /// etcd has no record any more: whoever bootstraps the database again is the operator's word, too.
     pub forgotten: bool,
     forced: Option<String>,
+    /// The end of the detection window of a fault that bypasses the synchronous replica.
+    pub undetected_until: Duration,
+    /// A deadline up to this rests on the replicas' promises, and not on the leader key.
+    pub confirmed_until: Duration,
 }
 
 impl Ledger {
@@ -78,7 +83,7 @@ impl World {
         let Some((epoch, deposed)) = self.store.deposed else { return Ok(()) };
         let margin = self.setup.timing.ttl - self.setup.timing.fence;
         match self.hosts.iter().filter_map(|host| host.last_lease).find(|lease| lease.epoch == epoch) {
-            Some(lease) if lease.until + margin > deposed => {
+            Some(lease) if lease.until + margin > deposed && lease.until > self.ledger.confirmed_until => {
                 violation("I1", format!("a lease that lasts until {:?} was taken over at {deposed:?}", lease.until))
             }
             _ => Ok(()),
@@ -110,6 +115,7 @@ impl World {
         self.has_all(&record.primary.host, |w| at(&last.disk.log, w))?;
         match record.sync.as_slice() {
             [] => Ok(()),
+            _ if self.now < self.ledger.undetected_until => Ok(()),
             [one] => match self.lives(&one.host, &one.instance) {
                 true => self.has_all(&one.host, |w| self.received(&one.host, w)),
                 false => Ok(()),
@@ -182,5 +188,5 @@ impl World {
 }
 
 fn at(log: &[Write], write: Write) -> bool {
-    usize::try_from(write.sequence).ok().and_then(|s| log.get(s - 1)).is_some_and(|w| w.id == write.id)
+    log.get(write.place).is_some_and(|w| w.id == write.id)
 }

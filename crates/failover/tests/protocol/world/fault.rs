@@ -6,6 +6,8 @@ use super::{Fate, Op, What, World, ms};
 
 /// A new etcd leader adds this to every lease.
 pub const ELECTION_TIMEOUT: std::time::Duration = ms(1000);
+/// The agent must have withdrawn the promise this soon after commits began to bypass the replica.
+pub const DETECTION_WINDOW: std::time::Duration = ms(1500);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Fault {
@@ -43,9 +45,32 @@ pub enum Fault {
     LoseLease,
     /// The applying thread stops.
     BreakApplier(usize),
+    /// Its commits wait for a client's lock, until [`Fault::Thaw`].
+    Busy(usize),
+    /// MariaDB turns the binary log off, and keeps committing.
+    FailLog(usize),
+    /// `RESET MASTER`.
+    ResetLog(usize),
+    OutOfSpace(usize, bool),
+    DisableSemiSync(usize),
+    /// An operator sets a timeout for acknowledgements. If it is still set when it elapses, commits stop waiting.
+    SetTimeout(usize),
+    TimeoutElapses(usize),
+    /// A server outside the cluster acknowledges commits.
+    ForeignReplica(usize, bool),
+    ReadOnly(usize, bool),
+    /// The agent ends until [`Fault::CrashAgent`] restarts it.
+    StopAgent(usize),
+    /// etcd returns without having restarted the lease, so that it may have expired.
+    EtcdUpWithoutElection,
     Order(usize, Order),
     /// Somebody is to work on the host: every agent hears of it.
     Rest(usize),
+}
+
+fn stop_waiting(process: &mut super::Process) {
+    process.semi_primary = false;
+    process.unsent.append(&mut process.waiting);
 }
 
 impl World {
@@ -72,6 +97,7 @@ impl World {
                 let h = &mut self.hosts[host];
                 h.door = None;
                 h.kept = None;
+                h.promised_until = std::time::Duration::ZERO;
                 h.admitted.clear();
             }
             Fault::PowerOn(host) => {
@@ -141,10 +167,36 @@ impl World {
                     copy.sql = false;
                 }
             }),
+            Fault::Busy(host) => self.with_server(host, |p| p.busy = true),
+            Fault::FailLog(host) => self.bypass_replica(host, |p| p.log_failed = true),
+            Fault::ResetLog(host) => {
+                self.hosts[host].disk.reset_log(0);
+                self.disconnect_replicas(host);
+            }
+            Fault::OutOfSpace(host, full) => self.hosts[host].disk.out_of_space = full,
+            Fault::DisableSemiSync(host) => self.bypass_replica(host, stop_waiting),
+            Fault::SetTimeout(host) => self.with_server(host, |p| p.short_timeout = true),
+            Fault::TimeoutElapses(host) => self.with_server(host, |p| {
+                if p.short_timeout {
+                    stop_waiting(p);
+                }
+            }),
+            Fault::ForeignReplica(host, connected) => self.bypass_replica(host, |p| p.foreign_replica = connected),
+            Fault::ReadOnly(host, on) => self.with_server(host, |p| p.writable = !on),
+            Fault::StopAgent(host) => {
+                self.end_agent(host);
+                self.fresh.retain(|(what, _)| !matches!(what, What::Revive { host: other, .. } if *other == host));
+            }
+            Fault::EtcdUpWithoutElection => self.store.quorum = true,
             Fault::Order(host, order) => self.order(host, order),
             Fault::Rest(host) => self.rest(host),
         }
         self.arm();
+    }
+
+    fn bypass_replica(&mut self, host: usize, change: impl FnOnce(&mut super::Process)) {
+        self.ledger.undetected_until = self.now + DETECTION_WINDOW;
+        self.with_server(host, change);
     }
 
     fn with_server(&mut self, host: usize, change: impl FnOnce(&mut super::Process)) {

@@ -95,6 +95,12 @@ pub enum What {
         life: u32,
         hosts: BTreeSet<String>,
     },
+    /// A primary's request for confirmation reaches the other agents.
+    AskPeers {
+        host: usize,
+        life: u32,
+        sent: Duration,
+    },
     /// A server has come up.
     Started {
         host: usize,
@@ -143,6 +149,7 @@ impl What {
             | Self::Look { host, .. }
             | Self::Serve { host, .. }
             | Self::Kill { host, .. }
+            | Self::AskPeers { host, .. }
             | Self::Admit { host, .. } => Some(*host),
             _ => None,
         }
@@ -188,6 +195,8 @@ pub struct Host {
     pub admitted: BTreeSet<String>,
     /// The agent's file.
     pub kept: Option<Lease>,
+    /// The agent's other file.
+    pub promised_until: Duration,
     /// The last lease that was in that file.
     pub last_lease: Option<Lease>,
     /// Its agent is of a release without heartbeats and challenges.
@@ -196,6 +205,8 @@ pub struct Host {
     instance: String,
     /// How often its data were replaced.
     pub rebuilds: u32,
+    /// How often its agent killed a running server.
+    pub kills: u32,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -228,23 +239,18 @@ impl World {
             .map(|host| Host {
                 powered: true,
                 agent: Agent::new(Node::new(settings(setup, host), None)),
-                disk: Disk {
-                    data: format!("{}0", name(host)),
-                    log: vec![],
-                    engine: 0,
-                    altered: false,
-                    copies_from: None,
-                    relay: None,
-                },
+                disk: Disk { data: format!("{}0", name(host)), ..Disk::default() },
                 process: None,
                 processes: 0,
                 door: None,
                 admitted: BTreeSet::new(),
                 kept: None,
+                promised_until: Duration::ZERO,
                 last_lease: None,
                 legacy: false,
                 instance: String::new(),
                 rebuilds: 0,
+                kills: 0,
             })
             .collect();
         let mut world = Self {
@@ -294,7 +300,8 @@ impl World {
     }
 
     pub fn takes_writes(&self, host: usize) -> bool {
-        self.open(host) && self.hosts[host].process.as_ref().is_some_and(|p| p.works() && p.writable && !p.stuck)
+        self.open(host)
+            && self.hosts[host].process.as_ref().is_some_and(|p| p.works() && p.writable && !p.stuck && !p.busy)
     }
 
     /// Lets one thing happen, and whatever follows from it at once.
@@ -318,6 +325,7 @@ impl World {
                     self.answer(host, life, Event::Admitted(hosts));
                 }
             }
+            What::AskPeers { host, life, sent } => self.ask_peers(host, life, sent),
             What::Started { host, process } => {
                 let h = &mut self.hosts[host];
                 if h.processes == process
@@ -440,12 +448,12 @@ impl World {
                 if source && reachable(from) && fate != Fate::Lost {
                     self.end_process(host, dice);
                     let copied = self.hosts[from].disk.log[..self.hosts[from].disk.engine].to_vec();
+                    let reset_at = self.hosts[from].disk.reset_at;
                     self.next_instance += 1;
                     let h = &mut self.hosts[host];
                     h.rebuilds += 1;
                     let engine = copied.len();
-                    h.disk =
-                        Disk { data: instance, log: copied, engine, altered: false, copies_from: None, relay: None };
+                    h.disk = Disk { data: instance, log: copied, reset_at, engine, ..Disk::default() };
                     true
                 } else {
                     false
@@ -467,6 +475,9 @@ impl World {
                         }
                         let outcome = carry_out(&task, now, &mut h.disk, process, || instance, index);
                         self.answered(host, &outcome.answered);
+                        if matches!(task, Task::RestartLog { .. }) {
+                            self.disconnect_replicas(host);
+                        }
                         if outcome.done {
                             self.mark_relay(host, &task);
                         }
@@ -485,6 +496,7 @@ impl World {
         if let Some(p) = &mut self.hosts[host].process {
             p.frozen = false;
             p.stuck = false;
+            p.busy = false;
         }
         for task in std::mem::take(&mut self.hosts[host].agent.unanswered) {
             let life = self.hosts[host].agent.life;
@@ -496,6 +508,7 @@ impl World {
         if !self.hosts[host].powered || self.hosts[host].agent.life != life {
             return;
         }
+        self.hosts[host].kills += u32::from(self.hosts[host].process.is_some());
         self.end_process(host, dice);
         for task in self.hosts[host].agent.interrupted() {
             self.answer(host, life, Event::Served { task, ended: Ended::Failed });
@@ -514,6 +527,10 @@ impl World {
             stream.source_end &= stream.from != host;
             stream.replica_end &= stream.to != host;
         }
+    }
+
+    fn disconnect_replicas(&mut self, host: usize) {
+        self.streams.iter_mut().for_each(|stream| stream.source_end &= stream.from != host);
     }
 
     /// Commits are answered: heard by clients if the door is open, or when it opens again.
@@ -547,9 +564,13 @@ impl World {
         let h = &mut self.hosts[host];
         let Some(process) = h.process.as_mut().filter(|p| p.waiting.len() < IN_LOG) else { return };
         let id = self.ledger.next();
-        let write = Write { server: host, sequence: h.disk.log.len() as u64 + 1, id };
+        let place = h.disk.log.len();
+        let write = match h.disk.log.last() {
+            Some(last) if process.log_failed => Write { id, place, logged: false, ..*last },
+            _ => Write { server: host, sequence: h.disk.next_sequence(), id, place, logged: true },
+        };
         h.disk.log.push(write);
-        if process.semi_primary {
+        if process.semi_primary && write.logged && !process.foreign_replica {
             process.waiting.push(write);
         } else {
             h.disk.engine = h.disk.log.len();
@@ -610,6 +631,7 @@ impl World {
                 self.hosts[host].agent.task = Some(task.clone());
                 return self.ask(What::Serve { host, life, task });
             }
+            Action::AskPeers => return self.ask(What::AskPeers { host, life, sent }),
             Action::Claim { record } => Request::Claim { record },
             Action::Renew => match self.hosts[host].kept {
                 Some(lease) => Request::Renew { epoch: lease.epoch },

@@ -57,7 +57,7 @@ impl Disk {
     pub(super) fn replay(&mut self, role: Role) -> Role {
         let Some(relay) = self.relay.take() else { return role };
         for write in relay {
-            if write.sequence == self.log.len() as u64 + 1 {
+            if write.sequence == self.next_sequence() {
                 self.log.push(write);
             }
         }

@@ -5,11 +5,11 @@
 //! (4), a stream that is begun again loses what was received and not applied (5), a broken applier still acknowledges (6),
 //! what was received by a stream that does not acknowledge is never acknowledged (7), and behind the commit that waits one
 //! more gets into the log (8), and a tail with a change of a table in it cannot be cut off: the server does not start as a
-//! replica (9).
+//! replica (9). A commit that is not logged waits for no replica (10).
 
 use std::time::Duration;
 
-use failover::{Gtid, LocalState, Position, Role, Server, Source, Task, Up};
+use failover::{BinaryLog, Gtid, LocalState, Position, Role, Server, Source, Task, Up};
 
 /// A transaction: its global identifier, and which write it truly is. Two may share the identifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -17,6 +17,10 @@ pub struct Write {
     pub server: usize,
     pub sequence: u64,
     pub id: u32,
+    /// Its index in [`Disk::log`] on every complete copy.
+    pub place: usize,
+    /// Otherwise it is only in the tables, and has the identifier of its predecessor or of an empty log.
+    pub logged: bool,
 }
 
 impl Write {
@@ -26,14 +30,17 @@ impl Write {
 }
 
 /// What survives the loss of power.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     pub data: String,
     pub log: Vec<Write>,
+    /// The index at which the binary log was last reset. Earlier writes are only in the tables.
+    pub reset_at: Option<usize>,
     /// So many of them are committed in the engine for sure; the rest are prepared.
     pub engine: usize,
     /// A table was changed behind what is prepared.
     pub altered: bool,
+    pub out_of_space: bool,
     pub copies_from: Option<usize>,
     /// Present while the relay log is marked as holding acknowledged writes: the part that the last process did not apply.
     pub relay: Option<Vec<Write>>,
@@ -52,6 +59,12 @@ pub struct Process {
     pub locked: bool,
     /// Its table checksums differ from its source's.
     pub rows_differ: bool,
+    /// Its commits wait for a client's lock, or behind a large one.
+    pub busy: bool,
+    pub log_failed: bool,
+    /// An operator has set a timeout for acknowledgements.
+    pub short_timeout: bool,
+    pub foreign_replica: bool,
     pub instance: String,
     pub writable: bool,
     pub semi_primary: bool,
@@ -83,6 +96,10 @@ impl Process {
             stuck: false,
             locked: false,
             rows_differ: false,
+            busy: false,
+            log_failed: false,
+            short_timeout: false,
+            foreign_replica: false,
             instance,
             writable: false,
             semi_primary: false,
@@ -123,9 +140,20 @@ impl Disk {
 
     /// Where a replica that has everything up to `last` goes on in this log; `None`: this log does not have it (1236).
     pub fn resume(&self, last: Option<Write>) -> Option<usize> {
-        let Some(last) = last else { return Some(0) };
-        let place = usize::try_from(last.sequence).ok()?;
-        self.log.get(place - 1).filter(|w| w.same_name(last)).map(|_| place)
+        let Some(last) = last else { return self.reset_at.is_none().then_some(0) };
+        let first = self.reset_at.unwrap_or(0);
+        self.log[first..].iter().rposition(|w| w.same_name(last)).map(|place| first + place + 1)
+    }
+
+    pub fn next_sequence(&self) -> u64 {
+        self.log.last().map_or(0, |w| w.sequence) + 1
+    }
+
+    /// Deletes the binary log. The next transaction follows this sequence number.
+    pub fn reset_log(&mut self, sequence: u64) {
+        let place = self.log.len();
+        self.log.push(Write { server: 0, sequence, id: 0, place, logged: false });
+        (self.reset_at, self.engine) = (Some(place), place + 1);
     }
 
     /// The process ends without a word. The engine may have forgotten its last commit, though it was answered.
@@ -164,18 +192,23 @@ pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: i
                 sql: c.sql,
                 received: position(&disk.last_received(process).into_iter().collect::<Vec<_>>()),
                 diverged: c.diverged,
+                unaudited: false,
                 rows_differ: p.rows_differ,
             }),
             written: position(&disk.log),
             semi_primary: p.semi_primary,
             semi_replica: p.semi_replica,
-            acknowledging,
+            acknowledging: acknowledging + u32::from(p.foreign_replica),
             waiting: u32::try_from(p.waiting.len()).unwrap_or(u32::MAX),
             acknowledged: p.acknowledged,
-            canary: p.writable.then_some(!p.stuck && p.waiting.is_empty()),
+            canary: p.writable.then_some(!p.stuck && !p.busy && p.waiting.is_empty()),
+            log: if p.log_failed { BinaryLog::Failed } else { BinaryLog::Complete },
+            out_of_space: disk.out_of_space,
+            settings_changed: p.short_timeout,
+            foreign_replica: p.foreign_replica,
         })),
     };
-    LocalState { data: Some(disk.data.clone()), server }
+    LocalState { data: Some(disk.data.clone()), server, busy: process.is_some_and(|p| p.busy) }
 }
 
 /// What a task did besides changing the server.
@@ -253,7 +286,14 @@ pub fn carry_out(
             disk.engine = disk.log.len();
             process.writable = false;
         }
-        Task::Start(_) | Task::Rebuild(_) => outcome.done = false,
+        Task::RestoreSettings => process.short_timeout = false,
+        Task::RestoreReadOnly(on) => process.writable = !on,
+        Task::RestartLog { after } => {
+            process.waiting.clear();
+            process.semi_primary = false;
+            disk.reset_log(*after);
+        }
+        Task::Start(_) | Task::Rebuild(_) | Task::AuditLog => outcome.done = false,
     }
     outcome
 }

@@ -97,6 +97,9 @@ impl World {
         let write = stream.flight.remove(0);
         let Some(process) = &mut self.hosts[stream.to].process else { return };
         let Some(copy) = process.copy.as_mut().filter(|c| c.stream == Some(id)) else { return };
+        if !write.logged {
+            return;
+        }
         copy.relay.push(write);
         if stream.semi {
             stream.acks.push(write.sequence);
@@ -160,7 +163,7 @@ impl World {
         let Some(copy) = h.process.as_mut().and_then(|p| p.copy.as_mut()) else { return };
         let write = copy.relay.remove(0);
         // gtid_strict_mode: an identifier out of order stops the applying thread.
-        if write.sequence == h.disk.log.len() as u64 + 1 {
+        if write.sequence == h.disk.next_sequence() {
             h.disk.engine = h.disk.log.len();
             h.disk.log.push(write);
         } else {

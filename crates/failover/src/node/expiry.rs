@@ -1,0 +1,79 @@
+//! What a primary does when its deadline passes or its leader key disappears.
+//!
+//! If another host may take over, the server is killed, so that its unacknowledged commits can be truncated. Otherwise a kill
+//! would only add a crash recovery to the outage: the primary blocks clients while it has no lease, and acquires a new one.
+
+use std::time::Duration;
+
+use super::renewal::Renewal;
+use super::{Node, Phase, StoreWork};
+use crate::{Action, Leader, Record, Stored};
+
+/// From its first read of etcd, a restarted agent has this long to renew an inherited lease that etcd has not expired yet.
+const RESTART_GRACE: Duration = Duration::from_secs(1);
+
+impl Node {
+    pub(super) fn check_lease(&mut self, now: Duration, out: &mut Vec<Action>) {
+        let Phase::Lead(lead) = &self.phase else { return };
+        let lease = lead.lease;
+        if self.has_lost_key() && !self.may_reacquire(now) {
+            self.lose("lease-gone", false, now, out);
+        } else if lease.has_expired(now) {
+            let restarted = self.first_view.is_none_or(|first| now < first + RESTART_GRACE);
+            if lease.opened && (restarted || self.own_record().is_some_and(|record| !allows_failover(record))) {
+                self.close_gate("lease", out);
+                self.withdraw(out);
+            } else {
+                self.lose("lease-over", true, now, out);
+            }
+        }
+    }
+
+    pub(super) fn has_lost_key(&self) -> bool {
+        let (Phase::Lead(lead), Some(view)) = (&self.phase, self.view()) else { return false };
+        view.leader.as_ref().is_none_or(|leader| leader.epoch != lead.lease.epoch)
+    }
+
+    /// Whether no other host can acquire the lease at present.
+    pub(super) fn may_reacquire(&self, now: Duration) -> bool {
+        let (Phase::Lead(lead), Some(view), Some(record)) = (&self.phase, self.view(), self.own_record()) else {
+            return false;
+        };
+        let free = view.leader.as_ref().is_none_or(|leader| leader.host == self.me());
+        lead.lease.opened && free && (!allows_failover(record) || self.is_confirmed_by_peers(now))
+    }
+
+    pub(super) fn reacquire(&mut self, out: &mut Vec<Action>) {
+        // The response to a renewal of the old lease must not be applied to the new one.
+        let Some(view) = self.view().filter(|_| self.store_idle() && !self.lanes.renewal) else { return };
+        let (work, action) = match &view.leader {
+            // An earlier attempt succeeded without a response, so its lease is unknown.
+            Some(leader) => (StoreWork::Release, Action::Release { epoch: leader.epoch }),
+            None => (StoreWork::Reacquire, Action::Claim { record: view.record_revision() }),
+        };
+        self.lanes.store = Some(work);
+        out.push(action);
+    }
+
+    pub(super) fn reacquired(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
+        self.lanes.store = None;
+        self.lanes.store_floor = now;
+        let (Stored::Done(epoch), Phase::Lead(lead), Some(view)) = (stored, &mut self.phase, &mut self.view) else {
+            return;
+        };
+        let until = sent + self.settings.timing.fence;
+        lead.lease.epoch = epoch;
+        lead.lease.until = lead.lease.until.max(until);
+        lead.renewal = Renewal::new(until);
+        self.lanes.heartbeat = None;
+        if view.what.revision < epoch {
+            view.what.leader = Some(Leader { host: self.settings.me.clone(), epoch });
+            view.what.revision = epoch;
+        }
+        out.push(Action::Keep(Some(lead.lease)));
+    }
+}
+
+fn allows_failover(record: &Record) -> bool {
+    !record.sync.is_empty() && !record.paused
+}

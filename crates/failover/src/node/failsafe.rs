@@ -1,0 +1,93 @@
+//! How a primary keeps serving without etcd.
+//!
+//! A member that cannot read etcd promises, on request, not to acquire the lease for `ttl`. If all other members promise,
+//! the primary extends its deadline by `fence`, which leaves the usual margin. The record cannot change meanwhile, so commits
+//! still wait for the same replica.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::{Node, Phase};
+use crate::Action;
+
+/// The primary's side.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Failsafe {
+    asked: Option<Duration>,
+    /// No other host acquires the lease before this.
+    confirmed_until: Duration,
+}
+
+impl Failsafe {
+    pub(super) fn was_confirmed(&self) -> bool {
+        !self.confirmed_until.is_zero()
+    }
+}
+
+impl Node {
+    /// Promises not to become the primary, and returns for how long the present one may rely on that.
+    ///
+    /// A member that reads etcd refuses, so a primary that alone has lost etcd is replaced. It keeps confirming briefly
+    /// after an outage, because the primary may reconnect later.
+    pub fn confirm_primary(&mut self, now: Duration) -> Option<Duration> {
+        let timing = self.settings.timing;
+        let lacks_etcd = !self.hears(now) || now < self.reconnected + timing.ttl;
+        (lacks_etcd && matches!(self.phase, Phase::Follow { .. }) && !self.orders.force).then(|| {
+            self.promised_until = now + timing.ttl;
+            timing.fence
+        })
+    }
+
+    /// The driver stores this before it passes a confirmation on, and gives it to the next agent process.
+    pub fn promised_until(&self) -> Duration {
+        self.promised_until
+    }
+
+    #[must_use]
+    pub fn with_promise(self, promised_until: Duration) -> Self {
+        Self { promised_until, ..self }
+    }
+
+    /// Whether all other members currently confirm this primary.
+    pub fn is_confirmed_by_peers(&self, now: Duration) -> bool {
+        matches!(&self.phase, Phase::Lead(lead) if now < lead.failsafe.confirmed_until)
+    }
+
+    /// Whether a promise to this primary could still delay its successor.
+    pub(super) fn may_have_bound_peers(&self, now: Duration) -> bool {
+        let Phase::Lead(lead) = &self.phase else { return false };
+        lead.failsafe.asked.is_some_and(|asked| now < asked + self.settings.timing.ttl)
+    }
+
+    pub(super) fn ask_peers(&mut self, now: Duration, out: &mut Vec<Action>) {
+        let timing = self.settings.timing;
+        let continues = self.is_confirmed_by_peers(now) && !self.hears(now);
+        let Phase::Lead(lead) = &mut self.phase else { return };
+        let needed =
+            lead.lease.opened && now < lead.lease.until && (continues || timing.overdue(lead.lease.until, now));
+        if needed && !self.lanes.asking && lead.failsafe.asked.is_none_or(|asked| now >= asked + timing.renew / 4) {
+            self.lanes.asking = true;
+            lead.failsafe.asked = Some(now);
+            out.push(Action::AskPeers);
+        }
+    }
+
+    pub(super) fn peers_answered(
+        &mut self,
+        now: Duration,
+        sent: Duration,
+        confirmed: &BTreeMap<String, Duration>,
+        out: &mut Vec<Action>,
+    ) {
+        self.lanes.asking = false;
+        let Phase::Lead(lead) = &mut self.phase else { return };
+        let mut others = self.settings.hosts.iter().filter(|host| **host != self.settings.me);
+        let shortest =
+            others.try_fold(self.settings.timing.fence, |least, host| Some(least.min(*confirmed.get(host)?)));
+        // After the deadline, another host may have been the primary in between.
+        if let Some(valid_for) = shortest.filter(|_| now < lead.lease.until) {
+            lead.failsafe.confirmed_until = sent + valid_for;
+            lead.extend_to(sent + valid_for, out);
+        }
+    }
+}

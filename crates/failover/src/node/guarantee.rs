@@ -1,0 +1,102 @@
+//! Checks that the primary's commits are logged and wait for the synchronous replica.
+//!
+//! When either is no longer true, the primary blocks clients, and then removes all failover candidates from the record.
+//! Replicas return through the usual addition, which proves that they are complete.
+
+use std::time::Duration;
+
+use super::{Node, Phase};
+use crate::{Action, BinaryLog, EtcdFacts, OnReplicaLoss, Position, Record, Task, Up};
+
+/// A new log starts this far beyond the highest known sequence number. No replica finds its position in it, even if it is
+/// offline now, so each one is cloned.
+const SEQUENCE_GAP: u64 = 1_000_000;
+const RESTORE_INTERVAL: Duration = Duration::from_millis(500);
+/// Settings that cannot be restored within this time cost the guarantee.
+const RESTORE_LIMIT: Duration = Duration::from_secs(10);
+
+impl Node {
+    /// Called after every event, so that neither a fence nor a new report erases the evidence.
+    pub(super) fn check_guarantee(&mut self, out: &mut Vec<Action>) {
+        let (Some(up), Some(record), Phase::Lead(lead)) = (self.up(), self.own_record(), &self.phase) else { return };
+        if up.source.is_some() {
+            return;
+        }
+        // The report covers a reset while the agent was not running.
+        let reported = self.view().and_then(|view| view.report(self.me())).filter(|it| it.instance == up.instance);
+        let highest = reported.map_or(0, |it| it.applied.sequence()).max(lead.highest).max(up.written.sequence());
+        let broken = up.log != BinaryLog::Complete || (lead.lease.opened && up.written.sequence() < highest);
+        let unconfirmed = !record.sync.is_empty() && (lead.unconfirmed || (lead.lease.opened && !up.semi_primary));
+        let (recorded, paused) = (record.log_broken_at.is_some(), record.paused);
+        self.log_broken_at = self.log_broken_at.or(broken.then_some(highest)).filter(|_| !recorded);
+        if let Phase::Lead(lead) = &mut self.phase {
+            (lead.highest, lead.unconfirmed) = (highest, unconfirmed);
+            lead.log_restarted &= recorded;
+        }
+        if let Some(breach) = self.breach().filter(|_| !paused) {
+            self.close_gate(breach, out);
+        }
+    }
+
+    /// Why the record promises more than this primary's server provides.
+    pub fn breach(&self) -> Option<&'static str> {
+        let Phase::Lead(lead) = &self.phase else { return None };
+        self.log_broken_at.and(Some("log-broken")).or(lead.unconfirmed.then_some("semi-sync-off"))
+    }
+
+    pub(super) fn withdraw_promise(&mut self, record: &Record, out: &mut Vec<Action>) {
+        let log_broken_at = record.log_broken_at.or(self.log_broken_at);
+        self.update_record(Record { sync: vec![], wanted: None, handover: None, log_broken_at, ..record.clone() }, out);
+    }
+
+    /// Why no replica can be synchronous at present, whatever it has received.
+    pub fn obstacle(&self) -> Option<&'static str> {
+        let (up, view, record) = (self.up()?, self.view()?, self.own_record()?);
+        let members = view.reports.values().filter(|(report, _)| report.semi).count();
+        let observed = self.local.as_ref()?.asked;
+        if record.log_broken_at.is_some() {
+            Some(if up.log == BinaryLog::Filtered { "log-filtered" } else { "log-broken" })
+        } else if up.foreign_replica && up.acknowledging as usize > members {
+            Some("foreign-replica")
+        } else {
+            self.restoring.filter(|(first, _)| observed > *first + RESTORE_LIMIT).and(Some("settings"))
+        }
+    }
+
+    /// Replaces a broken log with that of a new lineage. Returns whether clients must wait.
+    pub(super) fn repair_log(&mut self, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) -> bool {
+        let (Some(broken_at), Phase::Lead(lead)) = (record.log_broken_at, &self.phase) else { return false };
+        let (restarted, highest) = (lead.log_restarted, lead.highest.max(broken_at));
+        let postponed = record.paused || up.out_of_space || up.log == BinaryLog::Filtered;
+        if postponed && self.settings.on_replica_loss == OnReplicaLoss::Degrade {
+            return false;
+        }
+        self.close_gate("log-broken", out);
+        if postponed || !self.server_idle() {
+            return true;
+        }
+        if up.log == BinaryLog::Failed {
+            self.fence("log-failed", true, out);
+        } else if restarted {
+            // Revisions only grow, so this one is no earlier lineage's number.
+            let (lineage, begins) = (view.record_revision(), Position::default());
+            self.update_record(Record { lineage, begins, log_broken_at: None, ..record.clone() }, out);
+        } else {
+            let received = view.reports.values().flat_map(|(report, _)| [&report.received, &report.watermark]);
+            let after = received.map(Position::sequence).fold(highest, u64::max) + SEQUENCE_GAP;
+            self.serve_task(Task::RestartLog { after }, out);
+        }
+        true
+    }
+
+    /// On every member, because a replica keeps its variables when it is promoted.
+    pub(super) fn restore_settings(&mut self, now: Duration, out: &mut Vec<Action>) {
+        let managed = self.record().is_some_and(|record| !record.paused) && !matches!(self.phase, Phase::Claim);
+        if !managed || !self.up().is_some_and(|up| up.settings_changed) {
+            self.restoring = None;
+        } else if self.server_idle() && self.restoring.is_none_or(|(_, last)| now >= last + RESTORE_INTERVAL) {
+            self.restoring = Some((self.restoring.map_or(now, |(first, _)| first), now));
+            self.serve_task(Task::RestoreSettings, out);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+//! When an unresponsive server is killed. A busy server is not, and neither is one that an operator is working on.
+
+use std::time::Duration;
+
+use super::{Lead, Node, Phase};
+use crate::{OnReplicaLoss, Record, Report};
+
+/// Without a successor, a kill only helps a server that would never recover by itself.
+const WITHOUT_SUCCESSOR: Duration = Duration::from_secs(30);
+
+impl Node {
+    /// Whether a synchronous replica could be promoted now.
+    ///
+    /// It need not have the primary's whole log: with a full disk, the position includes transactions that were never
+    /// written. It has all acknowledged ones in any case.
+    pub fn has_successor(&self, now: Duration) -> bool {
+        let (Some(view), Some(record)) = (self.view(), self.record()) else { return false };
+        !record.paused
+            && record.sync.iter().any(|member| {
+                let ready =
+                    |r: &Report| r.instance == member.instance && r.io && r.sql && !r.rows_differ && !r.out_of_space;
+                self.heard_lately(now, &member.host) && view.report(&member.host).is_some_and(ready)
+            })
+    }
+
+    /// Whether a stall that began at `since` has lasted for `limit` without an explanation.
+    pub(super) fn is_hung(&self, now: Duration, since: Duration, limit: Duration) -> bool {
+        !self.is_paused() && now.saturating_sub(since.max(self.busy_at)) >= limit
+    }
+
+    /// Without etcd, no server could be made the primary afterwards.
+    pub(super) fn primary_is_hung(&self, now: Duration, since: Duration) -> bool {
+        let limit = if self.has_successor(now) { 2 * self.settings.timing.silence } else { WITHOUT_SUCCESSOR };
+        self.hears(now) && self.is_hung(now, since, limit)
+    }
+
+    /// Whether the primary answers queries but cannot commit, and a failover or a restart would help.
+    pub(super) fn cannot_commit(&self, now: Duration, record: &Record) -> bool {
+        let Phase::Lead(Lead { stuck, stalled, .. }) = &self.phase else { return false };
+        // Commits were told not to wait, and still do: the server hangs for the new connection that would tell it.
+        let degrades = record.sync.is_empty() && self.settings.on_replica_loss == OnReplicaLoss::Degrade;
+        let since = if degrades { stalled.map(|(since, _)| since) } else { stuck.filter(|_| self.has_successor(now)) };
+        since.is_some_and(|since| self.primary_is_hung(now, since))
+    }
+}

@@ -1,0 +1,66 @@
+//! Pausing and resuming automatic failover.
+//!
+//! No replica acquires the lease while the record is paused. The primary therefore *pins* client access and the virtual IP,
+//! which then survive a stopped agent. It unpins them before it clears the flag.
+
+use std::time::Duration;
+
+use super::{Lease, Node, Phase};
+use crate::{Action, EtcdFacts, Record};
+
+/// Finite, because the watchdog removes a permanent copy of the virtual IP.
+const PINNED_FOR: Duration = Duration::from_secs(365 * 24 * 3600);
+
+impl Lease {
+    pub(super) fn has_expired(self, now: Duration) -> bool {
+        now >= self.until && !self.pinned
+    }
+
+    /// When the kernel ends client access.
+    pub(super) fn gate_deadline(self) -> Duration {
+        if self.pinned { self.until + PINNED_FOR } else { self.until }
+    }
+}
+
+impl Node {
+    pub fn is_paused(&self) -> bool {
+        self.record().map_or(self.is_pinned(), |record| record.paused)
+    }
+
+    pub fn is_pinned(&self) -> bool {
+        matches!(&self.phase, Phase::Lead(lead) if lead.lease.pinned)
+    }
+
+    /// One step towards the state that the operator has ordered, or else that of the record.
+    pub(super) fn apply_pause(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
+        let wanted = self.orders.pause.unwrap_or(record.paused);
+        // Otherwise an earlier attempt to resume could still be committed.
+        let settled = self.store_idle() && self.lanes.settled == Some(view.record_revision());
+        let Phase::Lead(lead) = &mut self.phase else { return };
+        if lead.handover.as_ref().is_some_and(|handover| handover.shut.is_some()) {
+            return;
+        }
+        if wanted {
+            lead.handover = None;
+        }
+        if lead.lease.pinned {
+            if !(wanted && record.paused) && now < lead.lease.until && !self.lanes.admitting {
+                lead.lease.pinned = false;
+                let lease = lead.lease;
+                self.renew_gate(out);
+                out.push(Action::Keep(Some(lease)));
+                // The gate's actions run in order, so the next admission proves that its deadline is in force.
+                self.admitted = None;
+            }
+        } else if wanted && record.paused && settled {
+            if !lead.was_writable {
+                return;
+            }
+            lead.lease.pinned = true;
+            out.push(Action::Keep(Some(lead.lease)));
+            self.renew_gate(out);
+        } else if wanted || (record.paused && self.admitted.is_some()) {
+            self.update_record(Record { paused: wanted, ..record.clone() }, out);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+//! Keeps the synchronous role away from a replica that repeatedly delays commits.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// A wait for an acknowledgement that clients notice.
+pub(super) const STALL: Duration = Duration::from_millis(500);
+/// Events that are further apart are unrelated. A host is also avoided for this long after its last one.
+const MEMORY: Duration = Duration::from_secs(20);
+
+/// Counts events per host, for as long as they keep recurring.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Strikes(BTreeMap<String, (u32, Duration)>);
+
+impl Strikes {
+    pub(super) fn add(&mut self, now: Duration, host: &str) {
+        self.0.insert(host.to_owned(), (self.count(now, host) + 1, now));
+    }
+
+    pub(super) fn count(&self, now: Duration, host: &str) -> u32 {
+        self.0.get(host).filter(|(_, last)| now < *last + MEMORY).map_or(0, |(count, _)| *count)
+    }
+}

@@ -1,0 +1,78 @@
+//! A primary that all members confirm keeps serving without etcd.
+
+use failover::Timing;
+use rand::SeedableRng;
+use rand::rngs::StdRng;
+
+use crate::mutants::Breakage;
+use crate::simulation::{bootstrapped, seeds, setups, soup, tell_failure};
+use crate::stages::{DEFAULT, ETCD, assert_caught, clusters, isolate};
+use crate::world::fault::Fault::*;
+use crate::world::{Setup, ms};
+
+#[test]
+fn an_etcd_outage_interrupts_no_write() {
+    for (hosts, timing) in [(2, Timing::SAFE), (3, Timing::SAFE), (3, Timing::FAST)] {
+        for recovery in [EtcdUp, EtcdUpWithoutElection] {
+            for mut cluster in clusters(Setup { hosts, timing, ..DEFAULT }) {
+                let (acknowledged, synchronous) = (cluster.world.ledger.acked(), cluster.world.record().sync.clone());
+                assert!(cluster.stage(&[EtcdDown], 30_000), "{timing:?}");
+                assert!(cluster.world.ledger.acked() > acknowledged + 100);
+                assert!(cluster.stage(std::slice::from_ref(&recovery), 15_000), "{recovery:?}, {timing:?}");
+                assert_eq!((cluster.settle(), cluster.world.kills()), (0, 0));
+                assert_eq!(cluster.world.record().sync.len(), synchronous.len());
+            }
+        }
+    }
+}
+
+#[test]
+fn agents_may_restart_during_the_outage() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[EtcdDown], 10_000);
+        for host in 0..3 {
+            assert!(cluster.stage(&[CrashAgent { host, server: false }], 10_000), "host {host}");
+        }
+    }
+}
+
+#[test]
+fn one_missing_member_ends_it() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[EtcdDown], 10_000);
+        cluster.stage(&[PowerOff(2)], 3600);
+        assert_eq!(cluster.world.writer(), None);
+    }
+}
+
+#[test]
+fn a_primary_that_alone_has_lost_etcd_is_replaced() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[], 5000);
+        cluster.stage(&[Cut(0, ETCD)], 7000);
+        assert_eq!(cluster.world.writer(), Some(1));
+    }
+}
+
+#[test]
+fn every_broken_failsafe_rule_is_caught() {
+    let returns = [isolate(0), vec![EtcdUpWithoutElection]].concat();
+    assert_caught(Breakage::BreaksPromise, "I1", &[(&[EtcdDown], 10_000), (&returns, 10_000)]);
+    let restarts = [returns, vec![CrashAgent { host: 1, server: false }]].concat();
+    assert_caught(Breakage::ForgetsPromise, "I1", &[(&[EtcdDown], 10_000), (&restarts, 10_000)]);
+    assert_caught(Breakage::CountsMissingPeers, "I1", &[(&[Cut(0, ETCD), Cut(2, ETCD), Cut(0, 1)], 15_000)]);
+}
+
+#[test]
+fn random_faults_during_an_etcd_outage_lose_nothing_and_heal() {
+    let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
+    for (seed, world) in seeds().step_by(4).zip(worlds.iter().cycle()) {
+        let faults = soup(world.setup, &mut StdRng::seed_from_u64(seed));
+        let mut plan = vec![(ms(0), EtcdDown), (ms(6000 + seed * 37 % 5000), EtcdUpWithoutElection)];
+        plan.extend(faults.into_iter().map(|(when, fault)| (when + ms(6000), fault)));
+        plan.sort_by_key(|(when, _)| *when);
+        if let Some(trace) = tell_failure(world, seed, &plan) {
+            panic!("{trace}");
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! A failed or reset binary log, and changed settings.
+
+use failover::{OnReplicaLoss, Order};
+use rand::SeedableRng;
+use rand::rngs::StdRng;
+
+use crate::mutants::Breakage;
+use crate::simulation::{Simulation, bootstrapped, seeds, setups, soup, tell_failure};
+use crate::stages::{DEFAULT, assert_caught, clusters, isolate};
+use crate::world::fault::DETECTION_WINDOW;
+use crate::world::fault::Fault::*;
+use crate::world::{Setup, name};
+
+#[test]
+fn a_broken_log_starts_a_new_lineage_and_keeps_the_primarys_data() {
+    for fault in [FailLog(0), ResetLog(0)] {
+        for mut cluster in setups(None).into_iter().flat_map(clusters) {
+            let lineage = cluster.world.record().lineage;
+            cluster.stage(std::slice::from_ref(&fault), 2000);
+            assert_eq!((cluster.settle(), cluster.world.hosts[0].rebuilds), (0, 0));
+            assert!(cluster.world.record().lineage > lineage);
+            assert_eq!(cluster.world.hosts[0].kills, u32::from(fault == FailLog(0)));
+        }
+    }
+}
+
+#[test]
+fn without_space_for_a_new_log_the_primary_is_the_only_candidate() {
+    for (policy, writer) in [(OnReplicaLoss::Degrade, Some(0)), (OnReplicaLoss::Block, None)] {
+        for mut cluster in clusters(Setup { policy, ..DEFAULT }) {
+            cluster.stage(&[OutOfSpace(0, true), FailLog(0)], 20_000);
+            assert_eq!((cluster.world.writer(), cluster.world.kills()), (writer, 0));
+            assert!(!cluster.world.open(1), "its data is stale");
+            cluster.stage(&[PowerOff(0)], 20_000);
+            assert_eq!(cluster.world.writer(), None);
+            cluster.stage(&[OutOfSpace(0, false), PowerOn(0)], 1);
+            assert_eq!(cluster.settle(), 0);
+        }
+    }
+}
+
+#[test]
+fn a_reset_is_noticed_by_an_agent_that_was_not_running() {
+    for mut cluster in clusters(DEFAULT) {
+        let lineage = cluster.world.record().lineage;
+        cluster.stage(&[CrashAgent { host: 0, server: false }, ResetLog(0)], 5000);
+        assert_eq!(cluster.settle(), 0);
+        assert!(cluster.world.record().lineage > lineage);
+    }
+}
+
+#[test]
+fn an_isolated_primary_blocks_clients_long_before_its_lease_ends() {
+    for fault in [DisableSemiSync(0), FailLog(0)] {
+        for mut cluster in clusters(DEFAULT) {
+            cluster.stage(&[isolate(0), vec![fault.clone()]].concat(), 700);
+            assert!(!cluster.world.open(0), "{fault:?}");
+        }
+    }
+}
+
+#[test]
+fn read_only_is_restored_without_a_kill() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.world.clients = false;
+        cluster.stage(&[ReadOnly(0, true)], 1500);
+        cluster.world.hosts[2].door = None;
+        cluster.world.clocks = false;
+        cluster.stage(&[ReadOnly(2, false)], 1500);
+        let writable = cluster.world.hosts.iter().map(|host| host.process.as_ref().unwrap().writable);
+        assert_eq!((writable.collect::<Vec<_>>(), cluster.world.kills()), (vec![true, false, false], 0));
+    }
+}
+
+#[test]
+fn every_broken_rule_of_the_guarantee_is_caught() {
+    assert_caught(Breakage::IgnoresFailedLog, "I2", &[(&[FailLog(0)], 10_000)]);
+    assert_caught(Breakage::IgnoresFallback, "I2", &[(&[DisableSemiSync(0)], 10_000)]);
+    assert_caught(Breakage::IgnoresForeignReplica, "I2", &[(&[ForeignReplica(0, true)], 10_000)]);
+    let timeout = [(&[SetTimeout(0)][..], 1000), (&isolate(0), 1000), (&[TimeoutElapses(0)], 10_000)];
+    assert_caught(Breakage::IgnoresChangedSettings, "I2", &timeout);
+    // The offline replica's position occurs in the new log, so it would skip everything before that.
+    let reset = (&[PowerOff(2), ResetLog(0)][..], 30_000);
+    let returns = (&[PowerOn(2), PowerOff(1)][..], 20_000);
+    assert_caught(Breakage::IgnoresResetLog, "I2", &[reset, returns]);
+    // After further promotions, the record no longer shows that the replica's lineage was cut short.
+    let [away, back] = [(0, 1), (1, 0)].map(|(from, to)| [Order(from, Order::Switchover { to: Some(name(to)) })]);
+    let fails = (&[OutOfSpace(0, true), FailLog(0)][..], 3000);
+    let repaired = (&[PowerOff(2), OutOfSpace(0, false)][..], 20_000);
+    assert_caught(Breakage::ReusesPositions, "I2", &[fails, repaired, (&away, 10_000), (&back, 10_000), returns]);
+}
+
+#[test]
+fn random_faults_during_the_repair_lose_nothing_and_heal() {
+    let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
+    let faults = [FailLog(0), ResetLog(0), DisableSemiSync(0)];
+    for ((seed, world), fault) in seeds().step_by(4).zip(worlds.iter().cycle()).zip(faults.iter().cycle()) {
+        let mut cluster = Simulation::new(world.clone(), seed, false);
+        cluster.world.strike(fault, 0);
+        assert!(cluster.run(world.now + DETECTION_WINDOW, &vec![], |world| world.record().sync.is_empty()).is_ok());
+        let plan = soup(world.setup, &mut StdRng::seed_from_u64(seed));
+        if let Some(trace) = tell_failure(&cluster.world, seed / 4, &plan) {
+            panic!("{trace}after {fault:?}");
+        }
+    }
+}

@@ -1,0 +1,69 @@
+//! Servers that are slow are not killed, and replicas that are slow do not stay synchronous.
+
+use crate::mutants::Breakage;
+use crate::stages::{DEFAULT, ETCD, clusters};
+use crate::world::fault::Fault::*;
+use crate::world::{Setup, name};
+
+#[test]
+fn a_busy_primary_is_not_killed() {
+    for (broken, kills) in [(None, 0), (Some(Breakage::IgnoresBusy), 1)] {
+        for faults in [&[Busy(0)][..], &[Busy(0), Freeze(0)]] {
+            for mut cluster in clusters(Setup { broken, ..DEFAULT }) {
+                cluster.stage(faults, 60_000);
+                assert_eq!(cluster.world.kills(), kills);
+                assert!(cluster.world.open(0), "readers keep their sessions");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_stalled_primary_is_killed_late_if_no_host_can_take_over() {
+    let alone = [PowerOff(1), PowerOff(2)];
+    for (before, survives, killed_within) in [(&[][..], 3500, 5500), (&alone, 25_000, 32_000)] {
+        for mut cluster in clusters(DEFAULT) {
+            cluster.stage(before, 10_000);
+            cluster.stage(&[Freeze(0)], survives);
+            assert!(cluster.stage(&[Thaw(0)], 5000) && cluster.world.kills() == 0);
+            cluster.stage(&[Freeze(0)], killed_within);
+            assert_eq!(cluster.world.kills(), 1);
+        }
+    }
+}
+
+#[test]
+fn the_only_candidate_waits_for_a_new_lease_without_a_restart() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[PowerOff(1), PowerOff(2)], 10_000);
+        cluster.stage(&[Cut(0, ETCD)], 20_000);
+        assert_eq!(cluster.world.writer(), None);
+        cluster.stage(&[Join(0, ETCD)], 2000);
+        assert_eq!((cluster.world.writer(), cluster.world.kills()), (Some(0), 0));
+    }
+}
+
+#[test]
+fn a_replica_that_keeps_stalling_loses_the_synchronous_role() {
+    for mut cluster in clusters(DEFAULT) {
+        for _ in 0..12 {
+            cluster.stage(&[Freeze(1)], 1200);
+            cluster.stage(&[Thaw(1)], 200);
+        }
+        assert!(cluster.world.record().member(&name(2)).is_some(), "{:?}", cluster.world.record());
+    }
+}
+
+#[test]
+fn the_only_replica_stays_out_while_it_keeps_failing() {
+    for mut cluster in clusters(Setup { hosts: 2, ..DEFAULT }) {
+        for _ in 0..3 {
+            cluster.settle();
+            cluster.stage(&[Cut(0, 1)], 3000);
+            cluster.stage(&[Join(0, 1)], 1);
+        }
+        cluster.stage(&[], 15_000);
+        assert_eq!(cluster.world.record().sync, []);
+        cluster.settle();
+    }
+}

@@ -1,0 +1,87 @@
+//! Pausing and resuming automatic failover.
+
+use failover::Order;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+
+use crate::mutants::Breakage;
+use crate::simulation::{Simulation, bootstrapped, seeds, setups, soup, story};
+use crate::stages::{DEFAULT, assert_caught, clusters};
+use crate::world::fault::Fault::{self, *};
+use crate::world::ms;
+
+const PAUSE: Fault = Order(0, Order::Pause(true));
+const RESUME: Fault = Order(0, Order::Pause(false));
+
+#[test]
+fn all_agents_may_stop_during_a_pause() {
+    for mut cluster in clusters(DEFAULT) {
+        assert!(cluster.stage(&[PAUSE], 2000));
+        assert!(cluster.stage(&[0, 1, 2].map(StopAgent), 60_000));
+        assert!(cluster.stage(&[0, 1, 2].map(|host| CrashAgent { host, server: false }), 10_000));
+        assert!(cluster.stage(&[RESUME], 10_000));
+        assert_eq!((cluster.settle(), cluster.world.kills()), (0, 0));
+        cluster.stage(&[StopAgent(0)], 10_000);
+        assert!(cluster.world.writer().is_some_and(|writer| writer != 0));
+    }
+}
+
+#[test]
+fn servers_are_left_alone_until_the_pause_ends() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[PAUSE], 2000);
+        cluster.stage(&[KillServer(1), SetTimeout(0)], 10_000);
+        assert!(cluster.world.record().member("c").is_some(), "commits do not wait for the stopped replica");
+        assert!(cluster.world.hosts[0].process.as_ref().unwrap().short_timeout);
+        cluster.stage(&[Freeze(0)], 60_000);
+        assert_eq!(cluster.world.kills(), 0);
+        cluster.stage(&[KillServer(0)], 60_000);
+        assert!(cluster.world.writer().is_none() && cluster.world.hosts[..2].iter().all(|host| host.process.is_none()));
+        cluster.stage(&[RESUME], 1);
+        assert_eq!((cluster.settle(), cluster.world.record().paused), (0, false));
+    }
+}
+
+#[test]
+fn a_forced_failover_ends_the_pause() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[PAUSE], 2000);
+        cluster.stage(&[PowerOff(0)], 30_000);
+        let acknowledged = cluster.world.ledger.writes().to_vec();
+        cluster.stage(&[Order(1, Order::Force), PowerOn(0)], 10_000);
+        assert_eq!((cluster.settle(), cluster.world.record().paused), (1, false));
+        assert!(cluster.world.ledger.writes().starts_with(&acknowledged));
+    }
+}
+
+#[test]
+fn every_broken_pause_rule_is_caught() {
+    assert_caught(Breakage::IgnoresPause, "I1", &[(&[PAUSE], 2000), (&[StopAgent(0)], 15_000)]);
+    assert_caught(Breakage::StaysPinned, "I1", &[(&[PAUSE], 2000), (&[RESUME], 2000), (&[StopAgent(0)], 15_000)]);
+}
+
+#[test]
+fn random_faults_around_pauses_lose_nothing_and_heal() {
+    let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
+    for (seed, world) in seeds().step_by(4).zip(worlds.iter().cycle()) {
+        let order_all = |paused| (0..world.hosts.len()).map(move |host| Order(host, Order::Pause(paused)));
+        let mut chance = StdRng::seed_from_u64(seed);
+        let mut plan = soup(world.setup, &mut chance);
+        for (when, _) in plan.clone() {
+            let when = when.saturating_sub(ms(chance.random_range(0..200)));
+            plan.extend(order_all(chance.random()).map(|order| (when, order)));
+        }
+        plan.iter_mut().for_each(|(when, _)| *when += world.now);
+        plan.sort_by_key(|(when, _)| *when);
+        let mut cluster = Simulation::new(world.clone(), seed, false);
+        cluster.lossy = true;
+        let last = plan.last().map_or(world.now, |(when, _)| *when);
+        let failure = cluster.run(last + ms(8000), &plan, |_| false).err();
+        assert_eq!(failure.as_ref().map(story), None, "seed {seed}");
+        cluster.lossy = false;
+        cluster.world.repair();
+        cluster.stage(&order_all(false).collect::<Vec<_>>(), 30_000);
+        cluster.settle();
+        assert!(!cluster.world.record().paused, "seed {seed}");
+    }
+}

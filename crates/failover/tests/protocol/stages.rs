@@ -1,0 +1,81 @@
+//! Scenarios that inject faults in stages and inspect the world in between. Host 0 is the primary, and host 1 is synchronous.
+
+use failover::{OnReplicaLoss, Record, Timing};
+
+use crate::mutants::Breakage;
+use crate::simulation::{Simulation, bootstrapped, story};
+use crate::world::fault::Fault;
+use crate::world::{Setup, World, ms};
+
+pub const ETCD: usize = 3;
+pub const DEFAULT: Setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
+
+/// One simulation for each of ten seeds, at different points between two renewals.
+pub fn clusters(setup: Setup) -> impl Iterator<Item = Simulation> {
+    let world = bootstrapped(setup);
+    (0..10).map(move |seed| {
+        let mut simulation = Simulation::new(world.clone(), seed, true);
+        simulation.stage(&[], 1000 + 97 * seed);
+        simulation
+    })
+}
+
+pub fn isolate(host: usize) -> Vec<Fault> {
+    (0..=ETCD).flat_map(|other| [Fault::Cut(host, other), Fault::Cut(other, host)]).collect()
+}
+
+/// These stages, each with its duration in milliseconds, must violate the invariant only if the rule is broken.
+#[track_caller]
+pub fn assert_caught(broken: Breakage, invariant: &str, stages: &[(&[Fault], u64)]) {
+    let violations = |broken| {
+        let first = |mut simulation: Simulation| {
+            simulation.world.setup.broken = broken;
+            stages.iter().find_map(|(faults, lasts)| simulation.try_stage(faults, *lasts).err())
+        };
+        clusters(DEFAULT).filter_map(first).collect::<Vec<_>>()
+    };
+    if let Some((_, trace)) = violations(None).first() {
+        panic!("{trace}");
+    }
+    assert!(violations(Some(broken)).iter().any(|(rule, _)| *rule == invariant), "{broken:?} is not caught");
+}
+
+impl Simulation {
+    /// Injects the faults and runs for this many milliseconds. Returns whether host 0 accepted writes throughout.
+    #[track_caller]
+    pub fn stage(&mut self, faults: &[Fault], lasts: u64) -> bool {
+        self.try_stage(faults, lasts).unwrap_or_else(|(_, trace)| panic!("{trace}"))
+    }
+
+    fn try_stage(&mut self, faults: &[Fault], lasts: u64) -> Result<bool, (&'static str, String)> {
+        let (now, mut served) = (self.world.now, true);
+        let plan = faults.iter().map(|fault| (now, fault.clone())).collect();
+        let ended = self.run(now + ms(lasts), &plan, |world| {
+            served &= world.takes_writes(0);
+            false
+        });
+        ended.map(|()| served && self.world.takes_writes(0)).map_err(|it| (it.violation.rule, story(&it)))
+    }
+
+    /// Waits until all copies are equal and protected, and returns the primary.
+    #[track_caller]
+    pub fn settle(&mut self) -> usize {
+        let failure = self.run(self.world.now + ms(90_000), &vec![], |world| world.settled().is_ok()).err();
+        assert_eq!(failure.as_ref().map(story), None);
+        self.world.settled().unwrap()
+    }
+}
+
+impl World {
+    pub fn record(&self) -> &Record {
+        &self.store.record.as_ref().unwrap().0
+    }
+
+    pub fn kills(&self) -> u32 {
+        self.hosts.iter().map(|host| host.kills).sum()
+    }
+
+    pub fn writer(&self) -> Option<usize> {
+        (0..self.hosts.len()).find(|host| self.takes_writes(*host))
+    }
+}
