@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use components::agent_config::{Config, Writer};
 use host_system::clock;
-use host_system::signed::{self, Challenge, SignedReport};
 use serde::{Deserialize, Serialize};
 
 use crate::election::{Grant, Group, LEASE, NOTICE};
@@ -97,10 +96,7 @@ fn asker(me: String) -> Result<(mpsc::Sender<Question>, mpsc::Receiver<Option<Gr
 
 /// A grant extends the writer's lease, so only a signed one counts.
 fn fetch(agent: SocketAddr) -> Option<Told> {
-    let challenge = Challenge::random(ROUTE);
-    let (_, body) = client::get(agent, &challenge.path()).ok()?;
-    let report: SignedReport = serde_json::from_str(&body).ok()?;
-    challenge.verify(&signed::credentials(), agent.ip(), &report)
+    client::get_signed(agent, ROUTE)
 }
 
 fn told(agents: &[SocketAddr], needed: usize) -> Vec<Told> {

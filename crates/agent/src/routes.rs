@@ -15,8 +15,9 @@ use serde_json::json;
 
 use crate::board::{Board, DATABASE};
 use crate::metrics;
+use crate::replication::failsafe;
 
-/// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant`,
+/// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant`, `/failsafe`,
 /// `/links`, `/network`, `/brick`, `/bootstrap` and `/metrics`; anything else is not found.
 pub fn router(board: Arc<Board>) -> Router {
     Router::new()
@@ -33,6 +34,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route(host_storage::glusterfs::peers::ROUTE, get(brick))
         .route(crate::grants::ROUTE, get(grant))
         .route(crate::quarantine::ROUTE, get(galera))
+        .route(failsafe::ROUTE, get(confirm_primary))
         .route(witness::ROUTE, get(bootstrap))
         .route("/metrics", get(metrics))
         .with_state(board)
@@ -145,6 +147,11 @@ async fn grant(State(board): State<Arc<Board>>, Query(query): Query<ReportQuery>
 async fn galera(Query(query): Query<ReportQuery>) -> Response {
     let read = || Some(host_database::galera::QuarantineReport::current()?.condition);
     report(crate::quarantine::ROUTE, query, read).await
+}
+
+/// For how long a primary without etcd may keep serving; 503 if this host does not confirm it.
+async fn confirm_primary(Query(query): Query<ReportQuery>) -> Response {
+    report(failsafe::ROUTE, query, failsafe::confirm).await
 }
 
 async fn metrics(State(board): State<Arc<Board>>) -> Response {

@@ -67,7 +67,11 @@ fn mount() -> Result<PathBuf, Error> {
         seen = shared_mount::probe();
     }
     // A storage that is full can be read.
-    let readable = seen.ok || seen.note.as_ref().is_some_and(|note| note.code == code::DISK_FULL);
+    let readable = seen.ok
+        || seen
+            .note
+            .as_ref()
+            .is_some_and(|note| [code::DISK_FULL, code::DISK_INODES_EXHAUSTED].contains(&note.code.as_str()));
     shared_mount::mounted()
         .filter(|_| readable)
         .ok_or_else(|| unreadable(&seen.note.unwrap_or_else(|| Note::new("mount-missing"))))

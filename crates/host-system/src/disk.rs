@@ -61,7 +61,7 @@ pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
     let mut seen = if disk.full() {
         ProbeResult::bad(note("disk-full"))
     } else if let Some(inodes) = disk.inodes.filter(|inodes| inodes.exhausted()) {
-        ProbeResult::bad(inode_note("disk-inodes-exhausted", inodes))
+        ProbeResult::bad(inode_note(wire::code::DISK_INODES_EXHAUSTED, inodes))
     } else if disk.tight() {
         ProbeResult { note: Some(note("disk-filling")), ..ProbeResult::good() }
     } else {

@@ -1,10 +1,16 @@
 //! What this host's network shows: who listens here, who answers for an address, and which routers speak VRRP.
 
+use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
-use std::{fs, thread};
+use std::{fs, io, thread};
 
-use crate::{Error, command};
+use rustix::io::Errno;
+use rustix::net::{Shutdown, shutdown};
+use rustix::process::{Pid, PidfdFlags, PidfdGetfdFlags, pidfd_getfd, pidfd_open};
+
+use crate::{Error, command, procfs};
 
 /// How long VRRP advertisements are listened for: a little more than the usual interval of one second.
 const VRRP_LISTEN: Duration = Duration::from_millis(1100);
@@ -86,15 +92,58 @@ pub fn answers(address: IpAddr) -> Option<String> {
 
 /// Ends the connections at an address of this host: whoever is at their other end hears of it.
 pub fn hang_up(address: IpAddr) -> Result<(), Error> {
-    command::succeed("ss", &["--kill", "--tcp", "state", "connected", "src", &address.to_string()], command::SHORT)?;
+    close_if_possible(&["src", &address.to_string()], |socket| socket.local.ip() == address)
+}
+
+/// Closes the connections from another host to a local port.
+pub fn close_connections_from(peer: IpAddr, port: u16) -> Result<(), Error> {
+    let address = if peer.is_ipv6() { format!("[{peer}]") } else { peer.to_string() };
+    let filter = ["dst", &address, "sport", "=", &format!(":{port}")];
+    close_if_possible(&filter, |socket| socket.peer.ip() == peer && socket.local.port() == port)
+}
+
+/// For callers whose peers also recover by a timeout, so that an old kernel must not fail their work.
+fn close_if_possible(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<(), Error> {
+    if let Err(error) = close(filter, matches)? {
+        tracing::warn!(%error, ?filter, "this kernel cannot close another process's connections");
+    }
     Ok(())
 }
 
-/// Closes the connections from another host to a local port, unless the kernel lacks `CONFIG_INET_DIAG_DESTROY`.
-pub fn close_connections_from(peer: IpAddr, port: u16) -> Result<(), Error> {
-    let (peer, port) = (if peer.is_ipv6() { format!("[{peer}]") } else { peer.to_string() }, format!(":{port}"));
-    let arguments = ["--kill", "--tcp", "--numeric", "state", "connected", "dst", &peer, "sport", "=", &port];
-    command::succeed("ss", &arguments, command::SHORT).map(drop)
+/// Closes the connections that an `ss` filter and the equivalent predicate select.
+///
+/// Without `CONFIG_INET_DIAG_DESTROY`, `ss` reports success and closes nothing. The inner error is that of the fallback.
+pub fn close(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<io::Result<()>, Error> {
+    let before: BTreeSet<_> = sockets(ESTABLISHED).into_iter().filter(matches).map(|socket| socket.inode).collect();
+    command::succeed(
+        "ss",
+        &[&["--kill", "--tcp", "--numeric", "state", "connected"], filter].concat(),
+        command::SHORT,
+    )?;
+    Ok(shut_down(procfs::pids()?, |socket| before.contains(&socket.inode)))
+}
+
+/// Shuts down the matching connections of these processes. Needs Linux 5.6 and `CAP_SYS_PTRACE`.
+pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Socket) -> bool) -> io::Result<()> {
+    let link = |socket: Socket| PathBuf::from(format!("socket:[{}]", socket.inode));
+    let links: BTreeSet<_> = sockets(ESTABLISHED).into_iter().filter(matches).map(link).collect();
+    if links.is_empty() {
+        return Ok(());
+    }
+    for process in processes.into_iter().filter_map(|pid| Pid::from_raw(pid.cast_signed())) {
+        for entry in fs::read_dir(format!("/proc/{}/fd", process.as_raw_nonzero())).into_iter().flatten().flatten() {
+            let selected = fs::read_link(entry.path()).is_ok_and(|link| links.contains(&link));
+            let Some(number) = entry.file_name().to_string_lossy().parse().ok().filter(|_| selected) else { continue };
+            let socket = pidfd_open(process, PidfdFlags::empty())
+                .and_then(|it| pidfd_getfd(it, number, PidfdGetfdFlags::empty()));
+            match socket.and_then(|socket| shutdown(socket, Shutdown::Both)) {
+                // It has ended by itself meanwhile.
+                Err(Errno::BADF | Errno::NOTCONN | Errno::SRCH) => {}
+                ended => ended?,
+            }
+        }
+    }
+    Ok(())
 }
 
 /// VRRP router identifiers heard, by multicast or addressed to this host. The group is joined on the interface with

@@ -36,6 +36,18 @@ pub fn ids(unit: &str) -> BTreeSet<u32> {
     listed.lines().filter_map(|line| line.parse().ok()).collect()
 }
 
+/// The bytes that the unit's processes have written to files. Needs `CAP_SYS_PTRACE`.
+pub fn bytes_written(unit: &str) -> u64 {
+    let of_process = |pid| {
+        let counters = fs::read_to_string(format!("/proc/{pid}/io")).unwrap_or_default();
+        let counter =
+            |name| counters.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok()).unwrap_or(0);
+        // The first misses asynchronous I/O, and the second misses some filesystems. Most writes are in both.
+        u64::midpoint(counter("wchar:"), counter("write_bytes:"))
+    };
+    ids(unit).into_iter().map(of_process).sum()
+}
+
 /// Tells whenever the unit's first process comes or its last one goes, at once where the kernel's control groups can; for
 /// ever. Whoever is told looks for himself.
 pub fn observe(unit: &str, mut tell: impl FnMut()) {

@@ -385,7 +385,8 @@ fn capability(
     let seen = ClusterReports { reports: without_agents.as_ref().unwrap_or(seen.reports), ..seen };
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let up = |c: &str, h: &HostName| seen.up(c, h);
-    let settled = seen.effective(rule);
+    let failsafe = crate::leases::failsafe_rule(seen, capability, rule);
+    let settled = seen.effective(failsafe.as_ref().unwrap_or(rule));
     let now = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
     let full = survival::margin(rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);
     let mut notes = Vec::new();
@@ -409,6 +410,10 @@ fn capability(
     if leased.is_some() {
         most = 0;
         notes.push(Note::new(wire::NO_FAILOVER));
+    }
+    if failsafe.is_some() {
+        most = 0;
+        notes.push(Note::new(wire::FAILSAFE));
     }
     for finding in paused.into_iter().flat_map(|pause| pause.findings(seen)).chain(found) {
         match finding {

@@ -1,11 +1,12 @@
 //! Capabilities while coordination is read-only. Existing leases are renewed, so their holders keep serving, but no other
-//! host can acquire one: the capability works and tolerates no failure.
+//! host can acquire one: the capability works and tolerates no failure. The same holds for a failsafe member while
+//! coordination is down.
 
 use std::collections::BTreeMap;
 
 use components::{Capability, Losses, Rule};
 use model::HostName;
-use wire::{Note, ProbeReport, READ_ONLY};
+use wire::{FAILSAFE, Note, ProbeReport, READ_ONLY};
 
 use crate::health::ClusterReports;
 
@@ -39,6 +40,21 @@ pub(crate) fn reports_for(
     Some(reports)
 }
 
+/// The rule without coordination, if the capability needs that only for a component which is serving without it.
+pub(crate) fn failsafe_rule(seen: ClusterReports<'_>, capability: Capability, rule: &Rule) -> Option<Rule> {
+    let failsafe = &seen.reports.values().flatten().find(|report| report.readings.contains_key(FAILSAFE))?.component;
+    let Rule::All(parts) = rule else { return None };
+    let foundation = components::foundation(seen.cluster, capability);
+    let dependents = components::all().iter().filter(|component| {
+        let dependencies = component.failure_model().dependencies(seen.cluster);
+        dependencies.iter().any(|(upper, lower)| *lower == Capability::Coordination && foundation.contains(upper))
+    });
+    let mut coordination = components::requirements(seen.cluster);
+    coordination.retain(|requirement| requirement.subject.capability == Capability::Coordination);
+    let remaining = parts.iter().filter(|part| coordination.iter().all(|requirement| requirement.rule != **part));
+    dependents.map(|component| component.id()).eq([failsafe.as_str()]).then(|| Rule::All(remaining.cloned().collect()))
+}
+
 /// The reports by which to guard the restart of a member of the read-only store itself. Its members still form the
 /// quorum that renews leases, so they count as working. `None` for other components, and if no quorum can exist without
 /// this member.
@@ -63,6 +79,11 @@ pub(crate) fn reports_for_restart(
 /// Refuses to stop anything that such a capability depends on. `stops` selects components on hosts.
 pub(crate) fn guard(seen: ClusterReports<'_>, stops: &dyn Fn(&str, &HostName) -> bool) -> Result<(), Note> {
     for (capability, rule) in components::capabilities(seen.cluster) {
+        if let Some(rule) = failsafe_rule(seen, capability, &rule)
+            && rule.leaves().into_iter().any(|(component, host)| seen.up(component, host) && stops(component, host))
+        {
+            return Err(Note::new(FAILSAFE));
+        }
         let Some(reports) = reports_for(seen, capability, &rule) else { continue };
         let leased = ClusterReports { reports: &reports, ..seen };
         let up = |component: &str, host: &HostName| leased.up(component, host);

@@ -34,6 +34,7 @@ pub const FIREWALL_UNMANAGED: &str = "firewall-unmanaged";
 pub const DB_SUCCESSOR_LINK_DOWN: &str = "db-successor-link-down";
 pub const DB_SUCCESSOR_RESTS: &str = "db-successor-rests";
 pub const DISK_FULL: &str = "disk-full";
+pub const DISK_INODES_EXHAUSTED: &str = "disk-inodes-exhausted";
 pub const DRILL_ENDED_EARLY: &str = "drill-ended-early";
 pub const DRILL_STOPPED: &str = "drill-stopped";
 pub const ENDPOINT_NOT_FROM_HERE: &str = "endpoint-not-from-here";

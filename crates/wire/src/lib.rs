@@ -57,7 +57,7 @@ pub use lock::{LockGrant, LockHolder, LockRequest};
 pub use message::{Act, ActResult, Envelope, Reply, Request};
 pub use note::Note;
 pub use probe::{
-    AWAITED, BEHIND, BY_WAY_OF, COPY, COPYING, EMPTY, FOREIGN_MEMBER, HEALING, HOLDS_UP, HOSTS_ONLY, LEADS,
+    AWAITED, BEHIND, BY_WAY_OF, COPY, COPYING, EMPTY, FAILSAFE, FOREIGN_MEMBER, HEALING, HOLDS_UP, HOSTS_ONLY, LEADS,
     NO_FAILOVER, NOT_INSTALLED, NOT_JOINED, Probe, ProbeKind, ProbeReport, READ_ONLY, RELIEVABLE, STRANGER,
 };
 pub use query::Query;

@@ -311,6 +311,8 @@ pub const HOLDS_UP: &str = "holdsUp";
 pub const READ_ONLY: &str = "rejectsWrites";
 /// The note of a capability that works, but cannot fail over because coordination is [`READ_ONLY`].
 pub const NO_FAILOVER: &str = "no-failover";
+/// The reading of a member that keeps serving without coordination, and the code of the capability's note.
+pub const FAILSAFE: &str = "failsafe";
 /// The reading of a member that takes over only by way of one of these hosts, with commas between them.
 pub const BY_WAY_OF: &str = "byWayOf";
 /// The reading of a member that leads nothing, and has a task that another one takes over when its host is drained.

@@ -1,88 +1,109 @@
 //! The agent's own write, once a second while this host is the open primary: a server that answers questions and does
 //! not get a write done, as with a disk that hangs, is told apart so.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::{Session, Trouble};
-use host_database::replication::{Site, beat, provide};
-use host_system::clock;
+use host_database::replication::{Beat, Site, beat, provide};
+use host_system::{clock, disk};
 
+use crate::board::Board;
 use crate::{Error, worker};
 
 const EACH: Duration = Duration::from_secs(1);
+/// The shortest pause, which is also how soon a new primary begins.
+const RETRY: Duration = Duration::from_millis(100);
 /// A write that takes longer is not done.
 const LATE: Duration = Duration::from_millis(1500);
-/// For the server's answer; after it the session is given up.
-const LIMIT: Duration = Duration::from_secs(3);
+/// A lock wait times out after a second. A heartbeat that takes this long waits for something else.
+const LOCK_WAIT: Duration = Duration::from_secs(3);
 /// How often it is seen to that what the agents keep in the database is there: hosts are added.
 const PROVIDE: Duration = Duration::from_secs(60);
 
 /// How the agent's writes go.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Canary {
-    /// Whether writes are to be tried.
-    active: bool,
+    /// Since when writes are tried, or when the last one committed.
+    active: Option<Duration>,
     /// When the write under way began.
     began: Option<Duration>,
-    /// Whether the last one that ended was done.
-    done: Option<bool>,
+    last: Option<Beat>,
 }
 
 impl Canary {
-    /// Tries, or not.
-    pub fn set(&mut self, active: bool) {
-        if self.active != active {
-            *self = Self { active, ..Self::default() };
+    pub fn set(&mut self, active: bool, now: Duration) {
+        if self.active.is_some() != active {
+            *self = Self { active: active.then_some(now), began: self.began.and(Some(now)), last: None };
         }
     }
 
-    /// Whether a write was completed lately; `None` while none was tried.
+    /// When the last heartbeat committed, or else when they began.
+    pub fn committed(&self) -> Option<Duration> {
+        self.active
+    }
+
+    /// Whether the server completes writes; `None` while that is unknown.
     pub fn judge(&self, now: Duration) -> Option<bool> {
-        match self.began {
-            _ if !self.active => None,
-            Some(began) if now.saturating_sub(began) > LATE => Some(false),
-            _ => self.done,
+        self.active?;
+        match self.last {
+            _ if self.takes(now) > LATE => Some(false),
+            Some(Beat::Committed) => Some(true),
+            Some(Beat::Locked | Beat::Failed) => Some(false),
+            Some(Beat::Rejected(_)) | None => None,
         }
+    }
+
+    pub fn waits_for_lock(&self, now: Duration) -> bool {
+        self.last == Some(Beat::Locked) && self.takes(now) < LOCK_WAIT
+    }
+
+    /// The server's error, if it rejects heartbeats.
+    pub fn rejection(&self) -> Option<&str> {
+        if let Some(Beat::Rejected(error)) = &self.last { Some(error) } else { None }
+    }
+
+    fn takes(&self, now: Duration) -> Duration {
+        now.saturating_sub(self.began.unwrap_or(now))
     }
 }
 
 /// Starts writing, whenever it is active.
-pub fn start(site: Site, canary: Arc<Mutex<Canary>>) -> Result<(), Error> {
+pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Result<(), Error> {
     worker::start("canary", move || {
-        let mut session: Option<Session> = None;
-        let mut provided: Option<Instant> = None;
+        let (mut session, mut provided) = (None, None::<Instant>);
         loop {
+            std::thread::sleep(RETRY);
             let since = Instant::now();
-            if lock(&canary).active {
-                if provided.is_none_or(|at| at.elapsed() > PROVIDE) {
-                    provided = Some(since);
-                    if let Err(trouble) = provide(&site) {
-                        tracing::warn!(%trouble, "cannot create the agent's database tables and accounts");
-                    }
-                }
-                lock(&canary).began = Some(clock::now());
-                let wrote = write(&mut session, &site.me);
-                let mut state = lock(&canary);
-                state.began = None;
-                // Its row needs no new page: on a full disk it is written when nothing else is.
-                state.done = state.active.then_some(wrote.is_ok() && !host_system::disk::full(&site.data_dir));
-                if wrote.is_err() {
-                    session = None;
-                }
-            } else {
+            if lock(&canary).active.is_none() {
                 (session, provided) = (None, None);
+                continue;
             }
-            std::thread::sleep(EACH.saturating_sub(since.elapsed()).max(EACH / 5));
+            if provided.is_none_or(|at| at.elapsed() > PROVIDE) {
+                provided = Some(since);
+                if let Err(trouble) = provide(&site) {
+                    tracing::warn!(%trouble, "cannot create the agent's database tables and accounts");
+                }
+                // This host may have stopped being the primary meanwhile.
+                continue;
+            }
+            lock(&canary).began = Some(clock::now());
+            let outcome = beat(&site, &mut session);
+            // Its row needs no new page: on a full disk it is written when nothing else is.
+            let outcome =
+                if disk::room(&site.data_dir).is_some_and(|disk| disk.full()) { Beat::Failed } else { outcome };
+            let mut state = lock(&canary);
+            if outcome == Beat::Committed {
+                board.heartbeat_committed();
+                state.active = state.active.and(Some(clock::now()));
+            }
+            (state.began, state.last) = (None, state.active.and(Some(outcome)));
+            drop(state);
+            std::thread::sleep(EACH.saturating_sub(since.elapsed() + RETRY));
         }
     })
 }
 
-fn write(session: &mut Option<Session>, host: &str) -> Result<(), Trouble> {
-    beat(Session::kept(session, LIMIT)?, host)
-}
-
-fn lock(canary: &Mutex<Canary>) -> std::sync::MutexGuard<'_, Canary> {
+pub fn lock(canary: &Mutex<Canary>) -> MutexGuard<'_, Canary> {
     canary.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -95,17 +116,23 @@ mod tests {
         let mut canary = Canary::default();
         let at = Duration::from_millis;
         assert_eq!(canary.judge(at(0)), None);
-        canary.set(true);
+        canary.set(true, at(0));
         assert_eq!(canary.judge(at(0)), None);
         canary.began = Some(at(1000));
         assert_eq!((canary.judge(at(2500)), canary.judge(at(2501))), (None, Some(false)));
-        canary.done = Some(true);
+        canary.last = Some(Beat::Committed);
         assert_eq!((canary.judge(at(2500)), canary.judge(at(2501))), (Some(true), Some(false)));
         canary.began = None;
         assert_eq!(canary.judge(at(9999)), Some(true));
         // What was seen in an earlier lead says nothing of this one.
-        canary.set(false);
-        canary.set(true);
+        canary.set(false, at(9999));
+        canary.set(true, at(9999));
         assert_eq!(canary.judge(at(9999)), None);
+    }
+
+    #[test]
+    fn a_server_that_freezes_under_a_lock_is_no_longer_excused() {
+        let canary = Canary { active: Some(Duration::ZERO), began: Some(Duration::ZERO), last: Some(Beat::Locked) };
+        assert_eq!([1, 4].map(|seconds| canary.waits_for_lock(Duration::from_secs(seconds))), [true, false]);
     }
 }

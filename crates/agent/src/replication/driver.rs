@@ -1,13 +1,12 @@
 //! The protocol's thread: events in, actions out, a heartbeat to systemd.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::collections::BTreeSet;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use failover::{Action, Amendment, Ended, EtcdFacts, Event, Needed, Node, NodeState, Order, Report, Task};
-use host_database::replication::{Gate, Site, Tasks};
-use host_etcd::Answering;
+use failover::{Action, EtcdFacts, Event, Needed, Node, NodeState, Order, Role, Server, Task};
+use host_database::replication::{Gate, Inspector, Site};
 use host_system::clock;
 use sd_notify::NotifyState;
 use wire::Note;
@@ -16,12 +15,14 @@ use wire::database::replication::{AWAITS_RELIEF, Ask, LEADS, MAY_TAKE_OVER, Told
 use super::canary::{self, Canary};
 use super::coordination::{self, Settled};
 use super::events::{self, Leads};
+use super::lanes::{Saying, StoreWork, manual_start_lane, renewal_lane, report_lane, store_lane, task_lane};
 use super::lease::{self, Held};
+use super::notices::{self, Notices};
 use super::show::{self, Aside};
 use super::store::Store;
 use super::verifier::Verifier;
 use super::watch::{self, Pace};
-use super::{Inbox, Input, Replication, door, give, socket};
+use super::{Inbox, Input, Replication, door, failsafe, give, socket};
 use crate::board::Board;
 use crate::{Error, reach, worker};
 
@@ -32,8 +33,6 @@ const ALIVE: Duration = Duration::from_millis(500);
 /// Between two answers on the board when nothing changes.
 const PUBLISH: Duration = Duration::from_millis(200);
 
-/// Between two attempts to apply the durability setting.
-const RECONFIGURE: Duration = Duration::from_secs(2);
 /// Between two attempts to hand the lead to a host that others reach.
 const HAND_OVER: Duration = Duration::from_secs(10);
 
@@ -44,21 +43,6 @@ pub struct Parts<'p> {
     pub gate: Gate,
     pub inbox: Inbox,
     pub board: &'p Arc<Board>,
-}
-
-/// Work for the store.
-enum StoreWork {
-    Claim { record: u64 },
-    Amend(Amendment),
-    Release { epoch: u64, lease: Option<u64> },
-    Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
-}
-
-/// A report to be put.
-struct Saying {
-    report: Report,
-    seen: u64,
-    record: Option<u64>,
 }
 
 /// The driver of one host.
@@ -76,6 +60,11 @@ pub struct Driver {
     renewals: Sender<Held>,
     reports: Sender<Saying>,
     tasks: Sender<Task>,
+    peers: Sender<()>,
+    manual_start: SyncSender<Role>,
+    gate: Gate,
+    notices: Notices,
+    impaired: BTreeSet<String>,
     view_pace: Pace,
     look_pace: Pace,
     alive: Duration,
@@ -106,15 +95,21 @@ impl Driver {
         };
         worker::start("door", move || lane.run(&asks))?;
         // A lost member of etcd is found out by whoever reads, and not again by a claim that everybody waits for.
-        let answering = Answering::default();
+        let answering = board.network.etcd_endpoints();
         let store = store_lane(config, &answering, &inbox, &view_pace)?;
         let renewals = renewal_lane(config, &answering, &inbox)?;
         let reports = report_lane(config, &answering, &inbox)?;
-        let tasks = task_lane(super::tasks(config, site.clone(), gate), &inbox, &look_pace)?;
+        let peers = failsafe::start(site.clone(), inbox.clone())?;
+        let tasks = super::tasks(config, site.clone(), gate);
+        let inspector = Inspector::new(site.clone(), tasks.sync_relay_log);
+        let tasks = task_lane(tasks, &inbox, &look_pace)?;
         watch::store(Store::new(config.etcd.clone(), &answering), inbox.clone(), view_pace.clone(), view_bell)?;
-        watch::server(site.clone(), Arc::clone(&canary), inbox.clone(), look_pace.clone(), look_bell)?;
+        watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), look_pace.clone(), look_bell)?;
         watch::process(&site, look_pace.clone())?;
-        canary::start(site.clone(), Arc::clone(&canary))?;
+        if config.vip.is_none() {
+            watch::orphans()?;
+        }
+        canary::start(site.clone(), Arc::clone(&canary), Arc::clone(board))?;
         let settled = Settled::default();
         coordination::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
         let leads = Leads::default();
@@ -139,6 +134,11 @@ impl Driver {
             renewals,
             reports,
             tasks,
+            peers,
+            manual_start: manual_start_lane()?,
+            gate,
+            notices: Notices::default(),
+            impaired: BTreeSet::new(),
             view_pace,
             look_pace,
             alive: Duration::ZERO,
@@ -177,8 +177,10 @@ impl Driver {
             Input::Claimed { event, lease } => {
                 if let Event::Claimed { stored: failover::Stored::Done(epoch), sent } = &event {
                     // What the protocol makes of it comes as an action that keeps it.
-                    self.held =
-                        Some(Held { lease: failover::Lease { epoch: *epoch, until: *sent, opened: false }, id: lease });
+                    self.held = Some(Held {
+                        lease: failover::Lease { epoch: *epoch, until: *sent, opened: false, pinned: false },
+                        id: lease,
+                    });
                 }
                 self.step(event);
             }
@@ -189,14 +191,19 @@ impl Driver {
             }
             Input::Served { event, error } => {
                 if let Event::Served { task, ended } = &event {
+                    self.notices.task_ended(task, *ended);
                     self.aside.served(task, *ended, error);
                 }
                 self.step(event);
             }
-            Input::ServerFacts { event, lag, halted } => {
+            Input::ServerFacts { event, lag, halted, blocked } => {
+                if let Some(why) = &blocked {
+                    self.board.writes_blocked_by(why.clone());
+                }
+                self.aside.blocked = blocked;
                 let asked = if let Event::ServerFacts { asked, .. } = &event { Some(*asked) } else { None };
                 self.step(event);
-                if let Some(failover::Server::Up(up)) = self.node.local().map(|local| &local.server) {
+                if let Some(Server::Up(up)) = self.node.local().map(|local| &local.server) {
                     self.aside.applied(&up.written, halted);
                 }
                 if let (Some(asked), Some(copying)) = (asked, show::copying(&self.node, lag)) {
@@ -204,6 +211,7 @@ impl Driver {
                     self.aside.looked(asked, copying, lag);
                 }
             }
+            Input::Confirm(answer) => drop(answer.try_send(failsafe::promise(&mut self.node))),
             Input::Asked { ask, answer } => {
                 let told = self.answer(ask);
                 // Whoever asked may have gone.
@@ -216,6 +224,7 @@ impl Driver {
         for action in self.node.step(clock::now(), event) {
             self.carry_out(action);
         }
+        self.notices.observe(&self.node);
     }
 
     fn carry_out(&mut self, action: Action) {
@@ -234,9 +243,11 @@ impl Driver {
             Action::Kill => self.kill(),
             Action::Serve(task) => {
                 tracing::info!(?task, "running a task on the database server");
+                self.notices.task_started(&self.node, &task);
                 drop(self.tasks.send(task));
             }
             Action::Claim { record } => drop(self.store.send(StoreWork::Claim { record })),
+            Action::AskPeers => drop(self.peers.send(())),
             Action::Renew => match self.held {
                 Some(held) => drop(self.renewals.send(held)),
                 None => self.inbox.event(Event::NotRenewed { gone: true }),
@@ -262,13 +273,21 @@ impl Driver {
 
     /// On a thread of its own, so that no task that hangs is waited for.
     fn kill(&self) {
-        tracing::warn!("killing the database server");
+        let why = if let NodeState::Fencing { why } = self.node.state() { why } else { "server-silent" };
+        let gate = self.gate;
         let (unit, inbox, bell) = (self.unit.clone(), self.inbox.clone(), self.look_pace.clone());
         let killing = worker::start("kill", move || {
-            if host_database::replication::opened() {
+            if host_system::processes::runs(&unit) {
+                tracing::warn!(why, "killing the database server");
+                notices::server_killed(why);
+                if let Err(error) = gate.disconnect_clients() {
+                    tracing::warn!(%error, "cannot disconnect the clients before the server is killed");
+                }
+            }
+            if host_database::replication::opened() && why != "log-failed" {
                 host_system::processes::kill(&unit);
             } else {
-                // A server that stood alone until now, whose tables may not all survive a crash.
+                // The only copy of its data, whose tables may not all survive a crash.
                 host_system::processes::stop(&unit);
             }
             inbox.event(Event::Killed);
@@ -292,6 +311,11 @@ impl Driver {
                 self.verifier.request();
                 return Told::Accepted;
             }
+            Ask::Pause {} | Ask::Resume {} if !self.aside.reads_etcd(clock::now()) => {
+                return Told::Refused(Note::new("replication-no-etcd"));
+            }
+            Ask::Pause {} if matches!(self.node.state(), NodeState::Primary { .. }) => Order::Pause(true),
+            Ask::Resume {} if self.is_last_primary() => Order::Pause(false),
             Ask::Switchover { to } if matches!(self.node.state(), NodeState::Primary { .. }) => {
                 Order::Switchover { to }
             }
@@ -321,8 +345,25 @@ impl Driver {
         Told::Refused(Note::new(why).with("host", &self.me))
     }
 
+    fn is_last_primary(&self) -> bool {
+        self.node.view().and_then(EtcdFacts::known).is_some_and(|record| record.primary.host == self.me)
+    }
+
+    /// Why another host should be the primary. The role only goes to one that has every acknowledged write.
+    fn reason_to_hand_over(&self, now: Duration) -> Option<&'static str> {
+        // Without inodes it commits until the next log rotation. Without blocks it cannot complete a switchover.
+        let lacks_inodes =
+            |server: &Server| matches!(server, Server::Up(up) if up.out_of_space && up.canary == Some(true));
+        if self.board.yields(reach::WRITER).is_some() {
+            Some("other hosts cannot reach this primary")
+        } else {
+            let full = self.node.local().is_some_and(|local| lacks_inodes(&local.server));
+            (full && self.node.has_successor(now)).then_some("the data directory has no free inodes")
+        }
+    }
+
     fn set_canary(&self, active: bool) {
-        self.canary.lock().unwrap_or_else(PoisonError::into_inner).set(active);
+        canary::lock(&self.canary).set(active, clock::now());
     }
 
     fn set_lead(&self, epoch: Option<u64>) {
@@ -362,16 +403,28 @@ impl Driver {
             self.set_canary(primary);
             self.set_lead(self.node.view().and_then(EtcdFacts::known).filter(|_| primary).map(|record| record.epoch));
             self.settle(settled.then_some(now));
+            let stopped = self.node.local().is_some_and(|local| local.server == Server::Stopped);
+            if stopped && self.node.is_paused() && matches!(self.node_state, NodeState::Following { .. }) {
+                let _ = self.manual_start.try_send(if self.is_last_primary() { Role::Primary } else { Role::Replica });
+            }
         }
         let resting: BTreeSet<String> = self.board.maintained().hosts.into_iter().map(|m| m.host).collect();
         if resting != self.resting {
             self.resting.clone_from(&resting);
             self.step(Event::Resting(resting));
         }
-        // A primary that nobody reaches serves nobody. The lead goes only to a host that has every acknowledged write.
-        if primary && now.saturating_sub(self.handed) >= HAND_OVER && self.board.yields(reach::WRITER).is_some() {
+        let impaired = self.board.impaired_hosts();
+        if impaired != self.impaired {
+            self.impaired.clone_from(&impaired);
+            self.step(Event::Impaired(impaired));
+        }
+        if primary
+            && !self.node.is_paused()
+            && now.saturating_sub(self.handed) >= HAND_OVER
+            && let Some(why) = self.reason_to_hand_over(now)
+        {
             self.handed = now;
-            tracing::warn!("other hosts cannot reach this primary; starting a switchover");
+            tracing::warn!("{why}; starting a switchover");
             self.step(Event::Ordered(Order::Switchover { to: self.connected_successor() }));
         }
         self.view_pace.set(self.node.read_again());
@@ -382,122 +435,4 @@ impl Driver {
             let _ = sd_notify::notify(&[NotifyState::Watchdog]);
         }
     }
-}
-
-fn store_lane(
-    config: &Replication,
-    answering: &Answering,
-    inbox: &Inbox,
-    view: &Pace,
-) -> Result<Sender<StoreWork>, Error> {
-    let (sender, work) = channel();
-    let (mut store, inbox, view) = (Store::new(config.etcd.clone(), answering), inbox.clone(), view.clone());
-    let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
-    worker::start("store", move || {
-        while let Ok(work) = work.recv() {
-            match work {
-                StoreWork::Claim { record } => {
-                    // Before anything is sent: the lease lives from its own beginning.
-                    let sent = clock::now();
-                    let claim = store.claim(&me, record, ttl);
-                    let event = Event::Claimed { stored: claim.stored, sent };
-                    inbox.put(Input::Claimed { event, lease: claim.lease });
-                }
-                StoreWork::Amend(amendment) => {
-                    let stored = store.amend(&amendment);
-                    inbox.event(Event::Amended(stored));
-                }
-                StoreWork::Release { epoch, lease } => {
-                    store.release(epoch, lease);
-                    inbox.event(Event::Released);
-                }
-                StoreWork::Depose { epoch, unchanged } => {
-                    store.depose(epoch, &unchanged);
-                    inbox.event(Event::Released);
-                }
-            }
-            view.now();
-        }
-    })?;
-    Ok(sender)
-}
-
-fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<Held>, Error> {
-    let (sender, leases) = channel::<Held>();
-    let (mut store, inbox) = (Store::new(config.etcd.clone(), answering), inbox.clone());
-    // Of the time until the fence, one renewal may take no more than leaves room for the next.
-    let limit = config.settings.timing.fence / 2;
-    let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
-    worker::start("lease", move || {
-        while let Ok(Held { lease: failover::Lease { epoch, .. }, id }) = leases.recv() {
-            let sent = clock::now();
-            match store.renew(id, limit) {
-                Ok(Duration::ZERO) => inbox.event(Event::NotRenewed { gone: true }),
-                Ok(granted) if granted >= ttl => inbox.event(Event::Renewed { sent }),
-                // The lease was granted for a faster timing, and would expire before this host fences itself.
-                Ok(_) => match store.replace_lease(&me, epoch, ttl) {
-                    Some(lease) => {
-                        inbox.put(Input::LeaseReplaced { epoch, lease });
-                        inbox.event(Event::Renewed { sent });
-                    }
-                    None => inbox.event(Event::NotRenewed { gone: false }),
-                },
-                Err(trouble) => {
-                    tracing::warn!(%trouble, "cannot renew the primary lease");
-                    inbox.event(Event::NotRenewed { gone: trouble.missing() });
-                }
-            }
-        }
-    })?;
-    Ok(sender)
-}
-
-fn report_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<Saying>, Error> {
-    let (sender, reports) = channel::<Saying>();
-    let (mut store, inbox, me) =
-        (Store::new(config.etcd.clone(), answering), inbox.clone(), config.settings.me.clone());
-    worker::start("reports", move || {
-        while let Ok(Saying { report, seen, record }) = reports.recv() {
-            let stored = store.tell(&me, &report, seen, record);
-            inbox.event(Event::Told(stored));
-        }
-    })?;
-    Ok(sender)
-}
-
-fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>, Error> {
-    let (sender, tasks) = channel::<Task>();
-    let (inbox, look) = (inbox.clone(), look.clone());
-    worker::start("server", move || {
-        // On this lane, so that it cannot interleave with a task that changes the replica's role.
-        let mut configured = false;
-        loop {
-            configured = configured
-                || work
-                    .apply_durability()
-                    .inspect_err(|error| tracing::warn!(%error, "cannot apply the durability setting yet"))
-                    .is_ok();
-            let task = match tasks.recv_timeout(RECONFIGURE) {
-                Ok(task) => task,
-                Err(RecvTimeoutError::Timeout) => continue,
-                Err(RecvTimeoutError::Disconnected) => return,
-            };
-            let since = clock::now();
-            let done = work.run(&task);
-            let took_ms = clock::now().saturating_sub(since).as_millis();
-            match &done {
-                Ok(()) => tracing::info!(?task, took_ms, "database task completed"),
-                Err(error) => tracing::warn!(?task, %error, took_ms, "database task failed"),
-            }
-            let ended = match &done {
-                Ok(()) => Ended::Done,
-                Err(host_system::Error::Uncut(_)) => Ended::Uncut,
-                Err(_) => Ended::Failed,
-            };
-            let error = done.err().map(|error| error.note());
-            inbox.put(Input::Served { event: Event::Served { task, ended }, error });
-            look.now();
-        }
-    })?;
-    Ok(sender)
 }

@@ -59,7 +59,10 @@ mod tests {
     #[test]
     fn a_lease_is_kept_for_root_alone() {
         let path = std::env::temp_dir().join(format!("quorate-lease-{}", std::process::id()));
-        let held = Held { lease: Lease { epoch: 7, until: Duration::from_millis(1500), opened: true }, id: u64::MAX };
+        let held = Held {
+            lease: Lease { epoch: 7, until: Duration::from_millis(1500), opened: true, pinned: false },
+            id: u64::MAX,
+        };
         write(&path, &held).unwrap();
         assert_eq!(read(&path), Some(held));
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);

@@ -10,7 +10,11 @@ mod coordination;
 mod door;
 mod driver;
 pub(crate) mod events;
+pub(crate) mod failsafe;
+mod lanes;
 mod lease;
+mod notices;
+mod progress;
 mod show;
 mod socket;
 mod store;
@@ -31,6 +35,7 @@ use wire::database::replication::{Ask, Told};
 pub use crate::board::Board;
 use crate::{Error, worker};
 use components::agent_config::Config;
+pub use host_database::replication::before_shutdown;
 use host_database::replication::{Gate, Site, Tasks};
 use host_etcd::Access;
 use host_system::tls::Trust;
@@ -61,7 +66,11 @@ enum Input {
         event: Event,
         lag: Option<Duration>,
         halted: Option<wire::Note>,
+        /// Why heartbeats have not committed for a while.
+        blocked: Option<Note>,
     },
+    /// A primary asks for a failsafe confirmation.
+    Confirm(SyncSender<Option<Duration>>),
     Asked {
         ask: Ask,
         answer: SyncSender<Told>,
@@ -104,7 +113,7 @@ fn run(config: &Replication, board: &Arc<Board>) {
         tracing::warn!(%error, "cannot release the previous virtual IP; it will expire");
     }
     let kept = lease::kept();
-    let node = Node::new(config.settings.clone(), kept.map(|held| held.lease));
+    let node = Node::new(config.settings.clone(), kept.map(|held| held.lease)).with_promise(failsafe::stored_promise());
     let parts = driver::Parts { config, site, gate, inbox, board };
     match driver::Driver::start(parts, node, kept) {
         Ok(mut driver) => driver.run(&inputs),

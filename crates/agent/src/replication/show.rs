@@ -35,6 +35,8 @@ const BLOCKED: Duration = Duration::from_secs(1);
 pub struct Aside {
     /// When etcd was read last.
     pub viewed: Option<Duration>,
+    /// Why the primary's heartbeats do not commit.
+    pub blocked: Option<Note>,
     /// How far the server is behind its source, by its own word.
     lag: Option<Duration>,
     /// When that was seen.
@@ -88,6 +90,10 @@ pub enum Copying<'a> {
 }
 
 impl Aside {
+    pub fn reads_etcd(&self, now: Duration) -> bool {
+        self.viewed.is_some_and(|at| now.saturating_sub(at) <= VIEW)
+    }
+
     /// What a look at this moment showed, and how far the server was behind.
     pub fn looked(&mut self, at: Duration, copying: Copying<'_>, lag: Option<Duration>) {
         self.seen = at;
@@ -223,10 +229,10 @@ fn source(node: &Node) -> Option<&Source> {
     up.source.as_ref().filter(|s| owner == Some(s.host.as_str()) && s.sql && !s.diverged && !s.rows_differ)
 }
 
-/// Who leads and owns the record.
+/// Who leads and owns the record, if it has a log to follow.
 fn owner(view: &EtcdFacts) -> Option<&str> {
     let (leader, record) = (view.leader.as_ref()?, view.known()?);
-    (leader.epoch == record.epoch).then_some(leader.host.as_str())
+    (leader.epoch == record.epoch && record.log_broken_at.is_none()).then_some(leader.host.as_str())
 }
 
 /// How far the primary's log goes, by its own word, where this host follows it, and how much of it is here.
@@ -249,10 +255,11 @@ fn gauges(node: &Node, me: &str, aside: &Aside) -> BTreeMap<&'static str, u64> {
     let primary = matches!(node.state(), NodeState::Primary { .. });
     gauges.insert("quorate_replication_primary", u64::from(primary));
     gauges.insert("quorate_replication_following", u64::from(follows(node) && aside.hindrance(node).is_none()));
+    gauges.insert("quorate_replication_writes_blocked", u64::from(aside.blocked.is_some()));
     let diverged = aside
         .halted
         .as_ref()
-        .is_some_and(|(_, why)| [wire_db::ROWS_DIFFER, wire_db::ERRANT].contains(&why.code.as_str()));
+        .is_some_and(|(_, why)| [wire_db::ROWS_DIFFER, wire_db::ERRANT, wire_db::SKIPPED].contains(&why.code.as_str()));
     gauges.insert("quorate_replication_diverged", u64::from(diverged));
     if let Some(record) = node.view().and_then(EtcdFacts::known) {
         gauges.insert("quorate_replication_epoch", record.epoch);
@@ -282,12 +289,16 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
         state,
         why,
         asynchronous,
-        coordinated: aside.viewed.is_some_and(|at| now.saturating_sub(at) <= VIEW),
+        coordinated: aside.reads_etcd(now),
+        failsafe: node.is_confirmed_by_peers(now),
+        blocked: aside.blocked.clone(),
+        pausable: true,
+        pinned: node.is_pinned(),
         lease_overdue: node.lease_overdue(now),
         relievable: node.needed(now) == Some(failover::Needed::UntilRelieved),
         leader: view.and_then(|v| v.leader.as_ref()).map(|l| l.host.clone()),
         record: view.and_then(EtcdFacts::known).map(|r| wire_db::RecordSummary {
-            paused: false,
+            paused: r.paused,
             epoch: r.epoch,
             primary: r.primary.host.clone(),
             sync: r.sync.iter().map(|m| m.host.clone()).collect(),
@@ -305,6 +316,20 @@ fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
         && node.view().is_some_and(|view| view.leader.is_none())
     {
         return Some(Note::new(wire_db::ROLLED_BACK).with("ahead", ahead));
+    }
+    match node.obstacle() {
+        Some("log-filtered") => return Some(Note::new("replication-log-filtered")),
+        Some("foreign-replica") => return Some(Note::new("replication-foreign-replica")),
+        Some("settings") => return Some(Note::new("replication-settings-changed")),
+        _ => {}
+    }
+    if let Some(record) = node.view().and_then(EtcdFacts::known).filter(|record| record.log_broken_at.is_some())
+        && (record.primary.host != me || aside.failed.is_none())
+    {
+        return Some(Note::new("replication-log-broken").with("host", &record.primary.host));
+    }
+    if matches!(node.state(), NodeState::Primary { .. }) {
+        return None;
     }
     // A start that failed is what the copy repairs. The other failures speak of the copy themselves.
     if let (Some(source), None | Some((Tried::Start, _))) = (node.copies_from(), &aside.failed) {

@@ -235,6 +235,8 @@ mod tests {
             sync: vec![],
             wanted: None,
             handover: None,
+            paused: false,
+            log_broken_at: None,
         }
     }
 

@@ -3,17 +3,19 @@
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
 use failover::{Event, Order, Server};
-use host_database::mariadb::Session;
-use host_database::replication::{Inspection, Site, end_dead, end_stale, inspect};
+use host_database::mariadb::{Session, orphans};
+use host_database::replication::{COMPONENT, Inspection, Inspector, Site, end_dead, end_stale};
 use host_system::clock;
-use host_system::processes::observe;
+use host_system::processes::{bytes_written, observe};
+use wire::Note;
 use wire::database::replication::FOUND_FLAG;
 
-use super::canary::Canary;
+use super::canary::{self, Canary};
+use super::progress::Progress;
 use super::store::Store;
 use super::{Inbox, Input};
 use crate::{Error, worker};
@@ -24,6 +26,9 @@ const SWEEP: Duration = Duration::from_secs(3);
 const FOUND: Duration = Duration::from_secs(300);
 /// Commits that have waited in vain for so long make the next look reconnect, and again after as long.
 const DOUBT: Duration = Duration::from_secs(1);
+
+/// Shorter waits, as for the lock at the end of a backup, are not reported.
+const BLOCKED: Duration = Duration::from_secs(3);
 
 /// How often something is looked at, and a bell for a look at once.
 #[derive(Clone)]
@@ -127,6 +132,19 @@ fn bootstrapping(exists: bool, heard: &mut Option<SystemTime>, inbox: &Inbox) {
     }
 }
 
+/// Closes the sessions of a failed load balancer.
+pub fn orphans() -> Result<(), Error> {
+    worker::start("orphans", || {
+        let mut kept = None;
+        loop {
+            std::thread::sleep(DOUBT);
+            if Session::kept(&mut kept, SWEEP).and_then(|session| orphans::close(session, COMPONENT)).is_err() {
+                kept = None;
+            }
+        }
+    })
+}
+
 /// Has the server looked at as soon as its processes end or come.
 pub fn process(site: &Site, pace: Pace) -> Result<(), Error> {
     let unit = site.unit.clone();
@@ -136,6 +154,7 @@ pub fn process(site: &Site, pace: Pace) -> Result<(), Error> {
 /// Looks at the server.
 pub fn server(
     site: Site,
+    mut inspector: Inspector,
     canary: Arc<Mutex<Canary>>,
     inbox: Inbox,
     pace: Pace,
@@ -158,18 +177,28 @@ pub fn server(
         }
     })?;
     worker::start("server-look", move || {
-        let (mut session, mut resolved): (Option<Session>, _) = (None, 0);
+        let (mut resolved, mut progress, mut answered) = (0, Progress::default(), clock::now());
         loop {
             let asked = clock::now();
             let doubted = pace.doubted(&mut resolved);
             if doubted {
                 end_stale_ones(site.replication_port);
             }
-            let Inspection { mut local, lag, halted } = inspect(&site, &mut session, doubted);
+            let Inspection { mut local, lag, halted, refuses_sessions } = inspector.inspect(doubted);
+            let (now, canary) = (clock::now(), canary::lock(&canary).clone());
+            let mut can_finish = !refuses_sessions;
             if let Server::Up(up) = &mut local.server {
-                up.canary = canary.lock().unwrap_or_else(PoisonError::into_inner).judge(clock::now());
+                (up.canary, answered, can_finish) = (canary.judge(now), now, !up.out_of_space);
             }
-            inbox.put(Input::ServerFacts { event: Event::ServerFacts { local, asked }, lag, halted });
+            let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
+            local.busy = canary.waits_for_lock(now) || (progresses && can_finish);
+            let blocked = canary.committed().filter(|at| now >= *at + BLOCKED).and_then(|_| match canary.rejection() {
+                Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
+                None => {
+                    local.busy.then(|| inspector.blocker().unwrap_or_else(|| Note::new("replication-primary-busy")))
+                }
+            });
+            inbox.put(Input::ServerFacts { event: Event::ServerFacts { local, asked }, lag, halted, blocked });
             pace.wait(&rung, asked);
         }
     })

@@ -29,7 +29,8 @@ pub fn has_slow_commit(session: &mut Session) -> Result<bool, Trouble> {
 fn oldest(session: &mut Session, code: &str, condition: &str) -> Result<Option<(Note, String)>, Trouble> {
     let found: Option<(u64, String, String, String)> = session.first(&format!(
         "SELECT ID, USER, HOST, IFNULL(STATE, '') FROM information_schema.PROCESSLIST \
-         WHERE ID <> CONNECTION_ID() AND USER <> 'system user' AND {condition} ORDER BY {COMMITS} DESC, TIME_MS DESC LIMIT 1"
+         WHERE ID <> CONNECTION_ID() AND USER <> 'system user' AND {condition} \
+         ORDER BY {COMMITS} OR STATE LIKE 'Waiting for semi-sync%' DESC, TIME_MS DESC LIMIT 1"
     ))?;
     Ok(found.map(|(id, user, client, state)| {
         (

@@ -27,6 +27,8 @@ const TOO_MANY: [u16; 3] = [1040, 1203, 1226];
 /// There is no such database or table.
 const MISSING: [u16; 2] = [1049, 1146];
 
+const TIMED_OUT: &str = "no answer in time";
+
 /// So many times a kept connection is used before another one takes its place. The library writes what it reads ever
 /// further into a buffer of 4 MiB, which would all become resident: by looks at a replica, of some 5 KiB each, in minutes.
 const USES: u32 = 100;
@@ -54,6 +56,10 @@ pub enum Trouble {
 }
 
 impl Trouble {
+    pub fn is_timeout(&self) -> bool {
+        matches!(self, Self::Silent(why) if why == TIMED_OUT)
+    }
+
     /// The trouble in the operator's catalogue.
     pub fn note(&self) -> Note {
         match self {
@@ -75,7 +81,7 @@ impl From<mysql::Error> for Trouble {
             mysql::Error::MySqlError(e) if e.code == NOT_PREPARED => Self::NotPrepared,
             mysql::Error::MySqlError(e) if MISSING.contains(&e.code) => Self::Missing(e.message),
             mysql::Error::MySqlError(e) => Self::Refused(format!("{} {}", e.code, e.message)),
-            error if is_timeout(&error) => Self::Silent("no answer in time".to_owned()),
+            error if is_timeout(&error) => Self::Silent(TIMED_OUT.to_owned()),
             mysql::Error::IoError(e) => Self::Silent(e.to_string()),
             mysql::Error::DriverError(e) => Self::Silent(e.to_string()),
             mysql::Error::CodecError(e) => Self::Silent(e.to_string()),

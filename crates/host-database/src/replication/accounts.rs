@@ -10,7 +10,7 @@ use std::time::Duration;
 use components::agent_config::Reserve;
 use wire::database::replication::AGENT_ACCOUNT;
 
-use super::Site;
+use super::{Site, binary_log};
 use crate::mariadb::{Session, Trouble, foreign_schemas, literal};
 
 /// The account's name; one for each host's address.
@@ -31,9 +31,12 @@ const CANARY: &str =
 /// Makes what is missing. On the primary: it is written to its log.
 pub fn provide(site: &Site) -> Result<(), Trouble> {
     let mut session = Session::open(LIMIT)?;
-    begin_log(&mut session)?;
     let known: Vec<String> = session
         .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
+    // A running cluster whose heartbeat table was dropped keeps its log.
+    if known.is_empty() || !session.writable()? {
+        begin_log(&mut session)?;
+    }
     for address in site.addresses.values().filter(|a| !known.contains(&a.to_string())) {
         for statement in account(*address) {
             session.change(&statement)?;
@@ -65,9 +68,7 @@ fn begin_log(session: &mut Session) -> Result<(), Trouble> {
     let log: String = session.first("SELECT @@GLOBAL.gtid_binlog_pos")?.unwrap_or_default();
     let numbers = log.split(',').filter_map(|gtid| gtid.rsplit('-').next()?.parse::<u64>().ok());
     let next = numbers.chain(last).max().unwrap_or(0) + 1;
-    let me: u64 = session.first("SELECT @@GLOBAL.server_id")?.unwrap_or(1);
-    session.change("RESET MASTER")?;
-    session.change(&format!("SET GLOBAL gtid_binlog_state = '0-{me}-{next}'")).map(drop)
+    binary_log::restart_after(session, next)
 }
 
 fn account(address: IpAddr) -> [String; 2] {
@@ -88,19 +89,6 @@ pub fn source_login(source: &BTreeMap<String, String>) -> Option<Reserve> {
         certificate: source.get("master_ssl_cert")?.into(),
         key: source.get("master_ssl_key")?.into(),
     })
-}
-
-/// Writes a heartbeat, and returns when it was acknowledged.
-pub fn beat(session: &mut Session, host: &str) -> Result<(), Trouble> {
-    // Another primary may have left a lock that its end has not taken away yet.
-    session.change("SET SESSION innodb_lock_wait_timeout = 1")?;
-    let host = literal(host);
-    session
-        .change(&format!(
-            "INSERT INTO quorate.canary (id, host, beat, at) VALUES (1, {host}, 1, NOW(6)) \
-             ON DUPLICATE KEY UPDATE host = {host}, beat = beat + 1, at = NOW(6)"
-        ))
-        .map(drop)
 }
 
 #[cfg(test)]

@@ -7,16 +7,25 @@ use std::path::Path;
 
 use host_system::{Error, json_file, store};
 use wire::Note;
-use wire::database::replication::{ERRANT, ROWS_DIFFER};
+use wire::database::replication::{ERRANT, ROWS_DIFFER, SKIPPED};
 
 const ERRANT_MARKER: &str = "quorate-errant";
+/// The errant transaction has changed data.
+const AUDITED_MARKER: &str = "quorate-errant-audited";
+/// The sequence number of a transaction that the applier could not apply.
+const FAILED_MARKER: &str = "quorate-apply-failed";
+const SKIPPED_MARKER: &str = "quorate-skipped";
 const TABLES_MARKER: &str = "quorate-rows-differ";
 
 pub fn is_known(data: &Path) -> bool {
-    has_errant(data) || rows_differ(data) || super::filter::marked(data)
+    needs_clone(data) || rows_differ(data) || super::filter::marked(data)
 }
 
-pub(super) fn has_errant(data: &Path) -> bool {
+pub(super) fn needs_clone(data: &Path) -> bool {
+    has_errant(data) || data.join(SKIPPED_MARKER).exists()
+}
+
+fn has_errant(data: &Path) -> bool {
     data.join(ERRANT_MARKER).exists()
 }
 
@@ -26,6 +35,35 @@ pub(super) fn rows_differ(data: &Path) -> bool {
 
 pub(super) fn record_errant(data: &Path, gtid: &str) -> Result<(), Error> {
     if has_errant(data) { Ok(()) } else { store::replace(&data.join(ERRANT_MARKER), gtid.as_bytes(), 0o644) }
+}
+
+/// The GTID of an errant transaction that may turn out to be harmless.
+pub(super) fn unaudited_errant(data: &Path) -> Option<String> {
+    fs::read_to_string(data.join(ERRANT_MARKER)).ok().filter(|_| !data.join(AUDITED_MARKER).exists())
+}
+
+pub(super) fn resolve_errant(data: &Path, harmless: bool) -> Result<(), Error> {
+    if harmless {
+        store::remove_if_present(&data.join(ERRANT_MARKER))
+    } else {
+        store::replace(&data.join(AUDITED_MARKER), b"", 0o644)
+    }
+}
+
+pub(super) fn failed_transaction(data: &Path) -> Option<u64> {
+    json_file::read(data.join(FAILED_MARKER))
+}
+
+/// Keeps an earlier failure until it has been audited.
+pub(super) fn record_failed(data: &Path, sequence: u64) -> Result<(), Error> {
+    if failed_transaction(data).is_some() { Ok(()) } else { json_file::publish(data.join(FAILED_MARKER), &sequence) }
+}
+
+pub(super) fn resolve_failed(data: &Path, applied: bool) -> Result<(), Error> {
+    if !applied {
+        store::replace(&data.join(SKIPPED_MARKER), b"", 0o644)?;
+    }
+    store::remove_if_present(&data.join(FAILED_MARKER))
 }
 
 /// The tables that are known to differ.
@@ -40,12 +78,17 @@ pub(super) fn record_tables(data: &Path, tables: &BTreeSet<String>) -> Result<()
 
 /// A promoted replica's data is the new reference.
 pub(super) fn clear(data: &Path) -> Result<(), Error> {
-    [ERRANT_MARKER, TABLES_MARKER].iter().try_for_each(|marker| store::remove_if_present(&data.join(marker)))
+    [ERRANT_MARKER, AUDITED_MARKER, FAILED_MARKER, SKIPPED_MARKER, TABLES_MARKER]
+        .iter()
+        .try_for_each(|marker| store::remove_if_present(&data.join(marker)))
 }
 
 pub(super) fn note(data: &Path, host: &str) -> Option<Note> {
     if let Ok(gtid) = fs::read_to_string(data.join(ERRANT_MARKER)) {
         return Some(Note::new(ERRANT).with("gtid", gtid));
+    }
+    if data.join(SKIPPED_MARKER).exists() {
+        return Some(Note::new(SKIPPED));
     }
     let names = || net::tame(&Vec::from_iter(tables(data)).join(", "));
     rows_differ(data).then(|| Note::new(ROWS_DIFFER).with("host", host).with("tables", names()))

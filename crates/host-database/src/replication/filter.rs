@@ -9,9 +9,15 @@ use host_system::{Error, store};
 /// In the data directory, and so replaced with the data.
 const MARK: &str = "quorate-filtered";
 
+/// A variable with the effect of a filter. MariaDB does not show it in the replica's status, so readers add it.
+pub(super) const SKIP_ERRORS: &str = "slave_skip_errors";
+
 /// The first filter in a replica's status, such as `replicate_do_db=shop`.
 pub(super) fn of(status: &BTreeMap<String, String>) -> Option<String> {
-    let mut set = status.iter().filter(|(name, value)| name.starts_with("replicate_") && !value.is_empty());
+    let mut set = status.iter().filter(|(name, value)| match name.as_str() {
+        SKIP_ERRORS => !value.is_empty() && *value != "OFF",
+        name => name.starts_with("replicate_") && !value.is_empty(),
+    });
     set.next().map(|(name, value)| format!("{name}={value}"))
 }
 

@@ -12,7 +12,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use host_system::netlink::{self, Change};
-use host_system::{Error, clock, command};
+use host_system::{Error, clock, command, network};
 use wire::database::replication::GATE;
 
 const LIMIT: Duration = Duration::from_secs(5);
@@ -69,6 +69,15 @@ impl Gate {
     /// Shuts clients out.
     pub fn shut(&self) -> Result<(), Error> {
         change(&[Change::Empty { set: "open" }])
+    }
+
+    /// Shuts clients out and resets their connections. A killed server can take longer to exit than its virtual IP lasts,
+    /// and a client that waits for a result would then never be notified.
+    pub fn disconnect_clients(&self) -> Result<(), Error> {
+        self.shut()?;
+        let port = format!(":{}", self.port);
+        network::close(&["sport", "=", &port], |socket| socket.local.port() == self.port)?
+            .map_err(Error::file("closing the connections to", port))
     }
 
     /// Refuses, for a while, whoever still asks this host for an address that it is about to give up.

@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::path::Path;
 use std::time::Duration;
 
-use failover::{LocalState, Position, Server, Source, Up};
-use host_system::processes;
+use failover::{BinaryLog, LocalState, Position, Server, Source, Up};
+use host_system::{Error, disk, processes};
 use wire::Note;
 use wire::database::replication::{FILTERED, WAS_FILTERED};
 
-use super::{Site, divergence, filter, instance, place};
-use crate::mariadb::{Session, Trouble, takes_writes};
+use super::{Site, accounts, binary_log, divergence, filter, instance, place, settings};
+use crate::mariadb::{Session, Trouble, blocker, takes_writes};
 
 /// For each answer of the server.
 const LIMIT: Duration = Duration::from_millis(500);
@@ -26,58 +27,98 @@ pub struct Inspection {
     pub lag: Option<Duration>,
     /// Why a replica does not apply what it receives.
     pub halted: Option<Note>,
+    /// A silent server is not merely slow. It may be shutting down.
+    pub refuses_sessions: bool,
 }
 
-/// Looks at the data, the process and the server. `session` is opened when needed and given up when it breaks; `reconnect`: not
-/// over one that is open.
-pub fn inspect(site: &Site, session: &mut Option<Session>, reconnect: bool) -> Inspection {
-    let data = place::identity(&site.data_dir);
-    let (server, lag, halted) = if processes::runs(&site.unit) {
-        if let Some(open) = session
-            && reconnect
-            && open.renew(LIMIT).is_err()
+/// Inspects one server repeatedly.
+pub struct Inspector {
+    site: Site,
+    /// Whether the synchronous replica must flush its relay log.
+    sync_relay_log: bool,
+    session: Option<Session>,
+    /// The applier's thread ID, with the instance in which it was seen.
+    applier: Option<(String, u64)>,
+    /// Whether the binary log of this instance is filtered.
+    filtered: Option<(String, bool)>,
+}
+
+impl Inspector {
+    pub fn new(site: Site, sync_relay_log: bool) -> Self {
+        Self { site, sync_relay_log, session: None, applier: None, filtered: None }
+    }
+
+    /// With `reconnect`, the server must also accept a new connection.
+    pub fn inspect(&mut self, reconnect: bool) -> Inspection {
+        let mut found = Inspection::default();
+        found.local.data = place::identity(&self.site.data_dir);
+        let runs = processes::runs(&self.site.unit);
+        self.session.take_if(|open| !runs || (reconnect && open.renew(LIMIT).is_err()));
+        if !runs {
+            return found;
+        }
+        // A session that was killed together with the clients' says nothing about the server.
+        let again = self.session.is_some();
+        match self.query().or_else(|trouble| if again { self.query() } else { Err(trouble) }) {
+            Ok((read, up)) => {
+                (found.lag, found.halted) = (read.lag(&up), read.halted(&self.site, &up));
+                found.local.server = Server::Up(Box::new(up));
+            }
+            Err(trouble) => (found.local.server, found.refuses_sessions) = (Server::Silent, !trouble.is_timeout()),
+        }
+        found
+    }
+
+    /// The client session that delays commits.
+    pub fn blocker(&mut self) -> Option<Note> {
+        blocker::find(self.session.as_mut()?).inspect_err(|_| self.session = None).ok()?
+    }
+
+    fn query(&mut self) -> Result<(Read, Up), Trouble> {
+        let restarted = || Trouble::Silent("the server restarted during the health check".to_owned());
+        // Restored only on success, because a response may still be on its way after an error.
+        let mut kept = self.session.take();
+        let session = Session::kept(&mut kept, LIMIT)?;
+        let instance = instance::now(&self.site.unit).ok_or_else(restarted)?;
+        let read = read(session)?;
+        if let Err(error) = read.record_suspicions(&self.site.data_dir) {
+            tracing::warn!(%error, "cannot record that the replica may have diverged");
+        }
+        self.track_applier(&instance, read.applier);
+        let unparsed = || Trouble::Silent("cannot parse the server's responses".to_owned());
+        let mut up = read.judge(&self.site, instance).ok_or_else(unparsed)?;
+        up.out_of_space = disk::full(&self.site.data_dir);
+        let acknowledges = read.variables.get("semi_replica").is_some_and(|on| on == "1");
+        up.settings_changed = settings::have_changed(session, self.sync_relay_log && acknowledges)?;
+        // After the position, so that an intact log vouches for every commit up to it.
+        up.log = self.log(session, &up)?;
+        instance::now(&self.site.unit).filter(|now| *now == up.instance).ok_or_else(restarted)?;
+        self.session = kept;
+        Ok((read, up))
+    }
+
+    /// A manual `STOP SLAVE; START SLAVE` discards the relay log, and can fall between two inspections.
+    fn track_applier(&mut self, instance: &str, applier: Option<u64>) {
+        let Some(thread) = applier else { return };
+        let previous = self.applier.replace((instance.to_owned(), thread));
+        if previous.is_some_and(|previous| previous.0 == instance && previous.1 != thread)
+            && let Err(error) = instance::renew()
         {
-            *session = None;
+            tracing::warn!(%error, "cannot record that replication was restarted manually");
         }
-        // A session that somebody ended, as an end of all clients' sessions does, says nothing of the server.
-        let again = session.is_some();
-        let mut up = up(site, session);
-        if up.is_err() && again {
-            up = self::up(site, session);
-        }
-        up.map_or((Server::Silent, None, None), |(up, lag, halted)| (Server::Up(Box::new(up)), lag, halted))
-    } else {
-        *session = None;
-        (Server::Stopped, None, None)
-    };
-    Inspection { local: LocalState { data, server }, lag, halted }
-}
+    }
 
-fn up(site: &Site, session: &mut Option<Session>) -> Result<(Up, Option<Duration>, Option<Note>), Trouble> {
-    let before = instance::now(&site.unit);
-    let looked = read(session);
-    if looked.is_err() {
-        *session = None;
+    fn log(&mut self, session: &mut Session, up: &Up) -> Result<BinaryLog, Trouble> {
+        self.filtered.take_if(|(instance, _)| *instance != up.instance);
+        if self.filtered.is_none() && up.waiting == 0 {
+            self.filtered = Some((up.instance.clone(), binary_log::is_filtered(session)?));
+        }
+        Ok(match self.filtered {
+            Some((_, true)) => BinaryLog::Filtered,
+            _ if binary_log::has_failed(session)? => BinaryLog::Failed,
+            _ => BinaryLog::Complete,
+        })
     }
-    let read = looked?;
-    // Here, for no task may come before somebody removes the filter again.
-    if let Some(filter) = read.source.as_ref().and_then(filter::of)
-        && let Err(error) = filter::mark(&site.data_dir, &filter)
-    {
-        tracing::warn!(%error, "cannot record that the replica has a replication filter");
-    }
-    // Recorded now, because the next change of source would add the transaction to `gtid_slave_pos`.
-    if let Some(gtid) = read.errant_transaction()
-        && let Err(error) = divergence::record_errant(&site.data_dir, &gtid)
-    {
-        tracing::warn!(%error, gtid, "cannot record an errant transaction");
-    }
-    let unsure = || Trouble::Silent("the server restarted during the health check".to_owned());
-    let instance = instance::now(&site.unit).filter(|i| before.as_ref() == Some(i)).ok_or_else(unsure)?;
-    let up =
-        read.judge(site, instance).ok_or_else(|| Trouble::Silent("cannot parse the server's responses".to_owned()))?;
-    let lag = read.lag(&up);
-    Ok((up, lag, read.halted(site)))
 }
 
 /// What the server says, as it says it.
@@ -87,22 +128,58 @@ struct Read {
     status: BTreeMap<String, String>,
     /// The connection to a source, if one is set.
     source: Option<BTreeMap<String, String>>,
+    applier: Option<u64>,
+    foreign_replica: bool,
 }
 
 const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_binlog_pos AS gtid_binlog_pos, \
     @@GLOBAL.gtid_slave_pos AS gtid_slave_pos, @@GLOBAL.rpl_semi_sync_master_enabled AS semi_primary, \
-    @@GLOBAL.rpl_semi_sync_slave_enabled AS semi_replica, @@GLOBAL.server_id AS server_id";
+    @@GLOBAL.rpl_semi_sync_slave_enabled AS semi_replica, @@GLOBAL.server_id AS server_id, \
+    @@GLOBAL.slave_skip_errors AS slave_skip_errors";
+const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
 
-fn read(session: &mut Option<Session>) -> Result<Read, Trouble> {
-    let session = Session::kept(session, LIMIT)?;
+fn read(session: &mut Session) -> Result<Read, Trouble> {
     // The threads first: what they had received then, and more, is what the log holds afterwards.
-    let source = session.named("SHOW ALL SLAVES STATUS")?.into_iter().next();
+    let mut source = session.named("SHOW ALL SLAVES STATUS")?.into_iter().next();
     let variables = session.named(VARIABLES)?.into_iter().next().unwrap_or_default();
     let status = session.status("Rpl_semi_sync_%")?;
-    Ok(Read { variables, status, source })
+    if let (Some(source), Some(errors)) = (&mut source, variables.get(filter::SKIP_ERRORS)) {
+        source.insert(filter::SKIP_ERRORS.to_owned(), errors.clone());
+    }
+    let threads: Vec<(u64, bool, String)> = match session.rows(THREADS) {
+        // The query needs a temporary table.
+        Err(Trouble::Refused(_)) => vec![],
+        threads => threads?,
+    };
+    let applier = threads.iter().find(|(_, applies, _)| *applies).map(|(id, ..)| *id);
+    let foreign_replica = threads.iter().any(|(_, applies, user)| !applies && user != accounts::REPLICA);
+    Ok(Read { variables, status, source, applier, foreign_replica })
 }
 
 impl Read {
+    /// The server forgets these as soon as the filter is removed or replication is restarted.
+    fn record_suspicions(&self, data: &Path) -> Result<(), Error> {
+        if let Some(filter) = self.source.as_ref().and_then(filter::of) {
+            filter::mark(data, &filter)?;
+        }
+        if let Some(gtid) = self.errant_transaction() {
+            divergence::record_errant(data, &gtid)?;
+        } else if let Some(applied) = self.apply_error().and(self.applied()) {
+            divergence::record_failed(data, applied.sequence() + 1)?;
+        }
+        Ok(())
+    }
+
+    fn applied(&self) -> Option<Position> {
+        self.variables.get("gtid_slave_pos")?.parse().ok()
+    }
+
+    fn apply_error(&self) -> Option<&String> {
+        let status = self.source.as_ref()?;
+        let stopped = status.get("slave_sql_running").is_some_and(|runs| runs == "No");
+        status.get("last_sql_error").filter(|error| stopped && !error.is_empty())
+    }
+
     /// The GTID of a transaction that this replica has logged under its own server ID instead of receiving it.
     fn errant_transaction(&self) -> Option<String> {
         self.source.as_ref()?;
@@ -115,7 +192,7 @@ impl Read {
         Some(format!("{domain}-{own}-{}", gtid.sequence))
     }
 
-    fn halted(&self, site: &Site) -> Option<Note> {
+    fn halted(&self, site: &Site, up: &Up) -> Option<Note> {
         let status = self.source.as_ref()?;
         if let Some(filter) = filter::of(status) {
             return Some(Note::new(FILTERED).with("filter", filter));
@@ -126,8 +203,12 @@ impl Read {
         if let Some(note) = divergence::note(&site.data_dir, &site.me) {
             return Some(note);
         }
-        let stopped = status.get("slave_sql_running").is_some_and(|runs| runs == "No");
-        let error = status.get("last_sql_error").filter(|error| stopped && !error.is_empty())?;
+        match up.log {
+            BinaryLog::Complete => {}
+            BinaryLog::Failed => return Some(Note::new("replication-replica-log-failed")),
+            BinaryLog::Filtered => return Some(Note::new("replication-log-filtered")),
+        }
+        let error = self.apply_error()?;
         // A statement may hold a password.
         let error = error.split(" Query: ").next().unwrap_or(error);
         Some(Note::new("replication-apply-fails").with("host", &site.me).with("error", net::tame(error)))
@@ -157,7 +238,7 @@ impl Read {
         Some(Up {
             instance,
             writable: variable("read_only").is_some_and(takes_writes),
-            source: self.source.as_ref().and_then(|s| source(site, s)),
+            source: self.source.as_ref().and_then(|s| source(site, s, &self.applied()?)),
             written,
             semi_primary: on(variable("semi_primary")) && on(status("master_status")),
             // Switched off, it goes on acknowledging until it reconnects.
@@ -165,12 +246,13 @@ impl Read {
             acknowledging: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
             waiting: u32::try_from(count("master_wait_sessions")).unwrap_or(u32::MAX),
             acknowledged: count("master_yes_tx"),
-            canary: None,
+            foreign_replica: self.foreign_replica,
+            ..Up::default()
         })
     }
 }
 
-fn source(site: &Site, status: &BTreeMap<String, String>) -> Option<Source> {
+fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) -> Option<Source> {
     let field = |name: &str| status.get(name).map_or("", String::as_str);
     let address = field("master_host");
     if address.is_empty() {
@@ -178,6 +260,8 @@ fn source(site: &Site, status: &BTreeMap<String, String>) -> Option<Source> {
     }
     let host = address.parse::<IpAddr>().ok().and_then(|a| site.host_at(a));
     let filters = filter::of(status).is_some();
+    let passed_failure =
+        divergence::failed_transaction(&site.data_dir).is_some_and(|failed| applied.sequence() >= failed);
     Some(Source {
         // A stranger is nobody's name.
         host: host.unwrap_or(address).to_owned(),
@@ -187,7 +271,9 @@ fn source(site: &Site, status: &BTreeMap<String, String>) -> Option<Source> {
         // Not before the filter is gone: one in a file of options would spoil every new copy.
         diverged: field("last_io_errno") == NOT_THERE
             || (!filters && filter::marked(&site.data_dir))
-            || divergence::has_errant(&site.data_dir),
+            || passed_failure
+            || divergence::needs_clone(&site.data_dir),
+        unaudited: passed_failure || divergence::unaudited_errant(&site.data_dir).is_some(),
         rows_differ: divergence::rows_differ(&site.data_dir),
     })
 }
@@ -231,7 +317,7 @@ mod tests {
             ("last_io_errno", "2003"),
         ]);
         let status = map(&[("rpl_semi_sync_slave_status", "ON"), ("rpl_semi_sync_master_clients", "0")]);
-        let read = Read { variables: variables("0-2-11", "0-2-11"), status, source: Some(source) };
+        let read = Read { variables: variables("0-2-11", "0-2-11"), status, source: Some(source), ..Read::default() };
         let up = read.judge(&site(), "i".into()).unwrap();
         let source = up.source.unwrap();
         assert_eq!((source.host.as_str(), source.io, source.sql, source.diverged), ("b", true, true, false));
@@ -246,7 +332,8 @@ mod tests {
     #[test]
     fn a_source_that_lacks_what_is_asked_for_has_another_history() {
         let source = map(&[("master_host", "10.0.0.9"), ("slave_io_running", "No"), ("last_io_errno", "1236")]);
-        let read = Read { variables: variables("", "0-1-10"), status: map(&[]), source: Some(source) };
+        let read =
+            Read { variables: variables("", "0-1-10"), status: map(&[]), source: Some(source), ..Read::default() };
         let up = read.judge(&site(), "i".into()).unwrap();
         let source = up.source.unwrap();
         assert!(source.diverged && !source.io);
@@ -258,7 +345,12 @@ mod tests {
     #[test]
     fn errant_transactions_are_found_in_any_domain() {
         let errant = |logged, applied| {
-            let mut read = Read { variables: variables(logged, applied), status: map(&[]), source: Some(map(&[])) };
+            let mut read = Read {
+                variables: variables(logged, applied),
+                status: map(&[]),
+                source: Some(map(&[])),
+                ..Read::default()
+            };
             read.variables.insert("server_id".into(), "7".into());
             read.errant_transaction()
         };
@@ -272,9 +364,9 @@ mod tests {
     fn a_replica_says_why_it_does_not_apply() {
         let seen = |running, field| {
             let source = map(&[("master_host", "10.0.0.2"), ("slave_sql_running", running), field]);
-            let read = Read { variables: variables("", ""), status: map(&[]), source: Some(source) };
+            let read = Read { variables: variables("", ""), status: map(&[]), source: Some(source), ..Read::default() };
             let applies = read.judge(&site(), "i".into()).unwrap().source.unwrap().sql;
-            (applies, read.halted(&site()).map(|note| note.to_string()).unwrap_or_default())
+            (applies, read.halted(&site(), &Up::default()).map(|note| note.to_string()).unwrap_or_default())
         };
         assert_eq!(seen("Yes", ("replicate_do_db", "")), (true, String::new()));
         assert_eq!(

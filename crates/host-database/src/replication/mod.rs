@@ -3,12 +3,15 @@
 
 mod accounts;
 mod address;
+mod audit;
+mod binary_log;
 mod copy;
 pub mod divergence;
 mod events;
 mod facts;
 mod filter;
 mod gate;
+mod heartbeat;
 mod inspect;
 mod instance;
 pub mod piloted;
@@ -17,6 +20,7 @@ mod probe;
 mod relay;
 mod relief;
 mod server;
+mod settings;
 mod stale;
 mod tasks;
 mod upgrade;
@@ -26,8 +30,8 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
+pub use accounts::provide;
 pub use accounts::source_login;
-pub use accounts::{beat, provide};
 pub use address::{end_move, withdraw};
 pub use copy::{Donor, give};
 pub use copy::{Wanted, fetch_logs};
@@ -36,11 +40,17 @@ pub use events::{remember as remember_events, restore as restore_events};
 pub use facts::facts;
 pub use facts::opened;
 pub use gate::Gate;
-pub use inspect::{Inspection, inspect};
+pub use heartbeat::{Beat, beat};
+pub use inspect::{Inspection, Inspector};
 pub use probe::member;
+pub use relief::before_shutdown;
+pub use server::allow_start;
 pub use stale::{end_dead, end_stale};
 pub use tasks::Tasks;
 pub use verify::verify;
+
+/// The component of the events in the history.
+pub const COMPONENT: &str = "replication";
 
 /// Directory of everything that must not outlive a boot.
 const RUN: &str = "/run/quorate";

@@ -26,6 +26,9 @@ fn judge(status: &Status) -> ProbeResult {
     let why = || status.why.clone().unwrap_or_default();
     let bad = |code: &str| Some((false, Note::new(code)));
     let verdict = match status.state {
+        MemberState::Primary if status.blocked.is_some() => status.blocked.clone().map(|why| (true, why)),
+        MemberState::Primary if !server.up => bad("replication-primary-unresponsive"),
+        MemberState::Primary if status.trouble.is_some() => status.trouble.clone().map(|trouble| (true, trouble)),
         MemberState::Primary if !server.writable => bad("replication-primary-shut"),
         MemberState::Primary if status.asynchronous => Some((true, Note::new("replication-asynchronous"))),
         MemberState::Primary if status.writes_stalled => Some((true, Note::new("replication-writes-stalled"))),
@@ -34,6 +37,7 @@ fn judge(status: &Status) -> ProbeResult {
         MemberState::Primary => None,
         _ if status.trouble.is_some() => status.trouble.clone().map(|trouble| (false, trouble)),
         MemberState::Starting => bad("replication-no-etcd"),
+        MemberState::Promoting if !status.coordinated => bad("replication-no-etcd"),
         MemberState::Promoting | MemberState::HandingOver => {
             Some((false, Note::new("replication-changes").with("why", why())))
         }
@@ -51,12 +55,14 @@ fn judge(status: &Status) -> ProbeResult {
     };
     let record = status.record.as_ref();
     let synchronous = record.is_some_and(|r| r.sync.contains(&status.host));
+    let blocks_writes = status.blocked.is_some() || (status.writes_stalled && !status.asynchronous);
     for (name, value) in [
         ("role", Some(role.to_owned())),
         ("leader", status.leader.clone()),
         ("epoch", record.map(|r| r.epoch.to_string())),
         ("synchronous", Some(if synchronous { "yes" } else { "no" }.to_owned())),
-        (wire::HOLDS_UP, (status.writes_stalled && !status.asynchronous).then(|| "yes".to_owned())),
+        (wire::HOLDS_UP, blocks_writes.then(|| "yes".to_owned())),
+        (wire::FAILSAFE, status.failsafe.then(|| "yes".to_owned())),
         (RELIEVABLE, status.relievable.then(|| "yes".to_owned())),
         (BY_WAY_OF, record.filter(|_| role == "replica" && !synchronous).map(|r| r.sync.join(","))),
         ("syncSet", record.map(|r| r.sync.join(","))),
@@ -76,6 +82,9 @@ fn follower(status: &Status) -> Option<(bool, Note)> {
     let server = &status.server;
     let bad = |note: Note| Some((false, note));
     let Some(record) = &status.record else { return bad(Note::new("replication-not-founded")) };
+    if record.paused && !(status.leader.is_some() && server.io && server.sql) {
+        return bad(Note::new("replication-unrepaired"));
+    }
     let Some(leader) = &status.leader else {
         return bad(Note::new("replication-no-primary").with("last", &record.primary));
     };

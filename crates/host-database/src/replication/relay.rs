@@ -11,7 +11,7 @@ use std::{fs, io};
 use failover::Position;
 use host_system::{Error, store};
 
-use super::filter;
+use super::{binary_log, filter};
 use crate::mariadb::{Session, Trouble, literal};
 
 /// In the data directory, so that it survives a power loss and disappears when the data is replaced.
@@ -35,6 +35,15 @@ const SYNCED: &str = "SET GLOBAL sync_relay_log = 1";
 pub(super) const UNSYNCED: &str = "SET GLOBAL sync_relay_log = 10000";
 /// Bounds the search for the first unapplied transaction.
 pub(super) const LIMIT_SIZE: &str = "SET GLOBAL max_relay_log_size = 67108864";
+
+/// File, offset, type, server ID, offset on the source, description.
+pub(super) type Event = (String, u64, String, u64, u64, Option<Vec<u8>>);
+
+/// Whether a [`replay`] has failed or was interrupted, and replication has not resumed since.
+pub(super) fn has_unfinished_replay(session: &mut Session, data: &Path) -> Result<bool, Trouble> {
+    let is_replay = |host: &String| host.is_empty() || host == NO_SOURCE;
+    Ok(is_marked(data) && replica_status(session)?.get("master_host").is_none_or(is_replay) && !session.writable()?)
+}
 
 /// Whether the relay log can hold acknowledged writes.
 pub(super) fn is_marked(data: &Path) -> bool {
@@ -70,7 +79,7 @@ pub(super) fn forget_positions(data: &Path) -> Result<(), Error> {
 
 /// Applies the complete transactions of the relay log that the server has not committed, then deletes the log.
 ///
-/// The server must have just started, and must not have the server ID with which it writes.
+/// Replication must not have resumed since the server started. The server must not have the server ID with which it writes.
 pub(super) fn replay(data: &Path) -> Result<(), Error> {
     // Listed events include whole statements.
     let mut session = Session::open_for_large_rows(QUERY_LIMIT)?;
@@ -125,8 +134,6 @@ fn first_unapplied<'f>(
     files: &'f [String],
     committed: &Position,
 ) -> Result<Option<(&'f str, u64)>, Trouble> {
-    /// File, offset, type, server ID, offset on the source, description.
-    type Event = (String, u64, String, u64, u64, Option<Vec<u8>>);
     let is_unapplied = |(_, _, kind, _, _, description): &&Event| {
         kind == "Gtid" && description.as_deref().and_then(gtid_of).is_some_and(|gtid| !committed.covers(&gtid))
     };
@@ -154,7 +161,7 @@ fn first_unapplied<'f>(
 }
 
 /// Parses the description of a GTID event, such as `BEGIN GTID 0-1-42 cid=7`.
-fn gtid_of(description: &[u8]) -> Option<Position> {
+pub(super) fn gtid_of(description: &[u8]) -> Option<Position> {
     std::str::from_utf8(description).ok()?.split(' ').skip_while(|word| *word != "GTID").nth(1)?.parse().ok()
 }
 
@@ -168,9 +175,8 @@ fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), Trouble> {
 }
 
 fn committed(session: &mut Session) -> Result<Position, Error> {
-    let query = "SELECT CONCAT_WS(',', @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_slave_pos)";
-    let both: String = session.first(query)?.unwrap_or_default();
-    both.parse::<Position>().map_err(|error| Error::Sql(error.to_string()))
+    let (logged, applied) = binary_log::positions(session)?;
+    Ok(logged.or_further(&applied))
 }
 
 fn replica_status(session: &mut Session) -> Result<BTreeMap<String, String>, Trouble> {

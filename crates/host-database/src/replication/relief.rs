@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use host_system::Error;
+use host_system::{Error, command};
 use wire::Note;
 use wire::database::replication::{Ask, LEADS, MAY_TAKE_OVER, MemberState, NEEDED, RELIEF, Told};
 
@@ -12,6 +12,15 @@ use crate::agent;
 /// For the lead to pass to another host.
 const HANDOVER: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(100);
+
+/// Hands this host's roles over if the host is shutting down and another one can take them. systemd bounds the wait.
+pub fn before_shutdown() -> Result<(), Error> {
+    let stopping = command::run("systemctl", &["is-system-running"], command::SHORT)?.stdout.trim() == "stopping";
+    let Ok(status) = agent::status() else { return Ok(()) };
+    let Some(record) = status.record.filter(|record| !record.sync.is_empty()) else { return Ok(()) };
+    let is_pinned = record.paused && record.primary == status.host;
+    if stopping && status.coordinated && status.leader.is_some() && !is_pinned { wait() } else { Ok(()) }
+}
 
 /// Returns when the server here may be stopped.
 pub(super) fn wait() -> Result<(), Error> {

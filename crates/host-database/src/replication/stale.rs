@@ -5,9 +5,10 @@
 //! that thread is woken by the end of that connection alone, and nobody can connect meanwhile. The kernel would send again what was not confirmed, ever more seldom, for a quarter of
 //! an hour, before it gave such a connection up.
 
+use std::net::SocketAddr;
 use std::time::Duration;
 
-use host_system::{Error, command};
+use host_system::{Error, command, network};
 
 /// A source says something twice a second, and the replica's kernel confirms it at once.
 const SILENCE: Duration = Duration::from_millis(1500);
@@ -15,8 +16,7 @@ const SILENCE: Duration = Duration::from_millis(1500);
 const DEAD: Duration = Duration::from_secs(5);
 const LIMIT: Duration = Duration::from_secs(2);
 
-/// Ends connections to this port that the other side has not confirmed anything on for a while; how many. A kernel without
-/// `CONFIG_INET_DIAG_DESTROY` ends none.
+/// Ends connections to this port that the other side has not confirmed anything on for a while; how many.
 pub fn end_stale(port: u16) -> Result<usize, Error> {
     end(port, stale)
 }
@@ -31,13 +31,13 @@ fn end(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
     let local = format!(":{port}");
     let established = ["state", "established", "sport", "=", &local];
     let listed = command::succeed("ss", &[&["-tinH"], &established[..]].concat(), LIMIT)?;
-    let mut ended = 0;
-    for peer in chosen(&listed.stdout) {
-        let told = command::succeed("ss", &[&["-KtnH"], &established[..], &["dst", peer]].concat(), LIMIT)?;
-        // It tells of those that it could end.
-        ended += told.stdout.lines().count();
+    let peers = chosen(&listed.stdout);
+    for peer in &peers {
+        let address = peer.parse::<SocketAddr>().ok().map(|it| SocketAddr::new(it.ip().to_canonical(), it.port()));
+        network::close(&["sport", "=", &local, "dst", peer], |it| it.local.port() == port && Some(it.peer) == address)?
+            .map_err(Error::file("closing the connection of", *peer))?;
     }
-    Ok(ended)
+    Ok(peers.len())
 }
 
 fn stale(listed: &str) -> Vec<&str> {

@@ -9,8 +9,11 @@ use failover::{Position, Task};
 use host_system::tls::Trust;
 use host_system::{Error, clock, processes};
 
-use super::{Donor, Gate, Site, accounts, copy, divergence, events, filter, instance, place, relay, server, upgrade};
-use crate::mariadb::{Session, Trouble, literal, quote};
+use super::{
+    COMPONENT, Donor, Gate, Site, accounts, audit, binary_log, copy, divergence, events, filter, instance, place,
+    relay, server, settings, upgrade,
+};
+use crate::mariadb::{Session, Trouble, guarded, literal, quote};
 
 /// For statements that wait for threads to end.
 const LIMIT: Duration = Duration::from_secs(20);
@@ -52,27 +55,33 @@ impl Tasks {
             Task::StopIo => self.stop_io(),
             Task::StartIo => start_io(&mut open()?, false),
             Task::SemiReplica(on) => self.semi_replica(*on),
-            Task::SemiPrimary(on) => {
-                let on = u8::from(*on);
-                sql(&mut open()?, &format!("SET GLOBAL rpl_semi_sync_master_enabled = {on}"))
-            }
+            Task::SemiPrimary(on) => semi_primary(*on),
             Task::Confirm(received) => confirm(received),
             Task::Dismiss => end_sessions(&mut open()?),
             Task::Detach => self.detach(),
             Task::Writable { until } => self.writable(*until),
             Task::Quiesce => quiesce(),
             Task::Rebuild(host) => self.rebuild(host),
+            Task::RestoreSettings => {
+                let mut session = open()?;
+                let synced = self.sync_relay_log && acknowledges(&mut session)?;
+                Ok(settings::restore(&mut session, synced)?)
+            }
+            Task::RestoreReadOnly(on) => restore_read_only(*on),
+            Task::RestartLog { after } => restart_log(*after),
+            Task::AuditLog => audit::run(&self.site.data_dir),
         }
     }
 
-    /// Applies the configured durability to a replica that was already synchronous when the agent started.
+    /// Applies the configured durability to a replica that was already synchronous when the agent started, and finishes
+    /// a relay log replay that the previous agent began.
     pub fn apply_durability(&self) -> Result<(), Error> {
         if !processes::runs(&self.site.unit) {
             return Ok(());
         }
         let mut session = open()?;
-        let acknowledges = session.first::<u8>("SELECT @@GLOBAL.rpl_semi_sync_slave_enabled").map_err(sql_error)?;
-        if acknowledges == Some(1) {
+        self.resume_replay(&mut session)?;
+        if acknowledges(&mut session)? {
             relay::protect(&mut session, &self.site.data_dir, self.sync_relay_log)?;
         }
         Ok(())
@@ -114,6 +123,14 @@ impl Tasks {
             tracing::error!(%error, "cannot apply the relay log; a forced failover to this host may lose acknowledged writes");
         }
         sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.server_id))
+    }
+
+    fn resume_replay(&self, session: &mut Session) -> Result<(), Error> {
+        if relay::has_unfinished_replay(session, &self.site.data_dir)? {
+            sql(session, "STOP ALL SLAVES")?;
+            self.replay()?;
+        }
+        Ok(())
     }
 
     fn follow(&self, host: &str) -> Result<(), Error> {
@@ -161,8 +178,7 @@ impl Tasks {
     ///
     /// `MASTER_DEMOTE_TO_SLAVE` would not do: it counts only what bears the number that the server has now.
     fn own_position(&self, session: &mut Session) -> Result<(), Error> {
-        let positions = "SELECT @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_slave_pos";
-        let (log, applied): (String, String) = session.first(positions).map_err(sql_error)?.unwrap_or_default();
+        let (log, applied) = binary_log::positions(session)?;
         if log.is_empty()
             && let Some(copied) = copy::position(&self.site.data_dir)
         {
@@ -171,8 +187,10 @@ impl Tasks {
             sql(session, &format!("SET GLOBAL gtid_binlog_state = {copied}"))?;
             return sql(session, &format!("SET GLOBAL gtid_slave_pos = {copied}"));
         }
-        let position = |text: &str| text.parse::<Position>().map_err(|e| Error::Sql(e.to_string()));
-        let (log, applied) = (position(&log)?, position(&applied)?);
+        if applied.sequence() > log.sequence() && !binary_log::has_failed(session)? {
+            // The log was off for a while. After a promotion, a lagging replica would read across the gap.
+            binary_log::restart_at(session, &applied.clone().or_further(&log))?;
+        }
         if applied.covers(&log) {
             return Ok(());
         }
@@ -231,6 +249,8 @@ impl Tasks {
 
     fn detach(&self) -> Result<(), Error> {
         let mut session = open()?;
+        // The last chance before the relay log is deleted.
+        self.resume_replay(&mut session)?;
         self.block_failed_source(&mut session);
         let stopped = sql(&mut session, "STOP ALL SLAVES");
         self.gate.unblock_sources()?;
@@ -259,7 +279,8 @@ impl Tasks {
     fn rebuild(&self, host: &str) -> Result<(), Error> {
         let donor = Donor { host: host.to_owned(), address: (self.address(host)?, self.copy_port).into() };
         copy::repair(&self.site.data_dir)?;
-        let new = copy::receive(&donor, &self.trust, &self.site.data_dir)?;
+        // The primary refuses other clones while the connection is open, so no two copies are replaced at once.
+        let (new, _connection) = copy::receive(&donor, &self.trust, &self.site.data_dir)?;
         processes::stop(&self.site.unit);
         copy::replace(&new, &self.site.data_dir)
     }
@@ -278,6 +299,40 @@ impl Tasks {
             tracing::warn!(%error, "cannot block connections to the replication source");
         }
     }
+}
+
+fn acknowledges(session: &mut Session) -> Result<bool, Trouble> {
+    Ok(session.first("SELECT @@GLOBAL.rpl_semi_sync_slave_enabled")? == Some(true))
+}
+
+fn semi_primary(on: bool) -> Result<(), Error> {
+    let mut session = open()?;
+    // After a fallback to asynchronous mode the variable is still on, and only switching it off rearms it.
+    if !on || session.status("Rpl_semi_sync_master_status")?.values().any(|status| status == "OFF") {
+        sql(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 0")?;
+    }
+    if on { sql(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 1") } else { Ok(()) }
+}
+
+fn restore_read_only(on: bool) -> Result<(), Error> {
+    let (found, value) = if on { ("OFF", "ON") } else { ("ON", "OFF") };
+    let mut session = open()?;
+    if on {
+        // Their locks would block the change.
+        end_sessions(&mut session)?;
+    }
+    sql(&mut session, &format!("SET GLOBAL read_only = {value}"))?;
+    guarded::record(COMPONENT, "read_only", found, value);
+    Ok(())
+}
+
+fn restart_log(after: u64) -> Result<(), Error> {
+    let mut session = open()?;
+    // First, so that no client is told that its waiting commit has succeeded.
+    end_sessions(&mut session)?;
+    semi_primary(false)?;
+    kill_sessions(&mut session, "COMMAND = 'Binlog Dump'")?;
+    Ok(binary_log::restart_after(&mut session, after)?)
 }
 
 /// Ends the wait of the commit that waits, and of those that were written together with it, if everything that the log holds
@@ -377,10 +432,14 @@ fn quiesce() -> Result<(), Error> {
 
 /// Ends all but the server's own threads, the replicas' and this one. The agent's other sessions are opened again.
 fn end_sessions(session: &mut Session) -> Result<(), Error> {
-    let others = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() \
+    let others = "ID <> CONNECTION_ID() \
         AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump', 'Slave_IO', \
         'Slave_SQL', 'Slave_worker')";
-    for id in session.column::<u64>(others).map_err(sql_error)? {
+    kill_sessions(session, others)
+}
+
+fn kill_sessions(session: &mut Session, condition: &str) -> Result<(), Error> {
+    for id in session.column::<u64>(&format!("SELECT ID FROM information_schema.PROCESSLIST WHERE {condition}"))? {
         match session.change(&format!("KILL HARD CONNECTION {id}")) {
             // It has ended by itself.
             Ok(_) | Err(Trouble::Refused(_)) => {}

@@ -9,8 +9,7 @@ use std::time::Duration;
 
 use host_system::resources::{holds_block, put_block};
 use host_system::{Error, network};
-use rustix::net::{Shutdown, shutdown};
-use rustix::process::{Pid, PidfdFlags, PidfdGetfdFlags, Signal, kill_process, pidfd_getfd, pidfd_open};
+use rustix::process::{Pid, Signal, kill_process};
 use wire::Note;
 use wire::storage::{MOUNT_DIR, NAMES, NAMES_MARKER, PORT};
 
@@ -51,20 +50,8 @@ pub fn changed(client: i32) -> Result<(), Error> {
 }
 
 fn hang_up_on_all_but(process: Pid, servers: &[IpAddr], port: u16) -> io::Result<()> {
-    let others = network::sockets(network::ESTABLISHED).into_iter();
-    let others = others.filter(|socket| socket.peer.port() == port && !servers.contains(&socket.peer.ip()));
-    let others: Vec<_> = others.map(|socket| format!("socket:[{}]", socket.inode)).collect();
-    for entry in fs::read_dir(format!("/proc/{}/fd", process.as_raw_nonzero()))?.flatten() {
-        let is_one = fs::read_link(entry.path()).is_ok_and(|file| others.iter().any(|other| file == Path::new(other)));
-        let Some(number) = entry.file_name().to_string_lossy().parse().ok().filter(|_| is_one) else { continue };
-        let taken = pidfd_getfd(pidfd_open(process, PidfdFlags::empty())?, number, PidfdGetfdFlags::empty());
-        match taken.and_then(|socket| shutdown(socket, Shutdown::Both)) {
-            // It has ended by itself meanwhile.
-            Err(rustix::io::Errno::BADF | rustix::io::Errno::NOTCONN) => {}
-            ended => ended?,
-        }
-    }
-    Ok(())
+    let process = process.as_raw_nonzero().get().cast_unsigned();
+    network::shut_down([process], |socket| socket.peer.port() == port && !servers.contains(&socket.peer.ip()))
 }
 
 #[cfg(test)]

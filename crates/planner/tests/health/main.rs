@@ -7,6 +7,7 @@ mod capabilities;
 #[path = "../common/mod.rs"]
 mod common;
 mod endpoints;
+mod failsafe;
 mod instances;
 mod links;
 mod outages;

@@ -310,6 +310,7 @@ fn each_thing_that_can_be_wrong() {
                         mount: "/var".into(),
                         size: 100 << 30,
                         free: 11 << 30,
+                        inodes: None,
                         logs: 919 << 20,
                         rotational: false,
                     };

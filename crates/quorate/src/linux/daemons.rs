@@ -18,6 +18,9 @@ pub enum HostCommand {
     /// Restart hung proxies and remove stray virtual IPs on this host
     #[command(hide = true)]
     Watchdog,
+    /// Hand this host's database roles over while it shuts down
+    #[command(hide = true)]
+    DatabaseHandover,
     /// Serve requests on a host
     #[command(hide = true)]
     Helper,
@@ -91,6 +94,10 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         HostCommand::Watchdog => {
             log();
             host::watchdog::run()
+        }
+        HostCommand::DatabaseHandover => {
+            agent::replication::before_shutdown().map_err(|e| Failure::failed(e.to_string()))?;
+            Ok(ExitCode::SUCCESS)
         }
         HostCommand::Helper => Ok(host::helper::serve()),
         HostCommand::Checksum => {

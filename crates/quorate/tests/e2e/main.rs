@@ -55,6 +55,7 @@ mod failover;
 mod faults;
 mod files_backup;
 mod firewall;
+mod guarantee;
 mod health;
 mod history;
 mod host_binaries;

@@ -41,8 +41,8 @@ pub const ERRANT: &str = "replication-errant";
 /// The trouble of a former primary whose data is older than that of the replica named by the argument `ahead`.
 pub const ROLLED_BACK: &str = "replication-rolled-back";
 
-/// The reading of a primary that serves without etcd.
-pub const FAILSAFE: &str = "failsafe";
+/// The trouble of a replica that has skipped a transaction which it could not apply.
+pub const SKIPPED: &str = "replication-skipped";
 
 /// Why a server is needed.
 pub const NEEDED: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
@@ -168,7 +168,7 @@ impl Status {
             || self
                 .trouble
                 .as_ref()
-                .is_some_and(|note| [ROWS_DIFFER, ERRANT, ROLLED_BACK].contains(&note.code.as_str()))
+                .is_some_and(|note| [ROWS_DIFFER, ERRANT, SKIPPED, ROLLED_BACK].contains(&note.code.as_str()))
     }
 
     /// How far the host's log goes, received or applied: the last sequence number of all domains together.

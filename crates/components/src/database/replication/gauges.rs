@@ -17,5 +17,9 @@ pub(super) const ALL: &[Gauge] = &[
         "Hosts that hold every acknowledged write, according to the primary.",
     ),
     Gauge::new("quorate_replication_diverged", "Whether this replica's data differs from the primary's."),
+    Gauge::new(
+        "quorate_replication_writes_blocked",
+        "Whether a lock, a large transaction or an error blocks this primary's writes.",
+    ),
     Gauge::new("quorate_replication_lag_milliseconds", "Replication lag of this replica, if known."),
 ];

@@ -35,6 +35,7 @@ declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel
 const EMPTIED: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
 /// Where the agents give copies of the data to each other.
 const COPY_PORT: u16 = 9347;
+const HANDOVER_UNIT: &str = "quorate-database-handover.service";
 /// A week: a replica that was away longer copies everything.
 const LOG_SECONDS: u32 = 7 * 24 * 3600;
 
@@ -122,6 +123,10 @@ impl Component for Replication {
             unit: UNIT.to_owned(),
             address: mode::primary_vip(at.cluster).map(|(_, vip)| format!("{}/{}", vip.address, vip.prefix)),
         });
+        let handover =
+            render(include_str!("quorate-database-handover.service.j2"), context! { program => wire::PROGRAM });
+        resources.push(plain_file(&format!("/etc/systemd/system/{HANDOVER_UNIT}"), handover, vec![]));
+        resources.push(Resource::Unit { name: HANDOVER_UNIT.to_owned(), enabled: true, active: true });
         resources
     }
 
@@ -149,6 +154,11 @@ impl Preflight for Replication {
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
         EMPTIED.finding(at).into_iter().chain(server::inherited_options(at)).collect()
+    }
+
+    fn version_warning(&self, _cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {
+        let fixed = server::missing_fix(version, &[(10, 6, 19), (10, 11, 9), (11, 4, 3)])?;
+        Some(Note::new("preflight-mariadb-recovery-bug").with("fixed", fixed))
     }
 
     fn buffer_pool_mib(&self, cluster: &Cluster) -> Option<u32> {
@@ -202,8 +212,7 @@ impl FailureModel for Replication {
     }
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
-        // Without etcd's quorum the primary cannot renew its lease and closes itself before the lease ends, and nobody
-        // else can take it: losing nothing comes before going on.
+        // Failsafe mode adds no tolerance: it needs a running primary and every member, and no host can take over.
         given(cluster).into_iter().map(|capability| (capability, Capability::Coordination)).collect()
     }
 

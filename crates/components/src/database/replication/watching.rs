@@ -35,6 +35,7 @@ pub(super) fn watches(members: usize) -> Vec<AlertRule> {
         watch("not-synchronous", 30, "(max(quorate_replication_synchronous) or vector(0)) < 1"),
         watch("not-following", 60, "quorate_replication_following == 0 and quorate_replication_primary == 0"),
         watch("diverged", 5, "quorate_replication_diverged == 1"),
+        watch("writes-blocked", 10, "quorate_replication_writes_blocked == 1"),
         watch("lag", 60, "quorate_replication_lag_milliseconds > 10000"),
         // What no agent exports raises no alarm of its own.
         AlertRule {

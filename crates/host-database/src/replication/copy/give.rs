@@ -81,6 +81,10 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
         say(&mut tls, &end)?;
         tls.conn.send_close_notify();
         tls.flush()?;
+        // The turn lasts until the replica has replaced its data, or its host is lost.
+        rustix::net::sockopt::set_socket_keepalive(&other_end, true)?;
+        other_end.set_read_timeout(Some(super::receive::PREPARE))?;
+        let _ = other_end.peek(&mut [0]);
         Ok(match end {
             End::Whole => Ok(()),
             End::Failed(why) => Err(Error::Damaged(format!("mariabackup: {why}"))),

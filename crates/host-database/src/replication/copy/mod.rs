@@ -5,6 +5,7 @@ mod frames;
 mod give;
 mod logs;
 mod receive;
+mod retention;
 mod swap;
 
 use std::fs;

@@ -16,47 +16,42 @@ use rustls::StreamOwned;
 use wire::transfer::Kind;
 
 use super::frames::{End, Head, hear, take};
-use super::{Donor, NEW, OLD, POSITION};
+use super::{Donor, NEW, POSITION, retention};
 use crate::replication::place;
 
 const CONNECT: Duration = Duration::from_secs(3);
 /// For the next piece; the donor's server may be busy.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// For the copy's own recovery.
-const PREPARE: Duration = Duration::from_secs(3600);
+pub(super) const PREPARE: Duration = Duration::from_secs(3600);
 /// What must stay free beside the copy.
 const SPARE: u64 = 64 << 20;
 /// Where mariabackup says how far the copy's log goes; the first name is that of newer versions.
 const INFO: [&str; 2] = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
 
-/// Receives a copy beside the data; the directory in which it is ready.
-pub fn receive(donor: &Donor, trust: &Trust, data: &Path) -> Result<PathBuf, Error> {
+/// Receives a copy beside the data. Returns the directory in which it is ready, and the connection to the donor.
+pub fn receive(donor: &Donor, trust: &Trust, data: &Path) -> Result<(PathBuf, TcpStream), Error> {
     let new = data.join(NEW);
     clear(&new)?;
-    // Only the last one is kept, and the copy needs the room.
-    clear(&data.join(OLD))?;
-    fs::create_dir(&new).map_err(Error::file("creating", new.clone()))?;
-    let received = fetch(donor, trust, &new).and_then(|()| ready(&new, data));
-    if let Err(error) = received {
-        let _ = clear(&new);
-        return Err(error);
-    }
-    Ok(new)
+    let received = fetch(donor, trust, &new, data).and_then(|connection| ready(&new, data).map(|()| connection));
+    let connection = received.inspect_err(|_| drop(clear(&new)))?;
+    Ok((new, connection))
 }
 
-fn fetch(donor: &Donor, trust: &Trust, new: &Path) -> Result<(), Error> {
+fn fetch(donor: &Donor, trust: &Trust, new: &Path, data: &Path) -> Result<TcpStream, Error> {
     let failed = |e: io::Error| failed("a copy", donor, &e);
     let stream = connect(donor).map_err(failed)?;
     let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
     tls.write_all(&[0]).and_then(|()| tls.flush()).map_err(failed)?;
     let estimate = match hear(&mut tls).map_err(failed)? {
-        Head::Coming { bytes, estimate } => room(new, bytes).map(|()| estimate)?,
+        Head::Coming { bytes, estimate } => room(data, bytes).map(|()| estimate)?,
         Head::Refused(why) => return Err(failed(io::Error::other(why))),
         Head::Logs => return Err(failed(io::ErrorKind::InvalidData.into())),
     };
+    fs::create_dir(new).map_err(Error::file("creating", new))?;
     let mut meter = Meter::start(Kind::ReplicaClone, estimate);
     match unpack(&mut meter.wrap(&mut tls), new).map_err(failed)? {
-        End::Whole => Ok(()),
+        End::Whole => Ok(tls.sock),
         End::Failed(why) => Err(failed(io::Error::other(why))),
     }
 }
@@ -74,10 +69,12 @@ pub(super) fn failed(what: &str, donor: &Donor, error: &io::Error) -> Error {
 
 /// Refuses a copy that would fill the disk under the data.
 fn room(directory: &Path, bytes: u64) -> Result<(), Error> {
+    let needed = bytes.saturating_add(bytes / 10).saturating_add(SPARE);
+    retention::make_room(directory, needed, || host_system::disk::room(directory))
+        .map_err(Error::file("deleting replaced data in", directory))?;
     let disk = rustix::fs::statvfs(directory)
         .map_err(|e| Error::file("checking the free space at", directory)(io::Error::from(e)))?;
     let free = disk.f_bavail.saturating_mul(disk.f_frsize);
-    let needed = bytes.saturating_add(bytes / 10).saturating_add(SPARE);
     if free >= needed {
         return Ok(());
     }

@@ -32,6 +32,7 @@ pub fn repair(data: &Path) -> Result<(), Error> {
 
 fn swap(new: &Path, data: &Path) -> io::Result<()> {
     debug_assert_eq!(new, data.join(NEW));
+    super::retention::archive(data)?;
     mark(data, OUT)?;
     resume(data)
 }

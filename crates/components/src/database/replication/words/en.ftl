@@ -9,7 +9,7 @@ note-replication-agent-silent = the agent is not reporting the database state ({
 note-replication-primary-shut = this host is the primary but is not accepting writes yet. If this persists, check `journalctl -u quorate-agent`
 note-replication-asynchronous = there is no synchronous replica: new writes are stored on this host only (blocked with `onReplicaLoss: block`), and no other host can be promoted. Bring the other database hosts online
 note-replication-memory-risk = with `durability: replicaMemory`, recent acknowledged writes are lost if the synchronous replica loses power and the primary is also lost permanently, as when its disk does not survive a site power outage. `replicaDisk` prevents this, at a lower write throughput
-note-replication-no-etcd = this agent cannot reach etcd: without etcd quorum, the primary stops accepting writes before its lease expires. Check etcd with `quorate status`
+note-replication-no-etcd = this agent cannot reach etcd, so no failover is possible. A running primary keeps serving only while every other database host confirms it. Check etcd with `quorate status`
 note-replication-changes = a change of primary is in progress ({ $why }). If this persists, check `journalctl -u quorate-agent`
 note-replication-fenced = this host has fenced its database ({ $why }) to prevent split-brain; it will rejoin automatically
 note-replication-not-founded = etcd has no record of the database. Make sure that all database hosts are reachable. For a new database, run `quorate apply`; after an etcd restore or recovery, run `quorate apply --recover-with HOST` with any database host
@@ -43,7 +43,7 @@ note-replication-copying = this server is copying the data of { $leader } and ca
 note-replication-apply-fails = this replica cannot apply the primary's writes, so it cannot be promoted: { $error }. If its data has diverged, replace it with `quorate db reinit { $host }`. A MEMORY table causes this after every restart: convert it to InnoDB first
 watch-replication-diverged = a replica's data differs from the primary's, so it serves no reads and cannot be promoted. See `quorate db status`
 note-replication-rows-differ = these tables differ from the primary's: { $tables }. This replica serves no reads and cannot be promoted. If the primary is correct, run `quorate db reinit { $host }`; otherwise see “Repair stale and diverged copies” in docs/database.md
-note-replication-errant = this replica has an errant transaction ({ $gtid }), so it serves no reads and cannot be promoted. The agent copies it again from the primary, and keeps the old data in .quorate-old in the data directory
+note-replication-errant = this replica has an errant transaction ({ $gtid }), so it serves no reads and cannot be promoted. If that changed data, the agent clones the primary, and keeps the old data in .quorate-old in the data directory
 note-replication-rolled-back = this host was the primary, but lacks transactions that { $ahead } has received: its data was rolled back, for example to a disk snapshot. Restore its latest disk, or promote the replica: `quorate db failover --force --to { $ahead }`
 note-replication-writes-stalled = commits are waiting for the synchronous replica, which does not acknowledge them and has not been replaced. Bring it back, and check that etcd accepts writes
 note-backup-replica-diverged = cannot back up this replica: its data differs from the primary's. Repair it first; see `quorate db status`
@@ -58,3 +58,38 @@ note-replication-awaits-relief = waiting for another host to replace { $host } a
 note-replication-may-take-over = the server on { $host } was not stopped: it sees no primary and may be the only failover candidate. Retry when `quorate db status` shows a primary. If none is promoted, `quorate db failover --force` shows what would be lost
 note-preflight-tables-emptied = these in-memory tables lose their rows on every restart or failover, after which the next change to them stops replication: { $tables }. Convert them with `ALTER TABLE … ENGINE=InnoDB`
 note-progress-clone = { $host } is cloning the primary: { $amount }
+watch-replication-writes-blocked = the primary is running, but its writes are blocked, as by a lock or a large transaction. No failover follows; `quorate status` names the session
+note-failsafe = the database is serving without etcd, and stops if any database host or agent fails. Restore the etcd quorum before you stop or restart anything else
+note-replication-primary-busy = writes are waiting for a lock or a large transaction. Check `SHOW PROCESSLIST` on the primary
+note-replication-primary-unresponsive = the primary's server is unresponsive. If that persists, the agent kills it, unless failover is paused. Check its load and disk
+note-replication-heartbeat-rejected = the primary rejects the agent's heartbeat ({ $error }). Revert the setting or privilege change that causes this
+note-replication-log-broken = the binary log of { $host } failed or was reset, so only { $host } has all writes and no replica can be promoted. Keep its data, and free disk space and inodes there if needed; the agents then start a new log and clone the replicas
+note-replication-log-filtered = an option file keeps writes out of this server's binary log, so no replica can follow it. Remove `binlog_do_db`, `binlog_ignore_db` and `skip_log_bin`, then run `systemctl stop mariadb`; the agent starts it again
+note-replication-replica-log-failed = this replica's binary log has failed. The agent restarts the server once its disk has free space and inodes; check `journalctl -u mariadb`
+note-replication-foreign-replica = a replica outside the cluster acknowledges commits, so no member is known to have them and none can be promoted. Set `rpl_semi_sync_slave_enabled = OFF` on that replica and reconnect it
+note-replication-settings-changed = the agent cannot restore a server variable that failover depends on, so no replica can be promoted. Check `quorate history` and `journalctl -u quorate-agent`
+note-replication-skipped = this replica skipped a transaction that it could not apply, so it serves no reads and cannot be promoted. The agent clones it, and keeps the old data in .quorate-old in the data directory
+note-replication-unrepaired = this server is stopped or is not replicating, and is not repaired while failover is paused. Run `quorate db resume` when your work is done
+note-history-errant-discarded = removed statements that changed no data ({ $gtid }) from this replica's binary log. Use their LOCAL form on replicas, as in `FLUSH LOCAL PRIVILEGES`
+note-history-replaced-data-deleted = deleted the replaced data in { $path } to make room for a clone
+note-history-log-restarted = started a new binary log, because the old one failed or was reset. Point-in-time recovery cannot cross this point: take a new backup
+note-history-server-killed = { $why ->
+     [server-silent] killed MariaDB, because it was unresponsive
+     [server-stuck] killed MariaDB, because it could not commit and made no progress
+     [log-failed] restarted MariaDB, because its binary log had failed
+     [stray-primary] killed MariaDB, because it accepted writes without the lease
+     [follows] killed MariaDB, because the primary was given a replication source
+    *[other] fenced and killed MariaDB, because the primary lost its lease
+    }
+note-history-primary-fenced = { $why ->
+     [log-broken] fenced the primary until no replica could be promoted, because its binary log failed or was reset
+     [semi-sync-off] fenced the primary until no replica could be promoted, because commits had stopped waiting for the synchronous replica
+    *[other] fenced the primary, because it could not renew its lease in time
+    }
+note-history-replica-cloned = cloning this replica from { $leader }, because { $why ->
+     [ordered] an operator requested it
+     [unacknowledged] it has transactions that the primary lacks
+     [log-broken] the primary's binary log failed or was reset
+    *[other] it has diverged, or the primary's log no longer reaches back to it
+    }
+note-preflight-mariadb-recovery-bug = { $package } { $version } can keep unacknowledged transactions when a former primary recovers from a crash (MDEV-33465). Use a package source with { $fixed } or later

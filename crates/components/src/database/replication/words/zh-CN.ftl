@@ -9,7 +9,7 @@ note-replication-agent-silent = agent 没有报告数据库的状态（{ $error 
 note-replication-primary-shut = 该主机是主库，但尚不可写；若持续如此，请查看 `journalctl -u quorate-agent`
 note-replication-asynchronous = 没有同步从库：现在写入的数据只在该主机上（`onReplicaLoss: block` 时写入会等待），也只有它可以担任主库；请恢复其他数据库主机
 note-replication-memory-risk = 使用 `durability: replicaMemory` 时，如果同步从库断电且主库永久丢失（例如机房断电后主库磁盘损坏），最近已确认的写入会丢失。`replicaDisk` 可避免这种情况，但写入吞吐量较低
-note-replication-no-etcd = 该 agent 无法连接 etcd：没有 etcd 多数派，主库会在租约到期前停止写入；请用 `quorate status` 查看 etcd
+note-replication-no-etcd = 该 agent 无法连接 etcd，因此无法故障切换。只有其他所有数据库主机都确认时，运行中的主库才会继续服务。请用 `quorate status` 检查 etcd
 note-replication-changes = 正在切换主库（{ $why }）：稍候即可；若持续如此，请查看 `journalctl -u quorate-agent`
 note-replication-fenced = 该主机已隔离自己的数据库（{ $why }），以免发生脑裂；它会自行恢复
 note-replication-not-founded = etcd 中没有数据库的记录。请在所有数据库主机都可达时操作：新数据库运行 `quorate apply`；恢复过 etcd 之后，用其中任意一台运行 `quorate apply --recover-with 主机`
@@ -43,7 +43,7 @@ note-replication-copying = 该服务器正在从 { $leader } 复制全部数据�
 note-replication-apply-fails = 该从库无法应用主库的写入，因此无法接管：{ $error }。如果它的数据与主库不一致，可用 `quorate db reinit { $host }` 重新复制。MEMORY 表在每次重启后都会导致此问题：请先改为 InnoDB
 watch-replication-diverged = 有从库的数据与主库不一致，它不再提供读取，也不能被提升为主库。请查看 `quorate db status`
 note-replication-rows-differ = 以下表与主库不一致：{ $tables }。此从库不再提供读取，也不能被提升为主库。若主库的数据正确，请运行 `quorate db reinit { $host }`；否则参见 docs/zh-CN/database.md 的“修复过期与不一致的副本”
-note-replication-errant = 此从库存在游离事务（{ $gtid }），它不再提供读取，也不能被提升为主库。agent 会从主库重新复制，旧数据保留在数据目录的 .quorate-old 中
+note-replication-errant = 该从库存在游离事务（{ $gtid }），因此不提供读取，也不能被提升。如果该事务修改了数据，agent 会从主库重新克隆，旧数据保留在数据目录的 .quorate-old 中
 note-replication-rolled-back = 此主机曾是主库，但缺少 { $ahead } 已收到的事务：它的数据被回滚过，例如恢复了磁盘快照。请恢复它最新的磁盘，或提升从库：`quorate db failover --force --to { $ahead }`
 note-replication-writes-stalled = 提交正在等待同步从库，但它没有确认，也尚未被替换。请恢复该从库，并检查 etcd 是否接受写入
 note-backup-replica-diverged = 无法备份此从库：它的数据与主库不一致。请先修复，参见 `quorate db status`
@@ -58,3 +58,38 @@ note-replication-awaits-relief = { $host } 是同步从库；另一个从库正�
 note-replication-may-take-over = 没有停止 { $host } 上的服务器：它无法连接主库，而且可能是唯一能够接管的服务器。请查看 `quorate db status`，待有主库后再次运行该命令。如果始终没有主库，`quorate db failover --force` 会说明将丢失什么
 note-preflight-tables-emptied = 以下内存表在每次重启或故障切换后都会丢失数据，再次修改时将导致复制中断：{ $tables }。请用 `ALTER TABLE … ENGINE=InnoDB` 转换
 note-progress-clone = { $host } 正在从主库复制数据：{ $amount }
+watch-replication-writes-blocked = 主库仍在运行，但写入被锁或大事务等阻塞。不会触发故障切换；`quorate status` 会指出相关会话
+note-failsafe = 数据库正在没有 etcd 的情况下提供服务，任一数据库主机或 agent 故障都会使其停止。请先恢复 etcd 多数派，再停止或重启其他组件
+note-replication-primary-busy = 写入正在等待锁或大事务。请在主库上查看 `SHOW PROCESSLIST`
+note-replication-primary-unresponsive = 主库的服务器无响应。如果持续如此且故障切换未暂停，agent 会将其强制终止。请检查负载和磁盘
+note-replication-heartbeat-rejected = 主库拒绝了 agent 的心跳写入（{ $error }）。请撤销导致该问题的设置或权限变更
+note-replication-log-broken = { $host } 的二进制日志已失效或被重置，因此只有 { $host } 拥有全部写入，任何从库都不能被提升。请保留其数据，必要时释放其磁盘空间和 inode；之后 agent 会启用新日志并重新克隆从库
+note-replication-log-filtered = 某个选项文件使部分写入不进入该服务器的二进制日志，因此从库无法跟随它。请删除 `binlog_do_db`、`binlog_ignore_db` 和 `skip_log_bin`，然后执行 `systemctl stop mariadb`；agent 会重新启动它
+note-replication-replica-log-failed = 该从库的二进制日志已失效。磁盘有空闲空间和 inode 后，agent 会重启服务器；请查看 `journalctl -u mariadb`
+note-replication-foreign-replica = 集群之外的从库正在确认提交，因此无法确定任何成员拥有这些写入，也无法提升任何成员。请在该从库上设置 `rpl_semi_sync_slave_enabled = OFF` 并重新连接
+note-replication-settings-changed = agent 无法恢复故障切换所依赖的服务器变量，因此任何从库都不能被提升。请查看 `quorate history` 和 `journalctl -u quorate-agent`
+note-replication-skipped = 该从库跳过了一个无法应用的事务，因此不提供读取，也不能被提升。agent 会重新克隆它，旧数据保留在数据目录的 .quorate-old 中
+note-replication-unrepaired = 该服务器已停止或未在复制；故障切换暂停期间不会自动修复。工作完成后请运行 `quorate db resume`
+note-history-errant-discarded = 已从该从库的二进制日志中移除未修改数据的语句（{ $gtid }）。在从库上请使用 LOCAL 形式，例如 `FLUSH LOCAL PRIVILEGES`
+note-history-replaced-data-deleted = 为给克隆腾出空间，已删除 { $path } 中被替换的数据
+note-history-log-restarted = 旧的二进制日志已失效或被重置，已启用新日志。时间点恢复无法跨越此刻：请重新备份
+note-history-server-killed = { $why ->
+     [server-silent] MariaDB 无响应，已将其强制终止
+     [server-stuck] MariaDB 无法提交且没有进展，已将其强制终止
+     [log-failed] MariaDB 的二进制日志已失效，已将其重启
+     [stray-primary] MariaDB 在没有租约的情况下接受写入，已将其强制终止
+     [follows] 主库被设置了复制源，已强制终止 MariaDB
+    *[other] 主库失去租约，已隔离并强制终止 MariaDB
+    }
+note-history-primary-fenced = { $why ->
+     [log-broken] 主库的二进制日志已失效或被重置，已隔离主库，直到所有从库都被取消提升资格
+     [semi-sync-off] 提交不再等待同步从库，已隔离主库，直到所有从库都被取消提升资格
+    *[other] 主库未能及时续约，已将其隔离
+    }
+note-history-replica-cloned = 正在从 { $leader } 克隆该从库，原因：{ $why ->
+     [ordered] 运维人员要求
+     [unacknowledged] 它含有主库没有的事务
+     [log-broken] 主库的二进制日志已失效或被重置
+    *[other] 数据已分歧，或主库的日志已不包含其位置
+    }
+note-preflight-mariadb-recovery-bug = 原主库崩溃恢复时，{ $package } { $version } 可能保留未确认的事务（MDEV-33465）。请使用提供 { $fixed } 或更新版本的软件源

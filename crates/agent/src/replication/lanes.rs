@@ -1,0 +1,167 @@
+//! The threads that carry out the protocol's actions on etcd and on the server, each one action at a time.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::mpsc::{RecvTimeoutError, Sender, SyncSender, channel, sync_channel};
+use std::time::Duration;
+
+use failover::{Amendment, Ended, Event, Report, Role, Task};
+use host_database::replication::{Tasks, allow_start};
+use host_etcd::Answering;
+use host_system::clock;
+use wire::database::replication::ROLE_FILE;
+
+use super::lease::Held;
+use super::store::Store;
+use super::watch::Pace;
+use super::{Inbox, Input, Replication};
+use crate::{Error, worker};
+
+/// Between two attempts to apply the durability setting.
+const RECONFIGURE: Duration = Duration::from_secs(2);
+
+/// Work for the store.
+pub enum StoreWork {
+    Claim { record: u64 },
+    Amend(Amendment),
+    Release { epoch: u64, lease: Option<u64> },
+    Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
+}
+
+/// A report to be put.
+pub struct Saying {
+    pub report: Report,
+    pub seen: u64,
+    pub record: Option<u64>,
+}
+
+pub fn store_lane(
+    config: &Replication,
+    answering: &Answering,
+    inbox: &Inbox,
+    view: &Pace,
+) -> Result<Sender<StoreWork>, Error> {
+    let (sender, work) = channel();
+    let (mut store, inbox, view) = (Store::new(config.etcd.clone(), answering), inbox.clone(), view.clone());
+    let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
+    worker::start("store", move || {
+        while let Ok(work) = work.recv() {
+            match work {
+                StoreWork::Claim { record } => {
+                    // Before anything is sent: the lease lives from its own beginning.
+                    let sent = clock::now();
+                    let claim = store.claim(&me, record, ttl);
+                    let event = Event::Claimed { stored: claim.stored, sent };
+                    inbox.put(Input::Claimed { event, lease: claim.lease });
+                }
+                StoreWork::Amend(amendment) => {
+                    let stored = store.amend(&amendment);
+                    inbox.event(Event::Amended(stored));
+                }
+                StoreWork::Release { epoch, lease } => {
+                    store.release(epoch, lease);
+                    inbox.event(Event::Released);
+                }
+                StoreWork::Depose { epoch, unchanged } => {
+                    store.depose(epoch, &unchanged);
+                    inbox.event(Event::Released);
+                }
+            }
+            view.now();
+        }
+    })?;
+    Ok(sender)
+}
+
+pub fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<Held>, Error> {
+    let (sender, leases) = channel::<Held>();
+    let (mut store, inbox) = (Store::new(config.etcd.clone(), answering), inbox.clone());
+    // Of the time until the fence, one renewal may take no more than leaves room for the next.
+    let limit = config.settings.timing.fence / 2;
+    let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
+    worker::start("lease", move || {
+        while let Ok(Held { lease: failover::Lease { epoch, .. }, id }) = leases.recv() {
+            let sent = clock::now();
+            match store.renew(id, limit) {
+                Ok(Duration::ZERO) => inbox.event(Event::NotRenewed { gone: true }),
+                Ok(granted) if granted >= ttl => inbox.event(Event::Renewed { sent }),
+                // The lease was granted for a faster timing, and would expire before this host fences itself.
+                Ok(_) => match store.replace_lease(&me, epoch, ttl) {
+                    Some(lease) => {
+                        inbox.put(Input::LeaseReplaced { epoch, lease });
+                        inbox.event(Event::Renewed { sent });
+                    }
+                    None => inbox.event(Event::NotRenewed { gone: false }),
+                },
+                Err(trouble) => {
+                    tracing::warn!(%trouble, "cannot renew the primary lease");
+                    inbox.event(Event::NotRenewed { gone: trouble.missing() });
+                }
+            }
+        }
+    })?;
+    Ok(sender)
+}
+
+pub fn report_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<Saying>, Error> {
+    let (sender, reports) = channel::<Saying>();
+    let (mut store, inbox, me) =
+        (Store::new(config.etcd.clone(), answering), inbox.clone(), config.settings.me.clone());
+    worker::start("reports", move || {
+        while let Ok(Saying { report, seen, record }) = reports.recv() {
+            let stored = store.tell(&me, &report, seen, record);
+            inbox.event(Event::Told(stored));
+        }
+    })?;
+    Ok(sender)
+}
+
+pub fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>, Error> {
+    let (sender, tasks) = channel::<Task>();
+    let (inbox, look) = (inbox.clone(), look.clone());
+    worker::start("server", move || {
+        // On this lane, so that it cannot interleave with a task that changes the replica's role.
+        let mut configured = false;
+        loop {
+            configured = configured
+                || work
+                    .apply_durability()
+                    .inspect_err(|error| tracing::warn!(%error, "cannot apply the durability setting yet"))
+                    .is_ok();
+            let task = match tasks.recv_timeout(RECONFIGURE) {
+                Ok(task) => task,
+                Err(RecvTimeoutError::Timeout) => continue,
+                Err(RecvTimeoutError::Disconnected) => return,
+            };
+            let since = clock::now();
+            let done = work.run(&task);
+            let took_ms = clock::now().saturating_sub(since).as_millis();
+            match &done {
+                Ok(()) => tracing::info!(?task, took_ms, "database task completed"),
+                Err(error) => tracing::warn!(?task, %error, took_ms, "database task failed"),
+            }
+            let ended = match &done {
+                Ok(()) => Ended::Done,
+                Err(host_system::Error::Uncut(_)) => Ended::Uncut,
+                Err(_) => Ended::Failed,
+            };
+            let error = done.err().map(|error| error.note());
+            inbox.put(Input::Served { event: Event::Served { task, ended }, error });
+            look.now();
+        }
+    })?;
+    Ok(sender)
+}
+
+/// Lets an operator start the server while failover is paused.
+pub fn manual_start_lane() -> Result<SyncSender<Role>, Error> {
+    let (sender, roles) = sync_channel(0);
+    worker::start("manual-start", move || {
+        for role in roles.iter().filter(|_| !Path::new(ROLE_FILE).exists()) {
+            if let Err(error) = allow_start(role) {
+                tracing::warn!(%error, "cannot allow a manual start of the database server");
+            }
+        }
+    })?;
+    Ok(sender)
+}

@@ -1,0 +1,50 @@
+//! Records in the history what the agent does to its server, and why.
+
+use failover::{Ended, Node, NodeState, Task};
+use host_database::replication::COMPONENT;
+use host_system::history::notice_repair;
+use wire::Note;
+
+/// Conditions that last, or are retried, are recorded once.
+#[derive(Default)]
+pub struct Notices {
+    fenced: Option<&'static str>,
+    cloning: bool,
+}
+
+impl Notices {
+    /// Records when clients are blocked although the server keeps running.
+    pub fn observe(&mut self, node: &Node) {
+        let lacks_lease = node.state() == NodeState::Promoting { waits: "lease" };
+        let fenced = node.breach().or(lacks_lease.then_some("lease"));
+        if let Some(why) = fenced.filter(|_| self.fenced != fenced) {
+            record(Note::new("history-primary-fenced").with("why", why));
+        }
+        self.fenced = fenced;
+    }
+
+    pub fn task_started(&mut self, node: &Node, task: &Task) {
+        if let Task::Rebuild(source) = task
+            && !std::mem::replace(&mut self.cloning, true)
+        {
+            record(Note::new("history-replica-cloned").with("leader", source).with("why", node.clone_reason()));
+        }
+    }
+
+    pub fn task_ended(&mut self, task: &Task, ended: Ended) {
+        match (task, ended) {
+            (Task::Rebuild(_) | Task::Follow(_), Ended::Done) => self.cloning = false,
+            (Task::RestartLog { .. }, Ended::Done) => record(Note::new("history-log-restarted")),
+            _ => {}
+        }
+    }
+}
+
+pub fn server_killed(why: &str) {
+    record(Note::new("history-server-killed").with("why", why));
+}
+
+fn record(note: Note) {
+    tracing::warn!(%note, "intervening in the database");
+    notice_repair(Some(COMPONENT), note);
+}

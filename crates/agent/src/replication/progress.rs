@@ -1,0 +1,59 @@
+//! Distinguishes a server that is writing a large transaction from one that hangs.
+//!
+//! No counter moves during the final flush, so each byte written also earns the time that a slow disk needs for it.
+
+use std::time::Duration;
+
+const MIB: u64 = 1 << 20;
+const FLUSH_PER_MIB: Duration = Duration::from_millis(100);
+const LONGEST_FLUSH: Duration = Duration::from_secs(120);
+/// Queries that write temporary files to another disk must not hide a hung data disk for ever.
+const LONGEST_STALL: Duration = Duration::from_secs(600);
+
+#[derive(Default)]
+pub struct Progress {
+    healthy: Duration,
+    written_mib: Option<u64>,
+    until: Duration,
+}
+
+impl Progress {
+    /// Whether the server makes progress. `healthy`: when it was last known to work. `written`: its byte counter.
+    pub fn observe(&mut self, now: Duration, healthy: Duration, written: u64) -> bool {
+        if std::mem::replace(&mut self.healthy, healthy) != healthy {
+            self.until = now;
+        }
+        let mib = self.written_mib.replace(written / MIB).map_or(0, |before| (written / MIB).saturating_sub(before));
+        let earned = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
+        self.until = (self.until.max(now) + earned).min(now + LONGEST_FLUSH);
+        now < self.until && now < healthy + LONGEST_STALL
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each sample is the time, the last healthy time, and the MiB written.
+    fn observed<const N: usize>(samples: [(u64, u64, u64); N]) -> [bool; N] {
+        let mut progress = Progress::default();
+        samples.map(|(now, healthy, mib)| {
+            progress.observe(Duration::from_secs(now), Duration::from_secs(healthy), mib * MIB)
+        })
+    }
+
+    #[test]
+    fn a_large_write_earns_time_for_its_flush() {
+        assert_eq!(observed([(0, 0, 900), (1, 0, 1200), (30, 0, 1200), (32, 0, 1200)]), [false, true, true, false]);
+    }
+
+    #[test]
+    fn writes_before_the_last_heartbeat_earn_nothing() {
+        assert_eq!(observed([(0, 0, 0), (1, 0, 1000), (2, 2, 1000)]), [false, true, false]);
+    }
+
+    #[test]
+    fn progress_without_any_commit_is_bounded() {
+        assert_eq!(observed([(0, 0, 0), (599, 0, 50), (601, 0, 100)]), [false, true, false]);
+    }
+}

@@ -1,0 +1,130 @@
+//! Reads a replica's own binary log to decide whether it needs a clone: after an errant transaction, and after its applier
+//! has passed a transaction that failed earlier.
+
+use std::path::Path;
+use std::time::Duration;
+
+use failover::Position;
+use host_system::Error;
+use host_system::history::notice_repair;
+use mysql::prelude::Queryable;
+use wire::Note;
+
+use super::relay::{Event, gtid_of};
+use super::{COMPONENT, binary_log, divergence, instance};
+use crate::mariadb::{Session, Trouble, literal};
+
+const LIMIT: Duration = Duration::from_secs(60);
+
+pub(super) fn run(data: &Path) -> Result<(), Error> {
+    let mut session = Session::open_for_large_rows(LIMIT)?;
+    if let Some(gtid) = divergence::unaudited_errant(data) {
+        let harmless = discard_harmless(&mut session, &gtid.parse().unwrap_or_default())?;
+        if harmless {
+            notice_repair(Some(COMPONENT), Note::new("history-errant-discarded").with("gtid", gtid));
+        }
+        return divergence::resolve_errant(data, harmless);
+    }
+    let (_, applied) = binary_log::positions(&mut session)?;
+    if let Some(failed) = divergence::failed_transaction(data).filter(|failed| applied.sequence() >= *failed) {
+        // The applier does not log what it skips.
+        let mut logged = false;
+        let precedes = |gtid: &Position| gtid.sequence() < failed;
+        scan(&mut session, precedes, |gtid, _, _| logged |= gtid.sequence() == failed)?;
+        divergence::resolve_failed(data, logged)?;
+    }
+    Ok(())
+}
+
+/// Removes the errant transactions from the log if none of them changed data. Leaves replication stopped.
+fn discard_harmless(session: &mut Session, errant: &Position) -> Result<bool, Error> {
+    let Some((_, errant)) = errant.domains().next() else { return Ok(false) };
+    instance::renew()?;
+    session.change("STOP ALL SLAVES")?;
+    let (logged, applied) = binary_log::positions(session)?;
+    let replicated = |gtid: &Position| applied.covers(gtid) && gtid.domains().all(|(_, it)| it.server != errant.server);
+    let mut harmless = true;
+    let complete =
+        scan(session, replicated, |gtid, kind, text| harmless &= replicated(gtid) || is_harmless(kind, text))?;
+    if !(complete && harmless) {
+        return Ok(false);
+    }
+    if binary_log::positions(session)?.0 != logged {
+        return Err(Error::Sql("a client is still writing to this replica".to_owned()));
+    }
+    binary_log::restart_at(session, &applied)?;
+    Ok(true)
+}
+
+/// Visits each event with its transaction, type and description, newest file first. Stops after a file whose earlier
+/// transactions are all `irrelevant`, and returns false if there is none.
+fn scan(
+    session: &mut Session,
+    irrelevant: impl Fn(&Position) -> bool,
+    mut visit: impl FnMut(&Position, &str, &str),
+) -> Result<bool, Trouble> {
+    let files = session.named("SHOW BINARY LOGS")?;
+    for file in files.iter().rev().filter_map(|file| file.get("log_name")) {
+        let (mut is_last, mut transaction) = (false, None);
+        for row in session.connection().query_iter(format!("SHOW BINLOG EVENTS IN {}", literal(file)))? {
+            let (_, _, kind, _, _, description): Event = mysql::from_row_opt(row?).map_err(mysql::Error::from)?;
+            let description = description.unwrap_or_default();
+            let text = String::from_utf8_lossy(&description);
+            match kind.as_str() {
+                "Gtid_list" => {
+                    let mut earlier = text.trim_matches(['[', ']']).split(',').map(str::parse);
+                    is_last = earlier.all(|gtid| gtid.is_ok_and(|gtid| irrelevant(&gtid)));
+                }
+                "Gtid" => transaction = gtid_of(&description),
+                _ => transaction.iter().for_each(|gtid| visit(gtid, &kind, &text)),
+            }
+        }
+        if is_last {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+fn is_harmless(kind: &str, description: &str) -> bool {
+    if !matches!(kind, "Query" | "Query_compressed") {
+        return matches!(kind, "Binlog_checkpoint" | "Rotate" | "Stop" | "Xid");
+    }
+    let mut statement = match description.strip_prefix("use `").and_then(|rest| rest.split_once("`; ")) {
+        Some((schema, statement)) if !schema.contains('`') => statement,
+        _ => description,
+    };
+    // `/*!` and `/*M!` are executed.
+    while let Some((_, rest)) = statement.trim_start().strip_prefix("/* ").and_then(|comment| comment.split_once("*/"))
+    {
+        statement = rest;
+    }
+    let words: Vec<_> = statement.split_whitespace().take(2).map(str::to_ascii_uppercase).collect();
+    let words: Vec<_> = words.iter().map(String::as_str).collect();
+    matches!(words[..], ["FLUSH", _] | ["ANALYZE" | "OPTIMIZE", "TABLE" | "TABLES"] | ["COMMIT"])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_maintenance_statements_are_harmless() {
+        for statement in
+            ["flush privileges", "use `a`; ANALYZE TABLE t", "/* cron */ optimize\ntable t", "FLUSH /*!40101 */ TABLES"]
+        {
+            assert!(is_harmless("Query", statement), "{statement}");
+        }
+        for statement in [
+            "ANALYZE DELETE FROM t",
+            "REPAIR TABLE t",
+            "CREATE USER flush",
+            "/*!DROP TABLE */ flush , t",
+            "use `a``; flush b`; DROP TABLE t",
+            "",
+        ] {
+            assert!(!is_harmless("Query", statement), "{statement}");
+        }
+        assert!(!is_harmless("Write_rows_v1", "flush tables") && is_harmless("Rotate", ""));
+    }
+}

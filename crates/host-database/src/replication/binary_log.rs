@@ -1,0 +1,46 @@
+//! The state of the server's own binary log.
+
+use failover::Position;
+
+use crate::mariadb::{Session, Trouble, literal};
+
+/// Whether MariaDB has turned the log off after an error. `log_bin` stays on in that state.
+///
+/// `SHOW MASTER STATUS` would block while commits wait for a replica. This query fails if the log is open, and otherwise
+/// returns no rows.
+pub(super) fn has_failed(session: &mut Session) -> Result<bool, Trouble> {
+    match session.change("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
+        Ok(_) => Ok(true),
+        Err(Trouble::Refused(_)) => Ok(false),
+        Err(trouble) => Err(trouble),
+    }
+}
+
+/// Whether an option file keeps commits out of the log. Blocks while commits wait for a replica.
+pub(super) fn is_filtered(session: &mut Session) -> Result<bool, Trouble> {
+    let status = session.named("SHOW MASTER STATUS")?.pop().unwrap_or_default();
+    let by_schema =
+        ["binlog_do_db", "binlog_ignore_db"].iter().any(|name| status.get(*name).is_some_and(|it| !it.is_empty()));
+    Ok(by_schema || session.first::<bool>("SELECT @@GLOBAL.log_bin")? == Some(false))
+}
+
+/// Deletes the log. The new one continues from this position, and refuses replicas that are behind it.
+pub(super) fn restart_at(session: &mut Session, position: &Position) -> Result<(), Trouble> {
+    session.change("RESET MASTER")?;
+    // A system variable as the value would deadlock the server.
+    session.change(&format!("SET GLOBAL gtid_binlog_state = {}", literal(&position.to_string()))).map(drop)
+}
+
+pub(super) fn restart_after(session: &mut Session, sequence: u64) -> Result<(), Trouble> {
+    let server = session.first("SELECT @@GLOBAL.server_id")?.unwrap_or(1);
+    let (logged, applied) = positions(session)?;
+    restart_at(session, &Position::at(server, sequence).or_further(&logged).or_further(&applied))
+}
+
+/// How far the log goes, and how far the server has applied a source's transactions.
+pub(super) fn positions(session: &mut Session) -> Result<(Position, Position), Trouble> {
+    let (logged, applied): (String, String) =
+        session.first("SELECT @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_slave_pos")?.unwrap_or_default();
+    let parse = |text: String| text.parse::<Position>().map_err(|error| Trouble::Refused(error.to_string()));
+    Ok((parse(logged)?, parse(applied)?))
+}

@@ -1,0 +1,73 @@
+//! Keeps the data that earlier clones replaced. After a forced failover, it can hold the only copy of acknowledged writes.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use host_system::history::notice_repair;
+use wire::{Disk, Note};
+
+use super::OLD;
+use crate::replication::COMPONENT;
+
+/// The prefix of the directories, inside the latest replaced data, that hold earlier generations.
+const EARLIER: &str = ".earlier-";
+
+/// Moves the latest replaced data into a generation of its own.
+pub(super) fn archive(data: &Path) -> io::Result<()> {
+    let old = data.join(OLD);
+    let (earlier, latest) = entries(&old);
+    let target = old.join(format!("{EARLIER}{}", earlier.last().map_or(1, |(number, _)| number + 1)));
+    for path in latest {
+        fs::create_dir_all(&target)?;
+        fs::rename(&path, target.join(path.file_name().unwrap_or_default()))?;
+    }
+    Ok(())
+}
+
+/// Deletes generations, oldest first, until a quarter of the disk stays free beside a clone of `needed` bytes.
+pub(super) fn make_room(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
+    let is_short = |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
+    let old = data.join(OLD);
+    let generations = entries(&old).0.into_iter().map(|(_, path)| path).chain(old.exists().then_some(old));
+    for path in generations.take_while(|_| disk().is_some_and(is_short)) {
+        fs::remove_dir_all(&path)?;
+        notice_repair(Some(COMPONENT), Note::new("history-replaced-data-deleted").with("path", path.display()));
+    }
+    Ok(())
+}
+
+/// The earlier generations in order, and all other entries.
+fn entries(old: &Path) -> (Vec<(u64, PathBuf)>, Vec<PathBuf>) {
+    let (mut earlier, mut latest) = (Vec::new(), Vec::new());
+    for entry in fs::read_dir(old).into_iter().flatten().flatten() {
+        match entry.file_name().to_str().and_then(|name| name.strip_prefix(EARLIER)?.parse().ok()) {
+            Some(number) => earlier.push((number, entry.path())),
+            None => latest.push(entry.path()),
+        }
+    }
+    earlier.sort();
+    (earlier, latest)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn replaced_data_is_deleted_only_for_space_and_oldest_first() {
+        let data = tempfile::tempdir().unwrap();
+        let old = data.path().join(OLD);
+        for content in ["a", "b", "c"] {
+            archive(data.path()).unwrap();
+            fs::create_dir_all(&old).unwrap();
+            fs::write(old.join("ibdata1"), content).unwrap();
+        }
+        let files = [".earlier-1/ibdata1", ".earlier-2/ibdata1", "ibdata1"];
+        let kept = || files.map(|file| fs::read_to_string(old.join(file)).unwrap_or_default()).concat();
+        let disk = || Some(Disk { size: 100, free: 80 - 10 * kept().len() as u64, ..Disk::default() });
+        for (needed, expected) in [(20, "abc"), (30, "bc"), (50, "")] {
+            make_room(data.path(), needed, disk).unwrap();
+            assert_eq!(kept(), expected);
+        }
+    }
+}

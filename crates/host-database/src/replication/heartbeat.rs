@@ -1,0 +1,91 @@
+//! The primary's heartbeat transaction.
+//!
+//! Each one also increments the primary key of the row in `quorate.log_chain`. A replica that has missed a heartbeat cannot
+//! find that row, so its applier stops instead of continuing behind a gap.
+
+use std::time::Duration;
+
+use super::{Site, accounts};
+use crate::mariadb::{Session, Trouble, blocker, literal};
+
+/// A heartbeat is not abandoned, because the next one would wait for its row lock, and mistake it for a client.
+const LIMIT: Duration = Duration::from_secs(3600);
+const LOCK_WAIT_TIMEOUT: &str = "1205 ";
+/// Errors of files, storage engines and the binary log.
+const STORAGE_ERRORS: [&str; 9] = ["3 ", "1021 ", "1026 ", "1030 ", "1036 ", "1114 ", "1180 ", "1534 ", "1598 "];
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Beat {
+    Committed,
+    /// It timed out waiting for a client's lock.
+    Locked,
+    /// The server works, and rejects the statement. A failover is no remedy for that.
+    Rejected(String),
+    Failed,
+}
+
+/// Writes a heartbeat, and returns when it was acknowledged.
+pub fn beat(site: &Site, kept: &mut Option<Session>) -> Beat {
+    let outcome = Session::kept(kept, LIMIT).and_then(|session| {
+        let written = match write(session, &site.me) {
+            Err(Trouble::Missing(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
+            written => written,
+        };
+        let outcome = written.map_or_else(classify, |()| Beat::Committed);
+        Ok(if outcome == Beat::Locked && blocker::has_slow_commit(session)? { Beat::Failed } else { outcome })
+    });
+    let outcome = outcome.unwrap_or_else(classify);
+    if outcome != Beat::Committed {
+        // Rolls the transaction back.
+        *kept = None;
+    }
+    outcome
+}
+
+fn write(session: &mut Session, host: &str) -> Result<(), Trouble> {
+    session.change(
+        "SET SESSION innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, max_statement_time = 0, sql_safe_updates = 0",
+    )?;
+    session.change("BEGIN")?;
+    let host = literal(host);
+    session.change(&format!(
+        "INSERT INTO quorate.canary (id, host, beat, at) VALUES (1, {host}, 1, NOW(6)) \
+         ON DUPLICATE KEY UPDATE host = {host}, beat = beat + 1, at = NOW(6)"
+    ))?;
+    if session.change("UPDATE quorate.log_chain SET link = link + 1 ORDER BY link DESC LIMIT 1")? == 0 {
+        session.change("INSERT INTO quorate.log_chain VALUES (1)")?;
+    }
+    session.change("COMMIT").map(drop)
+}
+
+fn create_tables(session: &mut Session, site: &Site) -> Result<(), Trouble> {
+    session.change("ROLLBACK")?;
+    accounts::provide(site)?;
+    session
+        .change("CREATE TABLE IF NOT EXISTS quorate.log_chain (link BIGINT UNSIGNED PRIMARY KEY) ENGINE=InnoDB")
+        .map(drop)
+}
+
+fn classify(trouble: Trouble) -> Beat {
+    match trouble {
+        Trouble::Silent(_) => Beat::Failed,
+        Trouble::Refused(error) if error.starts_with(LOCK_WAIT_TIMEOUT) => Beat::Locked,
+        Trouble::Refused(error) if STORAGE_ERRORS.iter().any(|code| error.starts_with(code)) => Beat::Failed,
+        other => Beat::Rejected(net::tame(&other.to_string())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_storage_error_or_silence_is_a_failure() {
+        let refused = |error: &str| classify(Trouble::Refused(error.to_owned()));
+        assert_eq!(refused("1205 Lock wait timeout exceeded"), Beat::Locked);
+        assert_eq!(refused("1030 Got error 5 from storage engine"), Beat::Failed);
+        assert_eq!(classify(Trouble::Silent("no answer in time".into())), Beat::Failed);
+        assert!(matches!(refused("1792 Cannot execute statement in a READ ONLY transaction"), Beat::Rejected(_)));
+        assert!(matches!(classify(Trouble::TooMany), Beat::Rejected(_)));
+    }
+}

@@ -1,0 +1,28 @@
+//! Health and the guard while the primary serves without etcd.
+
+use super::*;
+
+fn without_etcd(confirmed: bool) -> Probed {
+    let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
+    let mut reports = well(&cluster);
+    for report in reports.values_mut().flatten() {
+        report.ok &= report.component != "etcd";
+        if confirmed && (report.component.as_str(), report.name.as_str()) == ("replication", "member") {
+            report.readings.insert(wire::FAILSAFE.to_owned(), "yes".to_owned());
+        }
+    }
+    Probed { cluster, reports, absent: BTreeMap::new() }
+}
+
+#[test]
+fn a_confirmed_primary_keeps_the_database_degraded_instead_of_lost() {
+    assert_eq!(state_of(&without_etcd(false).health(), "database").0, State::Lost);
+    let probed = without_etcd(true);
+    assert_eq!(state_of(&probed.health(), "database").0, State::Degraded, "{}", probed.line());
+    assert_eq!(state_of(&probed.health(), "coordination").0, State::Lost);
+}
+
+#[test]
+fn no_member_may_stop_because_the_primary_needs_every_confirmation() {
+    assert_eq!(without_etcd(true).guard("replication", "node2"), wire::FAILSAFE);
+}

@@ -1,0 +1,77 @@
+//! Ways in which writes can bypass a replica. Each must end with complete copies before a failover is possible again.
+
+use std::time::Duration;
+
+use crate::support::{Demo, HOSTS, eventually};
+use crate::writer::Writer;
+
+const LIMIT: Duration = Duration::from_secs(90);
+
+fn sql(demo: &Demo, host: &str, statement: &str) -> String {
+    demo.sh(host, &format!("mariadb -NBe \"{statement}\" platform"))
+}
+
+#[track_caller]
+fn await_code(demo: &Demo, command: &str, code: &str) {
+    eventually(code, LIMIT, || demo.run(&[command, "--json"]).stdout.contains(code));
+}
+
+#[test]
+fn replicas_are_candidates_only_while_they_are_complete() {
+    let demo = Demo::with("e2e-guarantee", include_str!("../../../../examples/replication.yaml"), HOSTS.len());
+    demo.apply().expect(0);
+    let (primary, writer) = (demo.primary(), Writer::start(&demo));
+    for stage in [semi_sync_is_disabled, the_log_fails, a_failed_transaction_is_skipped, an_idle_session_holds_a_lock] {
+        writer.write(20, LIMIT);
+        stage(&demo, primary);
+        demo.wait_for_recovery("a replica can take over");
+        assert_eq!(demo.primary(), primary);
+    }
+    let written = writer.stop();
+    HOSTS.iter().for_each(|host| written.assert_on(&demo, host));
+    demo.run(&["db", "verify"]).expect(0);
+    a_replica_misses_a_heartbeat(&demo, primary);
+}
+
+fn semi_sync_is_disabled(demo: &Demo, primary: &str) {
+    sql(demo, primary, "SET GLOBAL rpl_semi_sync_master_enabled = 0");
+    await_code(demo, "history", "semi-sync-off");
+}
+
+/// A directory in the way of a temporary file fails the rotation, although the disk has room.
+fn the_log_fails(demo: &Demo, primary: &str) {
+    let obstacle = "'/var/lib/mysql/mariadb-bin.~rec~'";
+    let statements = "FLUSH BINARY LOGS;\nCREATE TABLE unlogged (id INT PRIMARY KEY);";
+    demo.sh(primary, &format!("mkdir {obstacle}; echo '{statements}' | mariadb --force platform; rmdir {obstacle}"));
+    await_code(demo, "history", "history-log-restarted");
+}
+
+fn a_failed_transaction_is_skipped(demo: &Demo, primary: &str) {
+    let replica = &demo.pair().1;
+    sql(demo, replica, "SET sql_log_bin = 0; INSERT INTO unlogged VALUES (1)");
+    sql(demo, primary, "INSERT INTO unlogged VALUES (1), (2)");
+    await_code(demo, "status", "replication-apply-fails");
+    let skip = "test ! -e /var/lib/mysql/quorate-apply-failed || \
+        { mariadb -e 'STOP SLAVE; SET GLOBAL sql_slave_skip_counter = 1; START SLAVE; DO SLEEP(2)'; false; }";
+    // The agent restarts the applier every second, which can cancel the attempt.
+    eventually("the transaction is skipped", LIMIT, || demo.try_sh(replica, skip).0 == 0);
+    let rows = "mariadb -NBe 'SELECT id FROM platform.unlogged'";
+    eventually("the replica is cloned", LIMIT, || demo.try_sh(replica, rows).1 == "1\n2\n");
+    demo.sh(replica, "cd /var/lib/mysql/.quorate-old && test -d platform");
+}
+
+fn an_idle_session_holds_a_lock(demo: &Demo, primary: &str) {
+    demo.sh(primary, "systemd-run -q -u locker sh -c '(echo \"FLUSH TABLES WITH READ LOCK;\"; sleep 90) | mariadb'");
+    await_code(demo, "status", "database-locked-by");
+    demo.sh(primary, "systemctl stop locker");
+}
+
+fn a_replica_misses_a_heartbeat(demo: &Demo, primary: &str) {
+    let replica = &demo.roles().2;
+    demo.run(&["db", "pause"]).expect(0);
+    sql(demo, replica, "DO SLEEP(1); STOP SLAVE; DO SLEEP(3)");
+    let position = sql(demo, primary, "SELECT @@gtid_binlog_pos");
+    sql(demo, replica, &format!("SET GLOBAL gtid_slave_pos = '{}'", position.trim()));
+    demo.run(&["db", "resume"]).expect(0);
+    await_code(demo, "status", "quorate.log_chain");
+}
