@@ -107,7 +107,7 @@ fn cloudpods_on_three_hosts() {
     }
 }
 
-/// A host that sends and does not hear keeps an address that keepalived moves, if it holds it or outranks the holder; the
+/// A host that sends and does not hear keeps an address that keepalived moves, if it holds it; the
 /// database's address it loses with its lease.
 #[test]
 fn hosts_that_hear_nobody() {
