@@ -87,10 +87,17 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
 
 /// The tasks that must not wait for etcd.
 fn upkeep() {
-    let mut kept = None;
+    let (mut kept, mut was_blocked) = (None, false);
     loop {
         std::thread::sleep(EACH / 2);
         let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
+        let blocker = galera::blocking_schema_change(session);
+        if !std::mem::replace(&mut was_blocked, blocker.is_some())
+            && let Some(note) = blocker
+            && let Err(error) = host_system::history::append(wire::history::Event::WritesBlocked(note))
+        {
+            tracing::warn!(%error, "cannot add an event to the history");
+        }
         let results = [
             galera::note_switched_off(session),
             preserve::note_eviction(session),

@@ -14,6 +14,9 @@ use crate::mariadb::{DATA, Session, takes_writes};
 const STALLED_MS: u64 = 5_000;
 const APPLIER: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
+const SCHEMA_CHANGE: &str = "SELECT ID, USER, HOST, IFNULL(STATE, '') FROM information_schema.PROCESSLIST \
+    WHERE USER <> 'system user' AND TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)' \
+    ORDER BY TIME DESC";
 
 /// That the server has run outside of Galera: in the data directory, which a full copy empties.
 fn mark() -> PathBuf {
@@ -71,6 +74,14 @@ pub(super) fn holds_all_up(status: &Status, session: &mut Session) -> Option<Not
 /// other accounts' sessions.
 pub fn delay_cause(status: &Status, canary_age_ms: u64) -> Option<Note> {
     (status.pauses_others() && canary_age_ms >= STALLED_MS / 2).then(|| Note::new("galera-flow-control"))
+}
+
+/// The client session on this member whose schema change is blocking all commits. Root only.
+pub fn blocking_schema_change(session: &mut Session) -> Option<Note> {
+    let (id, user, client, state) = session.first::<(u64, String, String, String)>(SCHEMA_CHANGE).ok()??;
+    canary_age_ms().filter(|age| *age >= STALLED_MS / 2)?;
+    let note = Note::new("database-busy-with").with("id", id).with("user", net::tame(&user));
+    Some(note.with("client", net::tame(&client)).with("state", net::tame(&state)))
 }
 
 /// As the alerts have it: only the agent looks all the time.

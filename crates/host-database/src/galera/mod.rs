@@ -21,7 +21,9 @@ pub use arbitrator::counted;
 pub use bootstrap::{lead as mark_leader, lead_again, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
-pub use hindrance::{could_write, delay_cause, is_doubtful, note_switched_off, was_switched_off};
+pub use hindrance::{
+    blocking_schema_change, could_write, delay_cause, is_doubtful, note_switched_off, was_switched_off,
+};
 pub use isolation::{QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
 pub use recovery::{
     Doing, comes_back, doing, facts, force_stop, group, hold, is_held, join, lead, position, rejoin, say, starting,

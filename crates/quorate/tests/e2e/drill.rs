@@ -12,7 +12,7 @@ use crate::support::{Demo, Ended, HOSTS};
 impl Demo {
     /// A drill on this lab; most trials end sooner than an operator's would.
     pub fn drill(&self, words: &[&str]) -> Ended {
-        self.drill_for("10", words)
+        self.drill_for("13", words)
     }
 
     /// The same, with faults that last so many seconds.

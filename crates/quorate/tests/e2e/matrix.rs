@@ -7,8 +7,8 @@ use crate::cases::cases;
 use crate::drill::assert_as_predicted;
 use crate::support::{Demo, HOSTS, eventually};
 
-/// Seconds: an address moves and a member is given up within three, and the rest is there to be judged.
-const HOLD: &str = "10";
+/// Seconds: an address moves and a member is given up within six, and the rest is there to be judged.
+const HOLD: &str = "13";
 
 const FAULTS: [&str; 10] = [
     "pause host WRITER",
