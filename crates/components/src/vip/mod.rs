@@ -1,5 +1,7 @@
 //! keepalived: virtual IPs, each held by exactly one host that can serve what stands behind it.
 
+mod version;
+
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
 
@@ -8,7 +10,7 @@ use minijinja::context;
 use model::{Cluster, Endpoint, Host, HostName, Owner, Through};
 use serde::{Deserialize, Serialize};
 use wire::reach::Choice;
-use wire::{AGENT_PORT, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use crate::component::*;
 use crate::database::mode;
@@ -124,7 +126,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     engine: Some(Engine {
         package: "keepalived",
-        oldest: (2, 2),
+        oldest: (2, 0),
         run: &[(2, 2), (2, 3)],
         steps: UpgradePath::Any,
         noted: &[],
@@ -153,6 +155,10 @@ impl Component for Vip {
         // Of the platform's own servers the agent has no verdict yet, and an address must not stay with a dead one.
         let judged = |e: &Endpoint| service(self.0, cluster, e) != ids::PLATFORM;
         if of_host(cluster, host).iter().all(|(e, _)| judged(e)) { Deployable::Now } else { Deployable::Later }
+    }
+
+    fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        vec![version::query().into()]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -187,7 +193,11 @@ impl Component for Vip {
                 SETTINGS,
                 render(
                     include_str!("keepalived.conf.j2"),
-                    context! { host => at.host.name.as_str(), interface, instances => instances.clone(), scripts, program, incumbent => wire::reach::INCUMBENT, directed => directed.clone() },
+                    context! {
+                        host => at.host.name.as_str(), interface, instances => instances.clone(), scripts, program,
+                        incumbent => wire::reach::INCUMBENT, directed => directed.clone(),
+                        down_timer => version::has_down_timer(at),
+                    },
                 ),
                 vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),

@@ -1,0 +1,36 @@
+//! What a host's keepalived supports.
+
+use model::Engines;
+use wire::Fact;
+use wire::query::{self, Query, Versions};
+
+use crate::component::At;
+
+const PACKAGE: &str = "keepalived";
+
+pub(super) fn query() -> Query<Versions> {
+    query::packages(vec![PACKAGE.to_owned()])
+}
+
+/// Before the package is installed, preflight has the version that the host would get.
+pub(super) fn has_down_timer(at: At<'_>) -> bool {
+    let lacks =
+        |fact: &Fact| matches!(fact, Fact::Packages(all) if all.get(PACKAGE).is_some_and(|v| predates_down_timer(v)));
+    matches!(at.cluster.engines, Some(Engines::Image { .. })) || !at.facts.answers.values().any(lacks)
+}
+
+fn predates_down_timer(version: &str) -> bool {
+    let upstream = version.split_once(':').map_or(version, |(_epoch, rest)| rest);
+    upstream.split(|c: char| !c.is_ascii_digit()).map_while(|part| part.parse::<u32>().ok()).lt([2, 2, 3])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_down_timer_needs_2_2_3() {
+        let versions = ["1:2.0.19-2", "1:2.1.5-0.2+deb11u1", "2.2.2-9", "2.2.3", "1:2.2.7-1+b2", "1:2.3.3-1"];
+        assert_eq!(versions.map(predates_down_timer), [true, true, true, false, false, false]);
+    }
+}
