@@ -11,9 +11,11 @@ use super::consensus::Span;
 use super::entry::{Entry, Kind};
 use crate::MIN_STALL_MS;
 
-/// Recorders notice a real stall sooner. If they saw the database work for longer, the record of its end is missing:
+/// Recorders notice a real stall sooner. If all saw the database work for longer, the record of its end is missing:
 /// the next writer ran an earlier release, its copy was not read, or a host was restored from a snapshot.
 const MAX_UNNOTICED_MS: i64 = 6000;
+/// A recorder with a bad link, or on an overloaded host, can rely on an old snapshot of the writer for this long.
+const MAX_STALE_MS: i64 = 15_000;
 /// An agent that has started can commit heartbeats for this long before its first view.
 const WARM_UP_MS: i64 = 10_000;
 /// A single heartbeat both starts and stops commits. Cluster time can shift by this much between the two records.
@@ -30,6 +32,7 @@ pub(super) struct Stall<'a> {
 /// By their beginning.
 pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall<'a>> {
     let working = union(spans.iter().filter(|span| span.view.up.contains(Capability::Database.id())));
+    let failing = union(spans.iter().filter(|span| span.view.down.contains(Capability::Database.id())));
     let observed = union(spans.iter());
     let Some(horizon_ms) = observed.last().map(|period| period.end) else { return vec![] };
     let starts: Vec<_> = records.sorted.iter().filter(|record| record.event == Event::CommitsStarted).collect();
@@ -39,7 +42,10 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
         let resumed = later.iter().find(|start| start.host != record.host || start.at_ms - record.at_ms > JITTER_MS);
         let start_ms = record.at_ms.saturating_add(after_ms.max(0));
         let end_ms = resumed.map_or(horizon_ms, |start| start.at_ms.min(horizon_ms));
-        let is_contradicted = overlap_ms(&working, start_ms..end_ms) > MAX_UNNOTICED_MS
+        let unnoticed_ms = overlap_ms(&observed, start_ms..end_ms) - overlap_ms(&failing, start_ms..end_ms);
+        let is_one_writer = reason == StopReason::Stalled && resumed.is_some_and(|start| start.host == record.host);
+        let is_contradicted = overlap_ms(&working, start_ms..end_ms) > MAX_STALE_MS
+            || (!is_one_writer && unnoticed_ms > MAX_UNNOTICED_MS)
             || (resumed.is_none() && overlap_ms(&working, end_ms - 1..end_ms) > 0);
         if end_ms - start_ms < MIN_STALL_MS || is_contradicted {
             return None;

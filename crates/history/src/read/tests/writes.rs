@@ -36,6 +36,7 @@ fn downtime_is_measured_between_heartbeats() {
     // What the recorders see, the heartbeats, and the seconds of downtime with their cause.
     let cases = [
         ("unnoticed", vec![], stall(Stalled, 0, 23), Some((3, "stalled"))),
+        ("stale views", vec![], stall(Stalled, 0, 28), Some((8, "stalled"))),
         ("noticed late", vec![(3, HEALTHY), (14, DOWN)], stall(Stalled, 0, 37), Some((17, "stalled"))),
         ("stopped agents", vec![(14, OFF)], stall(AgentDown, 3, 31), Some((8, "agent-down"))),
         ("power loss", vec![(600, OFF), (6, DOWN)], stall(HostDown, 0, 626), Some((606, "host-down"))),
@@ -43,6 +44,7 @@ fn downtime_is_measured_between_heartbeats() {
         ("restarted agents", vec![(6, OFF)], stall(AgentDown, 4, 23), None),
         ("a switchover", vec![], vec![stopped(20, Stalled, 0), started(21, "b")], None),
         ("a successor of an earlier release", vec![], vec![stopped(27, Stalled, 0)], None),
+        ("a successor that is upgraded", vec![], vec![stopped(15, Stalled, 0), started(25, "b")], None),
         ("a restored snapshot", vec![], vec![stopped(5, HostDown, 0), started(25, "b")], None),
     ];
     for (name, mut phases, rows, expected) in cases {
