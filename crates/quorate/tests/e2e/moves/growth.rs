@@ -86,7 +86,7 @@ fn grows(cut_off: bool) {
     demo.healed(["node5", "node6"]);
 
     let both = ["--fault", "stop glusterfs node5 + stop glusterfs node6", "--expect-loss"];
-    assert_as_predicted(&demo.drill_for("13", &both), 1);
+    assert_as_predicted(&demo.drill_for("8", &both), 1);
 
     assert_ne!(demo.run(&["node", "remove", "node5,node6", "--yes"]).code, 0);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
