@@ -9,8 +9,10 @@ use crate::mariadb::{Session, Trouble, literal};
 /// `SHOW MASTER STATUS` would block while commits wait for a replica. This query fails if the log is open, and otherwise
 /// returns no rows.
 pub(super) fn has_failed(session: &mut Session) -> Result<bool, Trouble> {
-    match session.change("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
-        Ok(_) => Ok(true),
+    // The error follows the column definitions, so only reading the rows shows it.
+    match session.named("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
+        // The repair restarts the server, so it needs a second proof.
+        Ok(_) => Ok(session.named("SHOW MASTER STATUS")?.is_empty()),
         Err(Trouble::Refused(_)) => Ok(false),
         Err(trouble) => Err(trouble),
     }
