@@ -35,7 +35,8 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let spans = spans(records);
     let stalls = stalls(records, &spans);
     let mut events = from_views(&spans, &stalls);
-    let roles: Vec<_> = from_roles(records).into_iter().map(|entry| after_its_cause(entry, &events)).collect();
+    let in_order = |role| before_its_effect(after_its_cause(role, &events), &events);
+    let roles: Vec<_> = from_roles(records).into_iter().map(in_order).collect();
     events.extend(roles);
     events.extend(stalls.iter().map(Stall::entry));
     events.extend(from_actions(records));
@@ -61,6 +62,14 @@ fn after_its_cause(role: Entry, observed: &[Entry]) -> Entry {
     let mut soon = later.iter().take_while(|entry| entry.at_ms - role.at_ms <= POLLING_MS);
     let loss = soon.find(|entry| entry.kind == Kind::HostUnreachable && entry.host.as_deref() == role.argument("from"));
     Entry { at_ms: loss.map_or(role.at_ms, |loss| loss.at_ms), ..role }
+}
+
+/// A new primary can commit its first heartbeat before its agent records the role.
+fn before_its_effect(role: Entry, observed: &[Entry]) -> Entry {
+    let earlier = observed[..observed.partition_point(|entry| entry.at_ms <= role.at_ms)].iter().rev();
+    let mut recent = earlier.take_while(|entry| role.kind == Kind::Failover && role.at_ms - entry.at_ms <= POLLING_MS);
+    let end = recent.find(|entry| entry.component == role.component).filter(|entry| entry.kind == Kind::OutageEnded);
+    Entry { at_ms: end.map_or(role.at_ms, |end| end.at_ms), ..role }
 }
 
 /// Most of a long history is members' events, and building their notes is most of the work. So only those that are shown

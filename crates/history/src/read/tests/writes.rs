@@ -110,3 +110,12 @@ fn an_outage_is_never_its_own_cause() {
     let (_, Timeline { incidents, .. }) = simulate(&[(10, DOWN), (10, HEALTHY)], vec![]);
     assert_eq!(incidents[0].cause.note.code, "history-cause-unknown");
 }
+
+#[test]
+fn a_failover_precedes_the_end_of_its_outage() {
+    let role = || crate::WRITER.to_owned();
+    let (held, acquired) = ((1, "a", Event::RoleHeld(role())), (25, "b", Event::RoleAcquired(role())));
+    let (_, timeline) = simulate(&[(10, HEALTHY)], vec![held, stopped(20, Stalled, 0), started(24, "b"), acquired]);
+    let kinds = Vec::from_iter(timeline.events.iter().map(|entry| entry.kind));
+    assert!(kinds.ends_with(&[Kind::Failover, Kind::OutageEnded]), "{kinds:?}");
+}
