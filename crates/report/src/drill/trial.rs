@@ -94,10 +94,11 @@ pub fn of_capability(
 }
 
 /// Whether what was seen is what was promised.
-pub fn tone(promise: Option<Option<bool>>, how: Observed) -> Tone {
+fn tone(trial: &TrialReport, promise: Option<Option<bool>>, how: Observed) -> Tone {
     match promise {
         _ if how == Observed::NotAsked => Tone::Plain,
         Some(serves) if drill::as_promised(serves, how) => Tone::Good,
+        Some(None) if trial.prediction.trial.is_partial() => Tone::Warning,
         _ => Tone::Bad,
     }
 }
@@ -107,7 +108,7 @@ fn capability_cell(trial: &TrialReport, capability: Capability, texts: &Texts) -
     html! {
         small { (predicted(promised(promise, texts), texts)) }
         @if let Some(seen) = seen {
-            (badge(tone(promise, seen.observed), &observed(seen.observed, texts)))
+            (badge(tone(trial, promise, seen.observed), &observed(seen.observed, texts)))
             @if let Some(gap) = seen.gap_ms {
                 small { (texts.get("page-gap", &[("gap", numbers::milliseconds(gap))])) }
             } @else if seen.observed == Observed::Served { small { (texts.plain("page-no-gap")) } }
