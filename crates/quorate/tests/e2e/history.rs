@@ -83,8 +83,8 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
         writer.write(20, LIMIT);
         let cut_ms = now_ms();
         demo.lab.cut(Cut::Between(vec![rest[0].to_owned()], vec![rest[1].to_owned()])).unwrap();
-        // Written and read while etcd and the database are down.
-        await_event(&demo, cut_ms, "outageStarted database");
+        // Written and read while etcd and the database are down. The outage starts at the last heartbeat, before the cut.
+        await_event(&demo, first["atMs"].as_i64().unwrap() + 1, "outageStarted database");
         eventually("the cluster is down", LIMIT, || demo.status().code == 4);
         await_event(&demo, cut_ms, "outageStarted coordination");
         demo.lab.heal().unwrap();
