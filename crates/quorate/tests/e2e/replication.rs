@@ -212,6 +212,8 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     assert!(!sync.contains(&replica), "a drained host confirms writes: {sync}");
     demo.etcds_leader_leaves_the_primarys_host();
     assert!(!demo.leads_etcd(&replica), "a drained host was given etcd's lead");
+    demo.run(&["node", "undrain", &replica]).expect(0);
+    demo.wait_for_recovery("no host is drained");
 
     crate::vip::moved_under_a_stubborn_client(&demo);
 
