@@ -203,7 +203,8 @@ pub enum Misunderstood {
 
 const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|out], cut node1 from node2,node3, \
                         reset host node2, stop etcd node2, kill galera node2, freeze vip node1, fill galera node3, \
-                        cut link/service node1, impair host node3 loss 30|mtu 1400|flap, stall etcd node3, \
+                        cut link/service node1, impair host node3 loss 30, impair host node3 mtu 1400, \
+                        impair host node3 flap, stall etcd node3, \
                         inodes galera node3, lock galera node3, misconfigure galera node3; \
                         several at once with +";
 
