@@ -521,6 +521,8 @@ mod tests {
         for (note, said) in [(fenced, "租约已到期"), (silent, "请求超时"), (unit, "nginx 启动失败")] {
             assert!(chinese.note(&note).contains(said), "{}", chinese.note(&note));
         }
+        let killed = Note::new("history-server-killed").with("trigger", "server-silent");
+        assert!(english.note(&killed).contains("unresponsive"), "a code that selects a variant is not worded");
         let other = Note::new("replication-fenced").with("why", "another code");
         assert!(english.note(&other).contains("(another code)"));
     }

@@ -18,7 +18,7 @@ impl Notices {
         let lacks_lease = node.state() == NodeState::Promoting { waits: "lease" };
         let fenced = node.breach().or(lacks_lease.then_some("lease"));
         if let Some(why) = fenced.filter(|_| self.fenced != fenced) {
-            record(Note::new("history-primary-fenced").with("why", why));
+            record(Note::new("history-primary-fenced").with("trigger", why));
         }
         self.fenced = fenced;
     }
@@ -27,7 +27,7 @@ impl Notices {
         if let Task::Rebuild(source) = task
             && !std::mem::replace(&mut self.cloning, true)
         {
-            record(Note::new("history-replica-cloned").with("leader", source).with("why", node.clone_reason()));
+            record(Note::new("history-replica-cloned").with("leader", source).with("trigger", node.clone_reason()));
         }
     }
 
@@ -41,7 +41,7 @@ impl Notices {
 }
 
 pub fn server_killed(why: &str) {
-    record(Note::new("history-server-killed").with("why", why));
+    record(Note::new("history-server-killed").with("trigger", why));
 }
 
 fn record(note: Note) {

@@ -73,7 +73,7 @@ note-replication-unrepaired = this server is stopped or is not replicating, and 
 note-history-errant-discarded = removed statements that changed no data ({ $gtid }) from this replica's binary log. Use their LOCAL form on replicas, as in `FLUSH LOCAL PRIVILEGES`
 note-history-replaced-data-deleted = deleted the replaced data in { $path } to make room for a clone
 note-history-log-restarted = started a new binary log, because the old one failed or was reset. Point-in-time recovery cannot cross this point: take a new backup
-note-history-server-killed = { $why ->
+note-history-server-killed = { $trigger ->
      [server-silent] killed MariaDB, because it was unresponsive
      [server-stuck] killed MariaDB, because it could not commit and made no progress
      [log-failed] restarted MariaDB, because its binary log had failed
@@ -81,12 +81,12 @@ note-history-server-killed = { $why ->
      [follows] killed MariaDB, because the primary was given a replication source
     *[other] fenced and killed MariaDB, because the primary lost its lease
     }
-note-history-primary-fenced = { $why ->
+note-history-primary-fenced = { $trigger ->
      [log-broken] fenced the primary until no replica could be promoted, because its binary log failed or was reset
      [semi-sync-off] fenced the primary until no replica could be promoted, because commits had stopped waiting for the synchronous replica
     *[other] fenced the primary, because it could not renew its lease in time
     }
-note-history-replica-cloned = cloning this replica from { $leader }, because { $why ->
+note-history-replica-cloned = cloning this replica from { $leader }, because { $trigger ->
      [ordered] an operator requested it
      [unacknowledged] it has transactions that the primary lacks
      [log-broken] the primary's binary log failed or was reset

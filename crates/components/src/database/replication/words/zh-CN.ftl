@@ -73,7 +73,7 @@ note-replication-unrepaired = 该服务器已停止或未在复制；故障切�
 note-history-errant-discarded = 已从该从库的二进制日志中移除未修改数据的语句（{ $gtid }）。在从库上请使用 LOCAL 形式，例如 `FLUSH LOCAL PRIVILEGES`
 note-history-replaced-data-deleted = 为给克隆腾出空间，已删除 { $path } 中被替换的数据
 note-history-log-restarted = 旧的二进制日志已失效或被重置，已启用新日志。时间点恢复无法跨越此刻：请重新备份
-note-history-server-killed = { $why ->
+note-history-server-killed = { $trigger ->
      [server-silent] MariaDB 无响应，已将其强制终止
      [server-stuck] MariaDB 无法提交且没有进展，已将其强制终止
      [log-failed] MariaDB 的二进制日志已失效，已将其重启
@@ -81,12 +81,12 @@ note-history-server-killed = { $why ->
      [follows] 主库被设置了复制源，已强制终止 MariaDB
     *[other] 主库失去租约，已隔离并强制终止 MariaDB
     }
-note-history-primary-fenced = { $why ->
+note-history-primary-fenced = { $trigger ->
      [log-broken] 主库的二进制日志已失效或被重置，已隔离主库，直到所有从库都被取消提升资格
      [semi-sync-off] 提交不再等待同步从库，已隔离主库，直到所有从库都被取消提升资格
     *[other] 主库未能及时续约，已将其隔离
     }
-note-history-replica-cloned = 正在从 { $leader } 克隆该从库，原因：{ $why ->
+note-history-replica-cloned = 正在从 { $leader } 克隆该从库，原因：{ $trigger ->
      [ordered] 运维人员要求
      [unacknowledged] 它含有主库没有的事务
      [log-broken] 主库的二进制日志已失效或被重置
