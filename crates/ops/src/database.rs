@@ -112,7 +112,9 @@ async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
         let record = replicas.record().filter(|record| members.keys().all(|host| host.0 != record.primary))?;
         let has_lease = members.values().any(|it| it.coordinated && it.leader.as_ref() == Some(&record.primary));
         // A paused primary serves without its agent, and so without a lease.
-        let is_followed = record.paused && members.keys().any(|host| replicas.follows(host));
+        // Replicas keep reconnecting to a dead one, but report a lag only while they are connected.
+        let is_followed =
+            record.paused && members.iter().any(|(host, status)| replicas.follows(host) && status.lag_ms.is_some());
         (has_lease || is_followed).then(|| Note::new("db-force-primary-alive").with("host", &record.primary))
     };
     match runner::database::until(cluster, fleet, DETECTION_LIMIT, |members| alive(members).is_none()).await {
