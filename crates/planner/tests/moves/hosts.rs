@@ -30,6 +30,8 @@ impl Site {
                 None => Err("nobody answers".to_owned()),
             }),
             FactQuery::File(path) if path.ends_with(components::ETCD_DAMAGE_MARKER) => Fact::File(None),
+            FactQuery::File(path) if path.ends_with("90-quorate-galera.cnf") => Fact::File(None),
+            FactQuery::Packages(_) => Fact::Packages(wire::query::Versions::new()),
             FactQuery::Galera => Fact::Galera(self.database.position(&host.name)),
             FactQuery::Replication => {
                 Fact::Replication(Box::new(self.database.replica(&host.name, self.coordinated())))
