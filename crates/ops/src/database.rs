@@ -114,7 +114,7 @@ async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
         // A paused primary serves without its agent, and so without a lease.
         // Replicas keep reconnecting to a dead one, but report a lag only while they are connected.
         let is_followed =
-            record.paused && members.iter().any(|(host, status)| replicas.follows(host) && status.lag_ms.is_some());
+            record.paused && members.iter().any(|(host, it)| replicas.follows(host) && it.server.lag_ms.is_some());
         (has_lease || is_followed).then(|| Note::new("db-force-primary-alive").with("host", &record.primary))
     };
     match runner::database::until(cluster, fleet, DETECTION_LIMIT, |members| alive(members).is_none()).await {
