@@ -58,6 +58,10 @@ fn moves(what: &What) -> bool {
     matches!(what, What::Flow { .. } | What::Acknowledge { .. } | What::Expire)
 }
 
+fn asks_peers(op: &Op) -> bool {
+    matches!(op.what, What::AskPeers { .. })
+}
+
 impl Small {
     /// Gives what was asked for its place.
     fn schedule(world: &mut World) {
@@ -76,7 +80,7 @@ impl Small {
             let ready = |op: &Op| {
                 let expired =
                     !matches!(op.what, What::Expire) || (world.store.quorum && world.now >= world.store.expires);
-                !op.held && op.due <= world.now && expired && (commits || !moves(&op.what))
+                !op.held && op.due <= world.now && expired && (commits || !moves(&op.what)) && !asks_peers(op)
             };
             let Some(place) = world.ops.iter().position(ready) else { return };
             let op = world.ops.remove(place);
@@ -85,6 +89,19 @@ impl Small {
                 world.now += Duration::from_micros(1);
             }
             world.happen(op);
+        }
+    }
+
+    /// Every agent acts. Peers answer last: until its turn, each has a view so old that it would always confirm the primary.
+    fn round(world: &mut World) {
+        for host in 0..world.hosts.len() {
+            Self::turn(world, host);
+            Self::settle(world, true);
+        }
+        if let Some(place) = world.ops.iter().position(|op| asks_peers(op) && !op.held && op.due <= world.now) {
+            let op = world.ops.remove(place);
+            world.happen(op);
+            Self::settle(world, true);
         }
     }
 
@@ -210,10 +227,7 @@ impl Model for Small {
                 Self::settle(world, true);
                 // A decision and its outcome, and what follows from that.
                 for _ in 0..3 {
-                    for host in 0..world.hosts.len() {
-                        Self::turn(world, host);
-                        Self::settle(world, true);
-                    }
+                    Self::round(world);
                 }
             }
             Next::Strike(fault) => {
@@ -300,8 +314,7 @@ fn every_course_after_an_etcd_outage_has_one_writer() {
         world.strike(&Fault::EtcdDown, 0);
         for _ in 0..30 {
             world.now += ms(100);
-            (0..2).for_each(|host| Small::turn(&mut world, host));
-            Small::settle(&mut world, true);
+            Small::round(&mut world);
         }
         assert!(world.takes_writes(0) && world.now > world.store.expires);
         small.start = world;
