@@ -223,7 +223,9 @@ impl Node {
     fn lost(&self, member: &Member, up: &Up, view: &EtcdFacts) -> bool {
         let Phase::Lead(lead) = &self.phase else { return false };
         let Some(At { asked, .. }) = self.view else { return false };
-        let over = |since: Duration| asked.saturating_sub(since) >= self.settings.timing.patience;
+        // A server that froze while a commit waited must not cost the replica that could replace it.
+        let observed = self.local.as_ref().map_or(asked, |at| at.asked.min(asked));
+        let over = |since: Duration| observed.saturating_sub(since) >= self.settings.timing.patience;
         view.report(&member.host).is_none_or(|r| r.instance != member.instance)
             || (up.semi_primary && lead.stalled.is_some_and(|(since, _)| over(since)))
             || lead.alone.is_some_and(over)
