@@ -89,7 +89,8 @@ pub fn reboot_writer(scene: &mut Scene) {
 pub fn lose_address_holder(scene: &mut Scene) {
     const UPDATE: &str = "UPDATE items SET n = n + 1 WHERE id = 1";
     if scene.mode == Mode::Galera && scene.demo.primary() == scene.writer {
-        scene.switch_to_member();
+        scene.demo.sh(scene.writer, "systemctl stop keepalived; sleep 2; systemctl start keepalived");
+        scene.await_health();
     }
     let timeout = Duration::from_secs(2);
     let mut abandoned = scene.connect(timeout).unwrap();

@@ -88,7 +88,13 @@ impl Scene {
     }
 
     pub fn switch_to_member(&mut self) {
-        self.demo.run(&["db", "switchover", "--to", self.member]).expect(0);
+        if self.mode == Mode::Galera {
+            let others = Vec::from_iter(HOSTS.into_iter().filter(|host| *host != self.member)).join(",");
+            self.demo.run(&["node", "drain", &others]).expect(0);
+            self.demo.run(&["node", "undrain", &others]).expect(0);
+        } else {
+            self.demo.run(&["db", "switchover", "--to", self.member]).expect(0);
+        }
         (self.writer, self.member) = (self.member, self.writer);
         self.await_health();
     }
