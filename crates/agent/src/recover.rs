@@ -203,7 +203,7 @@ impl Recovery {
 
     /// Reports, reads, decides and acts; what the operator should know.
     fn step(&mut self, own: &Report) -> Result<Option<Note>, Failed> {
-        if self.leaving_since.take_if(|since| since.elapsed() >= LEAVE).is_some() {
+        if self.leaving_since.take_if(|since| since.elapsed() >= LEAVE && pause::current().is_none()).is_some() {
             notice_repair(Some("galera"), Note::new("history-galera-stop-forced"));
             galera::force_stop()?;
         }

@@ -64,7 +64,9 @@ pub(super) fn before_start() -> Result<(), Error> {
     settle(data).map_err(Error::file("cannot preserve the data in", data))?;
     let may_differ = data.join(EVICTED).exists() || was_switched_off() || !Divergence::read().is_empty();
     if may_differ && has_room(data) {
-        link(data).map_err(Error::file("cannot preserve the data in", data))?;
+        // The unit takes the directory as proof of a complete copy.
+        let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING)));
+        link(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;
     }
     Ok(())
 }
