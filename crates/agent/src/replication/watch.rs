@@ -191,7 +191,9 @@ pub fn server(
                 (up.canary, answered, can_finish) = (canary.judge(now), now, !up.out_of_space);
             }
             let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
-            local.busy = canary.waits_for_lock(now) || (progresses && can_finish);
+            // A long `PURGE BINARY LOGS` blocks the inspection, but not commits.
+            let commits = local.server == Server::Silent && canary.committed().is_some_and(|at| at >= asked);
+            local.busy = canary.waits_for_lock(now) || ((progresses || commits) && can_finish);
             let blocked = canary.committed().filter(|at| now >= *at + BLOCKED).and_then(|_| match canary.rejection() {
                 Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
                 None => {

@@ -63,8 +63,8 @@ impl Node {
         if self.silent.is_some_and(|since| self.is_hung(now, since, 5 * self.settings.timing.silence))
             // A restart would disqualify the only host that can take over.
             && (self.leaderless.is_none() || self.orders.force || self.record().is_none_or(|r| r.member(self.me()).is_none()))
-            // These two are silent for long while they do well; any other task waits for a server that hangs.
-            && !matches!(self.lanes.server, Some(Task::Start(_) | Task::Rebuild(_)))
+            // These are silent for long while they do well; any other task waits for a server that hangs.
+            && !matches!(self.lanes.server, Some(Task::Start(_) | Task::Rebuild(_) | Task::AuditLog))
             && !self.lanes.killing
         {
             self.lanes.killing = true;

@@ -15,6 +15,8 @@ use super::{COMPONENT, binary_log, divergence, instance};
 use crate::mariadb::{Session, Trouble, literal};
 
 const LIMIT: Duration = Duration::from_secs(60);
+/// The error for an event larger than `max_allowed_packet`, or a damaged one. A retry would fail too.
+const UNREADABLE: u16 = 1220;
 
 pub(super) fn run(data: &Path) -> Result<(), Error> {
     let mut session = Session::open_for_large_rows(LIMIT)?;
@@ -67,6 +69,9 @@ fn scan(
     for file in files.iter().rev().filter_map(|file| file.get("log_name")) {
         let (mut is_last, mut transaction) = (false, None);
         for row in session.connection().query_iter(format!("SHOW BINLOG EVENTS IN {}", literal(file)))? {
+            if matches!(&row, Err(mysql::Error::MySqlError(error)) if error.code == UNREADABLE) {
+                return Ok(false);
+            }
             let (_, _, kind, _, _, description): Event = mysql::from_row_opt(row?).map_err(mysql::Error::from)?;
             let description = description.unwrap_or_default();
             let text = String::from_utf8_lossy(&description);

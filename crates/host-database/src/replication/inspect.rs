@@ -135,7 +135,7 @@ struct Read {
 const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_binlog_pos AS gtid_binlog_pos, \
     @@GLOBAL.gtid_slave_pos AS gtid_slave_pos, @@GLOBAL.rpl_semi_sync_master_enabled AS semi_primary, \
     @@GLOBAL.rpl_semi_sync_slave_enabled AS semi_replica, @@GLOBAL.server_id AS server_id, \
-    @@GLOBAL.slave_skip_errors AS slave_skip_errors";
+    @@GLOBAL.slave_skip_errors AS slave_skip_errors, @@GLOBAL.rpl_semi_sync_master_wait_no_slave AS waits_alone";
 const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
 
 fn read(session: &mut Session) -> Result<Read, Trouble> {
@@ -235,12 +235,14 @@ impl Read {
         let on = |value: Option<&str>| value == Some("1") || value == Some("ON");
         // A copy's own log is empty until it applies something; what it holds it knows from its table of positions.
         let written = position(variable("gtid_binlog_pos"))?.or_further(&position(variable("gtid_slave_pos"))?);
+        // Commits then skip the wait, although the status can stay on.
+        let bypasses = variable("waits_alone") == Some("0") && count("master_clients") == 0;
         Some(Up {
             instance,
             writable: variable("read_only").is_some_and(takes_writes),
             source: self.source.as_ref().and_then(|s| source(site, s, &self.applied()?)),
             written,
-            semi_primary: on(variable("semi_primary")) && on(status("master_status")),
+            semi_primary: on(variable("semi_primary")) && on(status("master_status")) && !bypasses,
             // Switched off, it goes on acknowledging until it reconnects.
             semi_replica: on(variable("semi_replica")) || on(status("slave_status")),
             acknowledging: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
@@ -327,6 +329,16 @@ mod tests {
         assert_eq!(read.lag(&read.judge(&site(), "i".into()).unwrap()), None);
         // The variable is off already, the connection acknowledges still.
         assert!(up.semi_replica && !up.writable && !up.semi_primary);
+    }
+
+    #[test]
+    fn commits_that_skip_a_missing_replica_are_not_synchronous() {
+        for (waits_alone, clients, expected) in [("1", "0", true), ("0", "1", true), ("0", "0", false)] {
+            let status = map(&[("rpl_semi_sync_master_status", "ON"), ("rpl_semi_sync_master_clients", clients)]);
+            let variables = map(&[("semi_primary", "1"), ("waits_alone", waits_alone)]);
+            let up = Read { variables, status, ..Read::default() }.judge(&site(), "i".into()).unwrap();
+            assert_eq!(up.semi_primary, expected, "{waits_alone} {clients}");
+        }
     }
 
     #[test]
