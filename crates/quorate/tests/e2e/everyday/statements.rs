@@ -139,5 +139,7 @@ pub fn disable_wsrep(scene: &mut Scene) {
     scene.sql(scene.writer, "SET GLOBAL wsrep_on = OFF");
     wait(6);
     scene.try_sql(scene.writer, "SET GLOBAL wsrep_on = ON");
+    // The resync that `status` asks for. It would delete any write that only this member had acknowledged.
+    scene.demo.sh(scene.writer, "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
     eventually("the tables are identical", LIMIT, || scene.demo.run(&["db", "verify"]).code == 0);
 }
