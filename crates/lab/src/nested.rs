@@ -25,9 +25,10 @@ done
 exec /lib/systemd/systemd
 "#;
 
-/// Images are unpacked to overlays, which cannot lie on the overlay that a host's root is.
-pub fn images() -> Filesystem {
-    Filesystem { path: "/var/lib/containerd".into(), mib: 4096 }
+/// Images are unpacked to overlays, which cannot lie on the overlay that a host's root is. The kubelet evicts all pods
+/// when its filesystem is 90 % full, so it must not see this machine's disk.
+pub fn filesystems() -> [Filesystem; 2] {
+    ["/var/lib/containerd", "/var/lib/kubelet"].map(|path| Filesystem { path: path.into(), mib: 4096 })
 }
 
 /// What systemd-nspawn is told last, instead of `--boot`.

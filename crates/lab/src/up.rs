@@ -108,7 +108,7 @@ impl Lab {
                 .filesystems
                 .iter()
                 .cloned()
-                .chain(options.nested.then(crate::nested::images))
+                .chain(options.nested.then(crate::nested::filesystems).into_iter().flatten())
                 .collect(),
             saved: match &options.hosts {
                 Hosts::Saved(dir) => Some(dir.clone()),
