@@ -65,6 +65,14 @@ pub(super) fn readiness(object: &Value) -> Option<&Value> {
     items(&object["status"]["conditions"]).find(|it| it["type"] == "Ready")
 }
 
+/// A node under pressure stays ready, but evicts pods and rejects new ones.
+pub(super) fn pressure(node: &Value) -> Option<Note> {
+    let is_set =
+        |name: &&str| items(&node["status"]["conditions"]).any(|it| it["type"] == *name && it["status"] == "True");
+    let condition = ["DiskPressure", "MemoryPressure", "PIDPressure"].into_iter().find(is_set)?;
+    Some(Note::new("kubernetes-node-pressure").with("condition", condition))
+}
+
 /// Of a list that may be missing.
 pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()

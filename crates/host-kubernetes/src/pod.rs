@@ -35,7 +35,8 @@ pub(super) fn probe(image: &str) -> ProbeResult {
 
 /// The test pod tolerates every taint, so it is also scheduled on nodes that are not ready.
 fn no_ready_node(nodes: &[Value]) -> Option<Note> {
-    nodes.iter().all(|node| api::is_ready("", Some(node)).is_err()).then(|| Note::new("kubernetes-no-ready-node"))
+    let rejects_pods = |node| api::is_ready("", Some(node)).is_err() || api::pressure(node).is_some();
+    nodes.iter().all(rejects_pods).then(|| Note::new("kubernetes-no-ready-node"))
 }
 
 fn pod(image: &str, now_s: i64) -> Value {
@@ -72,6 +73,15 @@ fn schedule(api: &Api, image: &str) -> Result<Option<Note>, Note> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_node_under_pressure_takes_no_pods() {
+        for (status, fails) in [("True", true), ("False", false)] {
+            let conditions =
+                json!([{ "type": "DiskPressure", "status": status }, { "type": "Ready", "status": "True" }]);
+            assert_eq!(no_ready_node(&[json!({ "status": { "conditions": conditions } })]).is_some(), fails);
+        }
+    }
 
     #[test]
     fn scheduling_needs_a_ready_node() {

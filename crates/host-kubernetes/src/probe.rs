@@ -117,7 +117,9 @@ fn ready() -> Result<ProbeResult, Note> {
             let node = seen?;
             network_plugin::require_ready(&api, &name, node.as_ref())?;
             let version = node.as_ref().and_then(kubelet_version);
-            Ok(version.into_iter().fold(ProbeResult::good(), |result, it| result.reading(KUBELET_VERSION, tame(it))))
+            // Only a warning, so that `apply` can still change the eviction thresholds.
+            let result = ProbeResult { note: node.as_ref().and_then(api::pressure), ..ProbeResult::good() };
+            Ok(version.into_iter().fold(result, |result, it| result.reading(KUBELET_VERSION, tame(it))))
         }
     }
 }
