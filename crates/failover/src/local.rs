@@ -54,6 +54,8 @@ pub struct Up {
     pub waiting: u32,
     /// Acknowledged commits since it started.
     pub acknowledged: u64,
+    /// How often semi-synchronous mode was turned off. `FLUSH STATUS` resets the count.
+    pub fallbacks: u64,
     /// Whether a write of the agent's own was completed lately; `None` while none was tried.
     pub canary: Option<bool>,
     pub log: BinaryLog,

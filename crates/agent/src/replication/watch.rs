@@ -191,8 +191,7 @@ pub fn server(
                 (up.canary, answered, can_finish) = (canary.judge(now), now, !up.out_of_space);
             }
             let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
-            // A long `PURGE BINARY LOGS` blocks the inspection, but not commits.
-            let commits = local.server == Server::Silent && canary.committed().is_some_and(|at| at >= asked);
+            let commits = commits_while_silent(&local.server, asked, canary.committed());
             local.busy = canary.waits_for_lock(now) || ((progresses || commits) && can_finish);
             let blocked = canary.committed().filter(|at| now >= *at + BLOCKED).and_then(|_| match canary.rejection() {
                 Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
@@ -204,6 +203,11 @@ pub fn server(
             pace.wait(&rung, asked);
         }
     })
+}
+
+/// A long `PURGE BINARY LOGS` blocks the inspection that began at `asked`, but not commits.
+fn commits_while_silent(server: &Server, asked: Duration, last_commit: Option<Duration>) -> bool {
+    *server == Server::Silent && last_commit.is_some_and(|at| at >= asked)
 }
 
 /// Commits may wait for a replica that is gone without a word; as it comes back, everybody would wait for its end.
@@ -221,6 +225,13 @@ fn end_stale_ones(port: u16) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_commit_during_a_failed_inspection_excuses_it() {
+        let at = Duration::from_secs;
+        let excused = |last_commit| commits_while_silent(&Server::Silent, at(5), last_commit);
+        assert_eq!([Some(at(6)), Some(at(4)), None].map(excused), [true, false, false]);
+    }
 
     #[test]
     fn commits_that_wait_in_vain_make_looks_connect_again_once_a_second() {

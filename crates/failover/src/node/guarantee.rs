@@ -26,11 +26,14 @@ impl Node {
         let reported = self.view().and_then(|view| view.report(self.me())).filter(|it| it.instance == up.instance);
         let highest = reported.map_or(0, |it| it.applied.sequence()).max(lead.highest).max(up.written.sequence());
         let broken = up.log != BinaryLog::Complete || (lead.lease.opened && up.written.sequence() < highest);
-        let unconfirmed = !record.sync.is_empty() && (lead.unconfirmed || (lead.lease.opened && !up.semi_primary));
+        // The mode can be turned off and on again between two inspections.
+        let fallbacks = up.fallbacks;
+        let was_off = !up.semi_primary || (fallbacks > 0 && lead.fallbacks.is_some_and(|before| before != fallbacks));
+        let unconfirmed = !record.sync.is_empty() && (lead.unconfirmed || (lead.lease.opened && was_off));
         let (recorded, paused) = (record.log_broken_at.is_some(), record.paused);
         self.log_broken_at = self.log_broken_at.or(broken.then_some(highest)).filter(|_| !recorded);
         if let Phase::Lead(lead) = &mut self.phase {
-            (lead.highest, lead.unconfirmed) = (highest, unconfirmed);
+            (lead.highest, lead.unconfirmed, lead.fallbacks) = (highest, unconfirmed, Some(fallbacks));
             lead.log_restarted &= recorded;
         }
         if let Some(breach) = self.breach().filter(|_| !paused) {

@@ -235,7 +235,9 @@ impl Node {
     /// Whether a host's agent has said nothing for long. Its server goes on acknowledging, and nobody would promote it.
     fn unattended(&self, host: &str) -> bool {
         let (Phase::Lead(lead), Some(At { asked, .. })) = (&self.phase, &self.view) else { return false };
-        let silent = |heard: Duration| asked.saturating_sub(heard.max(lead.since).max(self.reconnected));
+        // No agent can report while etcd is unreachable or rejects writes.
+        let could_report = lead.since.max(self.reconnected).max(self.report_failed);
+        let silent = |heard: Duration| asked.saturating_sub(heard.max(could_report));
         self.heard.get(host).is_some_and(|(_, heard)| silent(*heard) > self.settings.timing.report)
     }
 

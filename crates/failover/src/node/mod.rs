@@ -120,6 +120,8 @@ pub struct Node {
     first_view: Option<Duration>,
     /// When etcd last answered after an interruption.
     reconnected: Duration,
+    /// When etcd last failed to store this host's report.
+    report_failed: Duration,
     /// See [`Node::confirm_primary`].
     promised_until: Duration,
     /// When the server was last [busy](LocalState::busy).
@@ -182,6 +184,8 @@ struct Lead {
     highest: u64,
     /// Commits have not waited for the replica in the record.
     unconfirmed: bool,
+    /// [`Up::fallbacks`] at the previous inspection.
+    fallbacks: Option<u64>,
     /// [`Task::RestartLog`] has succeeded, and the record does not say so yet.
     log_restarted: bool,
     /// Replicas that acknowledged late, and those that were removed for not acknowledging.
@@ -322,6 +326,7 @@ impl Node {
             impaired: BTreeSet::new(),
             first_view: None,
             reconnected: Duration::ZERO,
+            report_failed: Duration::ZERO,
             promised_until: Duration::ZERO,
             busy_at: Duration::ZERO,
             log_broken_at: None,
@@ -618,6 +623,7 @@ impl Lead {
             failsafe: Failsafe::default(),
             highest: 0,
             unconfirmed: false,
+            fallbacks: None,
             log_restarted: false,
             stalls: Strikes::default(),
             losses: Strikes::default(),

@@ -55,7 +55,7 @@ impl Node {
                 let told = self.lanes.telling.take().filter(|_| matches!(stored, Stored::Done(_)));
                 self.heartbeat_ended(now, told.is_some(), out);
                 if told.is_none() {
-                    self.tell_after = now + NEWS;
+                    (self.tell_after, self.report_failed) = (now + NEWS, now);
                 }
                 if let (Stored::Done(revision), Some(report)) = (stored, told) {
                     self.said = Some(At { what: report.clone(), asked: now });

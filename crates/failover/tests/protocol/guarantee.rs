@@ -60,6 +60,17 @@ fn an_isolated_primary_blocks_clients_long_before_its_lease_ends() {
 }
 
 #[test]
+fn a_fallback_between_two_inspections_blocks_clients() {
+    for broken in [None, Some(Breakage::IgnoresPastFallback)] {
+        for mut cluster in clusters(Setup { broken, ..DEFAULT }) {
+            cluster.stage(&isolate(0), 100);
+            cluster.stage(&[ToggleSemiSync(0)], 700);
+            assert_eq!(cluster.world.open(0), broken.is_some());
+        }
+    }
+}
+
+#[test]
 fn read_only_is_restored_without_a_kill() {
     for mut cluster in clusters(DEFAULT) {
         cluster.world.clients = false;

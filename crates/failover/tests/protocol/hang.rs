@@ -1,9 +1,11 @@
 //! Servers that are slow are not killed, and replicas that are slow do not stay synchronous.
 
+use failover::NodeState;
+
 use crate::mutants::Breakage;
 use crate::stages::{DEFAULT, ETCD, clusters};
 use crate::world::fault::Fault::*;
-use crate::world::{Setup, name};
+use crate::world::{Setup, ms, name};
 
 #[test]
 fn a_busy_primary_is_not_killed() {
@@ -65,5 +67,30 @@ fn the_only_replica_stays_out_while_it_keeps_failing() {
         cluster.stage(&[], 15_000);
         assert_eq!(cluster.world.record().sync, []);
         cluster.settle();
+    }
+}
+
+#[test]
+fn a_replica_is_not_blamed_for_its_silence_during_an_etcd_alarm() {
+    for mut cluster in clusters(DEFAULT) {
+        let sync = cluster.world.record().sync.clone();
+        cluster.stage(&[0, 1, 2].map(RefuseWrites), 20_000);
+        cluster.stage(&[0, 2].map(AcceptWrites), 1000);
+        cluster.stage(&[AcceptWrites(1)], 5000);
+        assert_eq!(cluster.world.record().sync, sync);
+    }
+}
+
+#[test]
+fn a_replica_is_not_killed_during_a_long_audit() {
+    for (unaudited, kills) in [(true, 0), (false, 1)] {
+        for mut cluster in clusters(DEFAULT) {
+            cluster.world.hosts[2].process.as_mut().unwrap().unaudited = unaudited;
+            let audits = NodeState::Following { waits: Some("audit") };
+            let until = cluster.world.now + ms(1000);
+            assert!(cluster.run(until, &vec![], |world| world.hosts[2].agent.node.state() == audits).is_ok());
+            cluster.stage(&[Freeze(2)], 30_000);
+            assert_eq!(cluster.world.kills(), kills);
+        }
     }
 }

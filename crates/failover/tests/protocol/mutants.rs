@@ -82,6 +82,8 @@ pub enum Breakage {
     IgnoresChangedSettings,
     /// A primary assumes that its commits wait.
     IgnoresFallback,
+    /// A primary assumes that its commits have waited if they do so now.
+    IgnoresPastFallback,
     IgnoresForeignReplica,
     IgnoresBusy,
     /// A replica is promoted while failover is paused.
@@ -177,7 +179,8 @@ fn misreads_server(broken: Breakage, node: &Node, up: &mut Up) {
         Breakage::IgnoresFailedLog => up.log = BinaryLog::Complete,
         Breakage::IgnoresResetLog if up.writable => up.written = before.written.clone().or_further(&up.written),
         Breakage::IgnoresChangedSettings => up.settings_changed = false,
-        Breakage::IgnoresFallback => up.semi_primary |= before.semi_primary,
+        Breakage::IgnoresFallback => (up.semi_primary, up.fallbacks) = (up.semi_primary || before.semi_primary, 0),
+        Breakage::IgnoresPastFallback => up.fallbacks = 0,
         Breakage::IgnoresForeignReplica => up.foreign_replica = false,
         _ => {}
     }

@@ -248,6 +248,7 @@ impl Read {
             acknowledging: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
             waiting: u32::try_from(count("master_wait_sessions")).unwrap_or(u32::MAX),
             acknowledged: count("master_yes_tx"),
+            fallbacks: count("master_no_times"),
             foreign_replica: self.foreign_replica,
             ..Up::default()
         })

@@ -21,7 +21,14 @@ fn replicas_are_candidates_only_while_they_are_complete() {
     let demo = Demo::with("e2e-guarantee", include_str!("../../../../examples/replication.yaml"), HOSTS.len());
     demo.apply().expect(0);
     let (primary, writer) = (demo.primary(), Writer::start(&demo));
-    for stage in [semi_sync_is_disabled, the_log_fails, a_failed_transaction_is_skipped, an_idle_session_holds_a_lock] {
+    for stage in [
+        semi_sync_is_toggled,
+        semi_sync_is_disabled,
+        the_log_fails,
+        a_failed_transaction_is_skipped,
+        an_errant_transaction_is_unreadable,
+        an_idle_session_holds_a_lock,
+    ] {
         writer.write(20, LIMIT);
         stage(&demo, primary);
         demo.wait_for_recovery("a replica can take over");
@@ -33,9 +40,16 @@ fn replicas_are_candidates_only_while_they_are_complete() {
     a_replica_misses_a_heartbeat(&demo, primary);
 }
 
-fn semi_sync_is_disabled(demo: &Demo, primary: &str) {
-    sql(demo, primary, "SET GLOBAL rpl_semi_sync_master_enabled = 0");
+fn semi_sync_is_toggled(demo: &Demo, primary: &str) {
+    sql(demo, primary, "SET GLOBAL rpl_semi_sync_master_enabled = 0, GLOBAL rpl_semi_sync_master_enabled = 1");
     await_code(demo, "history", "semi-sync-off");
+}
+
+fn semi_sync_is_disabled(demo: &Demo, primary: &str) {
+    let count = || demo.run(&["history", "--json"]).json()["events"].to_string().matches("semi-sync-off").count();
+    let before = count();
+    sql(demo, primary, "SET GLOBAL rpl_semi_sync_master_enabled = 0");
+    eventually("the history has the breach", LIMIT, || count() > before);
 }
 
 /// A directory in the way of a temporary file fails the rotation, although the disk has room.
@@ -58,6 +72,16 @@ fn a_failed_transaction_is_skipped(demo: &Demo, primary: &str) {
     let rows = "mariadb -NBe 'SELECT id FROM platform.unlogged'";
     eventually("the replica is cloned", LIMIT, || demo.try_sh(replica, rows).1 == "1\n2\n");
     demo.sh(replica, "cd /var/lib/mysql/.quorate-old && test -d platform");
+}
+
+/// The audit cannot list an event that exceeds `max_allowed_packet`, so it must assume that data has changed.
+fn an_errant_transaction_is_unreadable(demo: &Demo, primary: &str) {
+    let replica = &demo.roles().2;
+    sql(demo, primary, "CREATE TABLE wide (a LONGBLOB, b LONGBLOB, c LONGBLOB)");
+    let is_empty = || demo.try_sh(replica, "mariadb -NBe 'SELECT COUNT(*) FROM platform.wide'").1 == "0\n";
+    eventually("the replica has the table", LIMIT, is_empty);
+    sql(demo, replica, "SET @v = REPEAT('x', @@max_allowed_packet / 2); INSERT INTO wide VALUES (@v, @v, @v)");
+    eventually("the replica is cloned", LIMIT, is_empty);
 }
 
 fn an_idle_session_holds_a_lock(demo: &Demo, primary: &str) {

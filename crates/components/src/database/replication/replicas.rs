@@ -78,7 +78,9 @@ impl<'a> Replicas<'a> {
     fn unreachable_primary(&self) -> Option<&'a str> {
         let record = self.record()?;
         let keeps_following = |host: &HostName| self.follows(host) || !record.sync.contains(&host.0);
-        let is_followed = self.told.keys().any(|host| self.follows(host)) && self.told.keys().all(keeps_following);
+        // A replica that keeps reconnecting to a failed primary, as during a pause, has no known lag.
+        let is_connected = |(host, status): (&HostName, &Status)| self.follows(host) && status.server.lag_ms.is_some();
+        let is_followed = self.told.iter().any(is_connected) && self.told.keys().all(keeps_following);
         (is_followed && self.told.keys().all(|host| host.0 != record.primary)).then_some(record.primary.as_str())
     }
 

@@ -253,6 +253,9 @@ fn a_primary_that_its_replicas_follow_is_not_called_lost() {
         assert_eq!(replicas(&told).fate(&"a".into()).to_string(), fate);
         assert_eq!(replicas(&told).switchover(None).unwrap_err().to_string(), refusal);
     }
+    let mut reconnecting = told(&[B, C], &["b"]);
+    reconnecting.values_mut().for_each(|status| status.server.lag_ms = None);
+    assert_eq!(replicas(&reconnecting).missing_primary().code, "db-no-primary");
 }
 
 #[test]

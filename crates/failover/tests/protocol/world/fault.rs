@@ -53,6 +53,8 @@ pub enum Fault {
     ResetLog(usize),
     OutOfSpace(usize, bool),
     DisableSemiSync(usize),
+    /// Off and on again at once, which completes the waiting commits.
+    ToggleSemiSync(usize),
     /// An operator sets a timeout for acknowledgements. If it is still set when it elapses, commits stop waiting.
     SetTimeout(usize),
     TimeoutElapses(usize),
@@ -69,7 +71,7 @@ pub enum Fault {
 }
 
 fn stop_waiting(process: &mut super::Process) {
-    process.semi_primary = false;
+    process.fallbacks += u64::from(std::mem::take(&mut process.semi_primary));
     process.unsent.append(&mut process.waiting);
 }
 
@@ -174,6 +176,10 @@ impl World {
                 self.disconnect_replicas(host);
             }
             Fault::OutOfSpace(host, full) => self.hosts[host].disk.out_of_space = full,
+            Fault::ToggleSemiSync(host) => self.bypass_replica(host, |process| {
+                stop_waiting(process);
+                process.semi_primary = true;
+            }),
             Fault::DisableSemiSync(host) => self.bypass_replica(host, stop_waiting),
             Fault::SetTimeout(host) => self.with_server(host, |p| p.short_timeout = true),
             Fault::TimeoutElapses(host) => self.with_server(host, |p| {

@@ -68,6 +68,9 @@ pub struct Process {
     pub instance: String,
     pub writable: bool,
     pub semi_primary: bool,
+    pub fallbacks: u64,
+    /// Its log has a transaction that its source never sent.
+    pub unaudited: bool,
     pub semi_replica: bool,
     pub copy: Option<Copying>,
     pub waiting: Vec<Write>,
@@ -103,6 +106,8 @@ impl Process {
             instance,
             writable: false,
             semi_primary: false,
+            fallbacks: 0,
+            unaudited: false,
             semi_replica: false,
             copy: None,
             waiting: vec![],
@@ -192,7 +197,7 @@ pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: i
                 sql: c.sql,
                 received: position(&disk.last_received(process).into_iter().collect::<Vec<_>>()),
                 diverged: c.diverged,
-                unaudited: false,
+                unaudited: p.unaudited,
                 rows_differ: p.rows_differ,
             }),
             written: position(&disk.log),
@@ -201,6 +206,7 @@ pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: i
             acknowledging: acknowledging + u32::from(p.foreign_replica),
             waiting: u32::try_from(p.waiting.len()).unwrap_or(u32::MAX),
             acknowledged: p.acknowledged,
+            fallbacks: p.fallbacks,
             canary: p.writable.then_some(!p.stuck && !p.busy && p.waiting.is_empty()),
             log: if p.log_failed { BinaryLog::Failed } else { BinaryLog::Complete },
             out_of_space: disk.out_of_space,
@@ -255,6 +261,7 @@ pub fn carry_out(
             _ => outcome.done = false,
         },
         Task::SemiPrimary(on) => {
+            process.fallbacks += u64::from(process.semi_primary && !on);
             process.semi_primary = *on;
             // A server that hangs does not let go.
             if !on && !process.stuck {
@@ -293,7 +300,8 @@ pub fn carry_out(
             process.semi_primary = false;
             disk.reset_log(*after);
         }
-        Task::Start(_) | Task::Rebuild(_) | Task::AuditLog => outcome.done = false,
+        Task::AuditLog => process.unaudited = false,
+        Task::Start(_) | Task::Rebuild(_) => outcome.done = false,
     }
     outcome
 }
