@@ -17,13 +17,15 @@ use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
 
 use crate::board::{Answer, Board, DATABASE, GaleraState, UNCONFIRMED};
-use crate::election::{Action, Decision, Election, Fitness, Group, MemberState, Outcome, Reason, Row};
+use crate::election::{Action, BEAT, Decision, Election, Fitness, Group, LATE, MemberState, Outcome, Reason, Row};
 use crate::grants::Others;
 use crate::{Error, checks, clock, reach, replication, worker};
 
 const EACH: Duration = Duration::from_millis(150);
 /// For an answer of the server to a look.
 const LOOK: Duration = Duration::from_millis(500);
+/// Timeouts are ignored for this long after the last answer, because one "no" closes all client sessions.
+const STALL: Duration = Duration::from_millis(1500);
 /// For the acknowledgement of a write. Shorter than the lease.
 const WRITE: Duration = Duration::from_secs(2);
 /// For a member to keep up. Galera gives up after half a minute; a session that is left before that would stay.
@@ -91,12 +93,17 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
         let mut last_listening = None;
         let mut read_only = false;
         let mut evicted_until = Duration::ZERO;
+        let mut activity = Activity::default();
         loop {
             let since = Instant::now();
             // Taken before the look: what it shows is at least this new.
             let now = clock::now();
             let reading = line.with(look);
+            if activity.excuses(&reading, clock::now()) {
+                continue;
+            }
             let mut member = member(now, &reading, &config.writers);
+            member.sending = reading.as_ref().is_ok_and(|(status, _)| activity.is_sending(status, now));
             let doubtful = host_database::galera::is_doubtful();
             if member.fitness != Fitness::Unfit && doubtful {
                 member.fitness = Fitness::Doubtful;
@@ -127,6 +134,9 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             board.grant(decision.grant.clone());
             changes.see(member.row.as_ref());
             canary.see(now, member.row.as_ref());
+            if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE) {
+                others.ask_writer(row, now);
+            }
             let invocation = host_system::systemd::invocation(UNIT);
             if !matches!(&reading, Err(Trouble::Silent(error)) if error.starts_with(NO_SOCKET)) {
                 last_listening.clone_from(&invocation);
@@ -184,6 +194,7 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
             row: None,
             paused: false,
             backlog: false,
+            sending: false,
             granted: None,
             leaves: false,
         };
@@ -199,7 +210,17 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
     let row = row.map(|w| Row { host: w.host, epoch: w.epoch, beat: w.beat });
     let view = view(&status.incoming, writers);
     let backlog = status.number("wsrep_local_recv_queue") != Some(0);
-    MemberState { now, fitness, view, row, paused: status.paused, backlog, granted: None, leaves: false }
+    MemberState {
+        now,
+        fitness,
+        view,
+        row,
+        paused: status.paused,
+        backlog,
+        sending: false,
+        granted: None,
+        leaves: false,
+    }
 }
 
 /// The view's members by name. Galera lists where each is reached; an arbitrator without data has an empty entry.
@@ -255,6 +276,30 @@ fn gauges(me: &str, reading: &Reading, changes: u64) -> BTreeMap<&'static str, u
         }
     }
     gauges
+}
+
+/// Distinguishes a busy server from a failed one.
+#[derive(Default)]
+struct Activity {
+    /// The last status, and when it was requested.
+    last: Option<(Status, Duration)>,
+    sending_until: Duration,
+}
+
+impl Activity {
+    /// Whether this is a timeout so soon after an answer that the last verdict can stand. Its lease still bounds it.
+    fn excuses(&self, reading: &Reading, now: Duration) -> bool {
+        reading.as_ref().is_err_and(Trouble::is_timeout) && self.last.as_ref().is_some_and(|(_, at)| now < *at + STALL)
+    }
+
+    /// Records the status, and returns whether the server has recently sent part of a large write set.
+    fn is_sending(&mut self, status: &Status, now: Duration) -> bool {
+        if self.last.replace((status.clone(), now)).is_some_and(|(before, _)| status.has_sent_fragments_since(&before))
+        {
+            self.sending_until = now + BEAT;
+        }
+        now < self.sending_until
+    }
 }
 
 /// Counts the changes of the writer.

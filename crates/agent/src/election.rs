@@ -15,6 +15,7 @@
 //! * **Silence counts only while this member keeps up.** Before it replaces a silent writer, it makes sure that it has
 //!   taken in all that the group wrote; while it cannot, the silence starts over.
 //! * **Nor does it count while flow control pauses the group**: no other member could write either.
+//! * **Nor while the writer sends a large write set**, behind which its beat waits. It announces that as a grant to itself.
 //! * **Flow control extends the lease.** No claim can commit during a pause, so a writer that has applied everything keeps
 //!   its role. It needs no grants, which the lagging member may be unable to give.
 //! * **As long again.** The writer may need longer than this member for the same change. Its silence counts only once it has had
@@ -97,7 +98,9 @@ pub struct MemberState {
     pub paused: bool,
     /// This member has not applied all write sets that it received, so `row` may be outdated.
     pub backlog: bool,
-    /// What all others granted this host last.
+    /// This member is making progress with sending one large write set.
+    pub sending: bool,
+    /// The last grant received: the writer's from all others, or another member's from the writer.
     pub granted: Option<Grant>,
     /// Another host can write, and this one is to leave it to that.
     pub leaves: bool,
@@ -245,7 +248,7 @@ impl Election {
     pub fn look(&mut self, member: &MemberState) -> Decision {
         let away = self.last_look.is_none_or(|last| member.now.saturating_sub(last) > BLIND);
         if member.fitness == Fitness::Unfit {
-            // What this member still shows may be old: it neither holds nor watches anything.
+            // What this member still shows may be old: it holds no lease, and has observed no silence.
             self.forget();
             return Decision::no(Reason::Unfit);
         }
@@ -275,7 +278,9 @@ impl Election {
         }
         let late = |held: &Held| ours && member.now.saturating_sub(held.sent) >= LATE;
         let ask = self.held.filter(late).map(|held| held.epoch);
-        Decision { grant: self.grant(&reason, member.now), reason, until, action, ask, keep_up }
+        let own = || Grant { host: self.me.clone(), epoch: row.epoch, until: member.now + NOTICE + BEAT };
+        let grant = (until.is_some() && member.sending).then(own).or_else(|| self.grant(&reason, member.now));
+        Decision { grant, reason, until, action, ask, keep_up }
     }
 
     /// The write that is wished for, if it may be begun now.
@@ -339,10 +344,10 @@ impl Election {
         }
     }
 
+    /// Keeps the watched row, whose silence starts over anyway. Otherwise this member could grant nothing until the next beat.
     fn forget(&mut self) {
         self.pause = None;
         self.held = None;
-        self.watched = None;
         self.last_look = None;
         self.kept_up = None;
         self.unsure = None;
@@ -389,7 +394,8 @@ impl Election {
         self.held = None;
         let Some(watched) = &mut self.watched else { return (Reason::Vacant, None) };
         if !gone(row, &member.view, &self.me, &self.order) {
-            if member.paused {
+            let is_busy = |it: &Grant| it.host == row.host && it.epoch == row.epoch && member.now < it.until;
+            if member.paused || member.granted.as_ref().is_some_and(is_busy) {
                 watched.since = watched.since.max(member.now);
             }
             let unsure = self.unsure.map(|since| member.now.saturating_sub(since));

@@ -24,6 +24,7 @@ fn member(now: u64, view_of: &str, host: &str, epoch: u64, beat: u64) -> MemberS
         row: Some(Row { host: host.to_owned(), epoch, beat }),
         paused: false,
         backlog: false,
+        sending: false,
         granted: None,
         leaves: false,
     }
@@ -197,6 +198,15 @@ fn a_writer_is_granted_time_while_no_claim_can_replace_it() {
 }
 
 #[test]
+fn a_member_grants_again_after_its_server_has_stalled() {
+    let mut b = election("b");
+    b.look(&member(0, "abc", "a", 1, 5));
+    b.look(&member(200, "abc", "a", 1, 6));
+    assert_eq!(b.look(&MemberState { fitness: Fitness::Unfit, ..member(400, "abc", "a", 1, 6) }).grant, None);
+    assert_eq!(b.look(&member(600, "abc", "a", 1, 6)).grant.unwrap().until, ms(4600));
+}
+
+#[test]
 fn with_a_grant_a_writer_goes_on_without_an_acknowledged_beat() {
     let mut a = winner("a", 1, 0);
     let look = |a: &mut Election, now, epoch, until| {
@@ -281,6 +291,8 @@ enum Event {
     Pause,
     /// A large table is changed: all members are held up, this one for so much longer than the others.
     Alter(usize, u64),
+    /// Its member sends a large write set, which only that member's other writes wait for.
+    Send(usize),
 }
 
 /// A simulated host: its member's view of the group and its agent.
@@ -301,6 +313,7 @@ struct Host {
     /// How its write in flight will end, once the group has put it in its order.
     ordered: Option<Outcome>,
     held_up: u64,
+    sends_until: u64,
     /// The length of the log that its member was asked to take in.
     keeps_up: Option<usize>,
     grant: Option<Grant>,
@@ -341,6 +354,7 @@ impl Simulation {
             in_flight: None,
             ordered: None,
             held_up: 0,
+            sends_until: 0,
             keeps_up: None,
             grant: None,
             granted: None,
@@ -378,6 +392,7 @@ impl Simulation {
                 (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].keeps_up) = (None, None, None);
             }
             Event::HoldUp(h) => self.hosts[h].held_up = self.hosts[h].held_up.max(now + 6000),
+            Event::Send(h) => self.hosts[h].sends_until = now + ALTERS,
             Event::Pause => self.paused = now + ALTERS,
             Event::Alter(last, longer) => {
                 self.hosts.iter_mut().filter(|h| h.primary).for_each(|h| h.held_up = h.held_up.max(now + ALTERS));
@@ -422,6 +437,7 @@ impl Simulation {
                 row: Some(self.log[self.hosts[h].applied - 1].0.clone()),
                 paused: self.now < self.paused,
                 backlog: self.hosts[h].applied < self.log.len(),
+                sending: self.now < self.hosts[h].sends_until,
                 granted: self.hosts[h].granted.clone(),
             };
             let decision = self.hosts[h].election.look(&member);
@@ -431,6 +447,9 @@ impl Simulation {
             }
             if let Some(epoch) = decision.ask {
                 self.ask(h, epoch);
+            }
+            if let Reason::Other(writer) = &decision.reason {
+                self.ask_writer(h, hosts().iter().position(|name| name == writer).unwrap());
             }
             let until = decision.until.map_or(0, |until| u64::try_from(until.as_millis()).unwrap());
             self.hosts[h].yes_until = until.min(self.now + STALE);
@@ -466,12 +485,19 @@ impl Simulation {
         }
     }
 
+    fn ask_writer(&mut self, h: usize, writer: usize) {
+        let answers = self.hosts[h].reachable && self.hosts[writer].reachable && !self.hosts[writer].frozen;
+        if let Some(grant) = self.hosts[writer].grant.clone().filter(|it| answers && it.host == hosts()[writer]) {
+            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(NOTICE), ..grant });
+        }
+    }
+
     /// The group certifies writes in one order; while it settles on a view, writes wait.
     fn carry_out(&mut self, h: usize, settled: bool) {
         let Some((action, sent)) = self.hosts[h].in_flight else { return };
         let outcome = if let Some(outcome) = self.hosts[h].ordered {
             outcome
-        } else if !settled || self.now < self.paused {
+        } else if !settled || self.now < self.paused.max(self.hosts[h].sends_until) {
             if self.now < sent + STALE {
                 return;
             }
@@ -532,7 +558,7 @@ impl Simulation {
 }
 
 fn event() -> impl Strategy<Value = Event> {
-    (0..10u8, 0..3usize, 0..4u8).prop_map(|(kind, h, longer)| match kind {
+    (0..11u8, 0..3usize, 0..4u8).prop_map(|(kind, h, longer)| match kind {
         0 => Event::Cut(h),
         1 => Event::Heal(h),
         2 => Event::Freeze(h),
@@ -542,6 +568,7 @@ fn event() -> impl Strategy<Value = Event> {
         6 => Event::Leave(h),
         7 => Event::Stay(h),
         8 => Event::Pause,
+        9 => Event::Send(h),
         _ => Event::Restart(h),
     })
 }
@@ -577,7 +604,7 @@ proptest! {
             simulation.happen(Event::Thaw(h));
             simulation.happen(Event::Stay(h));
         }
-        let held_up = simulation.hosts.iter().map(|h| h.held_up.max(simulation.paused)).max().unwrap();
+        let held_up = simulation.hosts.iter().map(|h| h.held_up.max(h.sends_until).max(simulation.paused)).max().unwrap();
         let held_up = held_up.saturating_sub(simulation.now);
         for _ in 0..((held_up + 9000) / STEP) {
             simulation.step();
@@ -614,6 +641,20 @@ proptest! {
             simulation.step();
             prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
         }
+    }
+
+    #[test]
+    fn a_writer_keeps_its_role_during_a_large_commit_unless_it_then_hangs(quiet in 60..160u64) {
+        let mut simulation = Simulation::after(quiet);
+        let writer = simulation.yes();
+        simulation.happen(Event::Send(writer[0]));
+        for _ in 0..(ALTERS / STEP - 1) {
+            simulation.step();
+            prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
+        }
+        simulation.happen(Event::Freeze(writer[0]));
+        (0..7000 / STEP).for_each(|_| simulation.step());
+        prop_assert!(simulation.yes().len() == 1 && simulation.yes() != writer);
     }
 
     /// Who leaves says so first, and another one writes as soon as nobody is sent there any more.

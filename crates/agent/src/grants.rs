@@ -10,7 +10,7 @@ use components::agent_config::{Config, Writer};
 use host_system::clock;
 use serde::{Deserialize, Serialize};
 
-use crate::election::{Grant, Group, LEASE, NOTICE};
+use crate::election::{Grant, Group, LEASE, NOTICE, Row};
 use crate::{Error, client, worker};
 
 pub const ROUTE: &str = "/grant";
@@ -39,6 +39,7 @@ impl Told {
 
 /// The agents of the group's other members, and what they granted last.
 pub struct Others {
+    me: String,
     agents: BTreeMap<String, SocketAddr>,
     wish: mpsc::Sender<Question>,
     ends: mpsc::Receiver<Option<Grant>>,
@@ -48,20 +49,33 @@ pub struct Others {
 
 impl Others {
     pub fn start(config: &Config) -> Result<Self, Error> {
-        let (wish, ends) = asker(config.host.clone())?;
+        let (wish, ends) = asker()?;
         let agent = |w: &Writer| (w.name.clone(), SocketAddr::new(w.address, config.listen.port()));
         let agents = config.writers.iter().filter(|w| w.name != config.host).map(agent).collect();
-        Ok(Self { agents, wish, ends, asked: None, granted: None })
+        Ok(Self { me: config.host.clone(), agents, wish, ends, asked: None, granted: None })
     }
 
     /// Asks those in the view, unless there is somebody in it that nobody knows. `excused` of them need not grant.
     pub fn ask(&mut self, epoch: u64, view: &Group, excused: usize, now: Duration) {
-        if view.strangers > 0 || self.asked.is_some_and(|last| now.saturating_sub(last) < ASK) {
-            return;
+        if view.strangers == 0 {
+            let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
+            let needed = agents.len().saturating_sub(excused);
+            self.send(Question { writer: self.me.clone(), epoch, needed, agents }, now);
         }
-        self.asked = Some(now);
-        let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
-        let _ = self.wish.send(Question { epoch, needed: agents.len().saturating_sub(excused), agents });
+    }
+
+    /// Asks the writer whether it is busy, unless it is this host.
+    pub fn ask_writer(&mut self, row: &Row, now: Duration) {
+        if let Some(&agent) = self.agents.get(&row.host) {
+            self.send(Question { writer: row.host.clone(), epoch: row.epoch, needed: 1, agents: vec![agent] }, now);
+        }
+    }
+
+    fn send(&mut self, question: Question, now: Duration) {
+        if self.asked.is_none_or(|last| now.saturating_sub(last) >= ASK) {
+            self.asked = Some(now);
+            let _ = self.wish.send(question);
+        }
     }
 
     /// What was granted last; who refuses now has not taken back what he said before.
@@ -71,22 +85,25 @@ impl Others {
     }
 }
 
-/// Who is to grant this host its epoch.
+/// The agents that are to grant a writer its epoch.
 struct Question {
+    writer: String,
     epoch: u64,
     needed: usize,
     agents: Vec<SocketAddr>,
 }
 
 /// Asks all agents of a question at a time, and ends with what they grant, if enough of them do.
-fn asker(me: String) -> Result<(mpsc::Sender<Question>, mpsc::Receiver<Option<Grant>>), Error> {
+fn asker() -> Result<(mpsc::Sender<Question>, mpsc::Receiver<Option<Grant>>), Error> {
     let (wish, wishes) = mpsc::channel::<Question>();
     let (end, ends) = mpsc::channel();
     worker::start("grants", move || {
-        for Question { epoch, needed, agents } in wishes {
+        for question in &wishes {
+            // Questions pile up while an agent is unreachable.
+            let Question { writer, epoch, needed, agents } = wishes.try_iter().last().unwrap_or(question);
             let sent = clock::now();
-            let granted = common(&me, epoch, &told(&agents, needed), needed);
-            if end.send(granted.map(|time| Grant { host: me.clone(), epoch, until: sent + time })).is_err() {
+            let granted = common(&writer, epoch, &told(&agents, needed), needed);
+            if end.send(granted.map(|time| Grant { host: writer, epoch, until: sent + time })).is_err() {
                 return;
             }
         }

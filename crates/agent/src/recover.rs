@@ -10,8 +10,8 @@ use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
 use components::agent_config::Recovery as Config;
-use failover::galera::{Act, Position, Report, Since, State, decide};
-use host_database::galera::{self, Doing, QuarantineReport, preserve, safeguards};
+use failover::galera::{Act, Position, Report, Shutdown, Since, State, decide};
+use host_database::galera::{self, Blocker, Doing, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
 use host_database::mariadb::{Session, orphans};
 use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
@@ -36,8 +36,6 @@ const REPORT_LASTS: u64 = 15;
 const LOCK_LASTS: u64 = 120;
 /// For the server's answer.
 const LIMIT: Duration = Duration::from_secs(1);
-/// A server that stops in order leaves the group first, and then flushes its data for as long as it needs.
-const LEAVE: Duration = Duration::from_secs(20);
 /// For a scan of all table definitions.
 const SCAN: Duration = Duration::from_secs(300);
 /// The pause after such a scan is this multiple of its duration.
@@ -65,7 +63,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         told: None,
         since: Since::default(),
         stopped: None,
-        leaving_since: None,
+        shutdown: Shutdown::default(),
         word: None,
     };
     let writes = Leads::default();
@@ -73,7 +71,8 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     // Here and not in the agent, which has no access to application data.
     Verifier::start(|| Some(galera::verify(&|| false)))?;
     quarantine::start(recovery.config.host.clone())?;
-    worker::start("upkeep", upkeep)?;
+    let host = recovery.config.host.clone();
+    worker::start("upkeep", move || upkeep(&host))?;
     worker::start("hazards", scan_for_hazards)?;
     let (me, mut session) = (recovery.config.host.clone(), None);
     loop {
@@ -86,12 +85,16 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
 }
 
 /// The tasks that must not wait for etcd.
-fn upkeep() {
-    let (mut kept, mut was_blocked) = (None, false);
+fn upkeep(host: &str) {
+    let (mut kept, mut last_row, mut was_blocked) = (None, None, false);
     loop {
         std::thread::sleep(EACH / 2);
         let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
-        let blocker = galera::blocking_schema_change(session);
+        let row = galera::writer::read(session).ok().flatten();
+        let is_writer = row.as_ref().is_some_and(|row| row.host == host);
+        let blocker = (row == last_row).then(|| Blocker::find(session)).flatten();
+        let blocker = blocker.filter(|it| it.blocks_cluster || is_writer).map(|it| it.note);
+        last_row = row;
         if !std::mem::replace(&mut was_blocked, blocker.is_some())
             && let Some(note) = blocker
             && let Err(error) = host_system::history::append(wire::history::Event::WritesBlocked(note))
@@ -145,15 +148,17 @@ struct Recovery {
     since: Since,
     /// Where the member stood when it was stopped, and when that was: found out once.
     stopped: Option<(String, GaleraPosition)>,
-    leaving_since: Option<Instant>,
+    shutdown: Shutdown,
     /// For the log: what was said last.
     word: Option<Note>,
 }
 
 impl Recovery {
     fn look(&mut self) {
-        let own = self.report();
-        let word = match self.step(&own) {
+        let doing = galera::doing();
+        let forced = self.force_stuck_stop(&doing);
+        let own = self.report(doing);
+        let word = match forced.and_then(|()| self.step(&own)) {
             Ok(word) => word,
             Err(Failed::Etcd(trouble)) => {
                 // A connection that broke, or certificates that were renewed meanwhile.
@@ -173,10 +178,17 @@ impl Recovery {
         self.word = word;
     }
 
+    fn force_stuck_stop(&mut self, doing: &Doing) -> Result<(), Failed> {
+        let leaving = if let Doing::Leaves(written) = doing { Some(*written) } else { None };
+        if self.shutdown.is_stuck(leaving, pause::current().is_some(), clock::now()) {
+            notice_repair(Some("galera"), Note::new("history-galera-stop-forced"));
+            galera::force_stop()?;
+        }
+        Ok(())
+    }
+
     /// What the member says of itself now.
-    fn report(&mut self) -> Report {
-        let doing = galera::doing();
-        self.leaving_since = (doing == Doing::Leaves).then(|| self.leaving_since.unwrap_or_else(Instant::now));
+    fn report(&mut self, doing: Doing) -> Report {
         // A quarantined member is not stuck.
         if QuarantineReport::current().is_some_and(|report| report.note.is_some()) {
             self.since = Since::default();
@@ -188,7 +200,7 @@ impl Recovery {
                 (if primary { State::Primary } else { State::Outside }, position)
             }
             Doing::Waits => (State::Waiting, galera::group()),
-            Doing::Busy | Doing::Leaves => (State::Busy, galera::group()),
+            Doing::Busy | Doing::Leaves(_) => (State::Busy, galera::group()),
             Doing::Failed => (State::Failed, galera::group()),
             Doing::Held(position) => (State::Held, position),
             Doing::Stopped(at) => {
@@ -203,10 +215,6 @@ impl Recovery {
 
     /// Reports, reads, decides and acts; what the operator should know.
     fn step(&mut self, own: &Report) -> Result<Option<Note>, Failed> {
-        if self.leaving_since.take_if(|since| since.elapsed() >= LEAVE && pause::current().is_none()).is_some() {
-            notice_repair(Some("galera"), Note::new("history-galera-stop-forced"));
-            galera::force_stop()?;
-        }
         let deadline = Instant::now() + ASK;
         self.tell(own, deadline)?;
         if own.state == State::Primary {
@@ -229,7 +237,7 @@ impl Recovery {
                 return Ok(Some(refusal));
             }
             // etcd may have taken seconds, in which the member found its group or was stopped by hand.
-            if self.report().state != own.state {
+            if self.report(galera::doing()).state != own.state {
                 return Ok(self.word.clone());
             }
             tracing::info!(?act, ?reports, "recovering");

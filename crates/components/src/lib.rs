@@ -67,8 +67,8 @@ pub use database::galera::group::{
     FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP, node_name as galera_node_name,
 };
 pub use database::galera::{
-    DONORS as GALERA_DONORS, NOT_COPIED as GALERA_UNREPLICATED, PRESERVED as GALERA_PRESERVED, advice as galera_advice,
-    answers_late,
+    DONORS as GALERA_DONORS, EVICTED as GALERA_EVICTED, NOT_COPIED as GALERA_UNREPLICATED, PENDING as GALERA_PENDING,
+    PRESERVED as GALERA_PRESERVED, advice as galera_advice, answers_late,
 };
 pub use database::mode::uses_maxscale;
 pub use database::replication::replicas::Replicas;
@@ -108,6 +108,7 @@ pub use shared::credentials::agent_certificate;
 pub use shared::ids::{FENCE, LEFTOVERS, LINK, MOUNT, SERVICE, TIME, VIP, service_leaf};
 pub use shared::links::link_to;
 pub use shared::memo::memoized;
+pub use shared::packages::version_numbers;
 pub use shared::services::runs as service_runs;
 pub use shared::units::{AGENT as AGENT_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT};
 pub use shared::{agent_config, directory, plain_file, render};

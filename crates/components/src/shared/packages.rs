@@ -13,3 +13,9 @@ pub(crate) const HAPROXY: Package = Package {
 };
 
 pub(crate) const NFTABLES: Package = Package { programs: &["nft"], ..Package::plain("nftables") };
+
+/// The leading numbers of a package's version, without its epoch: 10, 11, 19 and 0 for `1:10.11.19-0+deb12u1`.
+pub fn version_numbers(version: &str) -> impl Iterator<Item = u32> {
+    let upstream = version.split_once(':').map_or(version, |(_epoch, rest)| rest);
+    upstream.split(|c: char| !c.is_ascii_digit()).map_while(|part| part.parse().ok())
+}

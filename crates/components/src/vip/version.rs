@@ -5,6 +5,7 @@ use wire::Fact;
 use wire::query::{self, Query, Versions};
 
 use crate::component::At;
+use crate::shared::packages::version_numbers;
 
 const PACKAGE: &str = "keepalived";
 
@@ -20,8 +21,7 @@ pub(super) fn has_down_timer(at: At<'_>) -> bool {
 }
 
 fn predates_down_timer(version: &str) -> bool {
-    let upstream = version.split_once(':').map_or(version, |(_epoch, rest)| rest);
-    upstream.split(|c: char| !c.is_ascii_digit()).map_while(|part| part.parse::<u32>().ok()).lt([2, 2, 3])
+    version_numbers(version).lt([2, 2, 3])
 }
 
 #[cfg(test)]

@@ -13,6 +13,7 @@
 mod decide;
 mod lasting;
 pub mod quarantine;
+mod shutdown;
 
 use std::time::Duration;
 
@@ -21,6 +22,7 @@ use wire::{Note, code};
 
 pub use decide::{Act, decide};
 pub use lasting::{CatchUp, Since};
+pub use shutdown::Shutdown;
 
 /// Members that have waited for each other for so long are stuck: a group that can form by itself does so within a few
 /// seconds of its last member's coming.

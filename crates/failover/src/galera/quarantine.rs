@@ -69,7 +69,8 @@ pub struct Quarantine {
     /// The time and the length of each recent stall.
     stalls: VecDeque<(Duration, Duration)>,
     last_disconnect: Option<Duration>,
-    was_synced: bool,
+    /// It was synced, and the other votes were a majority without it.
+    was_dispensable: bool,
     isolation: Option<Isolation>,
     /// The time of the last return, and the hold time before it.
     last_return: Option<(Duration, Duration)>,
@@ -118,13 +119,13 @@ impl Quarantine {
                 reliable > 0 && 2 * (reliable + arbitrators) > votes
             }),
             // There is no time to ask the peers before Galera reconnects. The next review does.
-            Standing::NonPrimary if self.was_synced => {
+            Standing::NonPrimary if self.was_dispensable => {
                 self.fault(seen).or_else(|| Some(Note::new("galera-lost-contact")))
             }
             Standing::NonPrimary => self.fault(seen).filter(|_| has_primary(&peers())),
             Standing::Transferring => None,
         };
-        self.was_synced = reason.is_none() && matches!(seen.standing, Standing::Synced { .. });
+        self.was_dispensable = reason.is_none() && matches!(seen.standing, Standing::Synced { votes: 3.., .. });
         let hold = backoff(MIN_HOLD, self.last_return, seen.now);
         self.isolation =
             reason.map(|reason| Isolation { reason, hold, last_fault: seen.now, confirmed: false, had_contact: false });
@@ -202,6 +203,7 @@ mod tests {
                 let standing = match () {
                     () if was_isolated || own.contains("out") => Standing::NonPrimary,
                     () if own.contains("donor") => Standing::Transferring,
+                    () if own.contains("last") => Standing::Synced { votes: 2, arbitrators: 1 },
                     () => Standing::Synced { votes: 3, arbitrators: own.contains("arbitrator").into() },
                 };
                 let seen = Observation {
@@ -232,6 +234,7 @@ mod tests {
             ("a peer is unreachable", "20:loss:R", &[]),
             ("a peer may leave too", "20:loss:RD", &[]),
             ("the arbitrator completes the majority", "20:loss,arbitrator:R", &[0]),
+            ("the last data member loses the arbitrator", "1:last: 2:out: 20:last:", &[]),
             ("a donor", "20:loss,donor:RR", &[]),
             ("a pause", "5:loss,paused:RR 5:out,paused:RR", &[]),
             ("a flapping link", "1::RR 2:out: 5::RR 2:out: 5::RR 2:out: 20::RR", &[1, 27]),

@@ -15,7 +15,7 @@ use crate::mariadb::DATA;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Outcome {
-    /// A majority of the members has this member's rows.
+    /// A majority of the members has this member's rows, and so has the writer.
     Identical,
     Skipped,
     /// The members differ, and no version has a majority, or the majority contradicts the writer.
@@ -29,13 +29,13 @@ pub(super) fn is_majority(count: usize, members: usize) -> bool {
     2 * count > members
 }
 
-/// Judges the first checksum, which is this member's.
-pub(super) fn vote<T: PartialEq>(checksums: &[T], members: usize) -> Outcome {
+/// Judges the first checksum, which is this member's. `writer` is the index of the writer's, if it takes part.
+pub(super) fn vote<T: PartialEq>(checksums: &[T], members: usize, writer: Option<usize>) -> Outcome {
     let wins = |checksum: &T| is_majority(checksums.iter().filter(|other| *other == checksum).count(), members);
     match checksums.iter().position(wins) {
-        Some(0) => Outcome::Identical,
+        Some(0) if writer.is_none_or(|index| checksums.get(index) == checksums.first()) => Outcome::Identical,
+        Some(0) | None => Outcome::Disputed,
         Some(_) => Outcome::Outvoted,
-        None => Outcome::Disputed,
     }
 }
 
@@ -98,6 +98,11 @@ impl Divergence {
         self.tables.values().any(|outcome| *outcome == Outcome::Outvoted)
     }
 
+    /// Whether a table differs, and this member's version is not the one that clients have seen.
+    pub(super) fn has_unserved_rows(&self) -> bool {
+        self.tables.keys().any(|table| !self.served.contains(table))
+    }
+
     /// Reports the tables with the most severe outcome.
     pub(super) fn note(&self) -> Option<Note> {
         let worst = self.tables.values().max()?;
@@ -132,7 +137,18 @@ mod tests {
             ("aabbb", 5, Outvoted),
             ("abbaa", 5, Identical),
         ] {
-            assert_eq!(vote(checksums.as_bytes(), members), expected, "{checksums} of {members}");
+            assert_eq!(vote(checksums.as_bytes(), members, None), expected, "{checksums} of {members}");
+        }
+    }
+
+    #[test]
+    fn appliers_that_agree_are_intact_only_if_the_writer_agrees_too() {
+        let outcomes = ["aaa", "aba", "aab", "aa"].map(|checksums| vote(checksums.as_bytes(), 3, Some(2)));
+        assert_eq!(outcomes, [Identical, Identical, Disputed, Disputed]);
+        for is_writer in [true, false] {
+            let mut divergence = Divergence::default();
+            divergence.record("app.t", Disputed, is_writer);
+            assert_eq!(divergence.has_unserved_rows(), !is_writer);
         }
     }
 

@@ -14,9 +14,6 @@ use crate::mariadb::{DATA, Session, takes_writes};
 const STALLED_MS: u64 = 5_000;
 const APPLIER: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
-const SCHEMA_CHANGE: &str = "SELECT ID, USER, HOST, IFNULL(STATE, '') FROM information_schema.PROCESSLIST \
-    WHERE USER <> 'system user' AND TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)' \
-    ORDER BY TIME DESC";
 
 /// That the server has run outside of Galera: in the data directory, which a full copy empties.
 fn mark() -> PathBuf {
@@ -28,9 +25,14 @@ pub fn was_switched_off() -> bool {
     mark().exists()
 }
 
-/// Whether other members are preferred as the writer and for backups.
+/// Whether other members are preferred as the writer and as donors.
 pub fn is_doubtful() -> bool {
     was_switched_off() || Divergence::read().is_outvoted()
+}
+
+/// Whether other members are preferred for backups, because this one may lack rows that clients have seen.
+pub fn is_poor_backup_source() -> bool {
+    was_switched_off() || Divergence::read().has_unserved_rows()
 }
 
 /// Notes it if somebody has switched Galera off. Switched on again, the member calls itself synced, whatever was written
@@ -76,12 +78,8 @@ pub fn delay_cause(status: &Status, canary_age_ms: u64) -> Option<Note> {
     (status.pauses_others() && canary_age_ms >= STALLED_MS / 2).then(|| Note::new("galera-flow-control"))
 }
 
-/// The client session on this member whose schema change is blocking all commits. Root only.
-pub fn blocking_schema_change(session: &mut Session) -> Option<Note> {
-    let (id, user, client, state) = session.first::<(u64, String, String, String)>(SCHEMA_CHANGE).ok()??;
-    canary_age_ms().filter(|age| *age >= STALLED_MS / 2)?;
-    let note = Note::new("database-busy-with").with("id", id).with("user", net::tame(&user));
-    Some(note.with("client", net::tame(&client)).with("state", net::tame(&state)))
+pub(super) fn is_heartbeat_overdue() -> bool {
+    canary_age_ms().is_some_and(|age| age >= STALLED_MS / 2)
 }
 
 /// As the alerts have it: only the agent looks all the time.

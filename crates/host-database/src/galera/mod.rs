@@ -3,6 +3,7 @@
 
 mod arbitrator;
 mod backoff;
+mod blocker;
 mod bootstrap;
 mod divergence;
 mod donors;
@@ -18,11 +19,12 @@ mod verify;
 pub mod writer;
 
 pub use arbitrator::counted;
+pub use blocker::Blocker;
 pub use bootstrap::{lead as mark_leader, lead_again, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
 pub use hindrance::{
-    blocking_schema_change, could_write, delay_cause, is_doubtful, note_switched_off, was_switched_off,
+    could_write, delay_cause, is_doubtful, is_poor_backup_source, note_switched_off, was_switched_off,
 };
 pub use isolation::{QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
 pub use recovery::{

@@ -9,7 +9,7 @@ use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use components::GALERA_PRESERVED;
+use components::{GALERA_EVICTED as EVICTED, GALERA_PENDING as PENDING, GALERA_PRESERVED};
 use host_system::history::notice_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
@@ -19,12 +19,8 @@ use crate::agent;
 use crate::mariadb::{DATA, Session};
 
 pub(super) const ONLY_COPY: &str = "galera-only-copy";
-/// The links, until it is known whether the data was replaced.
-const PENDING: &str = "pending";
 /// Every server has this file, and only an SST replaces it.
 const TABLESPACE: &str = "ibdata1";
-/// Marks a member that lost an inconsistency vote, and holds whether it was the writer. The SST deletes it.
-const EVICTED: &str = "quorate-evicted";
 /// The SST keeps these, and the server then overwrites them.
 const REUSED: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat", "lost+found"];
 /// The share of the disk that must remain free after the SST.

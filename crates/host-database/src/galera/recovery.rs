@@ -4,7 +4,7 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use failover::galera::CatchUp;
 use host_system::resources::file::write_flag;
@@ -50,7 +50,8 @@ pub enum Doing {
     /// Its unit starts or stops, or its server does not answer.
     Busy,
     /// Its unit stops, but its server still has the group's port open.
-    Leaves,
+    /// It has the time of its last write to the redo log.
+    Leaves(SystemTime),
     Failed,
     /// Stopped by [`hold`], at this position.
     Held(GaleraPosition),
@@ -74,7 +75,10 @@ pub fn doing() -> Doing {
             (None, _) => Doing::Stopped(value("InactiveEnterTimestampMonotonic").to_owned()),
         },
         "activating" if value("SubState") == "start" && network::listens(GROUP_PORT) => Doing::Waits,
-        "deactivating" if network::listens(GROUP_PORT) => Doing::Leaves,
+        "deactivating" if network::listens(GROUP_PORT) => {
+            let written = fs::metadata(Path::new(DATA).join("ib_logfile0")).and_then(|log| log.modified());
+            Doing::Leaves(written.unwrap_or(SystemTime::UNIX_EPOCH))
+        }
         _ => Doing::Busy,
     }
 }

@@ -16,13 +16,15 @@ use super::backoff::starting_note;
 use super::bootstrap::formed;
 use super::position_lock::PositionLock;
 use super::preserve::ONLY_COPY;
-use super::{QuarantineReport, hindrance, recovery, transfer, writer};
+use super::{Blocker, QuarantineReport, hindrance, recovery, transfer, writer};
 use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
 
 /// What Galera writes for a member that never was one, or whose data it no longer trusts.
 const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
 /// A recovery run replays the redo log; it is given as long as a large one may take.
 const RECOVERY: Duration = Duration::from_secs(120);
+/// An idle member also sends single messages, for example to report its position.
+const MIN_FRAGMENTS: u64 = 3;
 
 /// What the member has to do with the group's data (`wsrep_local_state`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -136,6 +138,14 @@ impl Status {
         self.primary && self.value("wsrep_flow_control_requested") == "true" && !is_isolated()
     }
 
+    /// Whether this member is in the middle of sending one large write set, and all members are receiving it.
+    pub fn has_sent_fragments_since(&self, earlier: &Self) -> bool {
+        // The last field counts this member's messages that all members have received. Galera resets it every minute.
+        let delivered = |it: &Self| it.value("wsrep_evs_repl_latency").rsplit('/').next()?.parse::<u64>().ok();
+        let messages = delivered(self).zip(delivered(earlier)).map_or(0, |(now, before)| now.saturating_sub(before));
+        messages >= MIN_FRAGMENTS && self.number("wsrep_replicated") == earlier.number("wsrep_replicated")
+    }
+
     pub fn standing(&self) -> Standing {
         if self.primary && self.membership == Membership::Synced {
             Standing::Synced { votes: self.size, arbitrators: self.arbitrators() }
@@ -202,6 +212,9 @@ pub fn member(members: usize) -> ProbeResult {
             }
             if let Some(note) = hindrance::holds_all_up(&status, &mut session) {
                 seen = ProbeResult { note: Some(note), ..seen.reading(HOLDS_UP, "yes") };
+            } else if let Some(blocker) = seen.ok.then(|| Blocker::find(&mut session)).flatten() {
+                seen.note = Some(blocker.note);
+                seen = if blocker.blocks_cluster { seen.reading(HOLDS_UP, "yes") } else { seen };
             }
             // Only a reading: before the table exists, the member is none the worse.
             if let Ok(Some(row)) = writer::read(&mut session) {
@@ -385,6 +398,18 @@ mod tests {
         assert!(!Status::new(BTreeMap::new()).judge(3).ok);
         let full = Status { full: true, ..status(&[]) }.judge(3);
         assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));
+    }
+
+    #[test]
+    fn messages_without_a_complete_write_set_are_fragments() {
+        let at = |(messages, sets)| {
+            status(&[
+                ("wsrep_evs_repl_latency", &format!("0.001/0.002/0.1/3e-05/{messages}")),
+                ("wsrep_replicated", sets),
+            ])
+        };
+        let sends = |later| at(later).has_sent_fragments_since(&at((40, "7")));
+        assert_eq!([(90, "7"), (90, "57"), (41, "7"), (5, "7")].map(sends), [true, false, false, false]);
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Compares this member's tables with the other members'. Nothing is written to any server, and each member judges only
 //! itself. Root only.
 //!
-//! Each chunk is first compared without locks, until a majority has this member's checksum. A mismatch may come from
-//! concurrent writes, so it is confirmed while the chunk is share-locked on one member, the anchor:
+//! Each chunk is first compared without locks, until a majority and the writer have this member's checksum. A mismatch may
+//! come from concurrent writes, so it is confirmed while the chunk is share-locked on one member, the anchor:
 //!
 //! * Every read waits for all earlier writes (`wsrep_sync_wait`), so no member is behind the locked state.
 //! * Writes on the anchor wait for the lock. Writes from other members and DDL do not: they abort the locking transaction.
@@ -94,6 +94,8 @@ struct Comparison<'c> {
     members: Vec<Member>,
     /// The number of members in the cluster file.
     total: usize,
+    /// The writer's index in `members` at the start of the current chunk.
+    writer: Option<usize>,
     /// The columns that differ in the last confirmed mismatch.
     columns: Vec<String>,
     is_cancelled: &'c dyn Fn() -> bool,
@@ -116,7 +118,7 @@ impl<'c> Comparison<'c> {
             let note = Note::new("galera-verify-too-few").with("size", members.len()).with("members", hosts.len());
             return Err(Error::Noted(note));
         }
-        Ok(Self { members, total: hosts.len(), columns: vec![], is_cancelled })
+        Ok(Self { members, total: hosts.len(), writer: None, columns: vec![], is_cancelled })
     }
 
     fn run(&mut self, result: &mut Verification) -> Result<(), Error> {
@@ -136,7 +138,7 @@ impl<'c> Comparison<'c> {
                 // A mismatch proves nothing if a member has stopped replicating, and the next table would fail too.
                 self.members.iter_mut().rev().try_for_each(|member| member.synced_status().map(drop))?;
             }
-            let is_writer = outcome > Outcome::Skipped && self.writer()? == self.members[0].name;
+            let is_writer = self.writer == Some(0);
             let outcome = Divergence::update(|known| known.record(&name, outcome, is_writer))?;
             let columns = std::mem::take(&mut self.columns);
             result.columns.extend((!columns.is_empty()).then(|| (name.clone(), columns)));
@@ -190,16 +192,18 @@ impl<'c> Comparison<'c> {
 
     fn compare_chunk(&mut self, table: &Table, chunk: Chunk<'_>) -> Result<Outcome, Trouble> {
         let query = &table.checksum_query(chunk.0, chunk.1);
+        let writer = writer::read(&mut self.members[0].session)?.unwrap_or_default().host;
+        self.writer = self.members.iter().position(|member| member.name == writer);
         for attempt in 0..ATTEMPTS {
             let started = Instant::now();
             let checksums = self.checksums(query)?;
-            if vote(&checksums, self.total) == Outcome::Identical {
+            if vote(&checksums, self.total, self.writer) == Outcome::Identical {
                 return Ok(Outcome::Identical);
             }
             if attempt == 0 || started.elapsed() > MAX_LOCK_TIME {
                 continue;
             }
-            let Some(anchor) = self.anchor(&checksums)? else { continue };
+            let Some(anchor) = self.anchor(&checksums) else { continue };
             // A separate session, because reads inside a transaction ignore `wsrep_sync_wait`.
             let mut lock = open(self.members[anchor].address)?;
             let outcome = self.compare_locked(&mut lock, anchor, table, query);
@@ -218,27 +222,22 @@ impl<'c> Comparison<'c> {
         Ok(Outcome::Skipped)
     }
 
-    /// Reads the members in order, until a majority agrees with this one.
+    /// Reads the members in order, until a majority and the writer agree with this one.
     fn checksums(&mut self, query: &str) -> Result<Vec<Checksum>, Trouble> {
         let mut checksums = Vec::new();
         for member in &mut self.members {
             checksums.push(checksum::read(&mut member.session, query)?);
-            if vote(&checksums, self.total) == Outcome::Identical {
+            if vote(&checksums, self.total, self.writer) == Outcome::Identical {
                 break;
             }
         }
         Ok(checksums)
     }
 
-    fn writer(&mut self) -> Result<String, Trouble> {
-        Ok(writer::read(&mut self.members[0].session)?.unwrap_or_default().host)
-    }
-
     /// Any member that has the chunk is correct, but only a lock on the writer survives application writes.
-    fn anchor(&mut self, checksums: &[Checksum]) -> Result<Option<usize>, Trouble> {
-        let writer = self.writer()?;
+    fn anchor(&self, checksums: &[Checksum]) -> Option<usize> {
         let is_lockable = |index: &usize| checksums[*index].as_ref().is_some_and(|(rows, _)| *rows <= MAX_LOCKED_ROWS);
-        Ok((0..checksums.len()).filter(is_lockable).min_by_key(|index| self.members[*index].name != writer))
+        (0..checksums.len()).filter(is_lockable).min_by_key(|index| Some(*index) != self.writer)
     }
 
     fn compare_locked(
@@ -251,7 +250,7 @@ impl<'c> Comparison<'c> {
         let query = checksum::with_time_limit(query);
         lock.change("BEGIN")?;
         let locked: Checksum = lock.first(&format!("{query} LOCK IN SHARE MODE"))?;
-        let outcome = vote(&self.checksums(&query)?, self.total);
+        let outcome = vote(&self.checksums(&query)?, self.total, self.writer);
         if outcome == Outcome::Identical {
             return Ok(outcome);
         }

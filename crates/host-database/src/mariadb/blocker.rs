@@ -8,16 +8,26 @@ use super::{Session, Trouble};
 const HOLDS_LOCK: &str = "ID IN (SELECT THREAD_ID FROM information_schema.METADATA_LOCK_INFO \
     WHERE LOCK_MODE IN ('MDL_BACKUP_FTWRL1', 'MDL_BACKUP_FTWRL2', 'MDL_BACKUP_WAIT_COMMIT') \
     OR (TABLE_SCHEMA = 'quorate' AND LOCK_MODE IN ('MDL_SHARED_READ_ONLY', 'MDL_SHARED_NO_READ_WRITE')))";
-const RUNS_LONG: &str =
+pub(crate) const RUNS_LONG: &str =
     "COMMAND IN ('Query', 'Execute', 'Bulk_execute') AND TIME >= 1 AND STATE NOT LIKE 'Waiting for%lock'";
 const COMMITS: &str = "STATE IN ('Commit', 'Commit implicit', 'Writing to binlog')";
 
 /// The holder of a lock on all writes, or else the oldest commit, or else the oldest statement. Needs `PROCESS`.
 pub fn find(session: &mut Session) -> Result<Option<Note>, Trouble> {
-    if let Ok(Some((note, _))) = oldest(session, "database-locked-by", HOLDS_LOCK) {
-        return Ok(Some(note));
+    match lock_holder(session, "database-locked-by") {
+        Ok(Some(note)) => Ok(Some(note)),
+        _ => statement(session, RUNS_LONG),
     }
-    Ok(oldest(session, "database-busy-with", RUNS_LONG)?.map(|(note, state)| note.with("state", state)))
+}
+
+/// The holder of a lock on all writes, as the arguments of this message.
+pub(crate) fn lock_holder(session: &mut Session, code: &str) -> Result<Option<Note>, Trouble> {
+    Ok(oldest(session, code, HOLDS_LOCK)?.map(|(note, _)| note))
+}
+
+/// The oldest commit that meets the condition, or else the oldest such statement.
+pub(crate) fn statement(session: &mut Session, condition: &str) -> Result<Option<Note>, Trouble> {
+    Ok(oldest(session, "database-busy-with", condition)?.map(|(note, state)| note.with("state", state)))
 }
 
 /// Whether a commit has been running for seconds. Lock waits may then be mere symptoms of a hung disk.

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, Component, Deployable, Engine, installed};
+use components::{At, Component, Deployable, Engine, installed, version_numbers};
 use model::{Cluster, Engines, Host, HostName};
 use wire::engines::ImageSet;
 use wire::query::{self, Query, Versions};
@@ -193,18 +193,13 @@ pub fn offered<'f>(cluster: &Cluster, host: &Host, facts: &'f Facts) -> Option<&
 
 /// Major and minor of a package's version, such as `1:10.11.19-0+deb12u1`.
 pub(super) fn numbers(version: &str) -> Option<(u32, u32)> {
-    let mut numbers = parts(version);
-    Some((numbers.next()??, numbers.next()??))
+    let mut numbers = version_numbers(version);
+    Some((numbers.next()?, numbers.next()?))
 }
 
 /// The number after those.
 pub(super) fn patch(version: &str) -> u32 {
-    parts(version).nth(2).flatten().unwrap_or(0)
-}
-
-fn parts(version: &str) -> impl Iterator<Item = Option<u32>> {
-    let upstream = version.split_once(':').map_or(version, |(_epoch, rest)| rest);
-    upstream.split(|c: char| !c.is_ascii_digit()).map(|part| part.parse().ok())
+    version_numbers(version).nth(2).unwrap_or(0)
 }
 
 #[cfg(test)]

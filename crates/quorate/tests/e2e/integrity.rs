@@ -299,7 +299,10 @@ fn galera_survives_inconsistent_lagging_and_rolled_back_members() {
 /// RA16-24: a transaction violates a foreign key on two of three members. They outvote the writer and keep their quorum.
 #[test]
 fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_third() {
-    let demo = Demo::deployed("e2e-galera-foreign-key");
+    let filesystems = vec!["/var/lib/mysql=2048M".parse().unwrap()];
+    let hosts = lab::Options { filesystems, ..crate::support::options("e2e-galera-foreign-key", HOSTS.len()) };
+    let demo = Demo::of_options(include_str!("../../../../examples/three-node.yaml"), hosts);
+    demo.apply().expect(0);
     let writer = &demo.galera_writer();
     let others: Vec<_> = HOSTS.into_iter().filter(|host| host != writer).collect();
     sql(
@@ -311,8 +314,15 @@ fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_third() {
     wait_for_rows(&demo, &HOSTS, "SELECT id FROM parent", "1\n2\n");
     others.iter().for_each(|host| drop(sql(&demo, host, "SET wsrep_on = OFF; DELETE FROM parent WHERE id = 1")));
 
+    demo.sh(writer, "cd /var/lib/mysql && fallocate -l $(($(df -m --output=avail . | tail -n 1) - 250))M .filler");
     sql(&demo, writer, "INSERT INTO child VALUES (1)");
     wait_for_note(&demo, "galera-inconsistent");
+
+    // Without space for its replaced data, neither Quorate nor an operator restarts the former writer.
+    wait_for_note(&demo, "galera-only-copy");
+    assert_ne!(demo.try_sh(writer, "systemctl restart mariadb").0, 0);
+    demo.sh(writer, "journalctl --sync; journalctl -u mariadb | grep 'cannot preserve' && rm /var/lib/mysql/.filler");
+
     sql(&demo, others[0], "INSERT INTO child VALUES (2)");
     wait_for_rows(&demo, &HOSTS, "SELECT id FROM parent UNION ALL SELECT id FROM child", "2\n2\n");
     demo.wait_for_recovery("the former writer has a new copy");
@@ -393,7 +403,9 @@ fn galera_members_with_different_rows_are_outvoted() {
     // Two appliers do not outvote the writer. Rewriting the column there repairs them.
     unreplicated(odd, "UPDATE t SET v = 0 WHERE id = 4999");
     let found = verify().expect(3).json();
-    assert_eq!(found["members"][writer]["disputed"], json!(["platform.t"]), "{found}");
+    for host in HOSTS {
+        assert_eq!(found["members"][host]["disputed"], json!(["platform.t"]), "{found}");
+    }
     assert_eq!(found["members"][writer]["columns"], json!({ "platform.t": ["v"] }), "{found}");
     sql(&demo, writer, "BEGIN; UPDATE t SET v = v + 1; UPDATE t SET v = v - 1; COMMIT");
     verify().expect(0);

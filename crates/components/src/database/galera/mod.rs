@@ -38,6 +38,10 @@ pub const NOT_COPIED: Tables =
     Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
 /// Holds replaced data, inside the data directory. A state transfer does not delete names with this suffix.
 pub const PRESERVED: &str = ".quorate-old.sst";
+/// Within [`PRESERVED`]: hard links to the data, until it is known whether a state transfer has replaced it.
+pub const PENDING: &str = "pending";
+/// Marks a member that lost an inconsistency vote, and holds whether it was the writer. A state transfer deletes it.
+pub const EVICTED: &str = "quorate-evicted";
 /// The environment file that names the preferred donors for the next start.
 pub const DONORS: &str = "/run/quorate/galera-donors.env";
 
@@ -105,7 +109,10 @@ impl Component for Galera {
             &format!("{}/quorate-start.conf", server::ADDITIONS),
             render(
                 include_str!("start.conf.j2"),
-                context! { data => DATA, program => wire::PROGRAM, donors => DONORS },
+                context! {
+                    data => DATA, program => wire::PROGRAM, donors => DONORS,
+                    evicted => EVICTED, preserved => PRESERVED, pending => PENDING,
+                },
             ),
             vec![],
         ));

@@ -1,4 +1,4 @@
-//! Situations with a faulty process, disk or host.
+//! Situations with a faulty process or host.
 
 use std::time::Duration;
 
@@ -12,16 +12,10 @@ use crate::support::{HOSTS, eventually};
 /// The server may have been stopped in the meantime.
 const SIGNAL: &str = "signal() { systemctl kill --kill-whom=main -s $1 mariadb || true; }";
 
-/// The binary log fails at its next rotation. A failover must not lose the writes that follow.
-pub fn exhaust_inodes(scene: &mut Scene) {
-    let fill = "mkdir /var/lib/mysql/.inodes && cd /var/lib/mysql/.inodes && \
-                { seq $(df --output=iavail . | tail -n 1) | xargs touch; touch a b c d; ! touch e; }";
-    scene.demo.sh(scene.writer, fill);
-    scene.try_sql(scene.writer, "FLUSH BINARY LOGS");
-    wait(2);
-    let status = scene.demo.status().code;
-    scene.cycle_power(&[scene.writer]);
-    assert_ne!(status, 0, "status was healthy without inodes");
+pub fn stall_writer_briefly(scene: &mut Scene) {
+    let mut session = scene.connect(LIMIT).unwrap();
+    scene.demo.sh(scene.writer, &format!("{SIGNAL}; signal STOP; sleep 1.2; signal CONT; sleep 4"));
+    session.query_drop("DO 1").expect("the session must stay open");
 }
 
 pub fn stall_writer(scene: &mut Scene) {

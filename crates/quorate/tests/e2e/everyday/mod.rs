@@ -4,6 +4,7 @@
 
 mod checks;
 mod client;
+mod disks;
 mod hosts;
 mod network;
 mod scene;
@@ -27,14 +28,20 @@ const HOST_DOWN: Expect = Cause("history-writer-host-down");
 const SITUATIONS: &[Situation] = &[
     ("reset-master", statements::reset_binary_log, Some(&[Repair]), None),
     ("semi-sync-timeout", network::shorten_timeout_and_partition, Some(&[Repair]), None),
-    ("inodes", hosts::exhaust_inodes, Some(&[]), Some(&[])),
+    ("inodes", disks::exhaust_inodes, Some(&[]), Some(&[])),
     ("mtu", network::drop_large_packets, Some(&[OnePause]), Some(&[OnePause])),
     ("loss", network::lose_packets, Some(&[OnePause]), Some(&[OnePause])),
-    ("dump", statements::dump_slowly, Some(&[NoKill, BLOCKED]), Some(&[NoKill])),
-    ("read-lock", statements::hold_read_lock, Some(&[NoKill, BLOCKED]), Some(&[NoKill])),
+    ("dump", statements::dump_slowly, Some(&[NoKill, BLOCKED]), Some(&[NoKill, BLOCKED])),
+    ("read-lock", statements::hold_read_lock, Some(&[NoKill, BLOCKED]), Some(&[NoKill, BLOCKED])),
+    ("short-stall", hosts::stall_writer_briefly, Some(&[NoGap, NoKill]), Some(&[NoKill])),
     ("stalled-writer", hosts::stall_writer, Some(&[]), Some(&[])),
     ("frozen-writer", hosts::freeze_writer, Some(&[Repair]), Some(&[])),
     ("stalled-member", hosts::starve_member, Some(&[OnePause]), Some(&[OnePause])),
+    ("hung-disk-member", disks::hang_member, Some(&[OnePause]), Some(&[OnePause])),
+    ("hung-disk-writer", disks::hang_writer, Some(&[OnePause]), Some(&[OnePause])),
+    ("full-disk-member", disks::fill_member, Some(&[OnePause]), Some(&[OnePause])),
+    ("full-disk-writer", disks::fill_writer, Some(&[OnePause]), Some(&[OnePause])),
+    ("mtu-writer", network::drop_large_packets_of_writer, Some(&[]), Some(&[])),
     ("etcd-quorum", hosts::lose_etcd_quorum, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("agents-restarted", hosts::restart_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("agents-stopped", hosts::stop_agents, Some(&[Outage, AGENT_DOWN]), Some(&[Outage, AGENT_DOWN])),

@@ -2,13 +2,15 @@
 
 use lab::{Cut, Impairment};
 
-use super::scene::{Scene, others, wait};
-
-/// Longer than writes may pause, so that waiting for the repair does not pass.
-const FAULT_SECONDS: u64 = 20;
+use super::scene::{FAULT_SECONDS, Scene, others, wait};
 
 pub fn drop_large_packets(scene: &mut Scene) {
     impair_member(scene, Impairment::Mtu { bytes: 1400 });
+}
+
+pub fn drop_large_packets_of_writer(scene: &mut Scene) {
+    impair(scene, scene.writer, Impairment::Mtu { bytes: 1400 });
+    println!("{}", scene.demo.to_its_end(&["status"]).expect(3).stdout);
 }
 
 pub fn lose_packets(scene: &mut Scene) {

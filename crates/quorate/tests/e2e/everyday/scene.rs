@@ -11,11 +11,13 @@ use crate::support::{Demo, HOSTS, eventually, options};
 use crate::writer::connect_patiently;
 
 pub const LIMIT: Duration = Duration::from_secs(120);
+/// Longer than writes may pause, so that waiting for the repair does not pass.
+pub const FAULT_SECONDS: u64 = 20;
 
 const TABLES: &str = "CREATE TABLE written (v BIGINT UNSIGNED PRIMARY KEY, payload TEXT);
     CREATE TABLE items (id INT PRIMARY KEY, n INT, payload TEXT);
     INSERT INTO items SELECT seq, 0, REPEAT(MD5(seq), 64) FROM seq_1_to_2000";
-const REMOVE_FAULTS: &str = "rm -rf /var/lib/mysql/.inodes; \
+const REMOVE_FAULTS: &str = "fsfreeze --unfreeze /var/lib/mysql; systemctl stop thaw.timer; rm -rf /var/lib/mysql/.filler; \
     systemctl kill -s CONT --kill-whom=main mariadb; systemctl start --no-block etcd quorate-agent";
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,0 +1,44 @@
+//! Decides when a stopping server is stuck. Members that stop together can wait for each other indefinitely.
+
+use std::time::{Duration, SystemTime};
+
+/// An orderly stop leaves the group first, and then flushes the data for as long as it needs.
+const LIMIT: Duration = Duration::from_secs(20);
+
+/// The last write to a stopping server's redo log, and when it was first observed.
+#[derive(Debug, Default)]
+pub struct Shutdown(Option<(SystemTime, Duration)>);
+
+impl Shutdown {
+    /// Whether to kill the server. `leaving` is the time of its last write, while it is stopping and still in the group.
+    ///
+    /// A server that writes may be rolling back a large transaction, and an upgrade of MariaDB needs it to finish.
+    pub fn is_stuck(&mut self, leaving: Option<SystemTime>, paused: bool, now: Duration) -> bool {
+        let unchanged = self.0.filter(|(written, _)| Some(*written) == leaving && !paused);
+        self.0 = unchanged.or(leaving.map(|written| (written, now)));
+        self.0.take_if(|(_, since)| now.saturating_sub(*since) >= LIMIT).is_some()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stop_is_forced_only_without_progress_and_outside_a_pause() {
+        for (case, leaves_at, writes_until, paused_until, expected) in [
+            ("a deadlock", 100, 0, 0, Some(20)),
+            ("a long flush after leaving", 5, 0, 0, None),
+            ("a long rollback", 100, 50, 0, Some(70)),
+            ("a pause", 100, 0, 60, Some(80)),
+        ] {
+            let mut shutdown = Shutdown::default();
+            let killed = (0..100).find(|&second| {
+                let written = SystemTime::UNIX_EPOCH + Duration::from_secs(u64::min(second, writes_until));
+                let leaving = (second < leaves_at).then_some(written);
+                shutdown.is_stuck(leaving, second <= paused_until, Duration::from_secs(second))
+            });
+            assert_eq!(killed, expected, "{case}");
+        }
+    }
+}

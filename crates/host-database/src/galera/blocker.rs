@@ -1,0 +1,40 @@
+//! Finds the client session that keeps heartbeats from committing on this member.
+
+use std::time::Duration;
+
+use wire::Note;
+
+use super::{Status, hindrance};
+use crate::mariadb::{Session, blocker};
+
+const CHANGES_SCHEMA: &str = "TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)'";
+/// Between the two samples that show whether a write set is being sent.
+const SAMPLE: Duration = Duration::from_millis(200);
+
+pub struct Blocker {
+    pub note: Note,
+    /// No other member can commit either.
+    pub blocks_cluster: bool,
+}
+
+impl Blocker {
+    /// Needs `PROCESS`.
+    pub fn find(session: &mut Session) -> Option<Self> {
+        if !hindrance::is_heartbeat_overdue() {
+            return None;
+        }
+        if let Ok(Some(note)) = blocker::lock_holder(session, "galera-locked-by") {
+            return Some(Self { note, blocks_cluster: false });
+        }
+        let note = blocker::statement(session, CHANGES_SCHEMA).ok()?.or_else(|| large_commit(session))?;
+        Some(Self { note, blocks_cluster: true })
+    }
+}
+
+/// Unless a write set is being sent, the oldest commit only waits, like all others.
+fn large_commit(session: &mut Session) -> Option<Note> {
+    let note = blocker::statement(session, blocker::RUNS_LONG).ok()??;
+    let before = Status::read(session).ok()?;
+    std::thread::sleep(SAMPLE);
+    Status::read(session).ok()?.has_sent_fragments_since(&before).then_some(note)
+}

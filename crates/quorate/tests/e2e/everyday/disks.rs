@@ -1,0 +1,52 @@
+//! Situations with a faulty data disk.
+
+use super::scene::{FAULT_SECONDS, Scene, wait};
+
+/// The binary log fails at its next rotation. A failover must not lose the writes that follow.
+pub fn exhaust_inodes(scene: &mut Scene) {
+    let fill = "mkdir /var/lib/mysql/.filler && cd /var/lib/mysql/.filler && \
+                { seq $(df --output=iavail . | tail -n 1) | xargs touch; touch a b c d; ! touch e; }";
+    scene.demo.sh(scene.writer, fill);
+    scene.try_sql(scene.writer, "FLUSH BINARY LOGS");
+    wait(2);
+    let status = scene.demo.status().code;
+    scene.cycle_power(&[scene.writer]);
+    assert_ne!(status, 0, "status was healthy without inodes");
+}
+
+pub fn hang_member(scene: &mut Scene) {
+    hang(scene, scene.member);
+}
+
+pub fn hang_writer(scene: &mut Scene) {
+    hang(scene, scene.writer);
+}
+
+pub fn fill_member(scene: &mut Scene) {
+    fill(scene, scene.member);
+}
+
+pub fn fill_writer(scene: &mut Scene) {
+    fill(scene, scene.writer);
+}
+
+/// A timer ends the fault even if the test does not, because no process that waits for the disk can be killed.
+fn hang(scene: &Scene, host: &str) {
+    let thaw = "systemd-run --quiet --collect --unit thaw --on-active=60 fsfreeze --unfreeze /var/lib/mysql";
+    inject(scene, host, &format!("mountpoint /var/lib/mysql && {thaw} && fsfreeze --freeze /var/lib/mysql"));
+}
+
+fn fill(scene: &Scene, host: &str) {
+    let most = "fallocate -l $(df -B1 --output=avail . | tail -n 1) most";
+    inject(
+        scene,
+        host,
+        &format!("mkdir /var/lib/mysql/.filler && cd /var/lib/mysql/.filler && {{ {most}; ! cat /dev/zero >rest; }}"),
+    );
+}
+
+fn inject(scene: &Scene, host: &str, script: &str) {
+    scene.demo.sh(host, script);
+    wait(FAULT_SECONDS);
+    println!("{}", scene.demo.to_its_end(&["status"]).expect(3).stdout);
+}
