@@ -13,7 +13,7 @@ const LONGEST_STALL: Duration = Duration::from_secs(600);
 #[derive(Default)]
 pub struct Progress {
     healthy: Duration,
-    written_mib: Option<u64>,
+    written: Option<u64>,
     until: Duration,
 }
 
@@ -23,7 +23,8 @@ impl Progress {
         if std::mem::replace(&mut self.healthy, healthy) != healthy {
             self.until = now;
         }
-        let mib = self.written_mib.replace(written / MIB).map_or(0, |before| (written / MIB).saturating_sub(before));
+        // Less than a MiB earns nothing, because the agent's own queries write temporary tables.
+        let mib = self.written.replace(written).map_or(0, |before| written.saturating_sub(before) / MIB);
         let earned = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
         self.until = (self.until.max(now) + earned).min(now + LONGEST_FLUSH);
         now < self.until && now < healthy + LONGEST_STALL
@@ -40,6 +41,12 @@ mod tests {
         samples.map(|(now, healthy, mib)| {
             progress.observe(Duration::from_secs(now), Duration::from_secs(healthy), mib * MIB)
         })
+    }
+
+    #[test]
+    fn a_trickle_is_no_progress() {
+        let mut progress = Progress::default();
+        assert!(!(0..60).any(|second| progress.observe(Duration::from_secs(second), Duration::ZERO, second * MIB / 3)));
     }
 
     #[test]
