@@ -83,14 +83,14 @@ impl Group {
     }
 
     /// The loss of a host is a cause of its own, unless the group began with something that explains it.
-    fn explains_loss(&self, entries: &[Entry], at_ms: i64) -> bool {
-        let first = &entries[self.members[0]];
+    fn explains_loss(&self, entries: &[Entry], loss: &Entry) -> bool {
+        let (first, at_ms) = (&entries[self.members[0]], loss.at_ms);
         match first.kind {
             Kind::Fault => self.unresolved > 0 || self.resolved_ms == 0,
             Kind::HostUnreachable => self.unresolved > 0 && at_ms - first.at_ms <= SIMULTANEOUS_MS,
             // Hosts that have not come back.
             _ if self.members.iter().any(|place| entries[*place].kind == Kind::NotRecorded) => self.resolved_ms == 0,
-            Kind::HostBooted => self.resolved_ms == 0,
+            Kind::HostBooted if first.host != loss.host => self.resolved_ms == 0,
             _ => at_ms - first.at_ms <= DETECTION_MS,
         }
     }
@@ -160,7 +160,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (Some((key, false)), _) => (open.get(&key).copied(), false),
             (Some(_), _) if open.contains_key(&identity) => (open.get(&identity).copied(), false),
             (_, Kind::HostUnreachable) => {
-                let explaining = spreading.filter(|group| groups[*group].explains_loss(entries, at_ms));
+                let explaining = spreading.filter(|group| groups[*group].explains_loss(entries, entry));
                 (of_host().filter(is_spreading).or(explaining), true)
             }
             (_, Kind::HealingStarted) => (of_boot().or(active), true),

@@ -188,3 +188,9 @@ fn an_outage_during_a_command_is_not_blamed_on_a_failure_that_has_recovered() {
         assert_eq!(Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len()))), expected, "{name}");
     }
 }
+
+#[test]
+fn a_boot_does_not_explain_the_next_loss_of_that_host() {
+    let rows = [(0, HostBooted, "a", 0), (7, HostUnreachable, "a", 1), (7, OutageStarted, "/database", 1)];
+    assert_eq!(assert_grouped("a quick reboot", &rows)[1].cause.kind, HostUnreachable);
+}
