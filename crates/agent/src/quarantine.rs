@@ -2,15 +2,16 @@
 //! recovery daemon, because the agent's database account cannot change settings.
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
 use failover::galera::quarantine::{Condition, Observation, Quarantine, Standing};
 use host_database::galera::{self, QuarantineReport, Status};
-use host_database::mariadb::UNIT;
+use host_database::mariadb::{DATA, UNIT};
 use host_system::history::notice_repair;
-use host_system::{network_quality, pause, systemd};
+use host_system::{disk, network_quality, pause, systemd};
 use wire::{AGENT_PORT, Note};
 
 use crate::database::Line;
@@ -25,6 +26,8 @@ const INTERVAL: Duration = Duration::from_millis(250);
 const SQL_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a client's lock on this member may block replication.
 const MAX_LOCK_WAIT: Duration = Duration::from_secs(5);
+/// A longer flush counts as several stalls, and the observations continue meanwhile.
+const MAX_FLUSH_WAIT: Duration = Duration::from_secs(1);
 /// For each peer. The requests cross the faulty link.
 const ATTEMPTS: usize = 2;
 
@@ -37,6 +40,7 @@ pub fn start(host: String) -> Result<(), Error> {
         quarantine: Quarantine::default(),
         applied: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
         recorded: false,
+        flush: None,
     };
     worker::start("quarantine", move || {
         loop {
@@ -60,6 +64,8 @@ struct Monitor {
     applied: Option<bool>,
     /// The history has the start of the current quarantine.
     recorded: bool,
+    /// The test of the disk that is still in progress.
+    flush: Option<mpsc::Receiver<()>>,
 }
 
 impl Monitor {
@@ -102,6 +108,9 @@ impl Monitor {
         let idle = now.saturating_sub(self.last_commit.1);
         let may_block = self.quarantine.is_isolated() || status.as_ref().is_some_and(Status::pauses_others);
         let is_locked = idle >= MAX_LOCK_WAIT && may_block && self.line.with(galera::is_applier_locked) == Ok(true);
+        // The writer's disk may be busy with the very transaction that the others wait for.
+        let tests_disk = may_block && (self.quarantine.is_isolated() || self.is_standby());
+        let delay = if tests_disk { delay.max(self.flush_delay()) } else { delay };
         Observation {
             now,
             standing: status.map_or(Standing::Unknown, |status| status.standing()),
@@ -111,6 +120,18 @@ impl Monitor {
             disconnected: idle >= BEAT && self.is_standby() && galera::is_disconnected(),
             paused: pause::current().is_some(),
         }
+    }
+
+    /// A server whose disk is slow or hung still answers, but applies nothing.
+    fn flush_delay(&mut self) -> Duration {
+        let started = clock::now();
+        let flush = self.flush.take().unwrap_or_else(|| {
+            let (finished, flush) = mpsc::channel();
+            thread::spawn(move || disk::flush_test_block(Path::new(DATA)).map(|()| finished.send(())));
+            flush
+        });
+        self.flush = (flush.recv_timeout(MAX_FLUSH_WAIT) == Err(RecvTimeoutError::Timeout)).then_some(flush);
+        clock::now().saturating_sub(started)
     }
 
     fn is_standby(&mut self) -> bool {

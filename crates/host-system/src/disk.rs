@@ -1,10 +1,12 @@
 //! The disks that engines fill: how much room is left, and what takes it.
 
 use std::fs;
+use std::io::{self, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use net::probes::ProbeResult;
+use rustix::fs::{Mode, OFlags};
 use rustix::io::Errno;
 use wire::disk::Inodes;
 use wire::{Disk, Note};
@@ -44,6 +46,14 @@ pub fn has_room(directory: &Path) -> ProbeResult {
 /// Whether a directory is known to have run out of blocks or inodes.
 pub fn full(directory: &Path) -> bool {
     room(directory).is_some_and(|disk| disk.full() || disk.inodes.is_some_and(Inodes::exhausted))
+}
+
+/// Writes one block to an unnamed file in the directory, and waits until it is on disk.
+pub fn flush_test_block(directory: &Path) -> io::Result<()> {
+    let flags = OFlags::TMPFILE | OFlags::WRONLY | OFlags::CLOEXEC;
+    let mut file = fs::File::from(rustix::fs::open(directory, flags, Mode::RUSR)?);
+    file.write_all(&[0; 4096])?;
+    file.sync_data()
 }
 
 pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {

@@ -1,5 +1,5 @@
 //! The daemon that brings Galera back after a full outage, on each member: apart from the agent, since it needs root's
-//! power over the server and its files. Where there is no etcd to agree through, only `quorate apply` recovers.
+//! power over the server and its files.
 
 use minijinja::context;
 use model::{Cluster, Host};
@@ -15,8 +15,7 @@ pub const UNIT: &str = "quorate-galera-recover.service";
 
 /// Whether it runs on this host.
 pub fn runs(cluster: &Cluster, host: &Host) -> bool {
-    let member = mode::galera_members(cluster).iter().any(|h| h.name == host.name);
-    member && !cluster.etcd_members().is_empty()
+    mode::galera_members(cluster).iter().any(|h| h.name == host.name)
 }
 
 /// What must take up a new program.

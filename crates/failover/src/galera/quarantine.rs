@@ -53,7 +53,7 @@ pub enum Standing {
 pub struct Observation {
     pub now: Duration,
     pub standing: Standing,
-    /// How late the server's reply to a ping was.
+    /// How late the server's reply to a ping was, or how long a flush took while this member delayed the others.
     pub delay: Duration,
     /// A lasting fault, such as packet loss.
     pub fault: Option<Note>,

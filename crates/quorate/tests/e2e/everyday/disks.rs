@@ -1,5 +1,7 @@
 //! Situations with a faulty data disk.
 
+use std::process::Command;
+
 use super::scene::{FAULT_SECONDS, Scene, wait};
 
 /// The binary log fails at its next rotation. A failover must not lose the writes that follow.
@@ -12,6 +14,17 @@ pub fn exhaust_inodes(scene: &mut Scene) {
     let status = scene.demo.status().code;
     scene.cycle_power(&[scene.writer]);
     assert_ne!(status, 0, "status was healthy without inodes");
+}
+
+/// Each flush takes 5 s. Unlike on a frozen filesystem, the server keeps receiving writes and answering queries.
+pub fn slow_down_member(scene: &mut Scene) {
+    let hosts = scene.demo.lab.status().unwrap();
+    let init = hosts.iter().find(|host| host.name == scene.member).unwrap().pid.unwrap();
+    let script = format!(
+        "timeout {FAULT_SECONDS} strace -qf -o /dev/null -e trace=fsync,fdatasync -e inject=fsync,fdatasync:delay_enter=5s \
+         -p $(pgrep -d , --ns {init} --nslist pid -f 'sbin/mariadbd|quorate galera-recover')"
+    );
+    assert_eq!(Command::new("sh").args(["-c", &script]).status().unwrap().code(), Some(124), "strace ended early");
 }
 
 pub fn hang_member(scene: &mut Scene) {
@@ -48,5 +61,6 @@ fn fill(scene: &Scene, host: &str) {
 fn inject(scene: &Scene, host: &str, script: &str) {
     scene.demo.sh(host, script);
     wait(FAULT_SECONDS);
-    println!("{}", scene.demo.to_its_end(&["status"]).expect(3).stdout);
+    // Degraded: the fault is reported, and the database takes writes.
+    scene.demo.status().expect(3);
 }

@@ -10,7 +10,7 @@ pub fn drop_large_packets(scene: &mut Scene) {
 
 pub fn drop_large_packets_of_writer(scene: &mut Scene) {
     impair(scene, scene.writer, Impairment::Mtu { bytes: 1400 });
-    println!("{}", scene.demo.to_its_end(&["status"]).expect(3).stdout);
+    scene.demo.status().expect(3);
 }
 
 pub fn lose_packets(scene: &mut Scene) {

@@ -66,9 +66,14 @@ impl Scene {
 
     pub fn begin(&mut self) {
         // An incident attracts new failures for ten seconds after its end, and would lend them its cause.
-        let history = self.history();
-        let ends = history["incidents"].as_array().unwrap().iter().filter_map(|it| it["endedMs"].as_i64());
-        let left_ms = ends.max().map_or(0, |end_ms| end_ms + 11_000 - now_ms());
+        let mut ends = None;
+        eventually("the earlier incidents are resolved", LIMIT, || {
+            let history = self.history();
+            let incidents = history["incidents"].as_array().unwrap().iter();
+            ends = incidents.map(|it| it["endedMs"].as_i64()).collect::<Option<Vec<_>>>();
+            ends.is_some()
+        });
+        let left_ms = ends.unwrap().into_iter().max().map_or(0, |end_ms| end_ms + 11_000 - now_ms());
         std::thread::sleep(Duration::from_millis(left_ms.try_into().unwrap_or(0)));
         self.writer = self.find_writer(&HOSTS);
         let sync = (self.mode == Mode::Replication).then(|| self.demo.pair().1);
