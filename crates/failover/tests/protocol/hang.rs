@@ -89,7 +89,8 @@ fn a_replica_is_not_killed_during_a_long_audit() {
             let audits = NodeState::Following { waits: Some("audit") };
             let until = cluster.world.now + ms(1000);
             assert!(cluster.run(until, &vec![], |world| world.hosts[2].agent.node.state() == audits).is_ok());
-            cluster.stage(&[Freeze(2)], 30_000);
+            cluster.world.strike(&Freeze(2), 0);
+            cluster.stage(&[], 30_000);
             assert_eq!(cluster.world.kills(), kills);
         }
     }
