@@ -5,7 +5,7 @@ use failover::NodeState;
 use crate::mutants::Breakage;
 use crate::stages::{DEFAULT, ETCD, clusters};
 use crate::world::fault::Fault::*;
-use crate::world::{Setup, ms, name};
+use crate::world::{Setup, name};
 
 #[test]
 fn a_busy_primary_is_not_killed() {
@@ -87,10 +87,10 @@ fn a_replica_is_not_killed_during_a_long_audit() {
         for mut cluster in clusters(DEFAULT) {
             cluster.world.hosts[2].process.as_mut().unwrap().unaudited = unaudited;
             let audits = NodeState::Following { waits: Some("audit") };
-            let until = cluster.world.now + ms(1000);
-            assert!(cluster.run(until, &vec![], |world| world.hosts[2].agent.node.state() == audits).is_ok());
-            cluster.world.strike(&Freeze(2), 0);
-            cluster.stage(&[], 30_000);
+            let has_begun =
+                (0..1000).any(|_| cluster.stage(&[], 1) && cluster.world.hosts[2].agent.node.state() == audits);
+            assert_eq!(has_begun, unaudited);
+            cluster.stage(&[Freeze(2)], 30_000);
             assert_eq!(cluster.world.kills(), kills);
         }
     }

@@ -264,7 +264,7 @@ const CASES: &[(Breakage, &str, usize, &[u64])] = &[
     (Breakage::AdmitsAll, "I2", 3, &[129, 180, 286]),
     (Breakage::AcknowledgesUntold, "I2", 3, &[83, 103, 109]),
     (Breakage::OpensForLong, "I1", 2, &[1, 52, 64]),
-    (Breakage::IgnoresOther, "I2", 3, &[2354]),
+    (Breakage::IgnoresOther, "I2", 3, &[2972]),
     (Breakage::AnybodyLeads, "I2", 3, &[21, 29, 168]),
     (Breakage::AddsEarly, "I2", 2, &[1, 6, 9]),
     (Breakage::ConfirmsEarly, "I2", 2, &[1, 6, 9]),
