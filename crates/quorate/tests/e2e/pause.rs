@@ -111,8 +111,8 @@ fn with_replication() {
 
 #[test]
 fn behind_haproxy_the_primary_also_serves_reads() {
-    let demo = Demo::with("e2e-pause-balanced", include_str!("../../../../examples/replication-balanced.yaml"), 3);
-    demo.apply();
+    let demo = Demo::with("e2e-pause-balanced", include_str!("../../../../examples/replication-balanced.yaml"), 5);
+    demo.apply().expect(0);
     let (reads, password) = (demo.database_vip().replace(".101", ".102"), demo.password("platform"));
     sessions_outlast_the_agents(&demo, |primary| assert_eq!(server_at(&reads, &password).as_deref(), Some(primary)));
 }

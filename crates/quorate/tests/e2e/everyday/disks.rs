@@ -21,10 +21,12 @@ pub fn slow_down_member(scene: &mut Scene) {
     let hosts = scene.demo.lab.status().unwrap();
     let init = hosts.iter().find(|host| host.name == scene.member).unwrap().pid.unwrap();
     let script = format!(
-        "timeout {FAULT_SECONDS} strace -qf -o /dev/null -e trace=fsync,fdatasync -e inject=fsync,fdatasync:delay_enter=5s \
+        "timeout {FAULT_SECONDS} strace -qf -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_enter=5s \
          -p $(pgrep -d , --ns {init} --nslist pid -f 'sbin/mariadbd|quorate galera-recover')"
     );
-    assert_eq!(Command::new("sh").args(["-c", &script]).status().unwrap().code(), Some(124), "strace ended early");
+    let status = Command::new("sh").args(["-c", &script]).status().unwrap();
+    // strace ends before the timeout if the agent kills the server.
+    assert!(matches!(status.code(), Some(0 | 124)), "strace failed");
 }
 
 pub fn hang_member(scene: &mut Scene) {
