@@ -64,7 +64,8 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
         }
         let lost = guarded.iter().find(|rule| would_lose(seen, rule, component, host));
         if let Some(rule) = lost {
-            let lacks = |h: &&HostName| rule.leaves().iter().any(|(c, l)| l == h && !seen.up(c, h));
+            let is_down = |c: &str, h: &HostName| !seen.up(c, h) || seen.is_poor_substitute(c, h, host);
+            let lacks = |h: &&HostName| rule.leaves().iter().any(|(c, l)| l == h && is_down(c, h));
             let others = seen.cluster.hosts.iter().map(|h| &h.name).filter(|name| *name != host);
             let down: Vec<&HostName> = others.filter(lacks).collect();
             // Who is to stand in there may be waiting for this very step: a new replica, until the primary's agent knows of it.
@@ -223,7 +224,8 @@ fn parts(rule: &Rule) -> Vec<Rule> {
 /// Whether a rule that holds would not without the component on this host, though with all hosts there it would.
 fn would_lose(seen: ClusterReports<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
     let now = |c: &str, h: &HostName| seen.up(c, h);
-    let then = |c: &str, h: &HostName| if is_part(c, component) { h != host && seen.up(c, h) } else { seen.runs(c, h) };
+    let stands_in = |c: &str, h: &HostName| h != host && seen.up(c, h) && !seen.is_poor_substitute(c, h, host);
+    let then = |c: &str, h: &HostName| if is_part(c, component) { stands_in(c, h) } else { seen.runs(c, h) };
     let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let settled = rule.as_settled(&now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);

@@ -36,6 +36,22 @@ impl ClusterReports<'_> {
         self.runs(component, host) && !self.behind(component, host)
     }
 
+    /// Whether the host's link is faulty. Its members may pass their probes, but a quorum that needs them is unstable.
+    fn is_impaired(&self, host: &HostName) -> bool {
+        let mut notes = self.reports.get(host).into_iter().flatten().filter_map(|report| report.note.as_ref());
+        notes.any(|note| note.code == wire::network::IMPAIRED)
+    }
+
+    /// Whether the member on `host` is impaired, and the one on `stopped` is a reliable member of the same stateful group.
+    pub(crate) fn is_poor_substitute(&self, component: &str, host: &HostName, stopped: &HostName) -> bool {
+        let is_member = || self.reports.get(stopped).into_iter().flatten().any(|report| report.component == component);
+        self.is_impaired(host)
+            && components::of_leaf(component).is_some_and(|it| it.data_unit().is_some())
+            && is_member()
+            && self.up(component, stopped)
+            && !self.is_impaired(stopped)
+    }
+
     /// The rule for the groups as they are now. A group that is growing, or whose other members left gracefully, has a
     /// quorum with fewer members than the cluster file implies, and then needs all of them.
     pub(crate) fn effective(&self, rule: &Rule) -> Rule {
@@ -407,6 +423,11 @@ fn capability(
         }
     }
     let mut most = if healing { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
+    if hosts.iter().any(|host| seen.is_impaired(host)) {
+        let is_reliable = |c: &str, h: &HostName| seen.up(c, h) && !seen.is_impaired(h);
+        let reliable = survival::margin(&settled, &hosts, Losses::AtOnce, &is_reliable, MARGIN_LIMIT);
+        most = most.min(if reliable.works { reliable.survives.unwrap_or(MARGIN_LIMIT) } else { 0 });
+    }
     if leased.is_some() {
         most = 0;
         notes.push(Note::new(wire::NO_FAILOVER));
@@ -428,6 +449,7 @@ fn capability(
             }
         }
     }
+    notes.retain(|note| works || note.code != wire::FAILSAFE);
     if seen.reports.is_empty() && !here.iter().any(|r| r.ok && !r.readings.contains_key(wire::balancer::OPEN)) {
         // Whatever runs there, nobody here can know; a cause would be made up.
         notes = vec![Note::new("no-host-reached")];

@@ -79,9 +79,11 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
     let stopped = [hosts, in_maintenance].concat();
     crate::pause::guard(seen, &|_, host| hosts.contains(host)).map_err(Refusal::busy)?;
     crate::leases::guard(seen, &|_, host| stopped.contains(host)).map_err(Refusal::busy)?;
-    // If a silent link failure cannot be located, the only working link may be that of a stopped host.
-    let is_in_doubt =
-        |c: &str, h: &HostName| is_unconfirmed(seen, c, h) && stopped.iter().any(|host| is_unconfirmed(seen, c, host));
+    let is_in_doubt = |c: &str, h: &HostName| {
+        // If a silent link failure cannot be located, the only working link may be that of a stopped host.
+        let may_be_cut = is_unconfirmed(seen, c, h) && stopped.iter().any(|host| is_unconfirmed(seen, c, host));
+        may_be_cut || stopped.iter().any(|host| seen.is_poor_substitute(c, h, host))
+    };
     let is_lost = |rule: &Rule| {
         let settled = seen.effective(rule);
         // Copies that are behind each other still serve together, until one of them goes.

@@ -67,6 +67,9 @@ pub struct NetworkReport {
     pub bricks: BTreeSet<String>,
 }
 
+/// The warning of a host whose own link is faulty.
+pub const IMPAIRED: &str = "network-impaired";
+
 impl NetworkReport {
     pub fn own_impairment(&self) -> Option<Impairment> {
         self.impaired.get(&self.host).copied()
@@ -75,7 +78,7 @@ impl NetworkReport {
     /// This host's own impairment, or else a faulty path that no impaired host explains.
     pub fn warning(&self) -> Option<Note> {
         if let Some(impairment) = self.own_impairment() {
-            return Some(Note::new("network-impaired").with_note("fault", &impairment.note()));
+            return Some(Note::new(IMPAIRED).with_note("fault", &impairment.note()));
         }
         // Unrelated outages of both ends add up on a path, so flapping counts only once it is attributed.
         let unexplained = self.paths.iter().filter(|(peer, _)| !self.impaired.contains_key(*peer));

@@ -26,3 +26,11 @@ fn a_confirmed_primary_keeps_the_database_degraded_instead_of_lost() {
 fn no_member_may_stop_because_the_primary_needs_every_confirmation() {
     assert_eq!(without_etcd(true).guard("replication", "node2"), wire::FAILSAFE);
 }
+
+#[test]
+fn a_database_that_is_down_is_not_said_to_serve() {
+    let probed =
+        ["node1", "node2", "node3"].iter().fold(without_etcd(true), |it, host| it.failing("replication", host));
+    let (state, notes) = state_of(&probed.health(), "database");
+    assert!(state == State::Lost && !notes.contains(wire::FAILSAFE), "{notes}");
+}

@@ -8,6 +8,7 @@ mod capabilities;
 mod common;
 mod endpoints;
 mod failsafe;
+mod impaired;
 mod instances;
 mod links;
 mod outages;
