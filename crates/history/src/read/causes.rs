@@ -1,6 +1,6 @@
 //! Explains failovers, outages of the database, and the failures that an operator's command causes on purpose.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
 use wire::Note;
@@ -17,6 +17,8 @@ const AFTERMATH_MS: i64 = 10_000;
 const RECOVERY_MS: i64 = 60_000;
 /// Writes can stop this long before the agent records the repair that stopped them.
 const REPAIR_LAG_MS: i64 = 1000;
+/// Healthy members report these during a failover.
+const SYMPTOMS: [&str; 3] = ["agent-no-writer", "replication-no-primary", "replication-not-synchronous"];
 
 /// For each entry, the index of the start of the command that was running.
 pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
@@ -43,11 +45,15 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
     // The latest failure of each host and of its database's components, and when that ended.
     let mut failures: HashMap<(String, Option<String>), (usize, Option<i64>)> = HashMap::new();
     let mut fault_ms = i64::MIN;
+    let results = entries.iter().filter(|entry| entry.kind == Kind::ActionEnded);
+    let ended: HashSet<_> = results.filter_map(|entry| entry.argument("action").map(str::to_owned)).collect();
     for (place, command) in commands.iter().enumerate() {
         let entry = &entries[place];
         let key = || (entry.host.clone().unwrap_or_default(), entry.component.clone());
         // What fails during a drill, or after the loss of a host, is no doing of the command itself.
         let planned = command.filter(|start| entries[*start].at_ms > fault_ms);
+        // A command without a result may have been killed long before, so the failure keeps its own reason.
+        let planned = planned.filter(|start| entries[*start].argument("action").is_some_and(|id| ended.contains(id)));
         let command = planned.and_then(|start| entries[start].argument("command")).map(str::to_owned);
         match (entry.kind, command) {
             (Kind::Fault, _) => fault_ms = entry.at_ms,
@@ -72,6 +78,7 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                 let downtime_ms = downtime_ms(entries, place);
                 let mut cause = cause.map(|first| &entries[first]);
                 if command.is_none() {
+                    cause = cause.or_else(|| late_failure(entry, &entries[place..]));
                     cause = of_stopped_writes(entries, entry.at_ms - downtime_ms.unwrap_or(0)..=entry.at_ms, cause);
                 }
                 let note = match (cause, command) {
@@ -86,6 +93,14 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
     }
 }
 
+/// A failover can complete before the former primary's agent records the failure.
+fn late_failure<'a>(failover: &Entry, later: &'a [Entry]) -> Option<&'a Entry> {
+    let mut soon = later.iter().take_while(|it| it.at_ms - failover.at_ms <= REPAIR_LAG_MS);
+    soon.find(|it| {
+        it.kind == Kind::MemberFailed && affects_primary(it) && it.host.as_deref() == failover.argument("from")
+    })
+}
+
 /// The best explanation of a period without writes. `first` is the first failure, which may be only a symptom.
 pub(super) fn of_stopped_writes<'a>(
     entries: &'a [Entry],
@@ -96,7 +111,7 @@ pub(super) fn of_stopped_writes<'a>(
     let of_kind = |kind| recent.iter().take_while(|it| it.at_ms <= *period.end()).filter(move |it| it.kind == kind);
     let stopped = of_kind(Kind::WritesStopped).next();
     let is_finding = |entry: &&Entry| match entry.kind {
-        Kind::MemberFailed => entry.note.inner("reason").is_none_or(|reason| reason.code != "agent-no-writer"),
+        Kind::MemberFailed => entry.note.inner("reason").is_none_or(|reason| !SYMPTOMS.contains(&reason.code.as_str())),
         kind => kind == Kind::AgentUnresponsive,
     };
     let failure = first

@@ -82,6 +82,14 @@ impl Group {
         self.unresolved == 0 && self.resolved_ms != 0 && command > self.during
     }
 
+    /// Once it is resolved, it explains only relapses of its components, and late symptoms on the host where it began.
+    fn explains_failure(&self, entries: &[Entry], failure: &Entry) -> bool {
+        self.unresolved > 0
+            || self.resolved_ms == 0
+            || entries[self.members[0]].host == failure.host
+            || self.members.iter().rev().any(|place| entries[*place].component == failure.component)
+    }
+
     /// The loss of a host is a cause of its own, unless the group began with something that explains it.
     fn explains_loss(&self, entries: &[Entry], loss: &Entry) -> bool {
         let (first, at_ms) = (&entries[self.members[0]], loss.at_ms);
@@ -161,7 +169,14 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (Some(_), _) if open.contains_key(&identity) => (open.get(&identity).copied(), false),
             (_, Kind::HostUnreachable) => {
                 let explaining = spreading.filter(|group| groups[*group].explains_loss(entries, entry));
-                (of_host().filter(is_spreading).or(explaining), true)
+                // A host with a faulty link misses healthy ones too.
+                let mut links = open.iter().filter(|(key, _)| key.2 == Some(crate::NETWORK)).map(|(_, group)| *group);
+                let of_link = links.next().filter(|_| entry.note.code == "history-host-partitioned");
+                (of_host().filter(is_spreading).or(explaining).or(of_link), true)
+            }
+            (_, Kind::MemberFailed) => {
+                let explaining = spreading.filter(|group| groups[*group].explains_failure(entries, entry));
+                (of_boot().or(explaining).or_else(flapping), true)
             }
             (_, Kind::HealingStarted) => (of_boot().or(active), true),
             (Some(_), _) => (of_boot().or(spreading).or_else(flapping), true),

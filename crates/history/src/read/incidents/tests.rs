@@ -194,3 +194,27 @@ fn a_boot_does_not_explain_the_next_loss_of_that_host() {
     let rows = [(0, HostBooted, "a", 0), (7, HostUnreachable, "a", 1), (7, OutageStarted, "/database", 1)];
     assert_eq!(assert_grouped("a quick reboot", &rows)[1].cause.kind, HostUnreachable);
 }
+
+#[test]
+fn a_resolved_incident_does_not_explain_another_kind_of_failure_elsewhere() {
+    let rows = [(1, HostUnreachable, "c", 0), (9, HostReachable, "c", 0), (15, MemberFailed, "a/network", 1)];
+    assert_grouped("packet loss after a reboot", &rows);
+}
+
+#[test]
+fn a_faulty_link_explains_a_partition_but_not_a_lost_host() {
+    for (code, incidents) in [("history-host-partitioned", 1), ("history-host-unreachable", 2)] {
+        let link = Entry { component: Some(crate::NETWORK.to_owned()), ..entry(&(0, MemberFailed, "b", 0)) };
+        let loss = Entry { note: Note::new(code), ..entry(&(50, HostUnreachable, "c", 0)) };
+        assert_eq!(group(&mut [link, loss], &[None; 2], &Filter::default()).len(), incidents, "{code}");
+    }
+}
+
+#[test]
+fn a_killed_command_does_not_hide_the_reason_for_a_failure() {
+    let note = Note::new("history-action-started").with("action", "1").with("command", "quorate db pause");
+    let mut entries = [Entry::new(0, ActionStarted, note), entry(&(40, MemberFailed, "a/replication", 0))];
+    let commands = causes::running_commands(&entries);
+    causes::explain(&mut entries, &commands);
+    assert_eq!(entries[1].note.code, "history-member-failed");
+}

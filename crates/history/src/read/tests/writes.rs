@@ -119,3 +119,17 @@ fn a_failover_precedes_the_end_of_its_outage() {
     let kinds = Vec::from_iter(timeline.events.iter().map(|entry| entry.kind));
     assert!(kinds.ends_with(&[Kind::Failover, Kind::OutageEnded]), "{kinds:?}");
 }
+
+#[test]
+fn a_quick_failover_is_blamed_on_the_former_primary() {
+    let failed = |code| Event::MemberFailed { component: "replication".into(), reason: Some(Note::new(code)) };
+    let rows = vec![
+        (1, "a", Event::RoleHeld(crate::WRITER.into())),
+        (21, "c", failed("replication-not-synchronous")),
+        (22, "b", Event::RoleAcquired(crate::WRITER.into())),
+        (23, "a", failed("database-silent")),
+    ];
+    let (_, timeline) = simulate(&[(10, HEALTHY)], rows);
+    let failover = timeline.events.iter().find(|entry| entry.kind == Kind::Failover).unwrap();
+    assert_eq!(failover.note.inner("cause").unwrap().inner("reason").unwrap().code, "database-silent");
+}
