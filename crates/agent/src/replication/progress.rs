@@ -5,6 +5,8 @@
 use std::time::Duration;
 
 const MIB: u64 = 1 << 20;
+/// Less than a MiB in this time is no progress, because the agent's own queries write temporary tables.
+const WINDOW: Duration = Duration::from_secs(2);
 const FLUSH_PER_MIB: Duration = Duration::from_millis(100);
 const LONGEST_FLUSH: Duration = Duration::from_secs(120);
 /// Queries that write temporary files to another disk must not hide a hung data disk for ever.
@@ -13,7 +15,8 @@ const LONGEST_STALL: Duration = Duration::from_secs(600);
 #[derive(Default)]
 pub struct Progress {
     healthy: Duration,
-    written: Option<u64>,
+    /// When the current window began, and the byte counter then.
+    window: Option<(Duration, u64)>,
     until: Duration,
 }
 
@@ -23,8 +26,11 @@ impl Progress {
         if std::mem::replace(&mut self.healthy, healthy) != healthy {
             self.until = now;
         }
-        // Less than a MiB earns nothing, because the agent's own queries write temporary tables.
-        let mib = self.written.replace(written).map_or(0, |before| written.saturating_sub(before) / MIB);
+        let (since, before) = *self.window.get_or_insert((now, written));
+        let mib = written.saturating_sub(before) / MIB;
+        if mib > 0 || now >= since + WINDOW {
+            self.window = Some((now, written));
+        }
         let earned = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
         self.until = (self.until.max(now) + earned).min(now + LONGEST_FLUSH);
         now < self.until && now < healthy + LONGEST_STALL
@@ -44,9 +50,14 @@ mod tests {
     }
 
     #[test]
-    fn a_trickle_is_no_progress() {
-        let mut progress = Progress::default();
-        assert!(!(0..60).any(|second| progress.observe(Duration::from_secs(second), Duration::ZERO, second * MIB / 3)));
+    fn a_throttled_disk_makes_progress_and_a_trickle_does_not() {
+        let progresses = |per_second: u64| {
+            let mut progress = Progress::default();
+            (0..60_000)
+                .step_by(50)
+                .any(|ms| progress.observe(Duration::from_millis(ms), Duration::ZERO, ms * per_second / 1000))
+        };
+        assert_eq!([MIB, MIB / 3].map(progresses), [true, false]);
     }
 
     #[test]

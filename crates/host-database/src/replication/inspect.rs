@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use failover::{BinaryLog, LocalState, Position, Server, Source, Up};
-use host_system::{Error, disk, processes};
+use host_system::{Error, disk, processes, systemd};
 use wire::Note;
 use wire::database::replication::{FILTERED, WAS_FILTERED};
 
@@ -17,6 +17,8 @@ use crate::mariadb::{Session, Trouble, blocker, takes_writes};
 const LIMIT: Duration = Duration::from_millis(500);
 /// MariaDB's "the source cannot give what this replica asks for".
 const NOT_THERE: &str = "1236";
+/// The relay log cannot be read, or cannot be written.
+const RELAY_ERRORS: [(&str, &str); 2] = [("last_sql_errno", "1594"), ("last_io_errno", "1595")];
 
 /// What a look shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -41,11 +43,13 @@ pub struct Inspector {
     applier: Option<(String, u64)>,
     /// Whether the binary log of this instance is filtered.
     filtered: Option<(String, bool)>,
+    /// The server process whose relay log ran out of space.
+    relay_failed: Option<PathBuf>,
 }
 
 impl Inspector {
     pub fn new(site: Site, sync_relay_log: bool) -> Self {
-        Self { site, sync_relay_log, session: None, applier: None, filtered: None }
+        Self { site, sync_relay_log, session: None, applier: None, filtered: None, relay_failed: None }
     }
 
     /// With `reconnect`, the server must also accept a new connection.
@@ -91,7 +95,7 @@ impl Inspector {
         let acknowledges = read.variables.get("semi_replica").is_some_and(|on| on == "1");
         up.settings_changed = settings::have_changed(session, self.sync_relay_log && acknowledges)?;
         // After the position, so that an intact log vouches for every commit up to it.
-        up.log = self.log(session, &up)?;
+        up.log = if self.has_relay_failed(&read, &up) { BinaryLog::Failed } else { self.log(session, &up)? };
         instance::now(&self.site.unit).filter(|now| *now == up.instance).ok_or_else(restarted)?;
         self.session = kept;
         Ok((read, up))
@@ -106,6 +110,20 @@ impl Inspector {
         {
             tracing::warn!(%error, "cannot record that replication was restarted manually");
         }
+    }
+
+    /// Like the binary log, it stays off until the server restarts. Attempts to restart replication erase the error, or hang.
+    fn has_relay_failed(&mut self, read: &Read, up: &Up) -> bool {
+        let has = |(name, value): (&str, &str)| {
+            read.source.as_ref().and_then(|it| it.get(name)).is_some_and(|it| it == value)
+        };
+        let process = || systemd::invocation(&self.site.unit);
+        if up.out_of_space && RELAY_ERRORS.into_iter().any(has) {
+            self.relay_failed = process();
+        }
+        let is_over = up.source.is_none() || read.lag(up).is_some();
+        self.relay_failed.take_if(|failed| is_over || process().as_ref() != Some(failed));
+        self.relay_failed.is_some()
     }
 
     fn log(&mut self, session: &mut Session, up: &Up) -> Result<BinaryLog, Trouble> {

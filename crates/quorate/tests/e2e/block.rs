@@ -107,7 +107,8 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     each(&[&sync, &third], stop);
     std::thread::sleep(Duration::from_secs(3));
     mute_to_newcomers(&demo, &primary);
-    eventually("a server that hangs is restarted", LIMIT / 4, || server() != life);
+    // Without a successor, the agent waits for 30 s.
+    eventually("a server that hangs is restarted", Duration::from_secs(45), || server() != life);
     assert_ne!(blamed(&primary), "", "hanging is");
     each(&[&sync, &third], start);
     demo.wait_for_recovery("the replicas are back again");

@@ -65,7 +65,7 @@ note-replication-primary-unresponsive = the primary's server is unresponsive. If
 note-replication-heartbeat-rejected = the primary rejects the agent's heartbeat ({ $error }). Revert the setting or privilege change that causes this
 note-replication-log-broken = the binary log of { $host } failed or was reset, so only { $host } has all writes and no replica can be promoted. Keep its data, and free disk space and inodes there if needed; the agents then start a new log and clone the replicas
 note-replication-log-filtered = an option file keeps writes out of this server's binary log, so no replica can follow it. Remove `binlog_do_db`, `binlog_ignore_db` and `skip_log_bin`, then run `systemctl stop mariadb`; the agent starts it again
-note-replication-replica-log-failed = this replica's binary log has failed. The agent restarts the server once its disk has free space and inodes; check `journalctl -u mariadb`
+note-replication-replica-log-failed = this replica's binary log or relay log has failed. The agent restarts the server once its disk has free space and inodes; check `journalctl -u mariadb`
 note-replication-foreign-replica = a replica outside the cluster acknowledges commits, so no member is known to have them and none can be promoted. Set `rpl_semi_sync_slave_enabled = OFF` on that replica and reconnect it
 note-replication-settings-changed = the agent cannot restore a server variable that failover depends on, so no replica can be promoted. Check `quorate history` and `journalctl -u quorate-agent`
 note-replication-skipped = this replica skipped a transaction that it could not apply, so it serves no reads and cannot be promoted. The agent clones it, and keeps the old data in .quorate-old in the data directory
@@ -76,7 +76,7 @@ note-history-log-restarted = started a new binary log, because the old one faile
 note-history-server-killed = { $trigger ->
      [server-silent] killed MariaDB, because it was unresponsive
      [server-stuck] killed MariaDB, because it could not commit and made no progress
-     [log-failed] restarted MariaDB, because its binary log had failed
+     [log-failed] restarted MariaDB, because its binary log or relay log had failed
      [stray-primary] killed MariaDB, because it accepted writes without the lease
      [follows] killed MariaDB, because the primary was given a replication source
     *[other] fenced and killed MariaDB, because the primary lost its lease

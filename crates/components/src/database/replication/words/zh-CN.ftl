@@ -65,7 +65,7 @@ note-replication-primary-unresponsive = 主库的服务器无响应。如果持�
 note-replication-heartbeat-rejected = 主库拒绝了 agent 的心跳写入（{ $error }）。请撤销导致该问题的设置或权限变更
 note-replication-log-broken = { $host } 的二进制日志已失效或被重置，因此只有 { $host } 拥有全部写入，任何从库都不能被提升。请保留其数据，必要时释放其磁盘空间和 inode；之后 agent 会启用新日志并重新克隆从库
 note-replication-log-filtered = 某个选项文件使部分写入不进入该服务器的二进制日志，因此从库无法跟随它。请删除 `binlog_do_db`、`binlog_ignore_db` 和 `skip_log_bin`，然后执行 `systemctl stop mariadb`；agent 会重新启动它
-note-replication-replica-log-failed = 该从库的二进制日志已失效。磁盘有空闲空间和 inode 后，agent 会重启服务器；请查看 `journalctl -u mariadb`
+note-replication-replica-log-failed = 该从库的二进制日志或中继日志已失效。磁盘有空闲空间和 inode 后，agent 会重启服务器；请查看 `journalctl -u mariadb`
 note-replication-foreign-replica = 集群之外的从库正在确认提交，因此无法确定任何成员拥有这些写入，也无法提升任何成员。请在该从库上设置 `rpl_semi_sync_slave_enabled = OFF` 并重新连接
 note-replication-settings-changed = agent 无法恢复故障切换所依赖的服务器变量，因此任何从库都不能被提升。请查看 `quorate history` 和 `journalctl -u quorate-agent`
 note-replication-skipped = 该从库跳过了一个无法应用的事务，因此不提供读取，也不能被提升。agent 会重新克隆它，旧数据保留在数据目录的 .quorate-old 中
@@ -76,7 +76,7 @@ note-history-log-restarted = 旧的二进制日志已失效或被重置，已启
 note-history-server-killed = { $trigger ->
      [server-silent] MariaDB 无响应，已将其强制终止
      [server-stuck] MariaDB 无法提交且没有进展，已将其强制终止
-     [log-failed] MariaDB 的二进制日志已失效，已将其重启
+     [log-failed] MariaDB 的二进制日志或中继日志已失效，已将其重启
      [stray-primary] MariaDB 在没有租约的情况下接受写入，已将其强制终止
      [follows] 主库被设置了复制源，已强制终止 MariaDB
     *[other] 主库失去租约，已隔离并强制终止 MariaDB
