@@ -140,6 +140,10 @@ impl Node {
             // Commits must not wait for a replica that the operator has stopped, so its role still moves.
             if let Some(up) = self.up().filter(|up| up.source.as_ref().is_some_and(|s| s.io && s.sql)).cloned() {
                 self.acknowledge(record, &up, view, out);
+                return up
+                    .source
+                    .is_none_or(|it| it.host != leader.host || it.diverged || it.unaudited)
+                    .then_some("paused");
             }
             return Some("paused");
         }

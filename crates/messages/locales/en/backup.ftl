@@ -12,7 +12,7 @@ backup-taken = { $backup } was created on { $host } in { $seconds } s: { $size }
 backup-verified = verified by a test restore in { $seconds } s: { counted-tables } with { counted-rows }, all intact
 backup-removed = { $backup } was deleted by the retention policy (`keep`): newer backups cover its period
 note-backup-unverified = { $backup } has not been verified by a test restore and may not be restorable. Verify it with `quorate db restore { $backup }`.
-backup-diverged = the backup is from a diverged Galera member, so its rows may differ from those of the writer or the majority
+backup-diverged = the backup is from a diverged Galera member, so its rows may differ from those of other members
 backup-may-lack = may be missing writes: the primary was unreachable
 note-backup-without-primary = This backup may be missing writes: { $host } could not reach a primary and backed up its local data. It does not count as a recent backup. Create another when `quorate db status` shows { $host } replicating again.
 

@@ -23,5 +23,5 @@ note-network-mtu = an MTU black hole, which drops full-size packets
 note-network-flapping = a flapping link
 note-network-impaired = the network of this host is impaired by { $fault }. Healthy hosts take over its roles until it is stable again. Check its cable, switch port, MTU and error counters (`ip -s link`)
 note-network-path = the network path to { $hosts } is impaired by { $fault }. The fault cannot be attributed to one host, so no role moves. Check the switches, the MTU and the error counters (`ip -s link`) at both ends
-note-network-yields = { $host } takes over { $choice }, because the network of this host is impaired
+note-network-yields = this host yields { $choice } to a healthy host such as { $host }, because its network is impaired
 note-network-etcd-leader = etcd leadership moved to { $successor }, because the leader's network is impaired by { $fault }

@@ -12,7 +12,7 @@ backup-taken = { $backup } 已在 { $host } 上创建，用时 { $seconds } 秒�
 backup-verified = 通过恢复验证，用时 { $seconds } 秒：{ $tables } 张表共 { $rows } 行，全部完好
 backup-removed = { $backup } 已按 `keep` 删除：该时段由更新的备份覆盖
 note-backup-unverified = { $backup } 没有做恢复验证：可能无法恢复。`quorate db restore { $backup }` 可以验证。
-backup-diverged = 该备份来自不一致的 Galera 成员，其数据可能与写节点或多数成员不同
+backup-diverged = 该备份来自不一致的 Galera 成员，其数据可能与其他成员不同
 backup-may-lack = 可能缺少写入：当时无法连接主库
 note-backup-without-primary = 此备份可能缺少写入：{ $host } 无法连接主库，仅备份了本地数据，不计为最近的有效备份。请查看 `quorate db status`，待 { $host } 恢复复制后再备份一次。
 

@@ -23,5 +23,5 @@ note-network-mtu = MTU 黑洞，最大尺寸的数据包被丢弃
 note-network-flapping = 链路抖动
 note-network-impaired = 本机网络受损：{ $fault }。恢复稳定之前，由健康的主机接管其角色。请检查网线、交换机端口、MTU 和错误计数（`ip -s link`）
 note-network-path = 到 { $hosts } 的网络路径受损：{ $fault }。无法把故障归因于某一台主机，因此不迁移角色。请检查交换机，以及两端的 MTU 和错误计数（`ip -s link`）
-note-network-yields = 本机网络受损，由 { $host } 接管 { $choice }
+note-network-yields = 本机网络受损，将 { $choice } 让给 { $host } 等健康主机
 note-network-etcd-leader = etcd leader 已转移到 { $successor }，因为原 leader 的网络受损：{ $fault }

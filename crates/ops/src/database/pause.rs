@@ -50,6 +50,9 @@ async fn begin(cluster: &Cluster, fleet: &Fleet) -> Result<HostName, Note> {
         return Err(note.with("hosts", comma_separated(&unsupported)));
     }
     let writer = agents.writer().ok_or_else(|| Note::new("pause-no-writer"))?;
+    if is_replicated(cluster) && statuses(cluster, fleet).await.0.get(writer).is_some_and(|it| !it.coordinated) {
+        return Err(Note::new("pause-needs-etcd"));
+    }
     let outcome = pin(cluster, fleet, writer).await;
     // If the rollback fails too, `status` keeps showing the pause.
     if outcome.is_err() && !was_paused && resume_agents(cluster, fleet).await.is_ok() {
@@ -118,7 +121,7 @@ async fn resume_agents(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     let primary = HostName::from(record.primary.as_str());
     // The order also cancels a pause that is not in the record yet.
     match order(fleet, &primary, Ask::Resume {}).await {
-        Err(why) if record.paused => return Err(failed(why)),
+        Err(why) if record.paused => return Err(failed(fleet.absent.get(&primary).cloned().unwrap_or(why))),
         _ => {}
     }
     let resumed = |all: &BTreeMap<HostName, Status>| {

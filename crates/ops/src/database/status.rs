@@ -124,17 +124,33 @@ pub enum ServerState {
 /// The status of the database as it was applied last.
 pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseStatus, Failure> {
     let (applied, mut fleet) = session.connect_applied(file, Required::AnyHost, super::LIMITS).await?;
-    let cluster = &applied.cluster;
+    let status = observe(session, &applied.cluster, &mut fleet).await?;
+    match &status.topology {
+        Topology::Replication(it) if predates(&status.problems, it.record.as_ref()) => {
+            observe(session, &applied.cluster, &mut fleet).await
+        }
+        _ => Ok(status),
+    }
+}
+
+/// Whether a replica became synchronous between the probes and the reading of the record.
+fn predates(problems: &[(HostName, Note)], record: Option<&RecordSummary>) -> bool {
+    let lacks_replica =
+        |note: &Note| ["replication-asynchronous", "replication-not-synchronous"].contains(&&*note.code);
+    record.is_some_and(|record| !record.sync.is_empty()) && problems.iter().any(|(_, note)| lacks_replica(note))
+}
+
+async fn observe(session: &Session, cluster: &Cluster, fleet: &mut Fleet) -> Result<DatabaseStatus, Failure> {
     let mode = &cluster.database.as_ref().ok_or_else(|| Failure::input(Note::new("db-not-configured")))?.mode;
     let connections = fleet.clone();
     let (health, import) =
-        tokio::join!(runner::database::health(cluster, &mut fleet), crate::import::unfinished(cluster, &connections));
+        tokio::join!(runner::database::health(cluster, fleet), crate::import::unfinished(cluster, &connections));
     let DatabaseHealth { capability, components, transfers } = health;
     let (state, margin, notes) = capability.map_or((State::Lost, None, vec![]), |it| (it.state, it.margin, it.notes));
     let (topology, unreachable) = match mode {
-        DatabaseMode::Replication(_) => replication(cluster, &fleet, &components, &notes).await,
-        DatabaseMode::Galera(_) => servers(session, cluster, &fleet, true).await,
-        DatabaseMode::Single => servers(session, cluster, &fleet, false).await,
+        DatabaseMode::Replication(_) => replication(cluster, fleet, &components, &notes).await,
+        DatabaseMode::Galera(_) => servers(session, cluster, fleet, true).await,
+        DatabaseMode::Single => servers(session, cluster, fleet, false).await,
         DatabaseMode::External { host, port, .. } => {
             (Topology::External { address: format!("{host}:{port}") }, BTreeMap::new())
         }
@@ -273,6 +289,13 @@ fn state_of(position: &GaleraPosition, galera: bool) -> ServerState {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn problems_that_contradict_the_record_are_probed_again() {
+        let problems = [("b".into(), Note::new("replication-not-synchronous"))];
+        let record = |sync| RecordSummary { paused: false, epoch: 1, primary: "a".into(), sync };
+        assert!(predates(&problems, Some(&record(vec!["b".into()]))) && !predates(&problems, Some(&record(vec![]))));
+    }
 
     #[test]
     fn a_server_is_described_by_its_own_state_or_else_by_its_files() {

@@ -106,6 +106,17 @@ fn with_replication() {
     demo.sh(primary, "systemctl stop ssh");
     assert!(demo.run(&force).expect(1).stderr.says(msg!("note-db-force-primary-alive")));
     demo.sh(primary, "systemctl start ssh");
+
+    // The advice for a primary that fails during a pause.
+    demo.run(&["db", "pause"]).expect(0);
+    let status = demo.run(&["db", "status", "--json"]).json();
+    assert!(HOSTS.iter().all(|host| status["hosts"][host]["status"]["why"].is_null()), "{status:#}");
+    demo.lab.kill(primary).unwrap();
+    let error = demo.run(&["db", "resume"]).expect(1).stderr;
+    assert!(error.says(msg!("note-resume-not-recorded")) && !error.says(msg!("note-db-host-silent")), "{error}");
+    demo.lab.start(primary).unwrap();
+    demo.run(&["db", "resume"]).expect(0);
+    demo.wait_for_recovery("the primary is back");
     a_lost_writer_waits_for_the_operator(&mut demo, (&force, 0));
 }
 

@@ -6,6 +6,7 @@ use mysql::prelude::Queryable;
 
 use super::attempt;
 use super::scene::{LIMIT, Mode, Scene, others, wait};
+use crate::messages::{Says, msg};
 use crate::stale_bricks::with_disks;
 use crate::support::{HOSTS, eventually};
 
@@ -35,6 +36,9 @@ pub fn starve_member(scene: &mut Scene) {
 pub fn lose_etcd_quorum(scene: &mut Scene) {
     scene.in_parallel(&others(scene.writer), "systemctl stop etcd");
     wait(12);
+    if scene.mode == Mode::Replication {
+        assert!(scene.demo.run(&["db", "pause"]).expect(1).stderr.says(msg!("note-pause-needs-etcd")));
+    }
 }
 
 pub fn restart_etcd(scene: &mut Scene) {
