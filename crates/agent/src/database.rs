@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use components::agent_config::{Config, Writer as Candidate};
 use host_database::galera::writer::{self, Writer};
-use host_database::galera::{Divergence, Membership, Status, delay_cause, safeguards};
+use host_database::galera::{Membership, Status, delay_cause, safeguards};
 use host_database::mariadb::{Session, Trouble, UNIT};
 use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
@@ -133,7 +133,10 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             }
             board.grant(decision.grant.clone());
             changes.see(member.row.as_ref());
-            canary.see(now, member.row.as_ref());
+            // A slow heartbeat can commit after its session has timed out.
+            if canary.see(now, member.row.as_ref()) && decision.yes() {
+                board.heartbeat_committed();
+            }
             if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE) {
                 others.ask_writer(row, now);
             }
@@ -156,8 +159,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
                 evicted_until = now + EVICTION_REPORTED;
             }
             answer.gauges.insert("quorate_galera_inconsistent", u64::from(now < evicted_until));
-            let diverged = host_database::galera::was_switched_off() || !Divergence::read().is_empty();
-            answer.gauges.insert("quorate_galera_diverged", u64::from(diverged));
+            answer.gauges.insert("quorate_galera_diverged", u64::from(host_database::galera::may_differ()));
             answer.gauges.insert("quorate_galera_avoided", u64::from(doubtful));
             answer.gauges.insert("quorate_galera_unsafe", u64::from(read_only || safeguards::hazard().is_some()));
             answer.note = yields.or(answer.note);
@@ -327,12 +329,13 @@ struct Canary {
 }
 
 impl Canary {
-    fn see(&mut self, now: Duration, row: Option<&Row>) {
-        let Some(row) = row else { return };
-        let beat = Some((row.epoch, row.beat));
-        if self.last != beat {
-            (self.last, self.at) = (beat, now);
-        }
+    /// Returns whether a heartbeat has committed since the previous row.
+    fn see(&mut self, now: Duration, row: Option<&Row>) -> bool {
+        let Some(beat) = row.map(|row| (row.epoch, row.beat)).filter(|beat| self.last != Some(*beat)) else {
+            return false;
+        };
+        self.at = now;
+        self.last.replace(beat).is_some()
     }
 
     /// In milliseconds; grows from the agent's start where nothing was ever read.
@@ -458,6 +461,13 @@ mod tests {
         assert_eq!(age(13_000, Some(&row(7))), 900);
         assert_eq!(age(13_200, None), 1_100);
         assert_eq!(age(13_300, Some(&row(8))), 0);
+    }
+
+    #[test]
+    fn a_changed_row_proves_a_commit_without_its_acknowledgement() {
+        let mut canary = Canary { last: None, at: Duration::ZERO };
+        let see = |beat| canary.see(Duration::ZERO, Some(&Row { host: "a".into(), epoch: 1, beat }));
+        assert_eq!([7, 7, 8].map(see), [false, false, true]);
     }
 
     #[test]

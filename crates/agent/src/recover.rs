@@ -5,20 +5,22 @@
 //! that is nothing, it says why, and `status` shows it. The member's other tasks that need root run here too.
 
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
 use components::agent_config::Recovery as Config;
-use failover::galera::{Act, Position, Report, Shutdown, Since, State, decide};
+use failover::galera::{Act, Position, Report, Shutdown, Since, State, can_rejoin, decide};
 use host_database::galera::{self, Blocker, Doing, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
 use host_database::mariadb::{Session, orphans};
 use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
 use host_system::history::notice_repair;
 use host_system::pause;
-use wire::Note;
 use wire::facts::GaleraPosition;
+use wire::{AGENT_PORT, Note};
 
 use crate::config::load;
 use crate::replication::events::{self, Leads};
@@ -229,6 +231,9 @@ impl Recovery {
         let locked = entries.iter().any(|e| e.key == LOCK);
         let reports = reports(&entries);
         let act = decide(&self.config.host, &self.config.members, &reports, locked);
+        if act == Act::Rejoin && !can_rejoin(&reports, is_reachable) {
+            return Ok(None);
+        }
         if !matches!(act, Act::Nothing | Act::Say(_)) {
             if pause::current().is_some() {
                 return Ok(Some(Note::new("galera-recovery-paused")));
@@ -309,6 +314,14 @@ impl Recovery {
         self.lock = taken.then_some(lease);
         Ok(taken)
     }
+}
+
+/// Whether a member's host is up, with or without its agent.
+fn is_reachable(host: &str) -> bool {
+    host_database::agent::galera_members().iter().filter(|member| member.name == host).any(|member| {
+        let connection = TcpStream::connect_timeout(&SocketAddr::new(member.address, AGENT_PORT), LIMIT);
+        connection.err().is_none_or(|error| error.kind() == ErrorKind::ConnectionRefused)
+    })
 }
 
 fn positioned(position: &GaleraPosition) -> Position {

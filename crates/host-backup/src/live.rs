@@ -75,7 +75,7 @@ fn read_standing(host: &str) -> Result<Maker, Trouble> {
     let status = Status::read(&mut session)?;
     let serves = status.primary && status.ready && status.membership == Membership::Synced;
     let row = writer::read(&mut session).ok().flatten();
-    Ok(Maker { serves, writes: row.is_some_and(|r| r.host == host), behind: galera::is_poor_backup_source() })
+    Ok(Maker { serves, writes: row.is_some_and(|r| r.host == host), behind: galera::may_differ() })
 }
 
 /// The server's version, such as `10.11.19-MariaDB`.

@@ -146,7 +146,7 @@ fn make(context: &Context, name: &BackupName, has: Has, held_until_s: Option<i64
         canary,
         held_until_s,
         without_primary: has == Has::WhatItReceived,
-        diverged: host_database::galera::is_poor_backup_source(),
+        diverged: host_database::galera::may_differ(),
         time_zone: host_database::mariadb::time_zone::pinned(),
     };
     let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Damaged(e.to_string()))?;

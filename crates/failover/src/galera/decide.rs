@@ -73,6 +73,11 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
     }
 }
 
+/// Whether [`Act::Rejoin`] can help. A lost member's report outlives it, and every etcd election prolongs that.
+pub fn can_rejoin(reports: &BTreeMap<String, Report>, is_reachable: impl Fn(&str) -> bool) -> bool {
+    reports.iter().any(|(host, report)| report.state == State::Primary && is_reachable(host))
+}
+
 /// There is a group: whoever is not in it joins it, one after another. A view that changes while a member catches up can
 /// make Galera give that member up ("IST didn't contain all write sets"), and it stays running, outside.
 fn beside_a_group(me: &str, own: &Report, members: &[String], reports: &BTreeMap<String, Report>) -> Act {
@@ -86,7 +91,11 @@ fn beside_a_group(me: &str, own: &Report, members: &[String], reports: &BTreeMap
             let joining = reports
                 .values()
                 .any(|r| matches!(r.state, State::Waiting | State::Busy | State::Outside) && !r.lasting);
-            if first.is_some_and(|m| m == me) && !joining { Act::Join } else { Act::Nothing }
+            if first.is_some_and(|m| m == me) && !joining {
+                Act::Join
+            } else {
+                Act::Say(Note::new("galera-recovery-queued"))
+            }
         }
         _ => Act::Nothing,
     }

@@ -20,7 +20,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use wire::{Note, code};
 
-pub use decide::{Act, decide};
+pub use decide::{Act, can_rejoin, decide};
 pub use lasting::{CatchUp, Since};
 pub use shutdown::Shutdown;
 

@@ -106,13 +106,20 @@ fn what_somebody_stopped_stays_stopped() {
 #[test]
 fn members_join_a_group_one_after_another() {
     use State::{Failed, Held, Outside, Primary, Waiting};
-    assert_eq!(of([(Held, 7), (Primary, 9), (Held, 9)]), ["Join", "Nothing", "Nothing"]);
+    assert_eq!(of([(Held, 7), (Primary, 9), (Held, 9)]), ["Join", "Nothing", "galera-recovery-queued"]);
     assert_eq!(of([(Primary, 7), (Primary, 9), (Held, 9)]), ["Nothing", "Nothing", "Join"]);
     let joining = Some(Report { lasting: false, ..report(Waiting, at(7)) });
     let (held, primary) = (Some(report(Held, at(7))), Some(report(Primary, at(9))));
-    assert_eq!(acts([joining, primary, held])[2], "Nothing");
+    assert_eq!(acts([joining, primary, held])[2], "galera-recovery-queued");
     // Fell out of the group, or failed to start while the others were away: neither comes back by itself.
     assert_eq!(of([(Outside, 7), (Primary, 9), (Failed, 9)]), ["Rejoin", "Nothing", "Join"]);
+}
+
+#[test]
+fn the_last_report_of_a_lost_member_restarts_no_survivor() {
+    let states = [State::Outside, State::Outside, State::Primary];
+    let reports = members().into_iter().zip(states.map(|state| report(state, at(7)))).collect();
+    assert_eq!(["b", "c"].map(|lost| can_rejoin(&reports, |host| host != lost)), [true, false]);
 }
 
 #[test]

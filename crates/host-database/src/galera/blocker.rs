@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use wire::Note;
 
-use super::{Status, hindrance};
+use super::{Membership, Status, hindrance};
 use crate::mariadb::{Session, blocker};
 
 const CHANGES_SCHEMA: &str = "TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)'";
@@ -26,6 +26,8 @@ impl Blocker {
         if let Ok(Some(note)) = blocker::lock_holder(session, "galera-locked-by") {
             return Some(Self { note, blocks_cluster: false });
         }
+        // A desynced member delays no other, as in a rolling schema upgrade.
+        Status::read(session).ok().filter(|status| status.membership == Membership::Synced)?;
         let note = blocker::statement(session, CHANGES_SCHEMA).ok()?.or_else(|| large_commit(session))?;
         Some(Self { note, blocks_cluster: true })
     }

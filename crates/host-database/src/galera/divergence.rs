@@ -98,11 +98,6 @@ impl Divergence {
         self.tables.values().any(|outcome| *outcome == Outcome::Outvoted)
     }
 
-    /// Whether a table differs, and this member's version is not the one that clients have seen.
-    pub(super) fn has_unserved_rows(&self) -> bool {
-        self.tables.keys().any(|table| !self.served.contains(table))
-    }
-
     /// Reports the tables with the most severe outcome.
     pub(super) fn note(&self) -> Option<Note> {
         let worst = self.tables.values().max()?;
@@ -145,11 +140,6 @@ mod tests {
     fn appliers_that_agree_are_intact_only_if_the_writer_agrees_too() {
         let outcomes = ["aaa", "aba", "aab", "aa"].map(|checksums| vote(checksums.as_bytes(), 3, Some(2)));
         assert_eq!(outcomes, [Identical, Identical, Disputed, Disputed]);
-        for is_writer in [true, false] {
-            let mut divergence = Divergence::default();
-            divergence.record("app.t", Disputed, is_writer);
-            assert_eq!(divergence.has_unserved_rows(), !is_writer);
-        }
     }
 
     #[test]

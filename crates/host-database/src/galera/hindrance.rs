@@ -30,9 +30,9 @@ pub fn is_doubtful() -> bool {
     was_switched_off() || Divergence::read().is_outvoted()
 }
 
-/// Whether other members are preferred for backups, because this one may lack rows that clients have seen.
-pub fn is_poor_backup_source() -> bool {
-    was_switched_off() || Divergence::read().has_unserved_rows()
+/// Whether this member's rows may differ from another member's, whichever of them is correct.
+pub fn may_differ() -> bool {
+    was_switched_off() || !Divergence::read().is_empty()
 }
 
 /// Notes it if somebody has switched Galera off. Switched on again, the member calls itself synced, whatever was written

@@ -14,7 +14,7 @@ use host_system::history::notice_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
 
-use super::{Divergence, Status, was_switched_off, writer};
+use super::{Status, may_differ, writer};
 use crate::agent;
 use crate::mariadb::{DATA, Session};
 
@@ -58,8 +58,7 @@ pub(super) fn before_start() -> Result<(), Error> {
         return Ok(());
     }
     settle(data).map_err(Error::file("cannot preserve the data in", data))?;
-    let may_differ = data.join(EVICTED).exists() || was_switched_off() || !Divergence::read().is_empty();
-    if may_differ && has_room(data) {
+    if (data.join(EVICTED).exists() || may_differ()) && has_room(data) {
         // The unit takes the directory as proof of a complete copy.
         let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING)));
         link(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;

@@ -181,7 +181,10 @@ impl<'c> Comparison<'c> {
             let started = Instant::now();
             let through = table.chunk_end(&mut self.members[reference].session, after.as_ref(), CHUNK_ROWS)?;
             outcome = outcome.max(self.compare_chunk(&table, (after.as_ref(), through.as_ref()))?);
-            if through.is_none() || outcome > Outcome::Skipped {
+            // After a disputed chunk, a later one can still outvote this member.
+            let worst =
+                if is_majority(self.members.len() - 1, self.total) { Outcome::Outvoted } else { Outcome::Disputed };
+            if through.is_none() || outcome == worst {
                 return Ok(outcome);
             }
             after = through;

@@ -407,6 +407,11 @@ fn galera_members_with_different_rows_are_outvoted() {
         assert_eq!(found["members"][host]["disputed"], json!(["platform.t"]), "{found}");
     }
     assert_eq!(found["members"][writer]["columns"], json!({ "platform.t": ["v"] }), "{found}");
+    assert!(demo.run(&["db", "backup"]).expect(0).stdout.says(msg!("backup-diverged")));
+    // A disputed chunk does not hide a later one.
+    unreplicated(writer, "UPDATE t SET v = 2 WHERE id = 2");
+    unreplicated(odd, "UPDATE t SET v = 3 WHERE id = 3000");
+    assert_eq!(verify().expect(3).json()["members"][odd]["different"], json!(["platform.t"]));
     sql(&demo, writer, "BEGIN; UPDATE t SET v = v + 1; UPDATE t SET v = v - 1; COMMIT");
     verify().expect(0);
     demo.wait_for_recovery("the appliers have the writer's rows");

@@ -49,6 +49,7 @@ const SITUATIONS: &[Situation] = &[
     ("agents-paused", hosts::pause_and_stop_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("table-lock", statements::lock_table_on_member, Some(&[OnePause]), Some(&[OnePause])),
     ("long-alter", statements::alter_slowly, Some(&[NoGap, NoKill]), Some(&[Outage, NoKill, BLOCKED])),
+    ("rolling-alter", statements::alter_on_member, None, Some(&[NoGap, NoKill])),
     ("flapping-writer", network::flap_writer, Some(&[]), Some(&[])),
     ("volatile-default", statements::add_volatile_defaults, Some(&[NoClone]), Some(&[NoClone])),
     ("open-transaction", hosts::lose_address_holder, Some(&[]), Some(&[OnePause])),

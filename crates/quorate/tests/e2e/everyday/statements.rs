@@ -66,6 +66,17 @@ pub fn alter_slowly(scene: &mut Scene) {
     alter(30 * 12_000 / alter(30));
 }
 
+/// A rolling schema upgrade blocks only its own member. It is cancelled, so that the tables stay identical.
+pub fn alter_on_member(scene: &mut Scene) {
+    let alter = "SET wsrep_osu_method = RSU, max_statement_time = 12;
+        ALTER TABLE items ADD slow INT DEFAULT (LENGTH(SHA2(REPEAT(id + 1000, 4000000), 512))), ALGORITHM=COPY";
+    std::thread::scope(|scope| {
+        scope.spawn(|| assert!(!scene.try_sql(scene.member, alter)));
+        wait(5);
+        scene.demo.status().expect(3);
+    });
+}
+
 /// Each server computes other values. Rewriting the columns on the writer must be enough to repair that.
 pub fn add_volatile_defaults(scene: &mut Scene) {
     let migration = "CREATE OR REPLACE TABLE migrated (id INT PRIMARY KEY); INSERT INTO migrated VALUES (1), (2), (3);

@@ -117,3 +117,4 @@ note-history-galera-restarted = killed and restarted MariaDB, because this membe
 note-history-galera-stop-forced = killed MariaDB, because it was asked to stop but did not leave the cluster
 note-history-orphans-closed = closed the database sessions from { $address }, which stopped responding (sessions: { $count })
 note-galera-locked-by = session { $id } ({ $user } from { $client }) holds a lock, so this member can neither accept nor apply writes. It catches up when the lock is released; to end the session, run `KILL { $id }` on that server
+note-galera-recovery-queued = this member was stopped for the recovery, and starts automatically when the member before it has joined

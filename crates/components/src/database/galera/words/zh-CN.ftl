@@ -114,3 +114,4 @@ note-history-galera-restarted = 此成员未能重新加入集群，已强制终
 note-history-galera-stop-forced = MariaDB 收到停止请求后未能退出集群，已将其强制终止
 note-history-orphans-closed = { $address } 已无响应，已关闭来自它的 { $count } 个数据库会话
 note-galera-locked-by = 会话 { $id }（{ $user }，来自 { $client }）持有锁，此成员无法接受或应用写入。锁释放后它会自行追平；如需结束该会话，请在该服务器上执行 `KILL { $id }`
+note-galera-recovery-queued = 此成员因恢复而被停止，前一个成员加入后它会自动启动
