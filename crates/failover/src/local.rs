@@ -80,7 +80,7 @@ pub struct Source {
     /// The source does not have what this server asks for (error 1236): their logs differ, or it was thrown away.
     /// Also of a server that has left writes out.
     pub diverged: bool,
-    /// Its own log has transactions that the source never sent, or may lack one that failed. See [`crate::Task::AuditLog`].
+    /// Its own log has transactions that the source never sent, or may have skipped one. See [`crate::Task::AuditLog`].
     pub unaudited: bool,
     /// Table checksums differ from the source's. Either side may be the damaged one, so the data is not replaced automatically.
     pub rows_differ: bool,

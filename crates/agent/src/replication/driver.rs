@@ -101,7 +101,7 @@ impl Driver {
         let reports = report_lane(config, &answering, &inbox)?;
         let peers = failsafe::start(site.clone(), inbox.clone())?;
         let tasks = super::tasks(config, site.clone(), gate);
-        let inspector = Inspector::new(site.clone(), tasks.sync_relay_log);
+        let inspector = Inspector::new(site.clone(), tasks.settings);
         let tasks = task_lane(tasks, &inbox, &look_pace)?;
         watch::store(Store::new(config.etcd.clone(), &answering), inbox.clone(), view_pace.clone(), view_bell)?;
         watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), look_pace.clone(), look_bell)?;

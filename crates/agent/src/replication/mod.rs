@@ -36,7 +36,7 @@ pub use crate::board::Board;
 use crate::{Error, worker};
 use components::agent_config::Config;
 pub use host_database::replication::before_shutdown;
-use host_database::replication::{Gate, Site, Tasks};
+use host_database::replication::{Gate, Settings, Site, Tasks};
 use host_etcd::Access;
 use host_system::tls::Trust;
 
@@ -146,7 +146,8 @@ fn tasks(config: &Replication, site: Site, gate: Gate) -> Tasks {
     // Where the configuration names none, the first one is as good: nobody else is told it.
     let server_id = config.server_ids.get(&config.settings.me).copied().unwrap_or(1);
     let sync_relay_log = config.durability == model::Durability::ReplicaDisk;
-    Tasks { site, gate, server_id, certificates, copy_port: config.copy_port, trust: trust(config), sync_relay_log }
+    let settings = Settings { server_id, sync_relay_log };
+    Tasks { site, gate, settings, certificates, copy_port: config.copy_port, trust: trust(config) }
 }
 
 fn vips(config: &Replication) -> Vec<host_system::vip::Vip> {

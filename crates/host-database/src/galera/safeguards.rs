@@ -8,7 +8,7 @@ use crate::mariadb::guarded::{self, Guarded};
 use crate::mariadb::{Session, Trouble};
 
 const HAZARD: &str = "/run/quorate/galera-hazard.json";
-const VARIABLES: &[Guarded] = &[
+const VARIABLES: &[Guarded<'_>] = &[
     // With other values, members apply a write differently or not at all.
     Guarded { name: "binlog_format", value: "ROW" },
     Guarded { name: "default_storage_engine", value: "InnoDB" },
@@ -20,7 +20,7 @@ const VARIABLES: &[Guarded] = &[
     Guarded { name: "wsrep_dirty_reads", value: "0" },
 ];
 /// With a binary log, its flush makes a commit durable.
-const BINLOG: &[Guarded] = &[Guarded { name: "sync_binlog", value: "1" }];
+const BINLOG: &[Guarded<'_>] = &[Guarded { name: "sync_binlog", value: "1" }];
 /// With other values, a minority could accept writes.
 const PROVIDER_OPTIONS: [(&str, &str); 3] =
     [("pc.ignore_quorum", "false"), ("pc.ignore_sb", "false"), ("pc.weight", "1")];

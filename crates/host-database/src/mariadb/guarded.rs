@@ -7,16 +7,16 @@ use super::{Session, Trouble};
 
 /// A variable and its required value, as `SELECT` returns it: booleans are `0` and `1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Guarded {
+pub struct Guarded<'v> {
     pub name: &'static str,
-    pub value: &'static str,
+    pub value: &'v str,
 }
 
 /// A committed transaction survives a power loss.
-pub const DURABLE: &[Guarded] = &[Guarded { name: "innodb_flush_log_at_trx_commit", value: "1" }];
+pub const DURABLE: &[Guarded<'_>] = &[Guarded { name: "innodb_flush_log_at_trx_commit", value: "1" }];
 
 /// The variables that differ, with their current values.
-pub fn changed(session: &mut Session, variables: &[Guarded]) -> Result<Vec<(Guarded, String)>, Trouble> {
+pub fn changed<'v>(session: &mut Session, variables: &[Guarded<'v>]) -> Result<Vec<(Guarded<'v>, String)>, Trouble> {
     let columns: Vec<_> = variables.iter().map(|Guarded { name, .. }| format!("@@GLOBAL.{name} AS {name}")).collect();
     let mut values = session.named(&format!("SELECT {}", columns.join(", ")))?.pop().unwrap_or_default();
     let current =
@@ -25,7 +25,7 @@ pub fn changed(session: &mut Session, variables: &[Guarded]) -> Result<Vec<(Guar
 }
 
 /// Restores the variables that differ, records each in the history, and returns their number.
-pub fn restore(session: &mut Session, component: &'static str, variables: &[Guarded]) -> Result<usize, Trouble> {
+pub fn restore(session: &mut Session, component: &'static str, variables: &[Guarded<'_>]) -> Result<usize, Trouble> {
     let changed = changed(session, variables)?;
     for (Guarded { name, value }, found) in &changed {
         let quote = if value.parse::<u64>().is_ok() { "" } else { "'" };

@@ -1,5 +1,5 @@
 //! Reads a replica's own binary log to decide whether it needs a clone: after an errant transaction, and after its applier
-//! has passed a transaction that failed earlier.
+//! has passed the point of an error or a manual restart.
 
 use std::path::Path;
 use std::time::Duration;
@@ -20,22 +20,28 @@ const UNREADABLE: u16 = 1220;
 
 pub(super) fn run(data: &Path) -> Result<(), Error> {
     let mut session = Session::open_for_large_rows(LIMIT)?;
-    if let Some(gtid) = divergence::unaudited_errant(data) {
-        let harmless = discard_harmless(&mut session, &gtid.parse().unwrap_or_default())?;
-        if harmless {
-            notice_repair(Some(COMPONENT), Note::new("history-errant-discarded").with("gtid", gtid));
-        }
-        return divergence::resolve_errant(data, harmless);
+    // First, because discarding an errant transaction resets the log.
+    check_for_gaps(&mut session, data)?;
+    let Some(gtid) = divergence::unaudited_errant(data) else { return Ok(()) };
+    let harmless = discard_harmless(&mut session, &gtid.parse().unwrap_or_default())?;
+    if harmless {
+        notice_repair(Some(COMPONENT), Note::new("history-errant-discarded").with("gtid", gtid));
     }
-    let (_, applied) = binary_log::positions(&mut session)?;
-    if let Some(failed) = divergence::failed_transaction(data).filter(|failed| applied.sequence() >= *failed) {
-        // The applier does not log what it skips.
-        let mut logged = false;
-        let precedes = |gtid: &Position| gtid.sequence() < failed;
-        scan(&mut session, precedes, |gtid, _, _| logged |= gtid.sequence() == failed)?;
-        divergence::resolve_failed(data, logged)?;
-    }
-    Ok(())
+    divergence::resolve_errant(data, harmless)
+}
+
+fn check_for_gaps(session: &mut Session, data: &Path) -> Result<(), Error> {
+    let (_, applied) = binary_log::positions(session)?;
+    let passed = divergence::suspect(data).map(|range| *range.start()..=applied.sequence().min(*range.end()));
+    let Some(passed) = passed.filter(|range| !range.is_empty()) else { return Ok(()) };
+    // The applier does not log what it skips.
+    let (mut logged, mut previous) = (0, None);
+    let precedes = |gtid: &Position| gtid.sequence() < *passed.start();
+    scan(session, precedes, |gtid, _, _| {
+        let is_new = previous.replace(gtid.sequence()) != Some(gtid.sequence());
+        logged += u64::from(is_new && passed.contains(&gtid.sequence()));
+    })?;
+    divergence::resolve_suspect(data, *passed.end(), logged > passed.end() - passed.start())
 }
 
 /// Removes the errant transactions from the log if none of them changed data. Leaves replication stopped.

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::ops::RangeInclusive;
 use std::path::Path;
 
 use host_system::{Error, json_file, store};
@@ -12,8 +13,8 @@ use wire::database::replication::{ERRANT, ROWS_DIFFER, SKIPPED};
 const ERRANT_MARKER: &str = "quorate-errant";
 /// The errant transaction has changed data.
 const AUDITED_MARKER: &str = "quorate-errant-audited";
-/// The sequence number of a transaction that the applier could not apply.
-const FAILED_MARKER: &str = "quorate-apply-failed";
+/// The sequence numbers around an error or a manual restart of the applier.
+const SUSPECT_MARKER: &str = "quorate-apply-interrupted";
 const SKIPPED_MARKER: &str = "quorate-skipped";
 const TABLES_MARKER: &str = "quorate-rows-differ";
 
@@ -50,20 +51,27 @@ pub(super) fn resolve_errant(data: &Path, harmless: bool) -> Result<(), Error> {
     }
 }
 
-pub(super) fn failed_transaction(data: &Path) -> Option<u64> {
-    json_file::read(data.join(FAILED_MARKER))
+/// The sequence numbers that the applier may skip, and that have not been audited.
+pub(super) fn suspect(data: &Path) -> Option<RangeInclusive<u64>> {
+    json_file::read(data.join(SUSPECT_MARKER))
 }
 
-/// Keeps an earlier failure until it has been audited.
-pub(super) fn record_failed(data: &Path, sequence: u64) -> Result<(), Error> {
-    if failed_transaction(data).is_some() { Ok(()) } else { json_file::publish(data.join(FAILED_MARKER), &sequence) }
+/// Extends the range that awaits an audit.
+pub(super) fn record_suspect(data: &Path, range: RangeInclusive<u64>) -> Result<(), Error> {
+    let known = suspect(data);
+    let all = known.as_ref().map_or(range.clone(), |it| *it.start().min(range.start())..=*it.end().max(range.end()));
+    if known.as_ref() == Some(&all) { Ok(()) } else { json_file::publish(data.join(SUSPECT_MARKER), &all) }
 }
 
-pub(super) fn resolve_failed(data: &Path, applied: bool) -> Result<(), Error> {
-    if !applied {
+/// Records the result of an audit up to this sequence number.
+pub(super) fn resolve_suspect(data: &Path, through: u64, is_complete: bool) -> Result<(), Error> {
+    if !is_complete {
         store::replace(&data.join(SKIPPED_MARKER), b"", 0o644)?;
     }
-    store::remove_if_present(&data.join(FAILED_MARKER))
+    match suspect(data).map(|range| through + 1..=*range.end()).filter(|rest| !rest.is_empty()) {
+        Some(rest) => json_file::publish(data.join(SUSPECT_MARKER), &rest),
+        None => store::remove_if_present(&data.join(SUSPECT_MARKER)),
+    }
 }
 
 /// The tables that are known to differ.
@@ -78,7 +86,7 @@ pub(super) fn record_tables(data: &Path, tables: &BTreeSet<String>) -> Result<()
 
 /// A promoted replica's data is the new reference.
 pub(super) fn clear(data: &Path) -> Result<(), Error> {
-    [ERRANT_MARKER, AUDITED_MARKER, FAILED_MARKER, SKIPPED_MARKER, TABLES_MARKER]
+    [ERRANT_MARKER, AUDITED_MARKER, SUSPECT_MARKER, SKIPPED_MARKER, TABLES_MARKER]
         .iter()
         .try_for_each(|marker| store::remove_if_present(&data.join(marker)))
 }

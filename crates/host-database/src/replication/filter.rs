@@ -9,14 +9,17 @@ use host_system::{Error, store};
 /// In the data directory, and so replaced with the data.
 const MARK: &str = "quorate-filtered";
 
-/// A variable with the effect of a filter. MariaDB does not show it in the replica's status, so readers add it.
-pub(super) const SKIP_ERRORS: &str = "slave_skip_errors";
+/// Variables with the effect of a filter, and their harmless values. MariaDB does not show them in the replica's status,
+/// so readers add them.
+pub(super) const VARIABLES: [(&str, &str); 2] =
+    [("slave_skip_errors", "OFF"), ("replicate_events_marked_for_skip", "REPLICATE")];
 
 /// The first filter in a replica's status, such as `replicate_do_db=shop`.
 pub(super) fn of(status: &BTreeMap<String, String>) -> Option<String> {
-    let mut set = status.iter().filter(|(name, value)| match name.as_str() {
-        SKIP_ERRORS => !value.is_empty() && *value != "OFF",
-        name => name.starts_with("replicate_") && !value.is_empty(),
+    let mut set = status.iter().filter(|(name, value)| match VARIABLES.iter().find(|(variable, _)| variable == name) {
+        _ if value.is_empty() => false,
+        Some((_, harmless)) => value != harmless,
+        None => name.starts_with("replicate_"),
     });
     set.next().map(|(name, value)| format!("{name}={value}"))
 }

@@ -10,7 +10,9 @@ use host_system::{Error, disk, processes, systemd};
 use wire::Note;
 use wire::database::replication::{FILTERED, WAS_FILTERED};
 
-use super::{Site, accounts, binary_log, divergence, filter, instance, place, settings};
+use super::applier::{self, Applier};
+use super::settings::{Role, Settings};
+use super::{Site, accounts, binary_log, divergence, filter, instance, place};
 use crate::mariadb::{Session, Trouble, blocker, takes_writes};
 
 /// For each answer of the server.
@@ -36,11 +38,8 @@ pub struct Inspection {
 /// Inspects one server repeatedly.
 pub struct Inspector {
     site: Site,
-    /// Whether the synchronous replica must flush its relay log.
-    sync_relay_log: bool,
+    settings: Settings,
     session: Option<Session>,
-    /// The applier's thread ID, with the instance in which it was seen.
-    applier: Option<(String, u64)>,
     /// Whether the binary log of this instance is filtered.
     filtered: Option<(String, bool)>,
     /// The server process whose relay log ran out of space.
@@ -48,8 +47,8 @@ pub struct Inspector {
 }
 
 impl Inspector {
-    pub fn new(site: Site, sync_relay_log: bool) -> Self {
-        Self { site, sync_relay_log, session: None, applier: None, filtered: None, relay_failed: None }
+    pub fn new(site: Site, settings: Settings) -> Self {
+        Self { site, settings, session: None, filtered: None, relay_failed: None }
     }
 
     /// With `reconnect`, the server must also accept a new connection.
@@ -88,27 +87,31 @@ impl Inspector {
         if let Err(error) = read.record_suspicions(&self.site.data_dir) {
             tracing::warn!(%error, "cannot record that the replica may have diverged");
         }
-        self.track_applier(&instance, read.applier);
         let unparsed = || Trouble::Silent("cannot parse the server's responses".to_owned());
         let mut up = read.judge(&self.site, instance).ok_or_else(unparsed)?;
         up.out_of_space = disk::full(&self.site.data_dir);
-        let acknowledges = read.variables.get("semi_replica").is_some_and(|on| on == "1");
-        up.settings_changed = settings::have_changed(session, self.sync_relay_log && acknowledges)?;
+        up.settings_changed = self.settings.have_changed(session, read.role())?;
         // After the position, so that an intact log vouches for every commit up to it.
         up.log = if self.has_relay_failed(&read, &up) { BinaryLog::Failed } else { self.log(session, &up)? };
+        self.track_applier(&read, &up);
         instance::now(&self.site.unit).filter(|now| *now == up.instance).ok_or_else(restarted)?;
         self.session = kept;
         Ok((read, up))
     }
 
-    /// A manual `STOP SLAVE; START SLAVE` discards the relay log, and can fall between two inspections.
-    fn track_applier(&mut self, instance: &str, applier: Option<u64>) {
-        let Some(thread) = applier else { return };
-        let previous = self.applier.replace((instance.to_owned(), thread));
-        if previous.is_some_and(|previous| previous.0 == instance && previous.1 != thread)
-            && let Err(error) = instance::renew()
-        {
-            tracing::warn!(%error, "cannot record that replication was restarted manually");
+    fn track_applier(&self, read: &Read, up: &Up) {
+        // A log that is off has gaps although nothing was skipped, and the audit of an errant transaction may reset it.
+        let is_tracked = up.source.is_some() && up.log == BinaryLog::Complete && read.errant_transaction().is_none();
+        let current = systemd::invocation(&self.site.unit).zip(read.applied()).filter(|_| is_tracked);
+        let current = current.map(|(process, applied)| Applier {
+            process,
+            instance: up.instance.clone(),
+            thread: read.applier,
+            has_failed: read.apply_error().is_some(),
+            applied: applied.sequence(),
+        });
+        if let Err(error) = applier::track(&self.site.data_dir, current.as_ref()) {
+            tracing::warn!(%error, "cannot track manual restarts of replication");
         }
     }
 
@@ -153,7 +156,9 @@ struct Read {
 const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_binlog_pos AS gtid_binlog_pos, \
     @@GLOBAL.gtid_slave_pos AS gtid_slave_pos, @@GLOBAL.rpl_semi_sync_master_enabled AS semi_primary, \
     @@GLOBAL.rpl_semi_sync_slave_enabled AS semi_replica, @@GLOBAL.server_id AS server_id, \
-    @@GLOBAL.slave_skip_errors AS slave_skip_errors, @@GLOBAL.rpl_semi_sync_master_wait_no_slave AS waits_alone";
+    @@GLOBAL.slave_skip_errors AS slave_skip_errors, \
+    @@GLOBAL.replicate_events_marked_for_skip AS replicate_events_marked_for_skip, \
+    @@GLOBAL.rpl_semi_sync_master_wait_no_slave AS waits_alone";
 const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
 
 fn read(session: &mut Session) -> Result<Read, Trouble> {
@@ -161,8 +166,10 @@ fn read(session: &mut Session) -> Result<Read, Trouble> {
     let mut source = session.named("SHOW ALL SLAVES STATUS")?.into_iter().next();
     let variables = session.named(VARIABLES)?.into_iter().next().unwrap_or_default();
     let status = session.status("Rpl_semi_sync_%")?;
-    if let (Some(source), Some(errors)) = (&mut source, variables.get(filter::SKIP_ERRORS)) {
-        source.insert(filter::SKIP_ERRORS.to_owned(), errors.clone());
+    if let Some(source) = &mut source {
+        source.extend(
+            filter::VARIABLES.iter().filter_map(|(name, _)| Some(((*name).to_owned(), variables.get(*name)?.clone()))),
+        );
     }
     let threads: Vec<(u64, bool, String)> = match session.rows(THREADS) {
         // The query needs a temporary table.
@@ -174,7 +181,20 @@ fn read(session: &mut Session) -> Result<Read, Trouble> {
     Ok(Read { variables, status, source, applier, foreign_replica })
 }
 
+pub(super) fn role(session: &mut Session) -> Result<Role, Trouble> {
+    Ok(read(session)?.role())
+}
+
 impl Read {
+    fn role(&self) -> Role {
+        let acknowledges = self.variables.get("semi_replica").is_some_and(|on| on == "1");
+        match &self.source {
+            Some(_) => Role::Replica { applies: self.applier.is_some(), acknowledges },
+            None if self.variables.get("read_only").is_some_and(|it| takes_writes(it)) => Role::Primary,
+            None => Role::Unassigned,
+        }
+    }
+
     /// The server forgets these as soon as the filter is removed or replication is restarted.
     fn record_suspicions(&self, data: &Path) -> Result<(), Error> {
         if let Some(filter) = self.source.as_ref().and_then(filter::of) {
@@ -183,7 +203,8 @@ impl Read {
         if let Some(gtid) = self.errant_transaction() {
             divergence::record_errant(data, &gtid)?;
         } else if let Some(applied) = self.apply_error().and(self.applied()) {
-            divergence::record_failed(data, applied.sequence() + 1)?;
+            let failed = applied.sequence() + 1;
+            divergence::record_suspect(data, failed..=failed)?;
         }
         Ok(())
     }
@@ -281,8 +302,8 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
     }
     let host = address.parse::<IpAddr>().ok().and_then(|a| site.host_at(a));
     let filters = filter::of(status).is_some();
-    let passed_failure =
-        divergence::failed_transaction(&site.data_dir).is_some_and(|failed| applied.sequence() >= failed);
+    let may_have_skipped =
+        divergence::suspect(&site.data_dir).is_some_and(|range| applied.sequence() >= *range.start());
     Some(Source {
         // A stranger is nobody's name.
         host: host.unwrap_or(address).to_owned(),
@@ -292,9 +313,9 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
         // Not before the filter is gone: one in a file of options would spoil every new copy.
         diverged: field("last_io_errno") == NOT_THERE
             || (!filters && filter::marked(&site.data_dir))
-            || passed_failure
+            || may_have_skipped
             || divergence::needs_clone(&site.data_dir),
-        unaudited: passed_failure || divergence::unaudited_errant(&site.data_dir).is_some(),
+        unaudited: may_have_skipped || divergence::unaudited_errant(&site.data_dir).is_some(),
         rows_differ: divergence::rows_differ(&site.data_dir),
     })
 }

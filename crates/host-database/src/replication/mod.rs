@@ -3,6 +3,7 @@
 
 mod accounts;
 mod address;
+mod applier;
 mod audit;
 mod binary_log;
 mod copy;
@@ -45,6 +46,7 @@ pub use inspect::{Inspection, Inspector};
 pub use probe::member;
 pub use relief::before_shutdown;
 pub use server::allow_start;
+pub use settings::Settings;
 pub use stale::{end_dead, end_stale};
 pub use tasks::Tasks;
 pub use verify::verify;

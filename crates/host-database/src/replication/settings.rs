@@ -4,7 +4,7 @@ use super::COMPONENT;
 use crate::mariadb::guarded::{self, DURABLE, Guarded};
 use crate::mariadb::{Session, Trouble};
 
-const REQUIRED: &[Guarded] = &[
+const REQUIRED: &[Guarded<'_>] = &[
     // Commits wait for the replica, indefinitely, and before other sessions can see them.
     Guarded { name: "rpl_semi_sync_master_timeout", value: "1000000000000" },
     Guarded { name: "rpl_semi_sync_master_wait_no_slave", value: "1" },
@@ -17,16 +17,52 @@ const REQUIRED: &[Guarded] = &[
     Guarded { name: "gtid_strict_mode", value: "1" },
     Guarded { name: "slave_exec_mode", value: "STRICT" },
 ];
-const SYNCED_RELAY_LOG: &[Guarded] = &[Guarded { name: "sync_relay_log", value: "1" }];
+const SYNCED_RELAY_LOG: Guarded<'_> = Guarded { name: "sync_relay_log", value: "1" };
 
-fn required(synced_relay_log: bool) -> Vec<Guarded> {
-    [REQUIRED, DURABLE, if synced_relay_log { SYNCED_RELAY_LOG } else { &[] }].concat()
+/// What the server is doing. While it changes its role, the agent's tasks set the server ID.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Role {
+    Primary,
+    Replica { applies: bool, acknowledges: bool },
+    Unassigned,
 }
 
-pub(super) fn have_changed(session: &mut Session, synced_relay_log: bool) -> Result<bool, Trouble> {
-    Ok(!guarded::changed(session, &required(synced_relay_log))?.is_empty())
+/// The settings that differ between hosts or clusters.
+#[derive(Clone, Copy, Debug)]
+pub struct Settings {
+    /// The server ID of this host as the primary.
+    pub server_id: u32,
+    /// Whether the synchronous replica flushes a write before it acknowledges it.
+    pub sync_relay_log: bool,
 }
 
-pub(super) fn restore(session: &mut Session, synced_relay_log: bool) -> Result<(), Trouble> {
-    guarded::restore(session, COMPONENT, &required(synced_relay_log)).map(drop)
+impl Settings {
+    /// A replica silently skips events with its own server ID. But a primary that crashed has its unacknowledged tail
+    /// truncated, and must receive the acknowledged part of it from its successor: with 10.11.19 and an unchanged ID, a row
+    /// was missing on the former primary alone. (The server makes an exception while `rpl_semi_sync_slave_enabled` is on,
+    /// but would then acknowledge too.) Replication is never circular here, so a replica has an ID that no primary uses.
+    pub(super) fn replica_id(self) -> u32 {
+        self.server_id ^ (1 << 31)
+    }
+
+    pub(super) fn have_changed(self, session: &mut Session, role: Role) -> Result<bool, Trouble> {
+        self.with_required(role, |required| Ok(!guarded::changed(session, required)?.is_empty()))
+    }
+
+    pub(super) fn restore(self, session: &mut Session, role: Role) -> Result<(), Trouble> {
+        self.with_required(role, |required| guarded::restore(session, COMPONENT, required).map(drop))
+    }
+
+    fn with_required<T>(self, role: Role, action: impl FnOnce(&[Guarded<'_>]) -> T) -> T {
+        let server_id = match role {
+            Role::Primary => Some(self.server_id.to_string()),
+            Role::Replica { applies, .. } => applies.then(|| self.replica_id().to_string()),
+            Role::Unassigned => None,
+        };
+        let syncs_relay_log = self.sync_relay_log && matches!(role, Role::Replica { acknowledges: true, .. });
+        let mut required = [REQUIRED, DURABLE].concat();
+        required.extend(syncs_relay_log.then_some(SYNCED_RELAY_LOG));
+        required.extend(server_id.as_deref().map(|value| Guarded { name: "server_id", value }));
+        action(&required)
+    }
 }

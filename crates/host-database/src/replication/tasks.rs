@@ -10,8 +10,8 @@ use host_system::tls::Trust;
 use host_system::{Error, clock, processes};
 
 use super::{
-    COMPONENT, Donor, Gate, Site, accounts, audit, binary_log, copy, divergence, events, filter, instance, place,
-    relay, server, settings, upgrade,
+    COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, divergence, events, filter, inspect,
+    instance, place, relay, server, upgrade,
 };
 use crate::mariadb::{Session, Trouble, guarded, literal, quote};
 
@@ -19,14 +19,6 @@ use crate::mariadb::{Session, Trouble, guarded, literal, quote};
 const LIMIT: Duration = Duration::from_secs(20);
 /// For `read_only=1`, which waits for commits under way, and for ever while one waits for its acknowledgement.
 const QUIESCE: Duration = Duration::from_secs(2);
-/// What a server's number is changed by while it is a replica.
-///
-/// A replica passes over what bears its own number, silently, since it takes that for its own writes come round. But a
-/// primary that crashed has its unacknowledged tail cut off, and gets from its successor whatever of it had been
-/// acknowledged: seen with 10.11.19, an acknowledged row was missing on the old primary alone, and replication went on.
-/// (The server makes an exception while `rpl_semi_sync_slave_enabled` is on; then it would acknowledge, too.) Nothing comes
-/// round among these hosts, so a replica has a number that nobody writes with.
-const AS_REPLICA: u32 = 1 << 31;
 /// A connection without a heartbeat for so long is recreated; the source gives one twice a second.
 const SILENCE: u32 = 2;
 
@@ -35,15 +27,12 @@ const SILENCE: u32 = 2;
 pub struct Tasks {
     pub site: Site,
     pub gate: Gate,
-    /// What the server numbers its own writes with.
-    pub server_id: u32,
+    pub settings: Settings,
     /// The server's own certificate, with which it proves itself to a source.
     pub certificates: PathBuf,
     /// Where copies of the data are asked for, and with which certificate.
     pub copy_port: u16,
     pub trust: Trust,
-    /// Whether the synchronous replica flushes a write before it acknowledges it.
-    pub sync_relay_log: bool,
 }
 
 impl Tasks {
@@ -64,8 +53,8 @@ impl Tasks {
             Task::Rebuild(host) => self.rebuild(host),
             Task::RestoreSettings => {
                 let mut session = open()?;
-                let synced = self.sync_relay_log && acknowledges(&mut session)?;
-                Ok(settings::restore(&mut session, synced)?)
+                let role = inspect::role(&mut session)?;
+                Ok(self.settings.restore(&mut session, role)?)
             }
             Task::RestoreReadOnly(on) => restore_read_only(*on),
             Task::RestartLog { after } => restart_log(*after),
@@ -82,7 +71,7 @@ impl Tasks {
         let mut session = open()?;
         self.resume_replay(&mut session)?;
         if acknowledges(&mut session)? {
-            relay::protect(&mut session, &self.site.data_dir, self.sync_relay_log)?;
+            relay::protect(&mut session, &self.site.data_dir, self.settings.sync_relay_log)?;
         }
         Ok(())
     }
@@ -117,12 +106,12 @@ impl Tasks {
     }
 
     fn replay(&self) -> Result<(), Error> {
-        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.server_id ^ AS_REPLICA))?;
+        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.replica_id()))?;
         // The primary normally has the same transactions, so a failure must not keep this host from following it.
         if let Err(error) = relay::replay(&self.site.data_dir) {
             tracing::error!(%error, "cannot apply the relay log; a forced failover to this host may lose acknowledged writes");
         }
-        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.server_id))
+        sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.server_id))
     }
 
     fn resume_replay(&self, session: &mut Session) -> Result<(), Error> {
@@ -153,7 +142,7 @@ impl Tasks {
         self.gate.unblock_sources()?;
         sql(&mut session, "SET GLOBAL rpl_semi_sync_slave_enabled = 0")?;
         sql(&mut session, "SET GLOBAL rpl_semi_sync_master_enabled = 0")?;
-        sql(&mut session, &format!("SET GLOBAL server_id = {}", self.server_id ^ AS_REPLICA))?;
+        sql(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.replica_id()))?;
         relay::unmark(&self.site.data_dir)?;
         sql(&mut session, relay::UNSYNCED)?;
         // A replay turns it off.
@@ -236,7 +225,7 @@ impl Tasks {
             return Err(Error::Sql("the replication SQL thread is not running".to_owned()));
         }
         if on {
-            relay::protect(&mut session, &self.site.data_dir, self.sync_relay_log)?;
+            relay::protect(&mut session, &self.site.data_dir, self.settings.sync_relay_log)?;
         }
         sql(&mut session, &format!("SET GLOBAL rpl_semi_sync_slave_enabled = {}", u8::from(on)))?;
         start_io(&mut session, true)?;
@@ -266,7 +255,7 @@ impl Tasks {
         // A server whose replay never began has no source, so it is promoted without `detach`.
         relay::unmark(&self.site.data_dir)?;
         let mut session = open()?;
-        sql(&mut session, &format!("SET GLOBAL server_id = {}", self.server_id))?;
+        sql(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.server_id))?;
         // Sessions of readers number their writes as when they began.
         end_sessions(&mut session)?;
         if clock::now() >= until {
@@ -478,11 +467,10 @@ mod tests {
                 data_dir: "/var/lib/mysql".into(),
             },
             gate: Gate { port: 3306, replication_port: 3307 },
-            server_id: 7,
+            settings: Settings { server_id: 7, sync_relay_log: true },
             certificates: "/etc/quorate/mariadb".into(),
             copy_port: 9347,
             trust: Trust { ca: "ca".into(), certificate: "c".into(), key: "k".into() },
-            sync_relay_log: true,
         };
         let statement = tasks.change_master("10.0.0.2".parse().unwrap());
         for part in [

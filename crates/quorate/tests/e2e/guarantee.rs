@@ -28,6 +28,10 @@ fn replicas_are_candidates_only_while_they_are_complete() {
         a_failed_transaction_is_skipped,
         an_errant_transaction_is_unreadable,
         an_idle_session_holds_a_lock,
+        replication_is_restarted_without_a_skip,
+        a_healthy_replica_skips_a_transaction,
+        a_replica_misses_a_heartbeat,
+        server_ids_are_changed,
     ] {
         writer.write(20, LIMIT);
         stage(&demo, primary);
@@ -37,7 +41,6 @@ fn replicas_are_candidates_only_while_they_are_complete() {
     let written = writer.stop();
     HOSTS.iter().for_each(|host| written.assert_on(&demo, host));
     demo.run(&["db", "verify"]).expect(0);
-    a_replica_misses_a_heartbeat(&demo, primary);
 }
 
 fn semi_sync_is_toggled(demo: &Demo, primary: &str) {
@@ -65,7 +68,7 @@ fn a_failed_transaction_is_skipped(demo: &Demo, primary: &str) {
     sql(demo, replica, "SET sql_log_bin = 0; INSERT INTO unlogged VALUES (1)");
     sql(demo, primary, "INSERT INTO unlogged VALUES (1), (2)");
     await_code(demo, "status", "replication-apply-fails");
-    let skip = "test ! -e /var/lib/mysql/quorate-apply-failed || \
+    let skip = "test ! -e /var/lib/mysql/quorate-apply-interrupted || \
         { mariadb -e 'STOP SLAVE; SET GLOBAL sql_slave_skip_counter = 1; START SLAVE; DO SLEEP(2)'; false; }";
     // The agent restarts the applier every second, which can cancel the attempt.
     eventually("the transaction is skipped", LIMIT, || demo.try_sh(replica, skip).0 == 0);
@@ -90,12 +93,47 @@ fn an_idle_session_holds_a_lock(demo: &Demo, primary: &str) {
     demo.sh(primary, "systemctl stop locker");
 }
 
+/// No heartbeat is written while the agents are stopped, so the next one applies without an error.
+fn a_healthy_replica_skips_a_transaction(demo: &Demo, primary: &str) {
+    let replica = &demo.roles().2;
+    demo.run(&["db", "pause"]).expect(0);
+    HOSTS.iter().for_each(|host| drop(demo.sh(host, "systemctl stop quorate-agent")));
+    let last_heartbeat = sql(demo, primary, "SELECT @@gtid_binlog_pos");
+    sql(demo, replica, &format!("DO MASTER_GTID_WAIT('{}'); STOP SLAVE", last_heartbeat.trim()));
+    let position = sql(demo, primary, "INSERT INTO unlogged VALUES (3); SELECT @@last_gtid");
+    sql(demo, primary, "INSERT INTO unlogged VALUES (4)");
+    sql(demo, replica, &format!("SET GLOBAL gtid_slave_pos = '{}'; START SLAVE", position.trim()));
+    HOSTS.iter().for_each(|host| drop(demo.sh(host, "systemctl start quorate-agent")));
+    demo.run(&["db", "resume"]).expect(0);
+    let rows = "mariadb -NBe 'SELECT id FROM platform.unlogged'";
+    eventually("the replica is cloned", LIMIT, || demo.try_sh(replica, rows).1 == "1\n2\n3\n4\n");
+}
+
+fn replication_is_restarted_without_a_skip(demo: &Demo, _primary: &str) {
+    let replica = &demo.pair().1;
+    let copy = || demo.sh(replica, "stat -c '%i %w' /var/lib/mysql/ibdata1");
+    let before = copy();
+    // The agent may start it first.
+    demo.try_sh(replica, "mariadb -e 'STOP SLAVE; START SLAVE'; sleep 3");
+    demo.wait_for_recovery("the audit finds no gap");
+    assert_eq!(copy(), before);
+}
+
+/// A replica ignores events with its own server ID.
+fn server_ids_are_changed(demo: &Demo, _primary: &str) {
+    for host in HOSTS {
+        let id = sql(demo, host, "SELECT @@GLOBAL.server_id; SET GLOBAL server_id = 1");
+        eventually("the ID is restored", LIMIT, || sql(demo, host, "SELECT @@GLOBAL.server_id") == id);
+    }
+    await_code(demo, "history", "server_id");
+}
+
 fn a_replica_misses_a_heartbeat(demo: &Demo, primary: &str) {
     let replica = &demo.roles().2;
     demo.run(&["db", "pause"]).expect(0);
     sql(demo, replica, "DO SLEEP(1); STOP SLAVE; DO SLEEP(3)");
     let position = sql(demo, primary, "SELECT @@gtid_binlog_pos");
-    sql(demo, replica, &format!("SET GLOBAL gtid_slave_pos = '{}'", position.trim()));
+    sql(demo, replica, &format!("SET GLOBAL gtid_slave_pos = '{}'; START SLAVE", position.trim()));
+    eventually("the applier stops", LIMIT, || sql(demo, replica, "SHOW SLAVE STATUS").contains("quorate.log_chain"));
     demo.run(&["db", "resume"]).expect(0);
-    await_code(demo, "status", "quorate.log_chain");
 }

@@ -41,7 +41,7 @@ pub const ERRANT: &str = "replication-errant";
 /// The trouble of a former primary whose data is older than that of the replica named by the argument `ahead`.
 pub const ROLLED_BACK: &str = "replication-rolled-back";
 
-/// The trouble of a replica that has skipped a transaction which it could not apply.
+/// The trouble of a replica that has skipped a transaction.
 pub const SKIPPED: &str = "replication-skipped";
 
 /// Why a server is needed.

@@ -210,11 +210,9 @@ impl FailureModel for Galera {
         vec![(Capability::Database, Rule::All(vec![quorum, writer]))]
     }
 
-    fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
-        // The daemon that restores settings runs only in clusters with etcd.
-        let setting = (!cluster.etcd_members().is_empty())
-            .then(|| Fault::Setting { variable: "innodb_flush_log_at_trx_commit".to_owned(), value: 2 });
-        unit_failures(UNIT, Some(DATA)).into_iter().chain([Fault::ReadLock]).chain(setting).collect()
+    fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
+        let setting = Fault::Setting { variable: "innodb_flush_log_at_trx_commit".to_owned(), value: 2 };
+        unit_failures(UNIT, Some(DATA)).into_iter().chain([Fault::ReadLock, setting]).collect()
     }
 }
 

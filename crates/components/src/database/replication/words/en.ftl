@@ -68,7 +68,7 @@ note-replication-log-filtered = an option file keeps writes out of this server's
 note-replication-replica-log-failed = this replica's binary log or relay log has failed. The agent restarts the server once its disk has free space and inodes; check `journalctl -u mariadb`
 note-replication-foreign-replica = a replica outside the cluster acknowledges commits, so no member is known to have them and none can be promoted. Set `rpl_semi_sync_slave_enabled = OFF` on that replica and reconnect it
 note-replication-settings-changed = the agent cannot restore a server variable that failover depends on, so no replica can be promoted. Check `quorate history` and `journalctl -u quorate-agent`
-note-replication-skipped = this replica skipped a transaction that it could not apply, so it serves no reads and cannot be promoted. The agent clones it, and keeps the old data in .quorate-old in the data directory
+note-replication-skipped = this replica skipped a transaction, so it serves no reads and cannot be promoted. The agent clones it, and keeps the old data in .quorate-old in the data directory
 note-replication-unrepaired = this server is stopped or is not replicating, and is not repaired while failover is paused. Run `quorate db resume` when your work is done
 note-history-errant-discarded = removed statements that changed no data ({ $gtid }) from this replica's binary log. Use their LOCAL form on replicas, as in `FLUSH LOCAL PRIVILEGES`
 note-history-replaced-data-deleted = deleted the replaced data in { $path } to make room for a clone

@@ -68,7 +68,7 @@ note-replication-log-filtered = 某个选项文件使部分写入不进入该服
 note-replication-replica-log-failed = 该从库的二进制日志或中继日志已失效。磁盘有空闲空间和 inode 后，agent 会重启服务器；请查看 `journalctl -u mariadb`
 note-replication-foreign-replica = 集群之外的从库正在确认提交，因此无法确定任何成员拥有这些写入，也无法提升任何成员。请在该从库上设置 `rpl_semi_sync_slave_enabled = OFF` 并重新连接
 note-replication-settings-changed = agent 无法恢复故障切换所依赖的服务器变量，因此任何从库都不能被提升。请查看 `quorate history` 和 `journalctl -u quorate-agent`
-note-replication-skipped = 该从库跳过了一个无法应用的事务，因此不提供读取，也不能被提升。agent 会重新克隆它，旧数据保留在数据目录的 .quorate-old 中
+note-replication-skipped = 该从库跳过了事务，因此不提供读取，也不能被提升。agent 会重新克隆它，旧数据保留在数据目录的 .quorate-old 中
 note-replication-unrepaired = 该服务器已停止或未在复制；故障切换暂停期间不会自动修复。工作完成后请运行 `quorate db resume`
 note-history-errant-discarded = 已从该从库的二进制日志中移除未修改数据的语句（{ $gtid }）。在从库上请使用 LOCAL 形式，例如 `FLUSH LOCAL PRIVILEGES`
 note-history-replaced-data-deleted = 为给克隆腾出空间，已删除 { $path } 中被替换的数据
