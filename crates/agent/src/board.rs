@@ -287,7 +287,7 @@ impl Board {
         let judged = judged.get(choice)?;
         match &judged.opinion {
             Opinion::Yields(host) => {
-                Some(wire::reach::yields(choice, host, judged.maintenance, self.network.is_impaired()))
+                Some(wire::reach::yields(choice, host, judged.maintenance, judged.handicap.as_ref()))
             }
             Opinion::Unknown | Opinion::Stands => {
                 judged.successor.as_ref().map(|host| Note::new("galera-writer-hands-over").with("host", host))
@@ -315,7 +315,7 @@ impl Board {
         Some(match judged.opinion {
             _ if !verdict.ok => verdict,
             Opinion::Yields(host) => {
-                no(wire::reach::yields(choice, &host, judged.maintenance, self.network.is_impaired()))
+                no(wire::reach::yields(choice, &host, judged.maintenance, judged.handicap.as_ref()))
             }
             Opinion::Unknown if !judged.address.is_some_and(host_system::probes::holds) => {
                 no(Note::new("agent-starting"))
@@ -399,6 +399,7 @@ mod tests {
                 opinion,
                 outdated: None,
                 maintenance: false,
+                handicap: None,
                 incumbent: false,
                 successor: None,
             };
@@ -422,6 +423,7 @@ mod tests {
             opinion: Opinion::Stands,
             outdated: Some(4),
             maintenance: false,
+            handicap: None,
             incumbent: false,
             successor: None,
         };

@@ -24,6 +24,7 @@ pub struct Judged {
     pub outdated: Option<u64>,
     /// It is left to others because somebody works on this host.
     pub maintenance: bool,
+    pub handicap: Option<wire::reach::Handicap>,
     /// It is the established holder of the address.
     pub incumbent: bool,
     /// The member that takes over because the rows of this writer may differ.

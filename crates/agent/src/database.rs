@@ -17,9 +17,11 @@ use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
 
 use crate::board::{Answer, Board, DATABASE, GaleraState, UNCONFIRMED};
-use crate::election::{Action, BEAT, Decision, Election, Fitness, Group, LATE, MemberState, Outcome, Reason, Row};
+use crate::election::{
+    Action, BEAT, Decision, Election, Fitness, Group, LATE, LEASE, MemberState, Outcome, Reason, Row,
+};
 use crate::grants::Others;
-use crate::{Error, checks, clock, reach, replication, worker};
+use crate::{Error, checks, clock, reach, replication, split_brain, worker};
 
 const EACH: Duration = Duration::from_millis(150);
 /// For an answer of the server to a look.
@@ -103,6 +105,7 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
                 continue;
             }
             let mut member = member(now, &reading, &config.writers);
+            let client_committed = reading.as_ref().is_ok_and(|(status, _)| activity.has_committed(status));
             member.sending = reading.as_ref().is_ok_and(|(status, _)| activity.is_sending(status, now));
             let doubtful = host_database::galera::is_doubtful();
             if member.fitness != Fitness::Unfit && doubtful {
@@ -134,7 +137,9 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             board.grant(decision.grant.clone());
             changes.see(member.row.as_ref());
             // A slow heartbeat can commit after its session has timed out.
-            if canary.see(now, member.row.as_ref()) && decision.yes() {
+            let has_beaten = canary.see(now, member.row.as_ref());
+            // A lock on the heartbeat's own table does not stop clients.
+            if (has_beaten || (client_committed && now >= canary.at + LATE)) && decision.yes() {
                 board.heartbeat_committed();
             }
             if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE) {
@@ -294,6 +299,12 @@ impl Activity {
         reading.as_ref().is_err_and(Trouble::is_timeout) && self.last.as_ref().is_some_and(|(_, at)| now < *at + STALL)
     }
 
+    /// Whether a local transaction has committed since the last status.
+    fn has_committed(&self, status: &Status) -> bool {
+        let commits = |status: &Status| status.number("wsrep_local_commits");
+        self.last.as_ref().is_some_and(|(before, _)| commits(status) > commits(before))
+    }
+
     /// Records the status, and returns whether the server has recently sent part of a large write set.
     fn is_sending(&mut self, status: &Status, now: Duration) -> bool {
         if self.last.replace((status.clone(), now)).is_some_and(|(before, _)| status.has_sent_fragments_since(&before))
@@ -346,9 +357,14 @@ impl Canary {
 
 /// Carries out the election's writes, one after the other.
 fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>, board: &Board) {
-    let mut line = Line::new(WRITE);
+    let (mut line, mut last_commit) = (Line::new(WRITE), None::<Instant>);
     for action in wishes {
         let written = line.with(|session| {
+            // A former writer that is bootstrapped by hand still finds its own name in the row.
+            let is_new = last_commit.is_none_or(|at| at.elapsed() > LEASE);
+            if is_new && split_brain::rival(session).is_some() {
+                return Ok(false);
+            }
             writer::prepare(session)?;
             match action {
                 Action::Claim { seen, beat } => writer::claim(session, me, seen, beat),
@@ -366,6 +382,7 @@ fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>
         }
         if let (Action::Claim { .. } | Action::Beat { .. }, Outcome::Done) = (action, outcome) {
             board.heartbeat_committed();
+            last_commit = Some(Instant::now());
         }
         if ends.send(outcome).is_err() {
             return;

@@ -26,6 +26,7 @@ pub mod replication;
 mod routes;
 mod server;
 mod servers;
+mod split_brain;
 pub mod uploads;
 mod witness;
 mod worker;

@@ -8,17 +8,18 @@ use std::thread;
 use std::time::Duration;
 
 use failover::galera::quarantine::{Condition, Observation, Quarantine, Standing};
-use host_database::galera::{self, QuarantineReport, Status};
+use host_database::galera::{self, MemberReport, QuarantineReport, Status};
 use host_database::mariadb::{DATA, UNIT};
 use host_system::history::notice_repair;
 use host_system::{disk, network_quality, pause, systemd};
+use wire::network::Impairment;
 use wire::{AGENT_PORT, Note};
 
 use crate::database::Line;
 use crate::election::BEAT;
 use crate::{Error, client, clock, worker};
 
-/// Serves this member's [`Condition`].
+/// Serves this member's [`MemberReport`].
 pub const ROUTE: &str = "/galera";
 
 const INTERVAL: Duration = Duration::from_millis(250);
@@ -41,6 +42,8 @@ pub fn start(host: String) -> Result<(), Error> {
         applied: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
         recorded: false,
         flush: None,
+        view: vec![],
+        reported_impairment: None,
     };
     worker::start("quarantine", move || {
         loop {
@@ -66,6 +69,9 @@ struct Monitor {
     recorded: bool,
     /// The test of the disk that is still in progress.
     flush: Option<mpsc::Receiver<()>>,
+    view: Vec<String>,
+    /// The peers' last verdict on this host's link, and its time. Requests over a faulty link often fail.
+    reported_impairment: Option<(Impairment, Duration)>,
 }
 
 impl Monitor {
@@ -78,7 +84,7 @@ impl Monitor {
         }
         let condition = self.quarantine.observe(&seen);
         self.publish(condition)?;
-        self.quarantine.decide(&seen, peers);
+        self.quarantine.decide(&seen, || peers().into_iter().map(|peer| peer.condition).collect());
         let isolated = self.quarantine.is_isolated();
         if self.applied != Some(isolated) && seen.standing != Standing::Unknown {
             tracing::info!(isolated, ?seen, "changing this member's isolation");
@@ -99,8 +105,9 @@ impl Monitor {
         thread::sleep(INTERVAL);
         let ping = self.line.with(|session| Ok(session.connection().ping()?));
         let delay = if ping.is_ok() { clock::now().saturating_sub(due) } else { Duration::ZERO };
-        let link = network_quality::local().and_then(|report| report.own_impairment().map(|it| it.note()));
+        let link = self.impairment().map(Impairment::note);
         let (status, now) = (self.line.with(Status::read).ok(), clock::now());
+        self.view = status.as_ref().map(Status::view).unwrap_or_default();
         let committed = status.as_ref().and_then(|status| status.number("wsrep_last_committed"));
         if committed.is_none() || committed != self.last_commit.0 {
             self.last_commit = (committed, now);
@@ -118,8 +125,21 @@ impl Monitor {
             fault: link.or_else(|| is_locked.then(|| Note::new("galera-applier-locked"))),
             // One short outage of the writer's link costs less than a failover.
             disconnected: idle >= BEAT && self.is_standby() && galera::is_disconnected(),
-            paused: pause::current().is_some(),
+            paused: pause::current().is_some_and(|pause| pause.writer == self.host),
         }
+    }
+
+    /// While this host's agent is stopped, the peers still measure its link.
+    fn impairment(&mut self) -> Option<Impairment> {
+        if let Some(report) = network_quality::local() {
+            return report.own_impairment();
+        }
+        let now = clock::now();
+        match from_peers(network_quality::reported_by).into_iter().next() {
+            Some(report) => self.reported_impairment = report.impaired.get(&self.host).map(|it| (*it, now)),
+            None => drop(self.reported_impairment.take_if(|(_, at)| now > *at + SQL_TIMEOUT)),
+        }
+        self.reported_impairment.map(|(impairment, _)| impairment)
     }
 
     /// A server whose disk is slow or hung still answers, but applies nothing.
@@ -142,7 +162,8 @@ impl Monitor {
         let note = self.quarantine.reason().map(|(reason, hold)| {
             Note::new("galera-quarantined").with_note("reason", reason).with("seconds", hold.as_secs())
         });
-        QuarantineReport { at: clock::now(), condition, isolated: self.applied != Some(false), note }.publish()
+        let member = MemberReport { condition, view: self.view.clone() };
+        QuarantineReport { at: clock::now(), member, isolated: self.applied != Some(false), note }.publish()
     }
 
     fn record(&mut self) {
@@ -157,11 +178,15 @@ impl Monitor {
 }
 
 /// The reports are unsigned, because a certificate would not pass an MTU black hole.
-fn peers() -> Vec<Condition> {
-    let fetch = |agent| {
+pub fn peers() -> Vec<MemberReport> {
+    from_peers(|agent| {
         let (_, body) = (0..ATTEMPTS).find_map(|_| client::get(agent, ROUTE).ok())?;
         serde_json::from_str(&body).ok()
-    };
+    })
+}
+
+/// Queries the other members' agents in parallel.
+fn from_peers<T: Send>(fetch: impl Fn(SocketAddr) -> Option<T> + Copy + Send) -> Vec<T> {
     let peers = host_database::agent::galera_members().into_iter().skip(1);
     thread::scope(|scope| {
         let requests: Vec<_> =

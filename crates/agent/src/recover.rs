@@ -15,7 +15,7 @@ use components::agent_config::Recovery as Config;
 use failover::galera::{Act, Position, Report, Shutdown, Since, State, can_rejoin, decide};
 use host_database::galera::{self, Blocker, Doing, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
-use host_database::mariadb::{Session, orphans};
+use host_database::mariadb::{Session, orphans, root_login};
 use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
 use host_system::history::notice_repair;
 use host_system::pause;
@@ -25,7 +25,7 @@ use wire::{AGENT_PORT, Note};
 use crate::config::load;
 use crate::replication::events::{self, Leads};
 use crate::replication::verifier::Verifier;
-use crate::{Error, clock, quarantine, worker};
+use crate::{Error, clock, quarantine, split_brain, worker};
 
 /// Between two looks.
 const EACH: Duration = Duration::from_secs(2);
@@ -89,10 +89,16 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
 /// The tasks that must not wait for etcd.
 fn upkeep(host: &str) {
     let (mut kept, mut last_row, mut was_blocked) = (None, None, false);
+    let (mut last_epoch, mut was_missing, mut split) = (None, false, split_brain::Monitor::default());
     loop {
         std::thread::sleep(EACH / 2);
         let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
-        let row = galera::writer::read(session).ok().flatten();
+        let (row, is_paused) = (galera::writer::read(session), pause::current().is_some());
+        // A dump that is being loaded drops the table only for a moment.
+        let is_missing = galera::writer::is_missing(&row);
+        let is_lost = std::mem::replace(&mut was_missing, is_missing) && is_missing && !is_paused;
+        let row = row.ok().flatten();
+        last_epoch = row.as_ref().map(|row| row.epoch).or(last_epoch);
         let is_writer = row.as_ref().is_some_and(|row| row.host == host);
         let blocker = (row == last_row).then(|| Blocker::find(session)).flatten();
         let blocker = blocker.filter(|it| it.blocks_cluster || is_writer).map(|it| it.note);
@@ -108,7 +114,10 @@ fn upkeep(host: &str) {
             preserve::note_eviction(session),
             preserve::after_start(session),
             orphans::close(session, "galera").map_err(Into::into),
-            if pause::current().is_some() { Ok(()) } else { safeguards::restore_settings(session).map_err(Into::into) },
+            if is_paused { Ok(()) } else { safeguards::restore_settings(session).map_err(Into::into) },
+            last_epoch.filter(|_| is_lost).map_or(Ok(()), |epoch| Ok(galera::writer::recreate(session, epoch)?)),
+            if is_writer && !is_paused { root_login::restore(session, "galera").map_err(Into::into) } else { Ok(()) },
+            split.check(session),
         ];
         // Reconnecting after other errors could fail at the connection limit.
         if session.connection().ping().is_err() {

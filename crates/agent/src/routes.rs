@@ -145,7 +145,7 @@ async fn grant(State(board): State<Arc<Board>>, Query(query): Query<ReportQuery>
 
 /// The condition of this host's Galera member; 503 while it is unknown.
 async fn galera(Query(query): Query<ReportQuery>) -> Response {
-    let read = || Some(host_database::galera::QuarantineReport::current()?.condition);
+    let read = || Some(host_database::galera::QuarantineReport::current()?.member);
     report(crate::quarantine::ROUTE, query, read).await
 }
 

@@ -117,3 +117,4 @@ pub use singleton::site::Site as OnceSite;
 pub use storage::class::storage_class;
 pub use storage::mounts::VERDICT as STORAGE_VERDICT;
 pub use vip::{DROP_IN as VIP_DROP_IN, Held, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT};
+pub use watchdog::vip_needs;

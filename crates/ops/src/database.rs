@@ -95,6 +95,9 @@ pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&s
         .with("primary", record.map_or("", |record| &record.primary))
         .with("sync", or_dash(record.map(|record| record.sync.join(", ")).unwrap_or_default()))
         .with("silent", or_dash(comma_separated(unreachable.keys())));
+    if let Some(ahead) = replicas.ahead_of(&to) {
+        session.report(Level::Notice, Note::new("db-failover-behind").with("host", &to).with("ahead", ahead));
+    }
     confirm(session, warning).await?;
     require_lost_primary(&cluster, &fleet).await?;
     order(&fleet, &to, Ask::Force {}).await?;
@@ -131,7 +134,11 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
     order(&fleet, &host, Ask::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
-    let copied = |now: &Statuses| Replicas::new(&cluster, now).follows(&host) && instance(now) != instance(&before);
+    let copied = |now: &Statuses| {
+        // A replica that keeps reconnecting has no known lag.
+        let receives = now.get(&host).is_some_and(|status| status.server.lag_ms.is_some());
+        Replicas::new(&cluster, now).follows(&host) && receives && instance(now) != instance(&before)
+    };
     let change = tokio::select! {
         change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, copied) => change?,
         never = report_transfers(session, &cluster, &fleet, &host) => match never {},

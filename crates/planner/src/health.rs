@@ -36,20 +36,25 @@ impl ClusterReports<'_> {
         self.runs(component, host) && !self.behind(component, host)
     }
 
-    /// Whether the host's link is faulty. Its members may pass their probes, but a quorum that needs them is unstable.
-    fn is_impaired(&self, host: &HostName) -> bool {
-        let mut notes = self.reports.get(host).into_iter().flatten().filter_map(|report| report.note.as_ref());
-        notes.any(|note| note.code == wire::network::IMPAIRED)
+    /// The hosts with a faulty link, and both ends of a faulty path. Their members may pass their probes, but a quorum that
+    /// needs them is unstable.
+    fn impaired_hosts(&self) -> BTreeSet<&str> {
+        let reports = self.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |report| (host, report)));
+        let warnings = reports.filter_map(|(host, report)| Some((host, report.note.as_ref()?)));
+        warnings.flat_map(|(host, note)| wire::network::implicated(note, host.as_str())).collect()
     }
 
     /// Whether the member on `host` is impaired, and the one on `stopped` is a reliable member of the same stateful group.
     pub(crate) fn is_poor_substitute(&self, component: &str, host: &HostName, stopped: &HostName) -> bool {
         let is_member = || self.reports.get(stopped).into_iter().flatten().any(|report| report.component == component);
-        self.is_impaired(host)
-            && components::of_leaf(component).is_some_and(|it| it.data_unit().is_some())
+        let only_host_is_impaired = || {
+            let impaired = self.impaired_hosts();
+            impaired.contains(host.as_str()) && !impaired.contains(stopped.as_str())
+        };
+        components::of_leaf(component).is_some_and(|it| it.data_unit().is_some())
             && is_member()
             && self.up(component, stopped)
-            && !self.is_impaired(stopped)
+            && only_host_is_impaired()
     }
 
     /// The rule for the groups as they are now. A group that is growing, or whose other members left gracefully, has a
@@ -423,8 +428,9 @@ fn capability(
         }
     }
     let mut most = if healing { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
-    if hosts.iter().any(|host| seen.is_impaired(host)) {
-        let is_reliable = |c: &str, h: &HostName| seen.up(c, h) && !seen.is_impaired(h);
+    let impaired = seen.impaired_hosts();
+    if !impaired.is_empty() {
+        let is_reliable = |c: &str, h: &HostName| seen.up(c, h) && !impaired.contains(h.as_str());
         let reliable = survival::margin(&settled, &hosts, Losses::AtOnce, &is_reliable, MARGIN_LIMIT);
         most = most.min(if reliable.works { reliable.survives.unwrap_or(MARGIN_LIMIT) } else { 0 });
     }

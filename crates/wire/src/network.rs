@@ -61,6 +61,9 @@ pub struct NetworkReport {
     pub paths: BTreeMap<String, PathState>,
     /// The hosts to which faults are attributed, possibly including this one.
     pub impaired: BTreeMap<String, Impairment>,
+    /// The impaired peers whose agents do not report that themselves.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub unreported: BTreeSet<String>,
     /// The roles that this host could take over.
     pub fit: BTreeSet<String>,
     /// The healthy peers whose brick serves.
@@ -69,16 +72,34 @@ pub struct NetworkReport {
 
 /// The warning of a host whose own link is faulty.
 pub const IMPAIRED: &str = "network-impaired";
+/// The warning about a faulty path that cannot be attributed to either end.
+const PATH: &str = "network-path";
+/// The warning about an impaired peer without an agent.
+const PEER: &str = "network-peer-impaired";
+
+/// The hosts whose links a warning from `reporter` puts in doubt.
+pub fn implicated<'a>(warning: &'a Note, reporter: &'a str) -> Vec<&'a str> {
+    let listed = warning.args.get("hosts").into_iter().flat_map(|hosts| hosts.split(", "));
+    match warning.code.as_str() {
+        IMPAIRED => vec![reporter],
+        PATH => listed.chain([reporter]).collect(),
+        PEER => listed.collect(),
+        _ => vec![],
+    }
+}
 
 impl NetworkReport {
     pub fn own_impairment(&self) -> Option<Impairment> {
         self.impaired.get(&self.host).copied()
     }
 
-    /// This host's own impairment, or else a faulty path that no impaired host explains.
+    /// This host's own impairment, or else a peer's that it does not report, or a faulty path that no impaired host explains.
     pub fn warning(&self) -> Option<Note> {
         if let Some(impairment) = self.own_impairment() {
             return Some(Note::new(IMPAIRED).with_note("fault", &impairment.note()));
+        }
+        if let Some((peer, impairment)) = self.impaired.iter().find(|(peer, _)| self.unreported.contains(*peer)) {
+            return Some(Note::new(PEER).with("hosts", peer).with_note("fault", &impairment.note()));
         }
         // Unrelated outages of both ends add up on a path, so flapping counts only once it is attributed.
         let unexplained = self.paths.iter().filter(|(peer, _)| !self.impaired.contains_key(*peer));
@@ -87,6 +108,6 @@ impl NetworkReport {
             .filter(|(_, fault)| *fault != Impairment::Flapping)
             .unzip();
         let fault = faults.into_iter().max()?.note();
-        Some(Note::new("network-path").with("hosts", peers.join(", ")).with_note("fault", &fault))
+        Some(Note::new(PATH).with("hosts", peers.join(", ")).with_note("fault", &fault))
     }
 }

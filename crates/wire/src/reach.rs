@@ -54,9 +54,9 @@ pub struct ReachReport {
     /// Who is in maintenance, as far as it knows.
     #[serde(default)]
     pub maintenance: Maintenance,
-    /// Its network is impaired.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub impaired: bool,
+    /// Its partial failures, by the choice that they affect.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub handicaps: BTreeMap<String, Handicap>,
     /// The choices that have fallen on it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
@@ -74,14 +74,24 @@ pub struct ReachReport {
     pub outdated: BTreeMap<String, u64>,
 }
 
-/// That a host leaves a choice to another one: others do not reach it, it is in maintenance, or its network is impaired.
-pub fn yields(choice: &str, other: &str, maintenance: bool, impaired: bool) -> Note {
-    let code = match (maintenance, impaired) {
-        (true, _) => "maintenance-yields",
-        (false, true) => "network-yields",
-        (false, false) => "reach-yields",
+/// A partial failure because of which a host yields to any healthy candidate.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Handicap {
+    ImpairedNetwork,
+    /// This unit is suspended repeatedly.
+    Stalling(String),
+}
+
+/// That a host leaves a choice to another one: it is in maintenance, it has a handicap, or others do not reach it.
+pub fn yields(choice: &str, other: &str, maintenance: bool, handicap: Option<&Handicap>) -> Note {
+    let note = match (maintenance, handicap) {
+        (true, _) => Note::new("maintenance-yields"),
+        (false, Some(Handicap::ImpairedNetwork)) => Note::new("network-yields"),
+        (false, Some(Handicap::Stalling(unit))) => Note::new("stalling-yields").with("unit", unit),
+        (false, None) => Note::new("reach-yields"),
     };
-    Note::new(code).with("choice", choice).with("host", other)
+    note.with("choice", choice).with("host", other)
 }
 
 /// That a host keeps out of a choice, as its address is not its own any more.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +22,17 @@ pub struct Config {
     pub service_addresses: BTreeMap<IpAddr, IpAddr>,
     /// The units that are restarted when they hang.
     pub units: BTreeMap<String, Wakeup>,
+}
+
+/// Where the watchdog publishes its [`Stalling`] units for the agent.
+pub const STALLING: &str = "/run/quorate/stalling.json";
+
+/// The units that are suspended repeatedly. A restart is no remedy for that, so their virtual IPs move instead.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Stalling {
+    pub units: BTreeSet<String>,
+    /// On the host's monotonic clock, so that a stopped watchdog does not keep the host out of service.
+    pub until: Duration,
 }
 
 /// The event that makes an idle worker run, which distinguishes it from a hung one.

@@ -154,6 +154,12 @@ fn conclude(config: &Config, board: &Board, marks: &mut Marks) {
     if !own.impaired.keys().eq(state.own.impaired.keys()) {
         tracing::warn!(impaired = ?own.impaired, "the set of hosts with an impaired network changed");
     }
+    let is_unreported = |host: &&String| {
+        let has_report = state.reports(FITNESS_AGE).any(|report| report.host == **host);
+        // The mark outlasts a host that is powered off.
+        !has_report && state.paths.get(*host).is_some_and(|path| path.state().impairment().is_some())
+    };
+    own.unreported = own.impaired.keys().filter(is_unreported).cloned().collect();
     state.own = own;
     state.own.bricks = state.fit_peers(BRICK).into_iter().collect();
     let reached = 1 + state.paths.values().filter(|path| !path.is_unreachable()).count();

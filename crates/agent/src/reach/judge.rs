@@ -110,6 +110,7 @@ pub struct Resolve {
     pub bar: Bar,
     /// It holds the address, and was its only holder at some time since it took it.
     pub incumbent: bool,
+    yielded_for_stalls: bool,
 }
 
 impl Resolve {
@@ -121,6 +122,7 @@ impl Resolve {
             against: None,
             bar: Bar::default(),
             incumbent: false,
+            yielded_for_stalls: false,
         }
     }
 
@@ -135,6 +137,18 @@ impl Resolve {
     /// Yields without delay, for evidence that is already confirmed.
     pub fn yield_to(&mut self, host: String) {
         (self.opinion, self.against) = (Opinion::Yields(host), None);
+    }
+
+    /// Yields while one of its units stalls and there is a `successor`, and returns whether it does. It stands again at
+    /// once, because the successor may have begun to stall at the same time.
+    pub fn avoid_stalls(&mut self, successor: Option<String>) -> bool {
+        let yielded = std::mem::replace(&mut self.yielded_for_stalls, successor.is_some());
+        match successor {
+            Some(host) => self.yield_to(host),
+            None if yielded => self.stand(),
+            None => {}
+        }
+        self.yielded_for_stalls
     }
 
     /// A host that joins another holder does not become the incumbent, and neither does one that receives no reports.

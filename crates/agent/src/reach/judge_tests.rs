@@ -289,3 +289,14 @@ fn only_a_sole_holder_becomes_the_incumbent() {
         assert_eq!(resolve.incumbent, expected, "{case}");
     }
 }
+
+#[test]
+fn a_stalling_host_yields_only_while_it_has_a_successor() {
+    let choice =
+        Choice { name: "vip".into(), verdict: String::new(), address: None, by_ports: false, candidates: vec![] };
+    let mut resolve = Resolve::new(&choice);
+    assert!(resolve.avoid_stalls(Some("b".into())) && resolve.opinion == Opinion::Yields("b".into()));
+    assert!(!resolve.avoid_stalls(None) && resolve.opinion == Opinion::Stands);
+    resolve.yield_to("c".into());
+    assert!(!resolve.avoid_stalls(None) && resolve.opinion == Opinion::Yields("c".into()), "another reason stays");
+}

@@ -14,10 +14,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use components::agent_config::{Config, Place, Reach, Witness};
-use host_system::clock;
+use host_system::{clock, json_file};
 use wire::ProbeReport;
 use wire::maintenance::Maintenance;
-use wire::reach::{Choice, ReachReport};
+use wire::reach::{Choice, Handicap, ReachReport};
+use wire::watchdog::{STALLING, Stalling};
 
 use handover::Handover;
 use judge::{Evidence, Resolve, judge};
@@ -49,6 +50,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         reach,
         board: Arc::clone(board),
         rested: false,
+        handicaps: BTreeMap::new(),
         handover: Handover::default(),
     };
     // Before anybody can ask.
@@ -83,11 +85,14 @@ struct Work {
     board: Arc<Board>,
     /// This host was in maintenance or impaired when it last looked.
     rested: bool,
+    /// By choice, in the current round.
+    handicaps: BTreeMap<String, Handicap>,
     handover: Handover,
 }
 
 impl Work {
     fn round(&mut self) {
+        self.handicaps = self.find_handicaps();
         let mut tried = net::knock(&self.doors, KNOCK);
         tried.retain(|door, open| *open || !self.board.links.is_cut_off_from(door.ip()));
         let own = self.tell(tried);
@@ -117,6 +122,11 @@ impl Work {
                 resolve.yield_to(healthy);
                 continue;
             }
+            let is_stalling = matches!(self.handicaps.get(&choice.name), Some(Handicap::Stalling(_)));
+            let mut fit = told.iter().filter(|it| it.host != self.me && it.fit.contains(&choice.name));
+            if resolve.avoid_stalls(fit.next().filter(|_| is_stalling).map(|it| it.host.clone())) {
+                continue;
+            }
             let held = choice.address.or(self.of_primary).filter(|address| host_system::probes::holds(*address));
             let shut = held.is_some_and(|address| bar::address_shut(choice, address, &self.me, &told));
             let barred = resolve.bar.take(shut, now).then(|| bar::instead(choice, &self.me, &told)).flatten();
@@ -130,8 +140,21 @@ impl Work {
         let shut = places.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
         // What it leaves to others and why must be of one moment: a host that has just left maintenance would seem to be cut off.
         let (yields, maintenance) = (self.yields().collect(), self.board.maintained());
-        self.board.tell(ReachReport { shut, yields, maintenance, impaired: withdraws && !rests, ..own });
+        self.board.tell(ReachReport { shut, yields, maintenance, handicaps: self.handicaps.clone(), ..own });
         self.board.publish("reach", self.answer(&places));
+    }
+
+    fn find_handicaps(&self) -> BTreeMap<String, Handicap> {
+        let stalling = json_file::read::<Stalling>(STALLING).filter(|it| clock::now() < it.until).unwrap_or_default();
+        let of = |choice: &Choice| {
+            let unit = stalling
+                .units
+                .iter()
+                .find(|unit| choice.address.is_some() && components::vip_needs(&choice.verdict, unit));
+            let impaired = self.board.network.is_impaired().then_some(Handicap::ImpairedNetwork);
+            impaired.or(unit.cloned().map(Handicap::Stalling))
+        };
+        self.mine.iter().filter_map(|(_, choice)| Some((choice.name.clone(), of(choice)?))).collect()
     }
 
     /// If this host has lost the link for the primary's virtual IP, the members that could hold it.
@@ -222,6 +245,7 @@ impl Work {
         let is_excluded = choice.name == WRITER && (galera.doubtful || galera.read_only);
         well(&choice.verdict, &|_| true)
             && !is_excluded
+            && !matches!(self.handicaps.get(&choice.name), Some(Handicap::Stalling(_)))
             && choice.address.or(self.of_primary).is_none_or(|address| self.board.links.failure_for(address).is_none())
             && (choice.address.is_none() || well("others", &|r| r.component == "vip" && r.name == "keepalived"))
     }
@@ -251,6 +275,7 @@ impl Work {
                     opinion,
                     outdated,
                     maintenance: self.board.maintained().has(&self.me),
+                    handicap: self.handicaps.get(&choice.name).cloned(),
                     incumbent: resolve.incumbent,
                     successor: self.handover.successor(clock::now()).filter(|_| choice.name == WRITER),
                 },
@@ -279,7 +304,7 @@ impl Work {
         let newer = self.outdated.iter().flatten().next();
         let note = newer.map(|(choice, generation)| wire::reach::outdated(choice, *generation)).or_else(|| {
             self.yields().next().map(|(c, other)| {
-                wire::reach::yields(&c, &other, self.board.maintained().has(&self.me), self.board.network.is_impaired())
+                wire::reach::yields(&c, &other, self.board.maintained().has(&self.me), self.handicaps.get(&c))
             })
         });
         Answer { ok: note.is_none(), note, reports, ..Answer::default() }

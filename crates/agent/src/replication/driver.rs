@@ -196,7 +196,10 @@ impl Driver {
                 }
                 self.step(event);
             }
-            Input::ServerFacts { event, lag, halted, blocked } => {
+            Input::ServerFacts { event, lag, halted, blocked, client_committed } => {
+                if client_committed {
+                    self.board.heartbeat_committed();
+                }
                 if let Some(why) = &blocked {
                     self.board.writes_blocked_by(why.clone());
                 }

@@ -19,6 +19,8 @@ use crate::{Error, worker};
 
 /// Between two attempts to apply the durability setting.
 const RECONFIGURE: Duration = Duration::from_secs(2);
+/// The protocol repeats some tasks as soon as they have failed.
+const AFTER_FAILURE: Duration = Duration::from_millis(100);
 
 /// Work for the store.
 pub enum StoreWork {
@@ -139,6 +141,9 @@ pub fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>
             match &done {
                 Ok(()) => tracing::info!(?task, took_ms, "database task completed"),
                 Err(error) => tracing::warn!(?task, %error, took_ms, "database task failed"),
+            }
+            if done.is_err() {
+                std::thread::sleep(AFTER_FAILURE);
             }
             let ended = match &done {
                 Ok(()) => Ended::Done,

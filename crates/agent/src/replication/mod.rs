@@ -68,6 +68,8 @@ enum Input {
         halted: Option<wire::Note>,
         /// Why heartbeats have not committed for a while.
         blocked: Option<Note>,
+        /// A client has committed while the heartbeat waits for a lock.
+        client_committed: bool,
     },
     /// A primary asks for a failsafe confirmation.
     Confirm(SyncSender<Option<Duration>>),

@@ -178,6 +178,7 @@ pub fn server(
     })?;
     worker::start("server-look", move || {
         let (mut resolved, mut progress, mut answered) = (0, Progress::default(), clock::now());
+        let (mut logged, mut client_commit) = (0, Duration::ZERO);
         loop {
             let asked = clock::now();
             let doubted = pace.doubted(&mut resolved);
@@ -187,19 +188,32 @@ pub fn server(
             let Inspection { mut local, lag, halted, refuses_sessions } = inspector.inspect(doubted);
             let (now, canary) = (clock::now(), canary::lock(&canary).clone());
             let mut can_finish = !refuses_sessions;
+            let mut client_committed = false;
             if let Server::Up(up) = &mut local.server {
+                // A lock on the heartbeat's own tables does not stop clients.
+                let has_advanced = std::mem::replace(&mut logged, up.written.sequence()) != logged;
+                client_committed = has_advanced && up.waiting == 0 && canary.waits_for_lock(now);
+                client_commit = if client_committed { now } else { client_commit };
                 (up.canary, answered, can_finish) = (canary.judge(now), now, !up.out_of_space);
             }
             let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
             let commits = commits_while_silent(&local.server, asked, canary.committed());
             local.busy = canary.waits_for_lock(now) || ((progresses || commits) && can_finish);
-            let blocked = canary.committed().filter(|at| now >= *at + BLOCKED).and_then(|_| match canary.rejection() {
-                Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
-                None => {
-                    local.busy.then(|| inspector.blocker().unwrap_or_else(|| Note::new("replication-primary-busy")))
+            let blocked = canary.committed().filter(|at| now >= client_commit.max(*at) + BLOCKED).and_then(|_| {
+                match canary.rejection() {
+                    Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
+                    None => {
+                        local.busy.then(|| inspector.blocker().unwrap_or_else(|| Note::new("replication-primary-busy")))
+                    }
                 }
             });
-            inbox.put(Input::ServerFacts { event: Event::ServerFacts { local, asked }, lag, halted, blocked });
+            inbox.put(Input::ServerFacts {
+                event: Event::ServerFacts { local, asked },
+                lag,
+                halted,
+                blocked,
+                client_committed,
+            });
             pace.wait(&rung, asked);
         }
     })

@@ -16,7 +16,7 @@ use crate::registry::pair;
 use crate::shared::ids::WATCHDOG as ID;
 use crate::shared::memo::runs_on;
 use crate::shared::placement::named_hosts;
-use crate::shared::{agent_config, links, own_unit, plain_file, render, units};
+use crate::shared::{agent_config, ids, links, own_unit, plain_file, render, units};
 use crate::{kubernetes, vip};
 
 pub struct Watchdog;
@@ -26,6 +26,17 @@ const UNIT: &str = "quorate-watchdog.service";
 
 fn endpoint_vips(cluster: &Cluster) -> impl Iterator<Item = &Vip> {
     cluster.vips().filter(|(endpoint, _)| endpoint.address_by == Owner::Quorate).map(|(_, vip)| vip)
+}
+
+/// Whether a stall of this watched unit affects the clients of a virtual IP that has this verdict.
+pub fn vip_needs(verdict: &str, unit: &str) -> bool {
+    matches!(
+        (verdict, unit),
+        (_, vip::UNIT)
+            | (ids::BALANCER, units::BALANCER)
+            | (ids::GATEWAY, units::GATEWAY | page::UNIT)
+            | (ids::BOOTSTRAP, units::BOOTSTRAP)
+    )
 }
 
 /// `None` if the host needs no watchdog.

@@ -14,6 +14,7 @@ mod decide;
 mod lasting;
 pub mod quarantine;
 mod shutdown;
+mod split;
 
 use std::time::Duration;
 
@@ -23,6 +24,7 @@ use wire::{Note, code};
 pub use decide::{Act, can_rejoin, decide};
 pub use lasting::{CatchUp, Since};
 pub use shutdown::Shutdown;
+pub use split::rival_size;
 
 /// Members that have waited for each other for so long are stuck: a group that can form by itself does so within a few
 /// seconds of its last member's coming.

@@ -13,6 +13,8 @@ pub(super) const DETECTION_MS: i64 = 3000;
 const ABANDONED_MS: i64 = 600_000;
 /// A failover can complete this long after its cause has ended, as when a partition heals.
 const AFTERMATH_MS: i64 = 10_000;
+/// For this long, a command without a result is taken to be running.
+const UNFINISHED_MS: i64 = 30_000;
 /// By this much, the end of an outage can follow its failover.
 const RECOVERY_MS: i64 = 60_000;
 /// Writes can stop this long before the agent records the repair that stopped them.
@@ -53,7 +55,10 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
         // What fails during a drill, or after the loss of a host, is no doing of the command itself.
         let planned = command.filter(|start| entries[*start].at_ms > fault_ms);
         // A command without a result may have been killed long before, so the failure keeps its own reason.
-        let planned = planned.filter(|start| entries[*start].argument("action").is_some_and(|id| ended.contains(id)));
+        let planned = planned.filter(|start| {
+            let start = &entries[*start];
+            entry.at_ms - start.at_ms <= UNFINISHED_MS || start.argument("action").is_some_and(|id| ended.contains(id))
+        });
         let command = planned.and_then(|start| entries[start].argument("command")).map(str::to_owned);
         match (entry.kind, command) {
             (Kind::Fault, _) => fault_ms = entry.at_ms,
@@ -80,6 +85,11 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                 if command.is_none() {
                     cause = cause.or_else(|| late_failure(entry, &entries[place..]));
                     cause = of_stopped_writes(entries, entry.at_ms - downtime_ms.unwrap_or(0)..=entry.at_ms, cause);
+                    // A client's lock can begin the outage, but never causes a kill.
+                    cause = cause.map(|cause| match cause.kind {
+                        Kind::WritesBlocked => later_kill(cause, &entries[..place]).unwrap_or(cause),
+                        _ => cause,
+                    });
                 }
                 let note = match (cause, command) {
                     (Some(cause), _) => reworded(entry, Note::new("history-failover")).with_note("cause", &cause.note),
@@ -99,6 +109,11 @@ fn late_failure<'a>(failover: &Entry, later: &'a [Entry]) -> Option<&'a Entry> {
     soon.find(|it| {
         it.kind == Kind::MemberFailed && affects_primary(it) && it.host.as_deref() == failover.argument("from")
     })
+}
+
+fn later_kill<'a>(blocked: &Entry, earlier: &'a [Entry]) -> Option<&'a Entry> {
+    let mut since = earlier.iter().rev().take_while(|it| it.at_ms >= blocked.at_ms);
+    since.find(|it| it.note.code == "history-server-killed" && it.host == blocked.host)
 }
 
 /// The best explanation of a period without writes. `first` is the first failure, which may be only a symptom.

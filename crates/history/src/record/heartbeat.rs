@@ -42,6 +42,8 @@ impl HeartbeatTracker {
 
     /// Returns an event for the first report of an episode.
     pub fn blocked(&mut self, reason: Note, at_ms: i64) -> Option<(i64, Event)> {
+        // A new primary may be unable to commit its first heartbeat.
+        self.stalled |= self.latest_ms.is_none();
         let is_new = self.blocked_ms.replace(at_ms).is_none_or(|before_ms| at_ms - before_ms >= EPISODE_MS);
         is_new.then_some((at_ms, Event::WritesBlocked(reason)))
     }
@@ -51,7 +53,7 @@ impl HeartbeatTracker {
         self.latest_ms
     }
 
-    /// False on a host that has never committed a heartbeat, such as a standalone server.
+    /// False on a host that has never tried to commit a heartbeat, such as a standalone server.
     pub fn is_stalled(&self) -> bool {
         self.stalled
     }
@@ -89,5 +91,6 @@ mod tests {
         let mut tracker = HeartbeatTracker::default();
         let recorded = [0, 3000, 6000, 12_000].map(|ms| tracker.blocked(Note::new("agent-no-writer"), ms).is_some());
         assert_eq!(recorded, [true, false, false, true]);
+        assert!(tracker.is_stalled(), "it has never committed");
     }
 }

@@ -20,6 +20,10 @@ pub struct Blocker {
 impl Blocker {
     /// Needs `PROCESS`.
     pub fn find(session: &mut Session) -> Option<Self> {
+        // The role moves as soon as the heartbeat is overdue, which aborts that transaction.
+        if let Ok(Some(note)) = blocker::writer_row_holder(session) {
+            return Some(Self { note, blocks_cluster: false });
+        }
         if !hindrance::is_heartbeat_overdue() {
             return None;
         }

@@ -7,8 +7,8 @@ use host_system::{Error, store};
 use net::probes::{LIMIT, ProbeResult, http};
 use wire::{AGENT_PORT, Note};
 
-use super::{Divergence, Status, safeguards};
-use crate::mariadb::{DATA, Session, takes_writes};
+use super::{Divergence, Status, safeguards, writer};
+use crate::mariadb::{DATA, Session, blocker, takes_writes};
 
 /// The writer beats once a second. A member that is merely slow pauses the others too, and still gets the beats.
 const STALLED_MS: u64 = 5_000;
@@ -46,8 +46,10 @@ pub fn note_switched_off(session: &mut Session) -> Result<(), Error> {
 /// Whether this member could be the writer. Of a server that does not answer the member's own probe speaks.
 pub fn could_write() -> ProbeResult {
     let asked = "SELECT @@GLOBAL.wsrep_on, @@GLOBAL.read_only, @@GLOBAL.wsrep_reject_queries";
-    let said = Session::open(LIMIT).and_then(|mut session| session.first::<(String, String, String)>(asked));
-    let Ok(Some((on, read_only, rejects))) = said else { return ProbeResult::good() };
+    let Ok(mut session) = Session::open(LIMIT) else { return ProbeResult::good() };
+    let Ok(Some((on, read_only, rejects))) = session.first::<(String, String, String)>(asked) else {
+        return ProbeResult::good();
+    };
     let refuses =
         |name, value| ProbeResult::bad(Note::new("galera-refuses-writes").with("variable", name).with("value", value));
     match () {
@@ -57,9 +59,19 @@ pub fn could_write() -> ProbeResult {
         () if on == "0" => ProbeResult::bad(Note::new("galera-switched-off")),
         () if !takes_writes(&read_only) => refuses("read_only", "OFF"),
         () if rejects != "NONE" => refuses("wsrep_reject_queries", "NONE"),
+        () if is_locked(&mut session) => ProbeResult::bad(Note::new("galera-locked")),
+        // Only a warning, because a deployment starts the agents before it creates the table.
+        () if writer::is_missing(&writer::read(&mut session)) => {
+            ProbeResult { note: Some(Note::new("database-no-table")), ..ProbeResult::good() }
+        }
         // Only a warning: a diverged member still becomes the writer if no other does.
         () => ProbeResult { note: Divergence::read().note().or_else(safeguards::hazard), ..ProbeResult::good() },
     }
+}
+
+/// Not the short lock at the end of a backup.
+fn is_locked(session: &mut Session) -> bool {
+    is_heartbeat_overdue() && blocker::lock_holder(session, "galera-locked-by").is_ok_and(|holder| holder.is_some())
 }
 
 /// That this member has told all others to wait, and has taken in nothing of the writer's for a while.

@@ -16,11 +16,19 @@ const MAX_AGE: Duration = Duration::from_secs(3);
 /// Retransmissions, which take about 1.5 s.
 const MAX_UNANSWERED: u32 = 3;
 
+/// What the other members learn about this one.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct MemberReport {
+    pub condition: Condition,
+    /// See [`super::Status::view`].
+    pub view: Vec<String>,
+}
+
 #[derive(Debug, Serialize, Deserialize)]
 pub struct QuarantineReport {
     /// On [`clock::now`].
     pub at: Duration,
-    pub condition: Condition,
+    pub member: MemberReport,
     /// The server may be isolated.
     pub isolated: bool,
     pub note: Option<Note>,

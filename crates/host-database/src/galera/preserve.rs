@@ -19,6 +19,8 @@ use crate::agent;
 use crate::mariadb::{DATA, Session};
 
 pub(super) const ONLY_COPY: &str = "galera-only-copy";
+/// Marks data that has continued in a second primary component.
+const FORKED: &str = "quorate-forked";
 /// Every server has this file, and only an SST replaces it.
 const TABLESPACE: &str = "ibdata1";
 /// The SST keeps these, and the server then overwrites them.
@@ -43,6 +45,12 @@ pub fn note_eviction(session: &mut Session) -> Result<(), Error> {
     Ok(())
 }
 
+/// Makes the next start request an SST. The fork has the cluster's UUID, so Galera would otherwise apply an incremental
+/// transfer on top of it.
+pub fn mark_forked() -> Result<(), Error> {
+    json_file::publish(Path::new(DATA).join(FORKED), &true)
+}
+
 /// Why the member must not be restarted automatically.
 pub fn restart_refusal() -> Option<Note> {
     let data = Path::new(DATA);
@@ -53,6 +61,13 @@ pub fn restart_refusal() -> Option<Note> {
 /// Runs before each start of the server.
 pub(super) fn before_start() -> Result<(), Error> {
     let data = Path::new(DATA);
+    if data.join(FORKED).exists() {
+        // Clients may have written to it, as to an evicted writer.
+        json_file::publish(data.join(EVICTED), &true)?;
+        ["grastate.dat", "gvwstate.dat", FORKED]
+            .iter()
+            .try_for_each(|name| store::remove_if_present(&data.join(name)))?;
+    }
     // The links from before an interrupted SST are the only complete copy.
     if data.join(".sst").exists() && data.join(GALERA_PRESERVED).join(PENDING).exists() {
         return Ok(());

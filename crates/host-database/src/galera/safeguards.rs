@@ -1,13 +1,16 @@
 //! The settings and states on which Galera's guarantees depend. Settings are restored. States that only an operator can
 //! repair are published for `status` and the agent. Changes need root.
 
-use host_system::{Error, json_file};
+use std::path::Path;
+
+use host_system::{Error, json_file, store};
 use wire::Note;
 
 use crate::mariadb::guarded::{self, Guarded};
 use crate::mariadb::{Session, Trouble};
 
 const HAZARD: &str = "/run/quorate/galera-hazard.json";
+const SPLIT: &str = "/run/quorate/galera-split";
 const VARIABLES: &[Guarded<'_>] = &[
     // With other values, members apply a write differently or not at all.
     Guarded { name: "binlog_format", value: "ROW" },
@@ -31,7 +34,7 @@ pub fn restore_settings(session: &mut Session) -> Result<(), Trouble> {
     // The distribution's server runs without a provider until the first deployment restarts it.
     let Some(options) = options.filter(|options| !options.is_empty()) else { return Ok(()) };
     let binlog = if has_binlog(session)? { BINLOG } else { &[] };
-    guarded::restore(session, "galera", &[guarded::DURABLE, VARIABLES, binlog].concat())?;
+    guarded::restore(session, "galera", &[guarded::COMMON, VARIABLES, binlog].concat())?;
     for (name, found, value) in changed_options(&options) {
         session.change(&format!("SET GLOBAL wsrep_provider_options = '{name}={value}'"))?;
         guarded::record("galera", name, found, value);
@@ -67,9 +70,14 @@ pub fn publish_hazard(session: &mut Session) -> Result<(), Error> {
     json_file::publish(HAZARD, &note)
 }
 
-/// The last result of [`publish_hazard`].
+/// Publishes whether this member is in one of two primary components.
+pub fn publish_split(is_split: bool) -> Result<(), Error> {
+    if is_split { json_file::publish(SPLIT, &true) } else { store::remove_if_present(Path::new(SPLIT)) }
+}
+
+/// The last results of [`publish_split`] and [`publish_hazard`].
 pub fn hazard() -> Option<Note> {
-    json_file::read(HAZARD)
+    Path::new(SPLIT).exists().then(|| Note::new("galera-split")).or_else(|| json_file::read(HAZARD))
 }
 
 #[cfg(test)]

@@ -158,6 +158,12 @@ impl Status {
         }
     }
 
+    /// The addresses of the primary component's members; empty outside of one.
+    pub fn view(&self) -> Vec<String> {
+        let is_member = self.primary && !self.incoming.is_empty();
+        self.incoming.split(',').filter(|_| is_member).map(|address| address.trim().to_owned()).collect()
+    }
+
     /// The votes without data. An arbitrator has an empty entry in the list of addresses.
     pub fn arbitrators(&self) -> usize {
         if self.incoming.is_empty() { 0 } else { self.incoming.split(',').filter(|e| e.trim().is_empty()).count() }

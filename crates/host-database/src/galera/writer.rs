@@ -3,7 +3,10 @@
 //! Each statement is one transaction that Galera certifies on all members: of two that name the same epoch, at most
 //! one changes the row.
 
-use crate::mariadb::{Session, Trouble, literal};
+use host_system::history::notice_repair;
+use wire::Note;
+
+use crate::mariadb::{Session, Trouble, literal, sql};
 
 /// The agreement as this member has it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,6 +25,22 @@ pub fn read(session: &mut Session) -> Result<Option<Writer>, Trouble> {
     Ok(row.map(|(host, epoch, beat)| Writer { host, epoch, beat }))
 }
 
+/// Whether the table or its row does not exist.
+pub fn is_missing(row: &Result<Option<Writer>, Trouble>) -> bool {
+    matches!(row, Ok(None) | Err(Trouble::Missing(_)))
+}
+
+/// Recreates the table or its row after an administrator has deleted it. The agents' privileges outlast it. Root only.
+pub fn recreate(session: &mut Session, last_epoch: u64) -> Result<(), Trouble> {
+    let [table, row] = sql::writer_table(last_epoch + 1);
+    session.change("CREATE DATABASE IF NOT EXISTS quorate CHARACTER SET utf8mb4")?;
+    session.change(&table)?;
+    if session.change(&row)? == 1 {
+        notice_repair(Some("galera"), Note::new("history-writer-table-recreated"));
+    }
+    Ok(())
+}
+
 /// Waits until this member has taken in all that the group has written until now.
 pub fn keep_up(session: &mut Session) -> Result<(), Trouble> {
     session.change("SET SESSION wsrep_sync_wait = 1")?;
@@ -31,7 +50,7 @@ pub fn keep_up(session: &mut Session) -> Result<(), Trouble> {
 /// Makes a session fit for [`claim`] and [`beat`]: one that meets a lock, of the row or of a backup, gives up soon instead of
 /// queueing.
 pub fn prepare(session: &mut Session) -> Result<(), Trouble> {
-    session.change("SET SESSION innodb_lock_wait_timeout = 1, lock_wait_timeout = 1").map(|_| ())
+    session.change("SET SESSION innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, tx_read_only = 0").map(|_| ())
 }
 
 /// Names `host` the writer, if the row is still at this epoch and beat; whether it was. A beat that came in between

@@ -1,5 +1,6 @@
 //! Finds the client session that delays commits. Statement text is never reported, because it can contain data.
 
+use components::server::AGENT_ACCOUNT;
 use wire::Note;
 
 use super::{Session, Trouble};
@@ -8,6 +9,9 @@ use super::{Session, Trouble};
 const HOLDS_LOCK: &str = "ID IN (SELECT THREAD_ID FROM information_schema.METADATA_LOCK_INFO \
     WHERE LOCK_MODE IN ('MDL_BACKUP_FTWRL1', 'MDL_BACKUP_FTWRL2', 'MDL_BACKUP_WAIT_COMMIT') \
     OR (TABLE_SCHEMA = 'quorate' AND LOCK_MODE IN ('MDL_SHARED_READ_ONLY', 'MDL_SHARED_NO_READ_WRITE')))";
+/// An open transaction that has written the row, or selected it for update.
+const HOLDS_WRITER_ROW: &str = "ID IN (SELECT THREAD_ID FROM information_schema.METADATA_LOCK_INFO \
+    WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'writer' AND LOCK_MODE = 'MDL_SHARED_WRITE')";
 pub(crate) const RUNS_LONG: &str =
     "COMMAND IN ('Query', 'Execute', 'Bulk_execute') AND TIME >= 1 AND STATE NOT LIKE 'Waiting for%lock'";
 const COMMITS: &str = "STATE IN ('Commit', 'Commit implicit', 'Writing to binlog')";
@@ -23,6 +27,12 @@ pub fn find(session: &mut Session) -> Result<Option<Note>, Trouble> {
 /// The holder of a lock on all writes, as the arguments of this message.
 pub(crate) fn lock_holder(session: &mut Session, code: &str) -> Result<Option<Note>, Trouble> {
     Ok(oldest(session, code, HOLDS_LOCK)?.map(|(note, _)| note))
+}
+
+/// The client that has locked the row of Galera's writer.
+pub(crate) fn writer_row_holder(session: &mut Session) -> Result<Option<Note>, Trouble> {
+    let condition = format!("USER <> '{AGENT_ACCOUNT}' AND {HOLDS_WRITER_ROW}");
+    Ok(oldest(session, "galera-heartbeat-locked-by", &condition)?.map(|(note, _)| note))
 }
 
 /// The oldest commit that meets the condition, or else the oldest such statement.

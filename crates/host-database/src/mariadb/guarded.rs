@@ -12,8 +12,13 @@ pub struct Guarded<'v> {
     pub value: &'v str,
 }
 
-/// A committed transaction survives a power loss.
-pub const DURABLE: &[Guarded<'_>] = &[Guarded { name: "innodb_flush_log_at_trx_commit", value: "1" }];
+/// For every kind of cluster.
+pub const COMMON: &[Guarded<'_>] = &[
+    // A committed transaction survives a power loss.
+    Guarded { name: "innodb_flush_log_at_trx_commit", value: "1" },
+    // Only new sessions inherit it, so the heartbeat would not notice. A replica would keep it after its promotion.
+    Guarded { name: "tx_read_only", value: "0" },
+];
 
 /// The variables that differ, with their current values.
 pub fn changed<'v>(session: &mut Session, variables: &[Guarded<'v>]) -> Result<Vec<(Guarded<'v>, String)>, Trouble> {

@@ -18,6 +18,7 @@ pub mod neighbours;
 mod option_files;
 mod options;
 pub mod orphans;
+pub mod root_login;
 pub mod schemas;
 mod session;
 pub mod settings;

@@ -16,7 +16,7 @@ use mysql::{ClientIdentity, Conn, FromRowError, OptsBuilder, SslOpts};
 use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 
-use super::{SOCKET, not_started};
+use super::{SOCKET, not_started, root_login};
 
 /// What a server says to an account that it does not know (1045, 1698) or that may not do this (1044, 1142, 1143).
 const DENIED: [u16; 5] = [1044, 1045, 1142, 1143, 1698];
@@ -143,8 +143,10 @@ impl Session {
             .read_timeout(Some(limit))
             .write_timeout(Some(limit))
             // Given here, it is not asked of the server, which might refuse to say.
-            .max_allowed_packet(Some(packet));
-        Ok(Conn::new(options)?.into())
+            .max_allowed_packet(Some(packet))
+            // With another global value, heartbeats would never commit, and health checks would read an old snapshot.
+            .init(vec!["SET SESSION autocommit = 1"]);
+        Ok(root_login::connect(options, socket)?.into())
     }
 
     /// The library's connection, for streamed results and bulk loads.

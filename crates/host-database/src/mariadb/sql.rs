@@ -25,7 +25,8 @@ fn connect() -> Result<Option<Conn>, Error> {
     match Conn::new(options) {
         Ok(mut connection) => {
             // Texts are written for a server that knows backslashes. One that refuses this refuses the rest as well.
-            let _ = connection.query_drop("SET SESSION sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION'");
+            let _ = connection
+                .query_drop("SET SESSION sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION', autocommit = 1");
             Ok(Some(connection))
         }
         Err(mysql::Error::IoError(_) | mysql::Error::DriverError(_)) => Ok(None),
@@ -109,14 +110,15 @@ pub fn observe_writer_table() -> Result<Difference, Error> {
 pub fn apply_writer_table(store: &Store, cluster: &str) -> Result<(), Error> {
     store.own(cluster, "table:quorate.writer", || Ok(Before::Nothing))?;
     let mut connection = connected()?;
-    connection
-        .query_drop(
-            "CREATE TABLE IF NOT EXISTS quorate.writer (\
-             id TINYINT UNSIGNED NOT NULL PRIMARY KEY CHECK (id = 1), host VARCHAR(64) NOT NULL, \
-             epoch BIGINT UNSIGNED NOT NULL, beat BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB",
-        )
-        .map_err(sql)?;
-    connection.query_drop("INSERT IGNORE INTO quorate.writer VALUES (1, '', 0, 0)").map_err(sql)
+    writer_table(0).into_iter().try_for_each(|statement| connection.query_drop(statement)).map_err(sql)
+}
+
+/// The statements that create the table and its row, with no writer in this epoch.
+pub(crate) fn writer_table(epoch: u64) -> [String; 2] {
+    let create = "CREATE TABLE IF NOT EXISTS quorate.writer (\
+        id TINYINT UNSIGNED NOT NULL PRIMARY KEY CHECK (id = 1), host VARCHAR(64) NOT NULL, \
+        epoch BIGINT UNSIGNED NOT NULL, beat BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB";
+    [create.to_owned(), format!("INSERT IGNORE INTO quorate.writer VALUES (1, '', {epoch}, 0)")]
 }
 
 /// How MariaDB stores that an account asks for a certificate of its authority.

@@ -1,6 +1,7 @@
 //! Reads a replica's own binary log to decide whether it needs a clone: after an errant transaction, and after its applier
 //! has passed the point of an error or a manual restart.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
@@ -11,12 +12,16 @@ use mysql::prelude::Queryable;
 use wire::Note;
 
 use super::relay::{Event, gtid_of};
-use super::{COMPONENT, binary_log, divergence, instance};
+use super::{COMPONENT, binary_log, divergence, instance, source_login};
 use crate::mariadb::{Session, Trouble, literal};
 
 const LIMIT: Duration = Duration::from_secs(60);
 /// The error for an event larger than `max_allowed_packet`, or a damaged one. A retry would fail too.
 const UNREADABLE: u16 = 1220;
+
+const OBJECTS: &str = "SELECT 0, BINARY SCHEMA_NAME, BINARY '' FROM information_schema.SCHEMATA \
+    UNION ALL SELECT 1, BINARY TABLE_SCHEMA, BINARY TABLE_NAME FROM information_schema.TABLES \
+    UNION ALL SELECT 2, BINARY User, BINARY Host FROM mysql.global_priv";
 
 pub(super) fn run(data: &Path) -> Result<(), Error> {
     let mut session = Session::open_for_large_rows(LIMIT)?;
@@ -51,10 +56,18 @@ fn discard_harmless(session: &mut Session, errant: &Position) -> Result<bool, Er
     session.change("STOP ALL SLAVES")?;
     let (logged, applied) = binary_log::positions(session)?;
     let replicated = |gtid: &Position| applied.covers(gtid) && gtid.domains().all(|(_, it)| it.server != errant.server);
-    let mut harmless = true;
-    let complete =
-        scan(session, replicated, |gtid, kind, text| harmless &= replicated(gtid) || is_harmless(kind, text))?;
-    if !(complete && harmless) {
+    let mut effects = BTreeSet::new();
+    let complete = scan(session, replicated, |gtid, kind, text| {
+        effects.extend(effect(kind, text).filter(|_| !replicated(gtid)));
+    })?;
+    let harmless = match Vec::from_iter(effects)[..] {
+        _ if !complete => false,
+        [] => true,
+        // Both together could replace an object with an empty one.
+        [Effect::MayCreate | Effect::MayDrop] => has_primarys_objects(session)?,
+        _ => false,
+    };
+    if !harmless {
         return Ok(false);
     }
     if binary_log::positions(session)?.0 != logged {
@@ -97,9 +110,28 @@ fn scan(
     Ok(false)
 }
 
-fn is_harmless(kind: &str, description: &str) -> bool {
+/// Whether the same schemas, tables and accounts exist on the primary.
+fn has_primarys_objects(replica: &mut Session) -> Result<bool, Trouble> {
+    let Some(source) = replica.named("SHOW SLAVE STATUS")?.first().and_then(source_login) else { return Ok(false) };
+    let objects = |session: &mut Session| session.rows::<(u8, Vec<u8>, Vec<u8>)>(OBJECTS).map(BTreeSet::from_iter);
+    // Otherwise an unreachable primary would keep this replica from following the next one.
+    let expected = Session::open_reserved(&source, LIMIT).and_then(|mut primary| objects(&mut primary));
+    Ok(expected.ok() == Some(objects(replica)?))
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Effect {
+    /// `CREATE … IF NOT EXISTS`
+    MayCreate,
+    /// `DROP … IF EXISTS`
+    MayDrop,
+    Unknown,
+}
+
+/// `None` for an event that changes no data.
+fn effect(kind: &str, description: &str) -> Option<Effect> {
     if !matches!(kind, "Query" | "Query_compressed") {
-        return matches!(kind, "Binlog_checkpoint" | "Rotate" | "Stop" | "Xid");
+        return (!matches!(kind, "Binlog_checkpoint" | "Rotate" | "Stop" | "Xid")).then_some(Effect::Unknown);
     }
     let mut statement = match description.strip_prefix("use `").and_then(|rest| rest.split_once("`; ")) {
         Some((schema, statement)) if !schema.contains('`') => statement,
@@ -110,9 +142,14 @@ fn is_harmless(kind: &str, description: &str) -> bool {
     {
         statement = rest;
     }
-    let words: Vec<_> = statement.split_whitespace().take(2).map(str::to_ascii_uppercase).collect();
+    let words: Vec<_> = statement.split_whitespace().take(5).map(str::to_ascii_uppercase).collect();
     let words: Vec<_> = words.iter().map(String::as_str).collect();
-    matches!(words[..], ["FLUSH", _] | ["ANALYZE" | "OPTIMIZE", "TABLE" | "TABLES"] | ["COMMIT"])
+    match words[..] {
+        ["FLUSH", _, ..] | ["ANALYZE" | "OPTIMIZE", "TABLE" | "TABLES", ..] | ["COMMIT"] => None,
+        ["CREATE", "DATABASE" | "SCHEMA" | "TABLE" | "USER", "IF", "NOT", "EXISTS"] => Some(Effect::MayCreate),
+        ["DROP", "DATABASE" | "SCHEMA" | "TABLE" | "USER", "IF", "EXISTS", _] => Some(Effect::MayDrop),
+        _ => Some(Effect::Unknown),
+    }
 }
 
 #[cfg(test)]
@@ -124,18 +161,21 @@ mod tests {
         for statement in
             ["flush privileges", "use `a`; ANALYZE TABLE t", "/* cron */ optimize\ntable t", "FLUSH /*!40101 */ TABLES"]
         {
-            assert!(is_harmless("Query", statement), "{statement}");
+            assert_eq!(effect("Query", statement), None, "{statement}");
         }
         for statement in [
             "ANALYZE DELETE FROM t",
             "REPAIR TABLE t",
             "CREATE USER flush",
+            "CREATE OR REPLACE TABLE t (n INT)",
             "/*!DROP TABLE */ flush , t",
             "use `a``; flush b`; DROP TABLE t",
             "",
         ] {
-            assert!(!is_harmless("Query", statement), "{statement}");
+            assert_eq!(effect("Query", statement), Some(Effect::Unknown), "{statement}");
         }
-        assert!(!is_harmless("Write_rows_v1", "flush tables") && is_harmless("Rotate", ""));
+        assert_eq!([effect("Write_rows_v1", "flush tables"), effect("Rotate", "")], [Some(Effect::Unknown), None]);
+        assert_eq!(effect("Query", "create database if not exists a"), Some(Effect::MayCreate));
+        assert_eq!(effect("Query", "DROP TABLE IF EXISTS `a`.`t` /* generated by server */"), Some(Effect::MayDrop));
     }
 }

@@ -5,8 +5,10 @@
 
 use std::time::Duration;
 
-use super::{Site, accounts};
-use crate::mariadb::{Session, Trouble, blocker, literal};
+use host_system::pause;
+
+use super::{COMPONENT, Site, accounts};
+use crate::mariadb::{Session, Trouble, blocker, literal, root_login};
 
 /// A heartbeat is not abandoned, because the next one would wait for its row lock, and mistake it for a client.
 const LIMIT: Duration = Duration::from_secs(3600);
@@ -32,6 +34,12 @@ pub fn beat(site: &Site, kept: &mut Option<Session>) -> Beat {
             written => written,
         };
         let outcome = written.map_or_else(classify, |()| Beat::Committed);
+        if outcome == Beat::Committed
+            && pause::current().is_none()
+            && let Err(error) = root_login::restore(session, COMPONENT)
+        {
+            tracing::warn!(%error, "cannot restore root's login over the socket");
+        }
         Ok(if outcome == Beat::Locked && blocker::has_slow_commit(session)? { Beat::Failed } else { outcome })
     });
     let outcome = outcome.unwrap_or_else(classify);

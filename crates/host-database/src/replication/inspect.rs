@@ -6,19 +6,21 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use failover::{BinaryLog, LocalState, Position, Server, Source, Up};
-use host_system::{Error, disk, processes, systemd};
+use host_system::{Error, clock, disk, processes, systemd};
 use wire::Note;
 use wire::database::replication::{FILTERED, WAS_FILTERED};
 
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
-use super::{Site, accounts, binary_log, divergence, filter, instance, place};
+use super::{Site, accounts, binary_log, divergence, filter, instance, log_files, place};
 use crate::mariadb::{Session, Trouble, blocker, takes_writes};
 
 /// For each answer of the server.
 const LIMIT: Duration = Duration::from_millis(500);
 /// MariaDB's "the source cannot give what this replica asks for".
 const NOT_THERE: &str = "1236";
+/// `RESET MASTER` deletes the index of the binary log, and recreates it at once.
+const INDEX_GRACE: Duration = Duration::from_secs(2);
 /// The relay log cannot be read, or cannot be written.
 const RELAY_ERRORS: [(&str, &str); 2] = [("last_sql_errno", "1594"), ("last_io_errno", "1595")];
 
@@ -44,11 +46,12 @@ pub struct Inspector {
     filtered: Option<(String, bool)>,
     /// The server process whose relay log ran out of space.
     relay_failed: Option<PathBuf>,
+    index_missing_since: Option<Duration>,
 }
 
 impl Inspector {
     pub fn new(site: Site, settings: Settings) -> Self {
-        Self { site, settings, session: None, filtered: None, relay_failed: None }
+        Self { site, settings, session: None, filtered: None, relay_failed: None, index_missing_since: None }
     }
 
     /// With `reconnect`, the server must also accept a new connection.
@@ -90,7 +93,8 @@ impl Inspector {
         let unparsed = || Trouble::Silent("cannot parse the server's responses".to_owned());
         let mut up = read.judge(&self.site, instance).ok_or_else(unparsed)?;
         up.out_of_space = disk::full(&self.site.data_dir);
-        up.settings_changed = self.settings.have_changed(session, read.role())?;
+        up.settings_changed =
+            self.settings.have_changed(session, read.role())? || log_files::need_repair(&self.site.data_dir);
         // After the position, so that an intact log vouches for every commit up to it.
         up.log = if self.has_relay_failed(&read, &up) { BinaryLog::Failed } else { self.log(session, &up)? };
         self.track_applier(&read, &up);
@@ -134,8 +138,12 @@ impl Inspector {
         if self.filtered.is_none() && up.waiting == 0 {
             self.filtered = Some((up.instance.clone(), binary_log::is_filtered(session)?));
         }
+        let now = clock::now();
+        self.index_missing_since =
+            log_files::lacks_index(&self.site.data_dir).then(|| self.index_missing_since.unwrap_or(now));
         Ok(match self.filtered {
             Some((_, true)) => BinaryLog::Filtered,
+            _ if self.index_missing_since.is_some_and(|since| now >= since + INDEX_GRACE) => BinaryLog::Failed,
             _ if binary_log::has_failed(session)? => BinaryLog::Failed,
             _ => BinaryLog::Complete,
         })
@@ -308,7 +316,8 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
         // A stranger is nobody's name.
         host: host.unwrap_or(address).to_owned(),
         io: field("slave_io_running") != "No",
-        sql: field("slave_sql_running") == "Yes" && !filters,
+        // A delayed replica could not take over in time. Following the primary again removes the delay.
+        sql: field("slave_sql_running") == "Yes" && !filters && matches!(field("sql_delay"), "" | "0"),
         received: field("gtid_io_pos").parse().ok()?,
         // Not before the filter is gone: one in a file of options would spoil every new copy.
         diverged: field("last_io_errno") == NOT_THERE

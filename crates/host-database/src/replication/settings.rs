@@ -1,7 +1,7 @@
 //! The variables that replication's guarantee depends on. The protocol itself manages `read_only` and the semi-sync switches.
 
 use super::COMPONENT;
-use crate::mariadb::guarded::{self, DURABLE, Guarded};
+use crate::mariadb::guarded::{self, COMMON, Guarded};
 use crate::mariadb::{Session, Trouble};
 
 const REQUIRED: &[Guarded<'_>] = &[
@@ -60,7 +60,7 @@ impl Settings {
             Role::Unassigned => None,
         };
         let syncs_relay_log = self.sync_relay_log && matches!(role, Role::Replica { acknowledges: true, .. });
-        let mut required = [REQUIRED, DURABLE].concat();
+        let mut required = [REQUIRED, COMMON].concat();
         required.extend(syncs_relay_log.then_some(SYNCED_RELAY_LOG));
         required.extend(server_id.as_deref().map(|value| Guarded { name: "server_id", value }));
         action(&required)

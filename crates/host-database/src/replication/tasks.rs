@@ -11,7 +11,7 @@ use host_system::{Error, clock, processes};
 
 use super::{
     COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, divergence, events, filter, inspect,
-    instance, place, relay, server, upgrade,
+    instance, log_files, place, relay, server, upgrade,
 };
 use crate::mariadb::{Session, Trouble, guarded, literal, quote};
 
@@ -54,7 +54,8 @@ impl Tasks {
             Task::RestoreSettings => {
                 let mut session = open()?;
                 let role = inspect::role(&mut session)?;
-                Ok(self.settings.restore(&mut session, role)?)
+                self.settings.restore(&mut session, role)?;
+                Ok(log_files::repair(&mut session, &self.site.data_dir)?)
             }
             Task::RestoreReadOnly(on) => restore_read_only(*on),
             Task::RestartLog { after } => restart_log(*after),
@@ -135,6 +136,8 @@ impl Tasks {
         if waiting.values().any(|count| count != "0") {
             return Err(Error::Sql("a commit on this server is waiting for a semi-sync acknowledgement".to_owned()));
         }
+        let delay =
+            status(&mut session)?.and_then(|mut status| status.remove("sql_delay")).filter(|delay| delay != "0");
         instance::renew()?;
         events::rest(&mut session).map_err(sql_error)?;
         self.block_failed_source(&mut session);
@@ -154,6 +157,9 @@ impl Tasks {
         // for ever.
         sql(&mut session, "RESET SLAVE")?;
         sql(&mut session, &self.change_master(address))?;
+        if let Some(delay) = delay {
+            guarded::record(COMPONENT, "MASTER_DELAY", &delay, "0");
+        }
         sql(&mut session, relay::LIMIT_SIZE)?;
         if let Some(filter) = status(&mut session)?.as_ref().and_then(filter::of) {
             return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
@@ -191,7 +197,7 @@ impl Tasks {
         let file = |name: &str| literal(&self.certificates.join(name).to_string_lossy());
         format!(
             "CHANGE MASTER TO MASTER_HOST = {}, MASTER_PORT = {}, MASTER_USER = {}, MASTER_PASSWORD = '', \
-             MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 0.5, MASTER_SSL = 1, MASTER_SSL_CA = {}, \
+             MASTER_DELAY = 0, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 0.5, MASTER_SSL = 1, MASTER_SSL_CA = {}, \
              MASTER_SSL_CERT = {}, MASTER_SSL_KEY = {}, MASTER_SSL_VERIFY_SERVER_CERT = 1, \
              MASTER_USE_GTID = slave_pos",
             literal(&source.to_string()),

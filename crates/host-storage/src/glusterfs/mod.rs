@@ -14,7 +14,6 @@ pub mod program;
 pub mod refill;
 mod removals;
 pub mod scrub;
-mod stalls;
 mod withdrawal;
 
 use std::fs;

@@ -6,12 +6,12 @@ use std::time::Duration;
 use std::{fs, thread};
 
 use host_system::json_file::{publish, read};
+use host_system::stalls::{self, StallDetector};
 use host_system::{Error, clock, history, network_quality, processes};
 use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, Watch};
 
-use super::stalls::{self, StallDetector};
 use super::{admission, healing};
 use crate::told;
 
@@ -45,7 +45,7 @@ pub(super) fn is_stalling() -> bool {
 pub(super) fn watch() {
     let mut detector = StallDetector::default();
     loop {
-        if let Err(error) = update(detector.update(stalls::suspension(), clock::now())) {
+        if let Err(error) = update(detector.update(stalls::suspension(BRICK_UNIT), clock::now())) {
             tracing::warn!(%error, "cannot withdraw the brick");
         }
         thread::sleep(INTERVAL);

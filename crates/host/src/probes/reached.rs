@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use net::probes::{LIMIT, ProbeResult, http};
-use wire::reach::ReachReport;
+use wire::Note;
+use wire::reach::{Handicap, ReachReport};
 
 /// Well, unless the agent says that the host leaves one of the choices to another one. An agent that does not know, or does
 /// not answer, is no sign of a closed door; it is looked at by itself.
@@ -19,10 +20,16 @@ pub(super) fn here(agent: SocketAddr, choices: &[String], theirs: &BTreeMap<Stri
             let silent =
                 |ports: &Vec<_>| net::knock(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
             (maintenance || !theirs.get(choice).is_some_and(silent))
-                .then(|| wire::reach::yields(choice, other, maintenance, told.impaired))
+                .then(|| wire::reach::yields(choice, other, maintenance, told.handicaps.get(choice)))
         })
     };
-    let seen = choices.iter().find_map(left).map_or_else(ProbeResult::good, ProbeResult::bad);
+    // No other candidate is fit, so the host keeps serving.
+    let stalls = choices.iter().find_map(|choice| match told.handicaps.get(choice)? {
+        Handicap::Stalling(unit) => Some(Note::new("unit-stalling").with("unit", unit)),
+        Handicap::ImpairedNetwork => None,
+    });
+    let seen =
+        choices.iter().find_map(left).map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);
     let readings = [("shut", shut), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
     readings.fold(seen, |seen, (reading, names)| seen.reading(reading, names.join(" ")))
 }

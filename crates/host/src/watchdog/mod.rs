@@ -6,6 +6,7 @@
 mod hang;
 mod interfaces;
 mod keepalived;
+mod stalling;
 
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -24,6 +25,7 @@ use wire::Note;
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
 
 use self::hang::{HangDetector, Thread};
+use self::stalling::StallingUnits;
 use crate::{faults, probes};
 
 const ROUND: Duration = Duration::from_millis(500);
@@ -37,6 +39,7 @@ const RECHECK_ROUNDS: u32 = 600;
 struct Watchdog {
     store: Store,
     detectors: BTreeMap<String, HangDetector>,
+    stalling: StallingUnits,
     /// Permanent copies of virtual IPs, with the rounds left until each is judged.
     copies: BTreeMap<Assignment, u32>,
     /// The interface that had each of the host's own addresses in the previous round.
@@ -46,8 +49,13 @@ struct Watchdog {
 pub fn run() -> ! {
     systemd::disable_core_dumps();
     let store = Store::new(wire::STATE_DIR);
-    let mut watchdog =
-        Watchdog { store, detectors: BTreeMap::new(), copies: BTreeMap::new(), interfaces: BTreeMap::new() };
+    let mut watchdog = Watchdog {
+        store,
+        detectors: BTreeMap::new(),
+        stalling: StallingUnits::default(),
+        copies: BTreeMap::new(),
+        interfaces: BTreeMap::new(),
+    };
     let mut logged = None;
     loop {
         let _ = sd_notify::notify(&[NotifyState::Watchdog]);
@@ -75,7 +83,7 @@ impl Watchdog {
             self.detectors.remove(name);
             outcome = outcome.and(restart(name));
         }
-        outcome.and(crate::pause::maintain())
+        outcome.and(self.stalling.update(config.units.keys())).and(crate::pause::maintain())
     }
 
     /// Until `apply` has reached a unit, it may run with a configuration that is not the cluster's.

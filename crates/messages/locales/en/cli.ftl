@@ -141,5 +141,6 @@ note-db-failover-warning =
     Automatic failover has not happened because it could lose data. Acknowledged writes are on the last primary, { $primary }, or on its synchronous replicas: { $sync }.
     Promoting { $host } (log position { $log }) permanently discards every acknowledged write that it is missing. Unresponsive hosts: { $silent }.
     To avoid data loss, bring { $primary } or a synchronous replica online instead; the database then recovers automatically. If failover is paused, bring { $primary } online and run `quorate db resume`.
+note-db-failover-behind = { $ahead } has writes that { $host } lacks. To keep them, use --to { $ahead }
 note-db-reinit-warning = The data on { $host } will be replaced with a copy from the primary. The current data is kept as .quorate-old in the data directory, until a later clone needs the space.
 db-go-on = Continue? [y/N]

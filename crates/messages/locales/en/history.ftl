@@ -66,6 +66,7 @@ note-history-drill-inodes = drill: exhausting the inodes of { $path }
 note-history-drill-lock = drill: holding the global read lock
 note-history-drill-setting = drill: setting { $variable } to { $value }
 note-history-hung-unit = the watchdog is restarting { $unit }, which hung
+note-history-stalling-unit = { $unit } is being suspended repeatedly; a virtual IP that needs it moves to a healthy candidate
 note-history-galera-recovered = bootstrapped Galera from this member after a full outage
 
 ## Incidents and availability

@@ -138,5 +138,6 @@ note-db-failover-warning =
     由于可能丢失数据，未执行自动故障切换。上一任主库是 { $primary }，已确认的写入位于该主机或其同步从库：{ $sync }。
     把 { $host } 提升为主库（其日志止于 { $log }）会永久丢失它缺少的所有已确认写入。无响应的主机：{ $silent }。
     也可以恢复 { $primary } 或同步从库：这样不会丢失任何数据，数据库随后自动恢复。若故障切换已暂停，请恢复 { $primary } 并运行 `quorate db resume`。
+note-db-failover-behind = { $ahead } 上有 { $host } 缺少的写入。要保留这些写入，请使用 --to { $ahead }
 note-db-reinit-warning = { $host } 上的数据将被主库数据的副本替换。现有数据会保留在数据目录的 .quorate-old 中，直到以后的克隆需要这部分空间。
 db-go-on = 继续吗？[y/N]

@@ -66,6 +66,7 @@ note-history-drill-inodes = 演练：耗尽 { $path } 的 inode
 note-history-drill-lock = 演练：持有全局读锁
 note-history-drill-setting = 演练：将 { $variable } 设为 { $value }
 note-history-hung-unit = watchdog 正在重启挂起的 { $unit }
+note-history-stalling-unit = { $unit } 被反复挂起，依赖它的虚拟 IP 会移到健康的候选主机
 note-history-galera-recovered = 全部成员停机后，已从此成员重新引导 Galera
 
 ## 事故与可用性

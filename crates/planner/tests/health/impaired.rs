@@ -11,3 +11,18 @@ fn no_quorum_is_left_to_an_impaired_host() {
         assert_eq!(probed.guard("etcd", host).contains("down=node2"), is_refused, "{host}");
     }
 }
+
+#[test]
+fn a_warning_about_another_host_counts_too() {
+    for (code, allowed) in [("network-path", &["node1", "node2"][..]), ("network-peer-impaired", &["node2"])] {
+        let mut probed = Probed::well(Preset::ThreeNode);
+        let reports = probed.reports.get_mut(&HostName::from("node1")).unwrap();
+        let report = reports.iter_mut().find(|report| report.name == wire::network::PROBE).unwrap();
+        report.note = Some(Note::new(code).with("hosts", "node2"));
+        assert_eq!(state_of(&probed.health(), "database").0, State::Degraded, "{code}");
+        for host in ["node1", "node2", "node3"] {
+            let may_stop = planner::outage::check(probed.seen(), &[host.into()], &[]).is_ok();
+            assert_eq!(may_stop, allowed.contains(&host), "{code}: {host}");
+        }
+    }
+}

@@ -42,6 +42,16 @@ fn galera_members_that_hinder_writes_are_named() {
     }
     demo.wait_for_recovery("all could write");
 
+    let dump = "systemd-run -q -u dump mariadb -e 'FLUSH TABLES WITH READ LOCK; DO SLEEP(90)'";
+    others.iter().for_each(|host| drop(demo.sh(host, dump)));
+    eventually("locked members cannot replace the writer", LIMIT, || {
+        demo.run(&["node", "ok-to-stop", writer]).code != 0
+    });
+    status_says(&demo, 3, &[msg!("note-galera-locked")]);
+    let unlock = "SELECT CONCAT('KILL ', ID, ';') FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'";
+    others.iter().for_each(|host| drop(sql(&demo, host, sql(&demo, host, unlock).trim())));
+    demo.wait_for_recovery("the locks are released");
+
     let locker = others[0];
     // Without this daemon, the member is not quarantined.
     demo.sh(locker, "systemctl stop quorate-galera-recover");

@@ -32,6 +32,10 @@ fn replicas_are_candidates_only_while_they_are_complete() {
         a_healthy_replica_skips_a_transaction,
         a_replica_misses_a_heartbeat,
         server_ids_are_changed,
+        a_replica_is_delayed,
+        a_table_is_dropped_on_a_replica,
+        log_files_are_deleted,
+        the_index_is_deleted_too,
     ] {
         writer.write(20, LIMIT);
         stage(&demo, primary);
@@ -126,6 +130,35 @@ fn server_ids_are_changed(demo: &Demo, _primary: &str) {
         eventually("the ID is restored", LIMIT, || sql(demo, host, "SELECT @@GLOBAL.server_id") == id);
     }
     await_code(demo, "history", "server_id");
+}
+
+fn a_replica_is_delayed(demo: &Demo, _primary: &str) {
+    let replica = &demo.roles().2;
+    let delay = "mariadb -e 'STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 3600; START SLAVE'";
+    eventually("the delay is set", LIMIT, || demo.try_sh(replica, delay).0 == 0);
+    await_code(demo, "history", "MASTER_DELAY");
+}
+
+fn a_table_is_dropped_on_a_replica(demo: &Demo, _primary: &str) {
+    let replica = &demo.roles().2;
+    sql(demo, replica, "DROP TABLE IF EXISTS wide");
+    eventually("the replica is cloned", LIMIT, || demo.try_sh(replica, "mariadb -e 'DESC platform.wide'").0 == 0);
+}
+
+fn log_files_are_deleted(demo: &Demo, primary: &str) {
+    demo.sh(primary, "rm /var/lib/mysql/mariadb-bin.0*");
+    await_code(demo, "history", "history-log-file-deleted");
+    eventually("the index lists only existing files", LIMIT, || {
+        demo.try_sh(primary, "cd /var/lib/mysql && xargs ls < mariadb-bin.index").0 == 0
+    });
+    demo.try_sh(&demo.roles().2, "mariadb -e 'STOP SLAVE; START SLAVE'; sleep 2");
+}
+
+fn the_index_is_deleted_too(demo: &Demo, primary: &str) {
+    demo.sh(primary, "rm /var/lib/mysql/mariadb-bin.*");
+    let restarts =
+        || demo.run(&["history", "--json"]).json()["events"].to_string().matches("history-log-restarted").count();
+    eventually("the log is restarted again", LIMIT, || restarts() > 1);
 }
 
 fn a_replica_misses_a_heartbeat(demo: &Demo, primary: &str) {

@@ -105,6 +105,34 @@ fn hung_daemons_are_restarted_unless_a_drill_froze_them() {
 }
 
 #[test]
+fn a_stalling_daemon_loses_its_virtual_ips() {
+    let demo = Demo::deployed("e2e-stalling");
+    let vip = demo.database_vip();
+    for unit in ["haproxy.service", "keepalived.service"] {
+        let (sick, platform) = (sole_holder(&demo, &vip, "host0"), demo.holders(&HOSTS, &demo.platform_vip()));
+        demo.lab.stall(sick, unit, LIMIT).unwrap();
+        eventually("status names the unit", LIMIT, || {
+            let status = demo.status();
+            status.code == 3 && status.stdout.contains("stalling-yields") && status.stdout.contains(unit)
+        });
+        eventually("a healthy host holds the address", LIMIT, || sole_holder(&demo, &vip, "host0") != sick);
+        for _ in 0..10 {
+            std::thread::sleep(Duration::from_millis(500));
+            assert!(!demo.holders(&HOSTS, &vip).contains(&sick), "{unit}");
+        }
+        if unit == "haproxy.service" {
+            assert_eq!(demo.holders(&HOSTS, &demo.platform_vip()), platform, "nginx is not affected");
+        }
+        demo.lab.clear_faults(sick).unwrap();
+    }
+    assert_eq!(
+        demo.run(&["history", "--json"]).json()["events"].to_string().matches("history-stalling-unit").count(),
+        2
+    );
+    demo.wait_for_recovery("both hosts are candidates again");
+}
+
+#[test]
 fn a_hung_gateway_is_restarted_and_an_idle_checker_is_not() {
     let file = format!("{}{SERVICE}", model::preset(model::Preset::ThreeNode));
     let demo = Demo::deployed_as("e2e-hung-gateway", &file, HOSTS.len());

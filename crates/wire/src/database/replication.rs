@@ -171,9 +171,10 @@ impl Status {
                 .is_some_and(|note| [ROWS_DIFFER, ERRANT, SKIPPED, ROLLED_BACK].contains(&note.code.as_str()))
     }
 
-    /// How far the host's log goes, received or applied: the last sequence number of all domains together.
+    /// How far the host's log would go after a forced failover: the last sequence number of all domains together. That
+    /// discards what a stopped applier has not applied.
     pub fn furthest(&self) -> u64 {
-        last(&self.server.position).max(last(&self.server.received))
+        last(&self.server.position).max(if self.server.sql { last(&self.server.received) } else { 0 })
     }
 }
 

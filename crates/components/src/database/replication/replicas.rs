@@ -253,6 +253,13 @@ impl<'a> Replicas<'a> {
         Ok(host.clone())
     }
 
+    /// An intact host that would keep more writes than this running one.
+    pub fn ahead_of(&self, host: &HostName) -> Option<&'a HostName> {
+        let own = self.told.get(host).filter(|status| status.server.up)?.furthest();
+        let ahead = self.told.iter().filter(|(_, status)| !status.has_bad_data() && status.furthest() > own);
+        ahead.max_by_key(|(_, status)| status.furthest()).map(|(host, _)| host)
+    }
+
     /// The host whose data may be thrown away and copied again.
     pub fn reinit(&self, host: &str) -> Result<HostName, Note> {
         let host = self.member(host)?;

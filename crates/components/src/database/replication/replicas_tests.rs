@@ -144,6 +144,17 @@ fn a_stopped_synchronous_replica_is_forced_before_an_asynchronous_one() {
 }
 
 #[test]
+fn writes_that_a_replica_cannot_apply_do_not_count() {
+    let mut told = told(&[B, C], &["b"]);
+    for (host, position, sql) in [("b", "0-1-20", false), ("c", "0-1-80", true)] {
+        let server = &mut told.get_mut(&host.into()).unwrap().server;
+        (server.position, server.received, server.sql) = (position.into(), "0-1-81".into(), sql);
+    }
+    assert_eq!(replicas(&told).force(None), Ok("c".into()));
+    assert_eq!(["b", "c"].map(|host| replicas(&told).ahead_of(&host.into())), [Some(&"c".into()), None]);
+}
+
+#[test]
 fn a_replica_that_had_a_filter_is_the_last_choice() {
     let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
     let replica = |host: &str, position: &str, trouble| {

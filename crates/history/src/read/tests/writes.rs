@@ -133,3 +133,19 @@ fn a_quick_failover_is_blamed_on_the_former_primary() {
     let failover = timeline.events.iter().find(|entry| entry.kind == Kind::Failover).unwrap();
     assert_eq!(failover.note.inner("cause").unwrap().inner("reason").unwrap().code, "database-silent");
 }
+
+#[test]
+fn a_failover_after_a_lock_is_blamed_on_the_hang() {
+    let note = Note::new("history-server-killed");
+    let rows = vec![
+        (1, "a", Event::RoleHeld(crate::WRITER.into())),
+        stopped(20, Stalled, 0),
+        (23, "a", Event::WritesBlocked(Note::new("database-locked-by"))),
+        (29, "a", Event::Notice { topic: Topic::Repair, component: Some("replication".into()), note }),
+        (30, "b", Event::RoleAcquired(crate::WRITER.into())),
+        started(30, "b"),
+    ];
+    let (_, timeline) = simulate(&[(10, DOWN), (10, HEALTHY)], rows);
+    let failover = timeline.events.iter().find(|entry| entry.kind == Kind::Failover).unwrap();
+    assert_eq!(failover.note.inner("cause").unwrap().code, "history-server-killed");
+}

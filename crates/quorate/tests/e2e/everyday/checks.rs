@@ -12,6 +12,8 @@ use crate::writer::Written;
 
 /// A longer gap is a pause of writes, and must be in the history.
 const PAUSE_MS: i64 = 3000;
+/// Single acknowledgements between two stalls do not end a pause.
+const RESUMED_MS: i64 = 500;
 const MAX_PAUSE_MS: i64 = 15_000;
 const TOLERANCE_MS: i64 = 2000;
 
@@ -66,7 +68,9 @@ pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[E
     println!("history outages: {} {causes:?}", scene.describe(&outages(&history, &recording.period())));
     problems.extend(disagreements(scene, recording, &history));
 
-    let (after, pauses) = (Servers::read(scene), recording.gaps(PAUSE_MS).len());
+    let gaps = recording.gaps(PAUSE_MS);
+    let pauses = gaps.chunk_by(|first, second| second.start - first.end < RESUMED_MS).count();
+    let after = Servers::read(scene);
     let is_met = |expect: Expect| match expect {
         Expect::NoGap => pauses == 0,
         Expect::OnePause => pauses <= 1 && overlap_ms(&recording.period(), &recording.gaps(1000)) <= MAX_PAUSE_MS,

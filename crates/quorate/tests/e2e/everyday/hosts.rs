@@ -33,6 +33,12 @@ pub fn starve_member(scene: &mut Scene) {
     scene.demo.sh(scene.member, &format!("{SIGNAL}; {cycles}"));
 }
 
+pub fn pause_and_starve_member(scene: &mut Scene) {
+    scene.demo.run(&["db", "pause"]).expect(0);
+    starve_member(scene);
+    scene.demo.run(&["db", "resume"]).expect(0);
+}
+
 pub fn lose_etcd_quorum(scene: &mut Scene) {
     scene.in_parallel(&others(scene.writer), "systemctl stop etcd");
     wait(12);

@@ -17,6 +17,12 @@ pub fn lose_packets(scene: &mut Scene) {
     impair_member(scene, Impairment::Loss { percent: 30 });
 }
 
+pub fn lose_packets_without_agent(scene: &mut Scene) {
+    scene.demo.sh(scene.member, "systemctl stop quorate-agent");
+    impair(scene, scene.member, Impairment::Loss { percent: 30 });
+    assert!(scene.demo.status().expect(3).stdout.contains("network-peer-impaired"), "status does not name the link");
+}
+
 pub fn flap_writer(scene: &mut Scene) {
     impair(scene, scene.writer, Impairment::Flap);
 }

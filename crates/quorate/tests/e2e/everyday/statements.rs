@@ -34,6 +34,11 @@ pub fn hold_read_lock(scene: &mut Scene) {
     scene.sql(scene.writer, "FLUSH TABLES WITH READ LOCK; SELECT SLEEP(10)");
 }
 
+pub fn lock_heartbeat(scene: &mut Scene) {
+    let table = if scene.mode == Mode::Galera { "writer" } else { "canary" };
+    scene.try_sql(scene.writer, &format!("BEGIN; SELECT * FROM quorate.{table} FOR UPDATE; DO SLEEP(8)"));
+}
+
 /// For longer than writes may pause. Quorate may end the session.
 pub fn lock_table_on_member(scene: &mut Scene) {
     let lock = "mariadb -NBn platform -e 'LOCK TABLES written READ; SELECT 1; SELECT SLEEP(18)'";
@@ -103,6 +108,14 @@ pub fn flush_privileges(scene: &mut Scene) {
     wait(4);
 }
 
+pub fn run_conditional_ddl(scene: &mut Scene) {
+    for statement in ["CREATE DATABASE IF NOT EXISTS platform", "DROP TABLE IF EXISTS missing"] {
+        scene.sql(scene.member, statement);
+        wait(3);
+        scene.await_health();
+    }
+}
+
 pub fn exhaust_connections(scene: &mut Scene) {
     let limit: usize = scene.sql(scene.writer, "SELECT @@max_connections").parse().unwrap();
     // Galera's load balancer would queue the last connections.
@@ -139,6 +152,56 @@ pub fn set_read_only(scene: &mut Scene) {
     if scene.mode == Mode::Galera {
         scene.sql(scene.writer, "SET GLOBAL read_only = 0");
     }
+}
+
+pub fn drop_own_schema(scene: &mut Scene) {
+    scene.sql(scene.writer, "DROP DATABASE quorate");
+    wait(5);
+}
+
+pub fn make_new_sessions_read_only(scene: &mut Scene) {
+    scene.in_parallel(&HOSTS, "mariadb -e 'SET GLOBAL tx_read_only = 1'");
+    eventually("the setting is restored", Duration::from_secs(10), || {
+        HOSTS.iter().all(|host| scene.sql(host, "SELECT @@GLOBAL.tx_read_only") == "0")
+    });
+}
+
+/// The restarted agents open new sessions.
+pub fn disable_autocommit(scene: &mut Scene) {
+    let set = |value| scene.in_parallel(&HOSTS, &format!("mariadb -e 'SET GLOBAL autocommit = {value}'"));
+    set(0);
+    scene.demo.sh(scene.member, "systemctl restart quorate-agent");
+    scene.demo.sh(scene.writer, "systemctl restart quorate-agent");
+    wait(6);
+    let status = scene.demo.status();
+    set(1);
+    status.expect(0);
+}
+
+/// The usual advice for a member without quorum, although the others have one.
+pub fn bootstrap_member(scene: &mut Scene) {
+    let set = |option| format!("mariadb -e \"SET GLOBAL wsrep_provider_options = '{option}'\"");
+    let write = "mariadb platform -e 'CREATE TABLE forked (id INT PRIMARY KEY)'";
+    let (isolate, bootstrap) = (set("gmcast.isolate=1"), set("pc.bootstrap=YES"));
+    scene.demo.sh(scene.member, &format!("{isolate} && sleep 7 && {bootstrap} && sleep 0.3 && {write}"));
+    eventually("its data is replaced and kept", LIMIT, || {
+        let script = "cd /var/lib/mysql && ls .quorate-old.sst/[0-9]*/platform/forked.ibd && ! ls platform/forked.ibd";
+        scene.demo.try_sh(scene.member, script).0 == 0
+    });
+    scene.demo.sh(scene.member, "rm -r /var/lib/mysql/.quorate-old.sst");
+    assert_eq!(scene.find_writer(&HOSTS), scene.writer);
+}
+
+/// The pause keeps the login broken until the restarted daemons have connected.
+pub fn set_root_password(scene: &mut Scene) {
+    scene.demo.run(&["db", "pause"]).expect(0);
+    scene.sql(scene.writer, "ALTER USER root@localhost IDENTIFIED BY 'secret'");
+    scene.in_parallel(&HOSTS, "sleep 1; systemctl try-restart quorate-agent 'quorate-galera-*'; sleep 3");
+    scene.demo.run(&["db", "resume"]).expect(0);
+    eventually("root needs no password", Duration::from_secs(20), || {
+        HOSTS.iter().all(|host| scene.try_sql(host, "DO 1"))
+    });
+    scene.demo.sh(scene.writer, "runuser -u nobody -- mariadb -u root -psecret -e 'DO 1'");
 }
 
 pub fn stop_replica(scene: &mut Scene) {

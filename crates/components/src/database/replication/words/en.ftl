@@ -70,7 +70,7 @@ note-replication-foreign-replica = a replica outside the cluster acknowledges co
 note-replication-settings-changed = the agent cannot restore a server variable that failover depends on, so no replica can be promoted. Check `quorate history` and `journalctl -u quorate-agent`
 note-replication-skipped = this replica skipped a transaction, so it serves no reads and cannot be promoted. The agent clones it, and keeps the old data in .quorate-old in the data directory
 note-replication-unrepaired = this server is stopped or is not replicating, and is not repaired while failover is paused. Run `quorate db resume` when your work is done
-note-history-errant-discarded = removed statements that changed no data ({ $gtid }) from this replica's binary log. Use their LOCAL form on replicas, as in `FLUSH LOCAL PRIVILEGES`
+note-history-errant-discarded = removed statements that changed no data ({ $gtid }) from this replica's binary log. Run them on the primary, or use their LOCAL form, as in `FLUSH LOCAL PRIVILEGES`
 note-history-replaced-data-deleted = deleted the replaced data in { $path } to make room for a clone
 note-history-log-restarted = started a new binary log, because the old one failed or was reset. Point-in-time recovery cannot cross this point: take a new backup
 note-history-server-killed = { $trigger ->
@@ -93,3 +93,4 @@ note-history-replica-cloned = cloning this replica from { $leader }, because { $
     *[other] it has diverged, or the primary's log no longer reaches back to it
     }
 note-preflight-mariadb-recovery-bug = { $package } { $version } can keep unacknowledged transactions when a former primary recovers from a crash (MDEV-33465). Use a package source with { $fixed } or later
+note-history-log-file-deleted = started a new binary log file, because the current one was deleted. A replica that needs the deleted files is cloned. Take a new backup, and free space only with `PURGE BINARY LOGS`

@@ -93,3 +93,4 @@ note-history-replica-cloned = 正在从 { $leader } 克隆该从库，原因：{
     *[other] 数据已分歧，或主库的日志已不包含其位置
     }
 note-preflight-mariadb-recovery-bug = 原主库崩溃恢复时，{ $package } { $version } 可能保留未确认的事务（MDEV-33465）。请使用提供 { $fixed } 或更新版本的软件源
+note-history-log-file-deleted = 当前二进制日志文件被删除，已启用新文件。需要已删除文件的从库会被重新克隆。请重新备份；释放空间请只用 `PURGE BINARY LOGS`

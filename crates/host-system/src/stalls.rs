@@ -1,22 +1,21 @@
-//! Detects a brick process that is suspended repeatedly, each time too briefly for clients to disconnect from it.
+//! Detects a process that is suspended repeatedly, each time too briefly to count as hung.
 //!
-//! The evidence is the scheduler's state, not response times: a busy brick must stay in service.
+//! The evidence is the scheduler's state, not response times: a busy process must stay in service.
 
 use std::collections::VecDeque;
 use std::fs;
 use std::time::Duration;
 
-use host_system::processes;
-use wire::storage::BRICK_UNIT;
+use crate::processes;
 
 const STALLS: usize = 3;
 const WINDOW: Duration = Duration::from_secs(30);
 /// How long the verdict outlasts the last stall.
 const HOLD: Duration = Duration::from_secs(60);
 
-/// If the brick is suspended now, its number of context switches, which distinguishes one suspension from the next.
-pub(super) fn suspension() -> Option<u64> {
-    processes::ids(BRICK_UNIT).into_iter().find_map(|process| {
+/// If a process of the unit is suspended now, its number of context switches, which distinguishes one suspension from the next.
+pub fn suspension(unit: &str) -> Option<u64> {
+    processes::ids(unit).into_iter().find_map(|process| {
         let status = fs::read_to_string(format!("/proc/{process}/status")).ok()?;
         let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
         field("State:").filter(|state| state.starts_with('T'))?;
@@ -25,7 +24,7 @@ pub(super) fn suspension() -> Option<u64> {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct StallDetector {
+pub struct StallDetector {
     previous: Option<u64>,
     /// When the last stalls were seen, newest first.
     stalls: VecDeque<Duration>,
@@ -33,8 +32,8 @@ pub(super) struct StallDetector {
 }
 
 impl StallDetector {
-    /// For how long the brick has counted as stalling, if it does.
-    pub(super) fn update(&mut self, suspension: Option<u64>, now: Duration) -> Option<Duration> {
+    /// For how long the unit has counted as stalling, if it does.
+    pub fn update(&mut self, suspension: Option<u64>, now: Duration) -> Option<Duration> {
         if std::mem::replace(&mut self.previous, suspension) != suspension && suspension.is_some() {
             self.stalls.push_front(now);
             self.stalls.truncate(STALLS);
