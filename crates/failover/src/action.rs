@@ -118,7 +118,7 @@ pub enum Stored {
 pub enum Ended {
     Done,
     Failed,
-    /// The server does not start as a replica: its log holds what nobody acknowledged, and MariaDB cannot take it back.
+    /// The server does not start as a replica: crash recovery cannot truncate its binary log, or rejects its redo log.
     Uncut,
 }
 

@@ -12,7 +12,7 @@ pub enum Error {
     Command { program: String, outcome: String, message: String },
     #[error("database error: {0}")]
     Sql(String),
-    #[error("cannot roll back unacknowledged writes in the server's log: {0}")]
+    #[error("crash recovery failed: {0}")]
     Uncut(String),
     #[error("{0}")]
     Damaged(String),

@@ -17,6 +17,8 @@ const BYTES: u64 = 256 << 10;
 /// MariaDB 10.11 to 11.8, started as a replica after a crash: the first transaction that nobody acknowledged is to be cut
 /// off, and behind it the log holds the change of a table, which is done already and cannot be taken back.
 const UNCUT: &str = "Cannot truncate the binary log";
+/// MariaDB 10.11 can leave a redo log that InnoDB rejects after a crash. Every later start fails in the same way.
+const MISSING_FILE_RECORD: &str = "Missing FILE_CREATE, FILE_DELETE or FILE_MODIFY before FILE_CHECKPOINT";
 /// In the first line of every start.
 const BEGINS: &str = " as process ";
 
@@ -54,9 +56,9 @@ pub fn not_started() -> Option<Note> {
     Some(Note::new(code::DATABASE_NOT_STARTED).with("error", said))
 }
 
-/// Whether the complaint is that what nobody acknowledged cannot be taken back.
+/// Whether crash recovery failed in a way that only a clone repairs.
 pub fn is_uncut(complaint: &str) -> bool {
-    complaint.contains(UNCUT)
+    [UNCUT, MISSING_FILE_RECORD].iter().any(|text| complaint.contains(text))
 }
 
 /// The first error of the last start: those after it are what came of it.
@@ -94,5 +96,14 @@ mod tests {
         assert!(said.starts_with("Cannot truncate the binary log to file:") && is_uncut(&said), "{said}");
         assert_eq!(error_in("[Note] ready for connections\n"), None);
         assert!(!is_uncut("InnoDB: Database page corruption on disk"));
+    }
+
+    #[test]
+    fn a_rejected_redo_log_needs_a_clone() {
+        let log = "2027-01-03  9:21:16 0 [Note] Starting MariaDB 10.11.19 source revision 5843 as process 12\n\
+            2027-01-03  9:21:16 0 [ERROR] InnoDB: Missing FILE_CREATE, FILE_DELETE or FILE_MODIFY before \
+            FILE_CHECKPOINT for tablespace 12\n\
+            2027-01-03  9:21:16 0 [ERROR] Aborting\n";
+        assert!(is_uncut(&error_in(log).unwrap()));
     }
 }

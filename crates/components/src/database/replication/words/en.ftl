@@ -28,7 +28,7 @@ note-replication-foreign-data = the database server on { $hosts } has existing d
 note-replication-no-record = found replicated data on { $hosts }, but etcd has no record of which host has every acknowledged write. Run `quorate apply --recover-with HOST` to compare their logs and promote the most up-to-date server
 note-replication-handover-refused = cannot switch over from { $host }: { $why }. Its server was not restarted and keeps the old configuration. Run `quorate apply` again when another database host can take over
 note-replication-handover-late = the switchover from { $host } timed out after { $seconds } s, so its server was not restarted. Check `quorate status`, then run `quorate apply` again
-note-replication-copies-anew = this server has unacknowledged writes that MariaDB cannot roll back ({ $error }), so it is being reinitialized from { $leader }. No acknowledged write is lost; the old data is kept in .quorate-old in the data directory
+note-replication-copies-anew = MariaDB cannot complete crash recovery on this server ({ $error }), so it is being reinitialized from { $leader }. No acknowledged write is lost; the old data is kept in .quorate-old in the data directory
 note-replication-copy-fails = cannot reinitialize this server from { $leader }: { $error }. The copy is retried every few seconds, and replication resumes automatically once the cause is fixed
 note-replication-start-fails = the database server failed to start: { $error }. { $leader } has every acknowledged write. Fix the cause, such as a full disk or an invalid setting; if the data is corrupt, replace it with `quorate db reinit { $host }`
 note-replication-start-fails-alone = the database server failed to start: { $error }. There is no other primary, so this may be the only copy with every acknowledged write. Fix the cause, and check `quorate db status` before you delete anything
@@ -89,6 +89,7 @@ note-history-primary-fenced = { $trigger ->
 note-history-replica-cloned = cloning this replica from { $leader }, because { $trigger ->
      [ordered] an operator requested it
      [unacknowledged] it has transactions that the primary lacks
+     [recovery-failed] MariaDB cannot complete its crash recovery
      [log-broken] the primary's binary log failed or was reset
     *[other] it has diverged, or the primary's log no longer reaches back to it
     }

@@ -28,7 +28,7 @@ note-replication-foreign-data = { $hosts } 上的数据库服务器已有数据�
 note-replication-no-record = { $hosts } 上有主从复制的数据，而 etcd 中没有记录：无法判断哪台主机拥有全部已确认的写入。`quorate apply --recover-with 主机` 会比较它们的日志，并将数据最新的主机提升为主库
 note-replication-handover-refused = 无法从 { $host } 进行主从切换，因此没有重启其服务器：{ $why }。数据库继续以旧配置运行；待其他数据库主机可以接管后请重新运行 `quorate apply`
 note-replication-handover-late = 从 { $host } 开始的主从切换未能在 { $seconds } 秒内完成，因此没有重启其服务器；请查看 `quorate status` 并重新运行 `quorate apply`
-note-replication-copies-anew = 此服务器的日志末尾有未经确认的写入，MariaDB 无法撤销（{ $error }）：正在用 { $leader } 的数据副本替换此主机的数据。已确认的写入不会丢失，原有数据保留在数据目录的 .quorate-old 中
+note-replication-copies-anew = MariaDB 无法在此服务器上完成崩溃恢复（{ $error }）：正在用 { $leader } 的数据副本替换此主机的数据。已确认的写入不会丢失，原有数据保留在数据目录的 .quorate-old 中
 note-replication-copy-fails = 此服务器的数据须用 { $leader } 的数据副本替换，但复制失败：{ $error }。每隔几秒会重试；排除原因后，此主机会自行从主库复制
 note-replication-start-fails = 数据库服务器无法启动：{ $error }。{ $leader } 拥有全部已确认的写入。请排除原因（例如磁盘已满或设置有误）；如果此处的数据已损坏，`quorate db reinit { $host }` 会用副本替换它们
 note-replication-start-fails-alone = 数据库服务器无法启动：{ $error }。没有其他主机是主库，因此可能只有这里的数据包含全部已确认的写入：请排除原因，删除任何数据之前先查看 `quorate db status`
@@ -89,6 +89,7 @@ note-history-primary-fenced = { $trigger ->
 note-history-replica-cloned = 正在从 { $leader } 克隆该从库，原因：{ $trigger ->
      [ordered] 运维人员要求
      [unacknowledged] 它含有主库没有的事务
+     [recovery-failed] MariaDB 无法完成崩溃恢复
      [log-broken] 主库的二进制日志已失效或被重置
     *[other] 数据已分歧，或主库的日志已不包含其位置
     }
