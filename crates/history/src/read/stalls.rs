@@ -5,11 +5,12 @@ use std::ops::Range;
 use model::Capability;
 use wire::Note;
 use wire::history::{Event, Record, StopReason};
+use wire::network::Impairment;
 
 use super::Records;
 use super::consensus::Span;
 use super::entry::{Entry, Kind};
-use crate::MIN_STALL_MS;
+use crate::{MIN_STALL_MS, NETWORK};
 
 /// Recorders notice a real stall sooner. If all saw the database work for longer, the record of its end is missing:
 /// the next writer ran an earlier release, its copy was not read, or a host was restored from a snapshot.
@@ -20,6 +21,9 @@ const MAX_STALE_MS: i64 = 15_000;
 const WARM_UP_MS: i64 = 10_000;
 /// A single heartbeat both starts and stops commits. Cluster time can shift by this much between the two records.
 const JITTER_MS: i64 = 200;
+/// An MTU black hole is recorded after three probes, a second apart, and one exchange of reports.
+const BLACK_HOLE_DETECTION_MS: i64 = 4000;
+const DATABASE_ADDRESS: &str = "vip-database";
 
 pub(super) struct Stall<'a> {
     pub period: Range<i64>,
@@ -53,12 +57,32 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
         let next_view_ms = from(&observed, end_ms).first().map_or(end_ms, |period| period.start.max(end_ms));
         // If the first view has the database down, clients could not reach the writer yet.
         let lasts = next_view_ms - end_ms <= WARM_UP_MS && overlap_ms(&working, next_view_ms..next_view_ms + 1) == 0;
+        let start_ms = black_hole_start_ms(records, &record.host, start_ms).map_or(start_ms, |ms| ms.min(start_ms));
         let period = start_ms..if lasts { next_view_ms } else { end_ms };
         Some(Stall { period, works_until_ms: next_view_ms.min(end_ms + WARM_UP_MS), host: &record.host, reason })
     };
     let mut stalls: Vec<_> = records.sorted.iter().copied().filter_map(stall).collect();
     stalls.sort_by_key(|stall| stall.period.start);
     stalls
+}
+
+/// When the MTU black hole that stopped a writer began, if its clients came through another host. Their requests were
+/// dropped from then on, while the local heartbeat still committed.
+fn black_hole_start_ms(records: &Records<'_>, writer: &str, stopped_ms: i64) -> Option<i64> {
+    let before = |at_ms: i64| records.sorted.partition_point(|record| record.at_ms < at_ms);
+    let is_black_hole = |event: &Event| {
+        matches!(event, Event::MemberFailed { component, reason: Some(reason) }
+            if component == NETWORK && reason.args.get("fault.code") == Some(&Impairment::Mtu.note().code))
+    };
+    let (from_ms, until_ms) =
+        (stopped_ms.saturating_sub(BLACK_HOLE_DETECTION_MS), stopped_ms.saturating_add(BLACK_HOLE_DETECTION_MS));
+    let nearby = &records.sorted[before(from_ms)..before(until_ms)];
+    let detected = nearby.iter().find(|record| record.host == writer && is_black_hole(&record.event))?;
+    let began_ms = detected.at_ms.saturating_sub(BLACK_HOLE_DETECTION_MS);
+    let holder = records.sorted[..before(began_ms)].iter().rfind(
+        |record| matches!(&record.event, Event::RoleAcquired(role) | Event::RoleHeld(role) if role == DATABASE_ADDRESS),
+    )?;
+    (holder.host != writer).then_some(began_ms)
 }
 
 impl Stall<'_> {

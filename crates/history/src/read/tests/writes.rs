@@ -58,6 +58,24 @@ fn downtime_is_measured_between_heartbeats() {
 }
 
 #[test]
+fn an_mtu_black_hole_between_the_address_and_the_writer_counts_from_its_start() {
+    use wire::network::{IMPAIRED, Impairment};
+    for (holder, fault, seconds) in
+        [("b", Impairment::Mtu, 9), ("a", Impairment::Mtu, 5), ("b", Impairment::Loss(9), 5)]
+    {
+        let reason = Some(Note::new(IMPAIRED).with_note("fault", &fault.note()));
+        let rows = vec![
+            (1, holder, Event::RoleHeld("vip-database".into())),
+            stopped(20, Stalled, 0),
+            (20, "a", Event::MemberFailed { component: crate::NETWORK.into(), reason }),
+            started(25, "b"),
+        ];
+        let (cluster, _) = simulate(&[(5, DOWN), (10, HEALTHY)], rows);
+        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], seconds, "{holder} {fault:?}");
+    }
+}
+
+#[test]
 fn a_stall_is_shown_while_it_lasts() {
     let (cluster, _) = simulate(&[(3, HEALTHY), (5, DOWN)], vec![stopped(20, Stalled, 0)]);
     assert_eq!(cluster.lines(&[0, 1, 2]), ["20 outage-started database", "20 writer-stalled a"]);
