@@ -83,11 +83,15 @@ impl Group {
     }
 
     /// Once it is resolved, it explains only relapses of its components, and late symptoms on the host where it began.
+    /// A host that returns from a boot or a drill can also disturb the members that it rejoins, but not their links.
     fn explains_failure(&self, entries: &[Entry], failure: &Entry) -> bool {
+        let rejoins =
+            || self.members.iter().any(|place| matches!(entries[*place].kind, Kind::HostBooted | Kind::Fault));
         self.unresolved > 0
             || self.resolved_ms == 0
             || entries[self.members[0]].host == failure.host
             || self.members.iter().rev().any(|place| entries[*place].component == failure.component)
+            || (failure.component.as_deref() != Some(crate::NETWORK) && rejoins())
     }
 
     /// The loss of a host is a cause of its own, unless the group began with something that explains it.

@@ -198,7 +198,8 @@ fn a_boot_does_not_explain_the_next_loss_of_that_host() {
 #[test]
 fn a_resolved_incident_does_not_explain_another_kind_of_failure_elsewhere() {
     let rows = [(1, HostUnreachable, "c", 0), (9, HostReachable, "c", 0), (15, MemberFailed, "a/network", 1)];
-    assert_grouped("packet loss after a reboot", &rows);
+    assert_grouped("packet loss after a partition", &rows);
+    assert_grouped("packet loss after a reboot", &[rows[0], (8, HostBooted, "c", 0), rows[1], rows[2]]);
 }
 
 #[test]
