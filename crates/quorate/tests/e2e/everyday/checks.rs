@@ -23,6 +23,8 @@ pub enum Expect {
     NoGap,
     /// Writes pause at most once, and all gaps over a second add up to at most 15 s.
     OnePause,
+    /// All gaps over a second add up to at most this many seconds.
+    Within(i64),
     /// Writes pause. Otherwise the row would not test the history.
     Outage,
     /// No database server is restarted.
@@ -68,13 +70,14 @@ pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[E
     println!("history outages: {} {causes:?}", scene.describe(&outages(&history, &recording.period())));
     problems.extend(disagreements(scene, recording, &history));
 
-    let gaps = recording.gaps(PAUSE_MS);
-    let pauses = gaps.chunk_by(|first, second| second.start - first.end < RESUMED_MS).count();
+    let (has_long_gap, gaps) = (!recording.gaps(PAUSE_MS).is_empty(), recording.gaps(1000));
+    let total_ms = overlap_ms(&recording.period(), &gaps);
     let after = Servers::read(scene);
     let is_met = |expect: Expect| match expect {
-        Expect::NoGap => pauses == 0,
-        Expect::OnePause => pauses <= 1 && overlap_ms(&recording.period(), &recording.gaps(1000)) <= MAX_PAUSE_MS,
-        Expect::Outage => pauses > 0,
+        Expect::NoGap => !has_long_gap,
+        Expect::OnePause => count_pauses(&gaps) <= 1 && total_ms <= MAX_PAUSE_MS,
+        Expect::Within(seconds) => total_ms <= seconds * 1000,
+        Expect::Outage => has_long_gap,
         Expect::NoKill => after.processes == before.processes,
         Expect::NoClone => after.copies == before.copies,
         Expect::Cause(code) => causes.contains(&code),
@@ -82,6 +85,12 @@ pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[E
     };
     problems.extend(expected.iter().filter(|expect| !is_met(**expect)).map(|expect| format!("expected {expect:?}")));
     problems
+}
+
+/// A series of stalls without a real resumption is one pause, however short each stall is.
+fn count_pauses(gaps: &[Range<i64>]) -> usize {
+    let series = gaps.chunk_by(|first, second| second.start - first.end < RESUMED_MS);
+    series.filter(|gaps| gaps[gaps.len() - 1].end - gaps[0].start > PAUSE_MS).count()
 }
 
 fn disagreements(scene: &Scene, recording: &Recording, history: &Value) -> Vec<String> {

@@ -12,7 +12,7 @@ mod statements;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use self::checks::Expect::{self, Cause, NoClone, NoGap, NoKill, OnePause, Outage, Repair};
+use self::checks::Expect::{self, Cause, NoClone, NoGap, NoKill, OnePause, Outage, Repair, Within};
 use self::client::Client;
 use self::scene::{Mode, Scene};
 use crate::support::timed;
@@ -42,9 +42,9 @@ const SITUATIONS: &[Situation] = &[
     ("stalled-member-paused", hosts::pause_and_starve_member, None, Some(&[OnePause])),
     ("slow-disk-member", disks::slow_down_member, Some(&[OnePause]), Some(&[OnePause])),
     ("hung-disk-member", disks::hang_member, Some(&[OnePause]), Some(&[OnePause])),
-    ("hung-disk-writer", disks::hang_writer, Some(&[Repair]), Some(&[])),
+    ("hung-disk-writer", disks::hang_writer, Some(&[Repair, Within(20)]), Some(&[Within(20)])),
     ("full-disk-member", disks::fill_member, Some(&[OnePause]), Some(&[OnePause])),
-    ("full-disk-writer", disks::fill_writer, Some(&[]), Some(&[])),
+    ("full-disk-writer", disks::fill_writer, Some(&[Within(20)]), Some(&[Within(20)])),
     ("mtu-writer", network::drop_large_packets_of_writer, Some(&[]), Some(&[])),
     ("etcd-quorum", hosts::lose_etcd_quorum, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("agents-restarted", hosts::restart_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
