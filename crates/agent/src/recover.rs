@@ -12,7 +12,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
 use components::agent_config::Recovery as Config;
-use failover::galera::{Act, Position, Report, Shutdown, Since, State, can_rejoin, decide};
+use failover::galera::{Act, Position, Report, Shutdown, Since, SplitDetector, State, can_rejoin, decide};
 use host_database::galera::{self, Blocker, Doing, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
 use host_database::mariadb::{Session, orphans, root_login};
@@ -89,7 +89,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
 /// The tasks that must not wait for etcd.
 fn upkeep(host: &str) {
     let (mut kept, mut last_row, mut was_blocked) = (None, None, false);
-    let (mut last_epoch, mut was_missing, mut split) = (None, false, split_brain::Monitor::default());
+    let (mut last_epoch, mut was_missing, mut split) = (None, false, SplitDetector::default());
     loop {
         std::thread::sleep(EACH / 2);
         let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
@@ -117,7 +117,7 @@ fn upkeep(host: &str) {
             if is_paused { Ok(()) } else { safeguards::restore_settings(session).map_err(Into::into) },
             last_epoch.filter(|_| is_lost).map_or(Ok(()), |epoch| Ok(galera::writer::recreate(session, epoch)?)),
             if is_writer && !is_paused { root_login::restore(session, "galera").map_err(Into::into) } else { Ok(()) },
-            split.check(session),
+            split_brain::check(&mut split, session),
         ];
         // Reconnecting after other errors could fail at the connection limit.
         if session.connection().ping().is_err() {

@@ -24,7 +24,7 @@ use wire::{Note, code};
 pub use decide::{Act, can_rejoin, decide};
 pub use lasting::{CatchUp, Since};
 pub use shutdown::Shutdown;
-pub use split::rival_size;
+pub use split::{Split, SplitDetector, SplitResponse, rival_size};
 
 /// Members that have waited for each other for so long are stuck: a group that can form by itself does so within a few
 /// seconds of its last member's coming.

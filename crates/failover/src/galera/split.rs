@@ -11,9 +11,63 @@ pub fn rival_size<'v>(own: &[String], peers: impl IntoIterator<Item = &'v [Strin
     peers.into_iter().filter(|view| !own.is_empty() && !view.is_empty()).filter(is_disjoint).map(<[_]>::len).max()
 }
 
+/// The sizes of this member's primary component and of another one that is at least as large.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Split {
+    pub own: usize,
+    pub rival: usize,
+}
+
+/// What a member does about a split. Each response includes the ones before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SplitResponse {
+    None,
+    /// Of two equal components, only an operator knows which one to keep.
+    Report,
+    /// The member's data must not rejoin as it is, but the operator has paused automatic repairs.
+    MarkForked,
+    Resync,
+}
+
+/// Acts on a split only when two consecutive observations agree, because views change while they are collected.
+#[derive(Debug, Default)]
+pub struct SplitDetector {
+    previous: Option<Split>,
+}
+
+impl SplitDetector {
+    pub fn observe(&mut self, current: Option<Split>, paused: bool) -> SplitResponse {
+        match std::mem::replace(&mut self.previous, current).filter(|previous| Some(*previous) == current) {
+            None => SplitResponse::None,
+            Some(split) if split.own == split.rival => SplitResponse::Report,
+            Some(_) if paused => SplitResponse::MarkForked,
+            Some(_) => {
+                self.previous = None;
+                SplitResponse::Resync
+            }
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_confirmed_smaller_component_is_resynced() {
+        use SplitResponse::{MarkForked, None as Wait, Report, Resync};
+        let (smaller, equal) = (Some(Split { own: 1, rival: 2 }), Some(Split { own: 1, rival: 1 }));
+        for (case, paused, observed, expected) in [
+            ("smaller", false, [smaller; 3], [Wait, Resync, Wait]),
+            ("seen once", false, [smaller, None, smaller], [Wait; 3]),
+            ("the sizes change", false, [equal, smaller, equal], [Wait; 3]),
+            ("a tie", false, [equal; 3], [Wait, Report, Report]),
+            ("a pause", true, [smaller; 3], [Wait, MarkForked, MarkForked]),
+        ] {
+            let mut detector = SplitDetector::default();
+            assert_eq!(observed.map(|split| detector.observe(split, paused)), expected, "{case}");
+        }
+    }
 
     #[test]
     fn only_disjoint_primary_components_are_rivals() {
