@@ -257,7 +257,7 @@ fn answer(decision: &Decision, seen: &ProbeResult, reading: &Reading) -> Answer 
         }),
         Reason::Unconfirmed => Some(Note::new(UNCONFIRMED)),
         Reason::Other(host) => Some(Note::new("agent-other-writes").with("host", host)),
-        Reason::Vacant => Some(Note::new("agent-no-writer")),
+        Reason::Vacant => Some(Note::new(wire::code::AGENT_NO_WRITER)),
     };
     Answer { ok: decision.yes(), note, until: decision.until, ..Answer::default() }
 }

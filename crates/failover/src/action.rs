@@ -119,7 +119,7 @@ pub enum Ended {
     Done,
     Failed,
     /// The server does not start as a replica: crash recovery cannot truncate its binary log, or rejects its redo log.
-    Uncut,
+    RecoveryFailed,
 }
 
 /// What an operator asks of this host.

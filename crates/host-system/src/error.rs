@@ -13,7 +13,7 @@ pub enum Error {
     #[error("database error: {0}")]
     Sql(String),
     #[error("crash recovery failed: {0}")]
-    Uncut(String),
+    RecoveryFailed(String),
     #[error("{0}")]
     Damaged(String),
     #[error("{0}")]

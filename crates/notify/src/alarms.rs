@@ -20,7 +20,7 @@ const IN_MAINTENANCE: &str = "QuorateHostInMaintenance";
 const PROBE_OK: &str = "quorate_probe_ok";
 
 /// Watches that mean that clients are not served.
-const OUTAGES: [&str; 2] = ["replication-no-primary", "service-inactive"];
+const OUTAGES: [&str; 2] = [code::REPLICATION_NO_PRIMARY, "service-inactive"];
 /// Watches on daemons that `apply` restarts, adds and removes without affecting clients.
 const AUXILIARY: [&str; 2] = ["notify-down", "watchdog-down"];
 /// Watches for which `status` prints a remark and stays healthy.

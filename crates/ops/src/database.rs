@@ -134,11 +134,7 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
     order(&fleet, &host, Ask::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
-    let copied = |now: &Statuses| {
-        // A replica that keeps reconnecting has no known lag.
-        let receives = now.get(&host).is_some_and(|status| status.server.lag_ms.is_some());
-        Replicas::new(&cluster, now).follows(&host) && receives && instance(now) != instance(&before)
-    };
+    let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
     let change = tokio::select! {
         change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, copied) => change?,
         never = report_transfers(session, &cluster, &fleet, &host) => match never {},

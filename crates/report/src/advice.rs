@@ -19,7 +19,7 @@ pub const OUTDATED: &str = "advice-console-outdated";
 pub const PARTITIONED: &str = "advice-partitioned";
 
 /// The findings that announce an automatic takeover, which needs a quorum.
-const TAKEOVERS: [&str; 1] = ["agent-no-writer"];
+const TAKEOVERS: [&str; 1] = [wire::code::AGENT_NO_WRITER];
 /// The groups that `apply --recover-with` can restart from one member.
 const RECOVERABLE: [&str; 2] = ["etcd", "galera"];
 /// The most findings of hosts that are listed. The pages of the hosts have all.

@@ -3,6 +3,7 @@
 //! A code that is only displayed stays a literal where its note is created. A code that belongs to one subject may be
 //! defined in that subject's module instead.
 
+pub const AGENT_NO_WRITER: &str = "agent-no-writer";
 pub const APPLY_DECLINED: &str = "apply-declined";
 pub const AUTHORITY_OWED: &str = "authority-owed";
 pub const BACKUP_CANARY_MISSING: &str = "backup-canary-missing";
@@ -62,8 +63,12 @@ pub const PROBE_HANGS: &str = "probe-hangs";
 pub const RELOAD_IGNORED: &str = "reload-ignored";
 pub const REMOVAL_NOT_ENDED: &str = "removal-not-ended";
 pub const REMOVE_THEN_APPLY: &str = "remove-then-apply";
+pub const REPLICATION_ASYNCHRONOUS: &str = "replication-asynchronous";
+pub const REPLICATION_AWAITING_REPLICA: &str = "replication-awaiting-replica";
 pub const REPLICATION_COPY_FAILS: &str = "replication-copy-fails";
+pub const REPLICATION_NO_PRIMARY: &str = "replication-no-primary";
 pub const REPLICATION_NOT_PRIMARY_HERE: &str = "replication-not-primary-here";
+pub const REPLICATION_NOT_SYNCHRONOUS: &str = "replication-not-synchronous";
 pub const REPLICATION_START_FAILS: &str = "replication-start-fails";
 pub const REPLICATION_START_FAILS_ALONE: &str = "replication-start-fails-alone";
 pub const RUN_LOCK_LOST: &str = "run-lock-lost";

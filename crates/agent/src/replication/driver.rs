@@ -402,6 +402,9 @@ impl Driver {
         if changed || now.saturating_sub(self.published) >= PUBLISH {
             self.published = now;
             self.board.publish("database", show::answer(&self.node, &self.me, &self.aside, now));
+            if self.aside.blocked.is_none() && show::awaits_replica(&self.node, now) {
+                self.board.writes_blocked_by(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
+            }
             self.board.follow(show::following(&self.node, &self.aside));
             self.set_canary(primary);
             self.set_lead(self.node.view().and_then(EtcdFacts::known).filter(|_| primary).map(|record| record.epoch));

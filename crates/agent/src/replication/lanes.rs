@@ -9,6 +9,7 @@ use failover::{Amendment, Ended, Event, Report, Role, Task};
 use host_database::replication::{Tasks, allow_start};
 use host_etcd::Answering;
 use host_system::clock;
+use wire::Note;
 use wire::database::replication::ROLE_FILE;
 
 use super::lease::Held;
@@ -135,27 +136,26 @@ pub fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>
                 Err(RecvTimeoutError::Timeout) => continue,
                 Err(RecvTimeoutError::Disconnected) => return,
             };
-            let since = clock::now();
-            let done = work.run(&task);
-            let took_ms = clock::now().saturating_sub(since).as_millis();
-            match &done {
-                Ok(()) => tracing::info!(?task, took_ms, "database task completed"),
-                Err(error) => tracing::warn!(?task, %error, took_ms, "database task failed"),
-            }
-            if done.is_err() {
-                std::thread::sleep(AFTER_FAILURE);
-            }
-            let ended = match &done {
-                Ok(()) => Ended::Done,
-                Err(host_system::Error::Uncut(_)) => Ended::Uncut,
-                Err(_) => Ended::Failed,
-            };
-            let error = done.err().map(|error| error.note());
+            let (ended, error) = run_task(&task, |task| work.run(task));
             inbox.put(Input::Served { event: Event::Served { task, ended }, error });
             look.now();
         }
     })?;
     Ok(sender)
+}
+
+fn run_task(task: &Task, run: impl FnOnce(&Task) -> Result<(), host_system::Error>) -> (Ended, Option<Note>) {
+    let since = clock::now();
+    let result = run(task);
+    let took_ms = clock::now().saturating_sub(since).as_millis();
+    let Err(error) = result else {
+        tracing::info!(?task, took_ms, "database task completed");
+        return (Ended::Done, None);
+    };
+    tracing::warn!(?task, %error, took_ms, "database task failed");
+    std::thread::sleep(AFTER_FAILURE);
+    let is_recovery = matches!(error, host_system::Error::RecoveryFailed(_));
+    (if is_recovery { Ended::RecoveryFailed } else { Ended::Failed }, Some(error.note()))
 }
 
 /// Lets an operator start the server while failover is paused.
@@ -169,4 +169,18 @@ pub fn manual_start_lane() -> Result<SyncSender<Role>, Error> {
         }
     })?;
     Ok(sender)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_task_that_fails_at_once_cannot_be_repeated_at_once() {
+        let (task, since) = (Task::SemiPrimary(true), clock::now());
+        let (ended, error) = run_task(&task, |_| Err(host_system::Error::Sql("access denied".into())));
+        assert!(clock::now() >= since + AFTER_FAILURE);
+        assert!(ended == Ended::Failed && error.is_some());
+        assert_eq!(run_task(&task, |_| Ok(())), (Ended::Done, None));
+    }
 }

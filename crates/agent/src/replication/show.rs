@@ -66,8 +66,8 @@ enum Joining {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tried {
     Start,
-    /// To start it as a replica, for which it would have to take back what it cannot.
-    Cut,
+    /// A start as a replica, whose crash recovery failed.
+    Recovery,
     Copy,
 }
 
@@ -139,7 +139,7 @@ impl Aside {
             self.joining = Joining::Asked;
         }
         let tried = match (task, ended) {
-            (Task::Start(_), Ended::Uncut) => Tried::Cut,
+            (Task::Start(_), Ended::RecoveryFailed) => Tried::Recovery,
             (Task::Start(_), _) => Tried::Start,
             (Task::Rebuild(_), _) => Tried::Copy,
             _ => return,
@@ -180,12 +180,12 @@ pub fn answer(node: &Node, me: &str, aside: &Aside, now: Duration) -> Answer {
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str());
     let (ok, until, note) = match &state {
         NodeState::Primary { until, asynchronous } => {
-            (now < *until, Some(*until), asynchronous.then(|| Note::new("replication-asynchronous")))
+            (now < *until, Some(*until), asynchronous.then(|| Note::new(wire::code::REPLICATION_ASYNCHRONOUS)))
         }
         _ => (false, None, Some(why_not(node, leader, me))),
     };
     let follows = follows(node) && aside.hindrance(node).is_none();
-    let blocked = (node.in_vain(now) >= BLOCKED).then(|| (history::COMMITS_BLOCKED.to_owned(), "yes".to_owned()));
+    let blocked = awaits_replica(node, now).then(|| (history::COMMITS_BLOCKED.to_owned(), "yes".to_owned()));
     let report = ProbeReport {
         component: "replication".to_owned(),
         name: "server".to_owned(),
@@ -197,11 +197,16 @@ pub fn answer(node: &Node, me: &str, aside: &Aside, now: Duration) -> Answer {
     Answer { ok, note, until, reports: vec![report], gauges: gauges(node, me, aside) }
 }
 
+/// Whether commits have waited for an acknowledgement for so long that the history counts the database as down.
+pub fn awaits_replica(node: &Node, now: Duration) -> bool {
+    node.in_vain(now) >= BLOCKED
+}
+
 fn why_not(node: &Node, leader: Option<&str>, me: &str) -> Note {
     match (node.local().map(|s| &s.server), leader) {
         (_, Some(host)) if host != me => Note::new("agent-other-writes").with("host", host),
         (Some(Server::Silent), _) => Note::new("database-silent").with("error", "no answer in time"),
-        _ => Note::new("agent-no-writer"),
+        _ => Note::new(wire::code::AGENT_NO_WRITER),
     }
 }
 
@@ -342,7 +347,7 @@ fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
     }
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str()).filter(|host| *host != me);
     let code = match (tried, leader) {
-        (Tried::Cut, Some(_)) => "replication-copies-anew",
+        (Tried::Recovery, Some(_)) => "replication-copies-anew",
         (Tried::Copy, _) => "replication-copy-fails",
         (_, Some(_)) => "replication-start-fails",
         (_, None) => "replication-start-fails-alone",

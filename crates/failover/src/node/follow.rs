@@ -154,7 +154,9 @@ impl Node {
         let up = match &local.server {
             Server::Up(up) => up.clone(),
             // Whoever owns the record has every acknowledged write; what this log has beyond them goes with the data.
-            Server::Stopped if self.uncut => return self.rebuild(now, "recovery-failed", record, leader, out),
+            Server::Stopped if self.recovery_failed => {
+                return self.rebuild(now, "recovery-failed", record, leader, out);
+            }
             Server::Stopped => {
                 if now >= self.retry {
                     self.serve_task(Task::Start(Role::Replica), out);

@@ -101,8 +101,8 @@ pub struct Node {
     hold_off: Duration,
     /// No start, and no copying again, before this: the last one failed.
     retry: Duration,
-    /// The server did not start as a replica, because what nobody acknowledged cannot be taken back from its log.
-    uncut: bool,
+    /// The server did not start as a replica, and only a clone repairs it ([`crate::Ended::RecoveryFailed`]).
+    recovery_failed: bool,
     /// Each host's report by its revision, and when this revision was first seen.
     heard: BTreeMap<String, (u64, Duration)>,
     heartbeat: Option<Heartbeat>,
@@ -315,7 +315,7 @@ impl Node {
             silent: None,
             hold_off: Duration::ZERO,
             retry: Duration::ZERO,
-            uncut: false,
+            recovery_failed: false,
             heard: BTreeMap::new(),
             heartbeat: None,
             lineage: None,

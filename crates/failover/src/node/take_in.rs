@@ -89,11 +89,11 @@ impl Node {
                     self.lineage = if done { lineage } else { self.lineage };
                 }
                 if matches!(task, Task::Start(_)) || (matches!(task, Task::Rebuild(_)) && done) {
-                    self.uncut = ended == Ended::Uncut;
+                    self.recovery_failed = ended == Ended::RecoveryFailed;
                 }
                 match task {
-                    // What it cannot take back will not change by trying again.
-                    Task::Start(_) if ended == Ended::Uncut => {}
+                    // Another start would fail in the same way.
+                    Task::Start(_) if ended == Ended::RecoveryFailed => {}
                     Task::Start(_) | Task::Rebuild(_) | Task::Follow(_) | Task::AuditLog if !done => {
                         self.retry = now + AGAIN
                     }

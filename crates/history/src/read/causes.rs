@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
-use wire::Note;
+use wire::{Note, code};
 
 use super::entry::{Entry, Kind};
 
@@ -20,7 +20,7 @@ const RECOVERY_MS: i64 = 60_000;
 /// Writes can stop this long before the agent records the repair that stopped them.
 const REPAIR_LAG_MS: i64 = 1000;
 /// Healthy members report these during a failover.
-const SYMPTOMS: [&str; 3] = ["agent-no-writer", "replication-no-primary", "replication-not-synchronous"];
+const SYMPTOMS: [&str; 3] = [code::AGENT_NO_WRITER, code::REPLICATION_NO_PRIMARY, code::REPLICATION_NOT_SYNCHRONOUS];
 
 /// For each entry, the index of the start of the command that was running.
 pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
@@ -136,13 +136,17 @@ pub(super) fn of_stopped_writes<'a>(
     let is_cause = |repair: &&Entry| {
         affects_primary(repair) && failure.is_none_or(|failure| repair.at_ms <= failure.at_ms + REPAIR_LAG_MS)
     };
+    // Commits also wait for a replica that has failed, and on a primary that is cut off.
+    let awaits_replica =
+        |entry: &&Entry| entry.note.inner("reason").is_some_and(|it| it.code == code::REPLICATION_AWAITING_REPLICA);
     first
         .filter(|entry| matches!(entry.kind, Kind::Fault | Kind::HostUnreachable))
         .or(stopped.filter(|entry| entry.note.code != "history-writer-stalled"))
-        .or_else(|| of_kind(Kind::WritesBlocked).next())
+        .or_else(|| of_kind(Kind::WritesBlocked).find(|entry| !awaits_replica(entry)))
         .or_else(|| of_kind(Kind::Repair).find(is_cause))
         .or(failure)
         .or(stopped)
+        .or_else(|| of_kind(Kind::WritesBlocked).next())
         .or(first)
 }
 

@@ -1,5 +1,7 @@
 //! Records when this host's database starts and stops committing the agent's heartbeat.
 
+use std::collections::BTreeMap;
+
 use wire::Note;
 use wire::history::{Event, Heartbeat, StopReason};
 
@@ -16,7 +18,8 @@ const EPISODE_MS: i64 = 5000;
 pub struct HeartbeatTracker {
     latest_ms: Option<i64>,
     stalled: bool,
-    blocked_ms: Option<i64>,
+    /// The latest report of each reason.
+    blocked_ms: BTreeMap<String, i64>,
 }
 
 impl HeartbeatTracker {
@@ -40,11 +43,12 @@ impl HeartbeatTracker {
         Some((latest_ms, Event::CommitsStopped { reason: StopReason::Stalled, after_ms: HALF_INTERVAL_MS }))
     }
 
-    /// Returns an event for the first report of an episode.
+    /// Returns an event for the first report of each reason in an episode.
     pub fn blocked(&mut self, reason: Note, at_ms: i64) -> Option<(i64, Event)> {
         // A new primary may be unable to commit its first heartbeat.
         self.stalled |= self.latest_ms.is_none();
-        let is_new = self.blocked_ms.replace(at_ms).is_none_or(|before_ms| at_ms - before_ms >= EPISODE_MS);
+        let before_ms = self.blocked_ms.insert(reason.code.clone(), at_ms);
+        let is_new = before_ms.is_none_or(|before_ms| at_ms - before_ms >= EPISODE_MS);
         is_new.then_some((at_ms, Event::WritesBlocked(reason)))
     }
 
@@ -91,6 +95,7 @@ mod tests {
         let mut tracker = HeartbeatTracker::default();
         let recorded = [0, 3000, 6000, 12_000].map(|ms| tracker.blocked(Note::new("agent-no-writer"), ms).is_some());
         assert_eq!(recorded, [true, false, false, true]);
+        assert!(tracker.blocked(Note::new("database-locked-by"), 13_000).is_some(), "another reason");
         assert!(tracker.is_stalled(), "it has never committed");
     }
 }

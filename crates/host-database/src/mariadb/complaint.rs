@@ -57,7 +57,7 @@ pub fn not_started() -> Option<Note> {
 }
 
 /// Whether crash recovery failed in a way that only a clone repairs.
-pub fn is_uncut(complaint: &str) -> bool {
+pub fn is_failed_recovery(complaint: &str) -> bool {
     [UNCUT, MISSING_FILE_RECORD].iter().any(|text| complaint.contains(text))
 }
 
@@ -93,9 +93,9 @@ mod tests {
             2026-12-18 18:53:46 0 [ERROR] Crash recovery failed. Either correct the problem\n\
             2026-12-18 18:53:46 0 [ERROR] Aborting\n";
         let said = error_in(log).unwrap();
-        assert!(said.starts_with("Cannot truncate the binary log to file:") && is_uncut(&said), "{said}");
+        assert!(said.starts_with("Cannot truncate the binary log to file:") && is_failed_recovery(&said), "{said}");
         assert_eq!(error_in("[Note] ready for connections\n"), None);
-        assert!(!is_uncut("InnoDB: Database page corruption on disk"));
+        assert!(!is_failed_recovery("InnoDB: Database page corruption on disk"));
     }
 
     #[test]
@@ -104,6 +104,6 @@ mod tests {
             2027-01-03  9:21:16 0 [ERROR] InnoDB: Missing FILE_CREATE, FILE_DELETE or FILE_MODIFY before \
             FILE_CHECKPOINT for tablespace 12\n\
             2027-01-03  9:21:16 0 [ERROR] Aborting\n";
-        assert!(is_uncut(&error_in(log).unwrap()));
+        assert!(is_failed_recovery(&error_in(log).unwrap()));
     }
 }

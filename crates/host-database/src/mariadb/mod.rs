@@ -26,7 +26,7 @@ mod size;
 pub mod sql;
 pub mod time_zone;
 
-pub(crate) use complaint::{complaint, is_uncut, not_started};
+pub(crate) use complaint::{complaint, is_failed_recovery, not_started};
 pub use complaint::{failure_log, systemctl};
 pub use components::server::{DATA, OF_DATA, SOCKET, SYSTEM_SCHEMAS, UNIT};
 pub(crate) use files::foreign_schemas;

@@ -30,7 +30,7 @@ fn judge(status: &Status) -> ProbeResult {
         MemberState::Primary if !server.up => bad("replication-primary-unresponsive"),
         MemberState::Primary if status.trouble.is_some() => status.trouble.clone().map(|trouble| (true, trouble)),
         MemberState::Primary if !server.writable => bad("replication-primary-shut"),
-        MemberState::Primary if status.asynchronous => Some((true, Note::new("replication-asynchronous"))),
+        MemberState::Primary if status.asynchronous => Some((true, Note::new(wire::code::REPLICATION_ASYNCHRONOUS))),
         MemberState::Primary if status.writes_stalled => Some((true, Note::new("replication-writes-stalled"))),
         MemberState::Primary if !status.coordinated => Some((true, Note::new("replication-no-etcd"))),
         MemberState::Primary if status.lease_overdue => Some((true, Note::new("replication-lease-overdue"))),
@@ -86,7 +86,7 @@ fn follower(status: &Status) -> Option<(bool, Note)> {
         return bad(Note::new("replication-unrepaired"));
     }
     let Some(leader) = &status.leader else {
-        return bad(Note::new("replication-no-primary").with("last", &record.primary));
+        return bad(Note::new(wire::code::REPLICATION_NO_PRIMARY).with("last", &record.primary));
     };
     if !server.up {
         let why = status.why.clone().unwrap_or_default();
@@ -107,7 +107,7 @@ fn follower(status: &Status) -> Option<(bool, Note)> {
     }
     if record.sync.is_empty() {
         // Nobody but the primary may be the primary: this host adds nothing yet.
-        return bad(Note::new("replication-not-synchronous"));
+        return bad(Note::new(wire::code::REPLICATION_NOT_SYNCHRONOUS));
     }
     let lag = server.lag_ms.filter(|l| *l > LAG_MS)?;
     bad(Note::new("replication-lags").with("lag", lag).with("seconds", lag / 1000))

@@ -10,7 +10,7 @@ use wire::database::replication::ROLE_FILE;
 use wire::{Note, code};
 
 use super::{RUN, events};
-use crate::mariadb::{complaint, is_uncut};
+use crate::mariadb::{complaint, is_failed_recovery};
 
 /// For the recovery of a large log.
 const START: Duration = Duration::from_secs(600);
@@ -34,7 +34,7 @@ pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     let started = command::succeed("systemctl", &["start", unit], START);
     let _ = fs::remove_file(ROLE_FILE);
     started.map(drop).map_err(|error| match complaint(unit) {
-        Some(said) if role == Role::Replica && is_uncut(&said) => Error::Uncut(said),
+        Some(said) if role == Role::Replica && is_failed_recovery(&said) => Error::RecoveryFailed(said),
         Some(said) => Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", said)),
         None => error,
     })

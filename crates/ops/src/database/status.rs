@@ -135,8 +135,9 @@ pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseSta
 
 /// Whether a replica became synchronous between the probes and the reading of the record.
 fn predates(problems: &[(HostName, Note)], record: Option<&RecordSummary>) -> bool {
-    let lacks_replica =
-        |note: &Note| ["replication-asynchronous", "replication-not-synchronous"].contains(&&*note.code);
+    let lacks_replica = |note: &Note| {
+        [wire::code::REPLICATION_ASYNCHRONOUS, wire::code::REPLICATION_NOT_SYNCHRONOUS].contains(&&*note.code)
+    };
     record.is_some_and(|record| !record.sync.is_empty()) && problems.iter().any(|(_, note)| lacks_replica(note))
 }
 

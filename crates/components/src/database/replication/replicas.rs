@@ -100,6 +100,11 @@ impl<'a> Replicas<'a> {
         })
     }
 
+    /// Whether a replica is connected to the primary. One that keeps reconnecting also follows, but has no known lag.
+    pub fn receives(&self, host: &HostName) -> bool {
+        self.follows(host) && self.told.get(host).is_some_and(|status| status.server.lag_ms.is_some())
+    }
+
     /// Who becomes the primary when this host leaves together with those; `None` where it is not the primary.
     pub fn heir(&self, host: &HostName, leaving: &[HostName]) -> Result<Option<HostName>, Note> {
         // Where nobody leads now, the last one may have what no other host has.

@@ -155,6 +155,13 @@ fn writes_that_a_replica_cannot_apply_do_not_count() {
 }
 
 #[test]
+fn a_replica_that_keeps_reconnecting_receives_nothing() {
+    let mut told = told(&[A, B, C], &["b"]);
+    told.get_mut(&"c".into()).unwrap().server.lag_ms = None;
+    assert_eq!(["a", "b", "c"].map(|host| replicas(&told).receives(&host.into())), [false, true, false]);
+}
+
+#[test]
 fn a_replica_that_had_a_filter_is_the_last_choice() {
     let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
     let replica = |host: &str, position: &str, trouble| {

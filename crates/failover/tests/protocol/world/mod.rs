@@ -422,7 +422,7 @@ impl World {
                     self.next_instance += 1;
                     let role = h.disk.replay(*role);
                     if !h.disk.recover(role) {
-                        return self.answer(host, life, Event::Served { task, ended: Ended::Uncut });
+                        return self.answer(host, life, Event::Served { task, ended: Ended::RecoveryFailed });
                     }
                     h.processes += 1;
                     let mut process = Process::starting(instance);

@@ -95,6 +95,16 @@ fn a_long_power_failure_is_one_incident_with_one_gap() {
     assert_eq!((cluster.lines(&[0, 1, 2]), incidents.len()), (expected.map(str::to_owned).to_vec(), 1));
 }
 
+fn awaiting(second: i64) -> (i64, &'static str, Event) {
+    (second, "a", Event::WritesBlocked(Note::new(wire::code::REPLICATION_AWAITING_REPLICA)))
+}
+
+#[test]
+fn a_short_wait_for_a_replica_explains_its_outage() {
+    let (_, Timeline { incidents, .. }) = simulate(&[(2, DOWN), (10, HEALTHY)], vec![awaiting(20)]);
+    assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.cause.kind)), [Kind::WritesBlocked]);
+}
+
 #[test]
 fn an_outage_and_its_failover_have_the_most_specific_cause() {
     let (note, component) = (|| Note::new("database-silent"), || "replication".to_owned());
@@ -107,6 +117,8 @@ fn an_outage_and_its_failover_have_the_most_specific_cause() {
         ("a lock", vec![blocked(24)], Kind::WritesBlocked),
         ("an earlier lock", vec![blocked(5)], Kind::WritesStopped),
         ("a lock that fails a probe", vec![failed(21, note()), blocked(22)], Kind::WritesBlocked),
+        ("a failed replica", vec![awaiting(20), failed(22, note())], Kind::MemberFailed),
+        ("a lock after a wait for a replica", vec![awaiting(20), blocked(24)], Kind::WritesBlocked),
         ("a kill", vec![repair(25), failed(25, note())], Kind::Repair),
         ("a fence", vec![repair(19), failed(20, note())], Kind::Repair),
         ("a symptom before the kill", vec![failed(21, Note::new("agent-no-writer")), repair(25)], Kind::Repair),

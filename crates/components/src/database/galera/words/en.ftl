@@ -121,5 +121,5 @@ note-galera-recovery-queued = this member was stopped for the recovery, and star
 note-history-writer-table-recreated = recreated the deleted table quorate.writer, without which no member can be the writer
 note-galera-split = split-brain: this member was bootstrapped beside another primary component, and the two do not replicate. The smaller one is resynced unless failover is paused. If they are of equal size, choose the data to keep: see “Repair a diverged Galera member” in docs/database.md
 note-history-galera-split = restarted this member for a full copy, because it had formed a second primary component. Writes that it accepted meanwhile are only in its replaced data
-note-galera-locked = this member cannot become the writer while a client holds a lock on all writes
+note-galera-locked = this member cannot become the writer while a client holds a lock on all writes. Find its session with `SHOW PROCESSLIST` on that server, and end it with `KILL`
 note-galera-heartbeat-locked-by = session { $id } ({ $user } from { $client }) has locked quorate.writer, so this member cannot keep the writer role. To end the session, run `KILL { $id }` on that server

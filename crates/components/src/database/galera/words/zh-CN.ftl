@@ -118,5 +118,5 @@ note-galera-recovery-queued = 此成员因恢复而被停止，前一个成员�
 note-history-writer-table-recreated = 已重建被删除的表 quorate.writer；没有该表，任何成员都不能成为写节点
 note-galera-split = 脑裂：该成员在另一个主组件之外被引导，二者互不复制。除非故障切换已暂停，较小的组件会被重新同步。若二者大小相同，请选择要保留的数据：见 docs/database.md 的“Repair a diverged Galera member”
 note-history-galera-split = 该成员形成了第二个主组件，已重启并重新全量复制。它在此期间接受的写入只存在于被替换的数据中
-note-galera-locked = 客户端持有阻塞所有写入的锁，在此期间该成员不能成为写节点
+note-galera-locked = 客户端持有阻塞所有写入的锁，在此期间该成员不能成为写节点。请在该服务器上用 `SHOW PROCESSLIST` 找到该会话，再用 `KILL` 结束它
 note-galera-heartbeat-locked-by = 会话 { $id }（{ $user }，来自 { $client }）锁住了 quorate.writer，该成员无法保持写节点角色。要结束该会话，请在该服务器上运行 `KILL { $id }`

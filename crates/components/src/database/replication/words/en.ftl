@@ -45,6 +45,7 @@ watch-replication-diverged = a replica's data differs from the primary's, so it 
 note-replication-rows-differ = these tables differ from the primary's: { $tables }. This replica serves no reads and cannot be promoted. If the primary is correct, run `quorate db reinit { $host }`; otherwise see “Repair stale and diverged copies” in docs/database.md
 note-replication-errant = this replica has an errant transaction ({ $gtid }), so it serves no reads and cannot be promoted. If that changed data, the agent clones the primary, and keeps the old data in .quorate-old in the data directory
 note-replication-rolled-back = this host was the primary, but lacks transactions that { $ahead } has received: its data was rolled back, for example to a disk snapshot. Restore its latest disk, or promote the replica: `quorate db failover --force --to { $ahead }`
+note-replication-awaiting-replica = commits are waiting for a replica to acknowledge them
 note-replication-writes-stalled = commits are waiting for the synchronous replica, which does not acknowledge them and has not been replaced. Bring it back, and check that etcd accepts writes
 note-backup-replica-diverged = cannot back up this replica: its data differs from the primary's. Repair it first; see `quorate db status`
 note-db-fate-no-failover = writes stop: no failover is possible while etcd rejects writes

@@ -45,6 +45,7 @@ watch-replication-diverged = 有从库的数据与主库不一致，它不再提
 note-replication-rows-differ = 以下表与主库不一致：{ $tables }。此从库不再提供读取，也不能被提升为主库。若主库的数据正确，请运行 `quorate db reinit { $host }`；否则参见 docs/zh-CN/database.md 的“修复过期与不一致的副本”
 note-replication-errant = 该从库存在游离事务（{ $gtid }），因此不提供读取，也不能被提升。如果该事务修改了数据，agent 会从主库重新克隆，旧数据保留在数据目录的 .quorate-old 中
 note-replication-rolled-back = 此主机曾是主库，但缺少 { $ahead } 已收到的事务：它的数据被回滚过，例如恢复了磁盘快照。请恢复它最新的磁盘，或提升从库：`quorate db failover --force --to { $ahead }`
+note-replication-awaiting-replica = 提交正在等待从库确认
 note-replication-writes-stalled = 提交正在等待同步从库，但它没有确认，也尚未被替换。请恢复该从库，并检查 etcd 是否接受写入
 note-backup-replica-diverged = 无法备份此从库：它的数据与主库不一致。请先修复，参见 `quorate db status`
 note-db-fate-no-failover = 写入停止：etcd 拒绝写入期间无法故障切换
