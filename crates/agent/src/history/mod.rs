@@ -94,8 +94,8 @@ async fn run(
     let (mut recorder, mut alerts) = (Recorder::new(host, &shared, &store), Alerts::after(saved.last_alert));
     let (started_ms, boot) = (uptime_ms(), local::Boot::read());
     let mut heartbeats = HeartbeatTracker::default();
-    let mut interruption =
-        position.and_then(|position| position.heartbeat).map(|saved| interrupted(saved, tracker.is_new_boot(&boot.id)));
+    let (rebooted, paused) = (tracker.is_new_boot(&boot.id), host_system::pause::current().is_some());
+    let mut interruption = position.and_then(|position| interrupted(position.heartbeat?, rebooted, paused));
     let mut waiting: Vec<String> = Vec::new();
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);

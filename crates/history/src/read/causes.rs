@@ -141,13 +141,18 @@ pub(super) fn of_stopped_writes<'a>(
         |entry: &&Entry| entry.note.inner("reason").is_some_and(|it| it.code == code::REPLICATION_AWAITING_REPLICA);
     first
         .filter(|entry| matches!(entry.kind, Kind::Fault | Kind::HostUnreachable))
-        .or(stopped.filter(|entry| entry.note.code != "history-writer-stalled"))
+        .or(stopped.filter(|entry| !is_unexplained_stall(entry)))
         .or_else(|| of_kind(Kind::WritesBlocked).find(|entry| !awaits_replica(entry)))
         .or_else(|| of_kind(Kind::Repair).find(is_cause))
         .or(failure)
         .or(stopped)
         .or_else(|| of_kind(Kind::WritesBlocked).next())
         .or(first)
+}
+
+/// Whether an entry only says that the writer stopped committing.
+pub(super) fn is_unexplained_stall(entry: &Entry) -> bool {
+    entry.note.code == "history-writer-stalled"
 }
 
 pub(super) fn reworded(entry: &Entry, note: Note) -> Note {

@@ -6,7 +6,7 @@ use model::Capability;
 use serde::Serialize;
 use wire::Note;
 
-use super::causes::{DETECTION_MS, of_stopped_writes, reworded};
+use super::causes::{DETECTION_MS, is_unexplained_stall, of_stopped_writes, reworded};
 use super::entry::{Entry, Filter, Kind};
 
 /// An unresolved incident is active for this long after its latest entry.
@@ -267,12 +267,16 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
 }
 
 fn unplanned_cause(entries: &[Entry], first: &Entry, outages: &[Outage]) -> Entry {
-    let is_initial =
-        |it: &&Outage| it.component == Capability::Database.id() && it.started_ms - first.at_ms <= DETECTION_MS;
-    let explained = outages.iter().find(is_initial).and_then(|outage| {
+    let mut of_database = outages.iter().filter(|outage| outage.component == Capability::Database.id());
+    let explain = |outage: &Outage| {
         let end_ms = outage.started_ms + outage.duration_ms.unwrap_or(RELATED_MS).min(RELATED_MS);
         of_stopped_writes(entries, outage.started_ms..=end_ms, Some(first))
-    });
+    };
+    let mut explained = of_database.next().filter(|it| it.started_ms - first.at_ms <= DETECTION_MS).and_then(explain);
+    // A short stall ends before the agent looks for the responsible session.
+    if explained.is_some_and(is_unexplained_stall) {
+        explained = of_database.filter_map(explain).find(|entry| entry.kind == Kind::WritesBlocked).or(explained);
+    }
     let mut cause = explained.unwrap_or(first).clone();
     if cause.kind == Kind::OutageStarted {
         cause.note = reworded(&cause, Note::new("history-cause-unknown"));

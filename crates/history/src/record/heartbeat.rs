@@ -64,10 +64,12 @@ impl HeartbeatTracker {
 }
 
 /// The event that the previous agent could not record, because it ended while its host was the writer. In cluster time.
-pub fn interrupted(saved: Heartbeat, rebooted: bool) -> (i64, Event) {
+///
+/// While failover is paused, clients need no agent. One that is stopped just after the pause began still leaves a heartbeat.
+pub fn interrupted(saved: Heartbeat, rebooted: bool, paused: bool) -> Option<(i64, Event)> {
     let (reason, after_ms) =
         if rebooted { (StopReason::HostDown, HALF_INTERVAL_MS) } else { (StopReason::AgentDown, saved.grace_ms) };
-    (saved.at_ms, Event::CommitsStopped { reason, after_ms })
+    (rebooted || !paused).then_some((saved.at_ms, Event::CommitsStopped { reason, after_ms }))
 }
 
 #[cfg(test)]
@@ -88,6 +90,13 @@ mod tests {
             assert_eq!(Vec::from_iter((0..200).flat_map(observe)), expected, "{tick_ms}");
             assert!(tracker.is_stalled());
         }
+    }
+
+    #[test]
+    fn an_agent_that_was_stopped_during_a_pause_caused_no_outage() {
+        let is_outage =
+            |(rebooted, paused)| interrupted(Heartbeat { at_ms: 0, grace_ms: 0 }, rebooted, paused).is_some();
+        assert_eq!([(false, false), (false, true), (true, true)].map(is_outage), [true, false, true]);
     }
 
     #[test]

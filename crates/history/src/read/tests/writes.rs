@@ -106,6 +106,17 @@ fn a_short_wait_for_a_replica_explains_its_outage() {
 }
 
 #[test]
+fn a_blocking_statement_explains_the_short_stall_before_it() {
+    let mut rows = vec![stopped(20, Stalled, 0), started(23, "a"), stopped(25, Stalled, 0), started(35, "a")];
+    rows.push((28, "a", Event::WritesBlocked(Note::new("database-locked-by"))));
+    let (_, Timeline { incidents, .. }) = simulate(&[(5, HEALTHY), (10, DOWN), (10, HEALTHY)], rows);
+    assert_eq!(
+        Vec::from_iter(incidents.iter().map(|it| (it.outages.len(), it.cause.kind))),
+        [(2, Kind::WritesBlocked)]
+    );
+}
+
+#[test]
 fn an_outage_and_its_failover_have_the_most_specific_cause() {
     let (note, component) = (|| Note::new("database-silent"), || "replication".to_owned());
     let repair =
