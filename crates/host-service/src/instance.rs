@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use host_system::command;
@@ -16,15 +16,13 @@ use net::probes::{LIMIT, ProbeResult, http, nfs, session};
 use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, beside, of_unit, spec_file};
 use wire::{AWAITED, Note, SEEN_DIR};
 
-/// So long the agent overlooks that a server is too slow for its check.
-const OVERLOOKED: Duration = Duration::from_secs(2);
-/// After so long it is taken to hang, and its clients are sent away.
-const HANGS: Duration = Duration::from_secs(30);
+use crate::condition::{CheckHistory, Condition, Outcome};
+
 /// A port of this host at which nobody listens says so sooner.
 const REFUSAL: Duration = Duration::from_millis(20);
 
-/// Since when each has been too slow.
-static SLOW_SINCE: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+/// By service.
+static HISTORIES: Mutex<BTreeMap<String, CheckHistory>> = Mutex::new(BTreeMap::new());
 
 pub(crate) fn runtime(name: &str, ending: &str) -> PathBuf {
     Path::new(RUNTIME).join(format!("{name}.{ending}"))
@@ -95,16 +93,23 @@ pub(crate) fn judged(name: &str, notes: bool) -> ProbeResult {
     let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
     let begun = Instant::now();
     let passed = passes(&spec.check, spec.unit.as_deref());
+    let outcome = match passed {
+        Ok(()) => Outcome::Passed,
+        Err(_) if begun.elapsed() > LIMIT * 9 / 10 => Outcome::TimedOut,
+        Err(_) => Outcome::Failed,
+    };
     let unwell = |why: &Note| {
         let log = spec.unit.as_deref().unwrap_or("none");
         ProbeResult::bad(Note::new("service-unwell").with("service", name).with("unit", log).with_note("why", why))
     };
     if spec.unit.is_some() && runtime(name, "out").exists() {
+        // The checks of the previous process say nothing about the next one.
+        histories().remove(name);
         return unwell(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
     }
     let seen = Path::new(SEEN_DIR).join(format!("service-{name}"));
     let awaited = spec.unit.is_none() && !seen.exists();
-    let slow = slow_for(name, passed.is_err() && begun.elapsed() > LIMIT * 9 / 10);
+    let condition = histories().entry(name.to_owned()).or_default().record(outcome, Instant::now());
     match passed {
         Ok(()) => {
             if awaited
@@ -116,21 +121,17 @@ pub(crate) fn judged(name: &str, notes: bool) -> ProbeResult {
             ProbeResult::good()
         }
         Err(_) if awaited => ProbeResult::good().reading(AWAITED, "yes"),
-        Err(why) => match slow {
-            Some(since) if notes && since < OVERLOOKED => ProbeResult::good(),
-            Some(since) if since < HANGS => unwell(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
-            Some(_) => unwell(&why).reading(SLOW, "yes"),
-            None => unwell(&why),
+        Err(why) => match condition {
+            Condition::Delayed if notes => ProbeResult::good(),
+            Condition::Delayed | Condition::Slow => unwell(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
+            Condition::Hung => unwell(&why).reading(SLOW, "yes"),
+            Condition::Healthy | Condition::Failed => unwell(&why),
         },
     }
 }
 
-fn slow_for(name: &str, slow: bool) -> Option<Duration> {
-    let mut since = SLOW_SINCE.lock().unwrap_or_else(PoisonError::into_inner);
-    if !slow {
-        since.remove(name);
-    }
-    slow.then(|| since.entry(name.to_owned()).or_insert_with(Instant::now).elapsed())
+fn histories() -> MutexGuard<'static, BTreeMap<String, CheckHistory>> {
+    HISTORIES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Why a server that somebody else starts must not get this check: it would be taken out, and all others with it.

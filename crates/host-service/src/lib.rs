@@ -4,6 +4,7 @@
 //! disable old instances during a rollout. Gateways get the result from the agent and probe only the port. Draining and
 //! readiness waits are unit hooks, so they also apply to manual restarts.
 
+mod condition;
 pub mod hooks;
 mod instance;
 pub mod singleton;
