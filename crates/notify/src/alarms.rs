@@ -25,8 +25,6 @@ const OUTAGES: [&str; 2] = [code::REPLICATION_NO_PRIMARY, "service-inactive"];
 const AUXILIARY: [&str; 2] = ["notify-down", "watchdog-down"];
 /// Watches for which `status` prints a remark and stays healthy.
 const ADVISORIES: [&str; 3] = ["certificate", "alone", "standby"];
-/// Watches that fire on the other hosts whenever a member is missing.
-const MEMBER_SYMPTOMS: [&str; 5] = ["size", "unwatched", "healing", "brick-unreached", "not-synchronous"];
 /// Watches that fire whenever their member or its group is down.
 const OUTAGE_SYMPTOMS: [&str; 8] =
     ["not-primary", "not-ready", "not-synced", "canary", "paused", "no-primary", "not-following", "warning"];
@@ -278,7 +276,7 @@ impl Round<'_> {
                 self.raise_maintenance(host);
             }
             // `check_ports` reports each unreachable port.
-            if expected || id == "vip-unreached" || self.is_symptom(watch.name, component, host.map(String::as_str)) {
+            if expected || id == "vip-unreached" || self.is_symptom(alert, component, host.map(String::as_str)) {
                 continue;
             }
             // One alarm for each series: a second full disk is news, too.
@@ -291,7 +289,7 @@ impl Round<'_> {
         }
     }
 
-    fn is_symptom(&self, watch: &str, component: &str, host: Option<&str>) -> bool {
+    fn is_symptom(&self, alert: &ReadingAlert, component: &str, host: Option<&str>) -> bool {
         let failed_here = host.is_some_and(|host| !self.works(component, &host.into()));
         let member_missing =
             || components::hosts_of(self.cluster, component).iter().any(|host| !self.works(component, &host.name));
@@ -300,8 +298,8 @@ impl Round<'_> {
                 .chain(self.cluster.arbitrator())
                 .any(|host| !self.metrics.responds(&host.name))
         };
-        (MEMBER_SYMPTOMS.contains(&watch) && (member_missing() || host_missing()))
-            || (OUTAGE_SYMPTOMS.contains(&watch) && (failed_here || self.down.contains(component)))
+        (alert.is_symptom_of_missing_member() && (member_missing() || host_missing()))
+            || (OUTAGE_SYMPTOMS.contains(&alert.watch.name) && (failed_here || self.down.contains(component)))
     }
 }
 

@@ -73,6 +73,17 @@ impl ReadingAlert {
     pub fn name(&self) -> String {
         prometheus_name(&self.id())
     }
+
+    /// Whether it fires on the other hosts whenever a member is missing.
+    pub fn is_symptom_of_missing_member(&self) -> bool {
+        ["size", "unwatched", "healing", "brick-unreached", "not-synchronous"].contains(&self.watch.name)
+    }
+
+    /// The expression of the Prometheus rule.
+    pub fn expression(&self) -> String {
+        let condition = &self.watch.expression;
+        if self.is_symptom_of_missing_member() { outside_maintenance(condition) } else { condition.clone() }
+    }
 }
 
 /// Every alert of a cluster that does not count members.
@@ -80,6 +91,10 @@ pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
     let all = components::all().iter();
     let rules = all.map(|c| (c.id(), c.monitoring().alert_rules(cluster)));
     rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| ReadingAlert { component, watch })).collect()
+}
+
+fn outside_maintenance(condition: &str) -> String {
+    format!("({condition}) unless on () quorate_maintenance")
 }
 
 fn prometheus_name(id: &str) -> String {
@@ -139,7 +154,7 @@ impl Alert {
         match self.level {
             // A loss wakes somebody in any case.
             Level::Lost => fewer,
-            Level::Reduced | Level::NoMargin => format!("({fewer}) unless on () quorate_maintenance"),
+            Level::Reduced | Level::NoMargin => outside_maintenance(&fewer),
         }
     }
 }
@@ -309,6 +324,18 @@ mod tests {
         let below =
             |name: &str| alerts.iter().find(|alert| alert.name() == name).map(|alert| (alert.below, alert.total));
         assert_eq!([below("QuorateKubeletLost"), below("QuorateKubeEtcdLost")], [Some((1, 100)), Some((2, 3))]);
+    }
+
+    #[test]
+    fn maintenance_silences_a_missing_agent_but_not_diverged_data() {
+        for file in [model::preset(model::Preset::ThreeNode), include_str!("../../../examples/replication.yaml")] {
+            let alerts = reading_alerts(&model::parse(file).unwrap());
+            let is_silenced = |name: &str| {
+                let alert = alerts.iter().find(|alert| alert.watch.name == name).unwrap();
+                alert.expression().ends_with("unless on () quorate_maintenance")
+            };
+            assert_eq!(["unwatched", "diverged"].map(is_silenced), [true, false]);
+        }
     }
 
     fn of(preset: model::Preset, component: &str) -> Vec<Alert> {

@@ -40,7 +40,7 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
 fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Value {
     let watch = &alert.watch;
     json!({
-        "alert": alert.name(), "expr": of_cluster(&watch.expression, cluster), "for": format!("{}s", watch.hold_s),
+        "alert": alert.name(), "expr": of_cluster(&alert.expression(), cluster), "for": format!("{}s", watch.hold_s),
         "labels": { "cluster": cluster, "severity": if watch.critical { "critical" } else { "warning" } },
         "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())), "runbook": runbook(&alert.name()) },
     })

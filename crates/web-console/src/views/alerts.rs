@@ -43,7 +43,7 @@ impl Rule {
     fn expression(&self) -> String {
         match self {
             Self::Members(alert) => alert.expression(),
-            Self::Reading(alert) => alert.watch.expression.clone(),
+            Self::Reading(alert) => alert.expression(),
         }
     }
 

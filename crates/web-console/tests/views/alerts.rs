@@ -53,7 +53,7 @@ fn every_rule_of_every_example_can_be_evaluated_and_has_a_plain_runbook_entry() 
     for path in files.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {
         let cluster = model::parse(&std::fs::read_to_string(path).unwrap()).unwrap();
         rules.extend(alerts(&cluster).iter().map(|alert| (alert.name(), Alert::expression(alert))));
-        rules.extend(reading_alerts(&cluster).into_iter().map(|alert| (alert.name(), alert.watch.expression)));
+        rules.extend(reading_alerts(&cluster).into_iter().map(|alert| (alert.name(), alert.expression())));
     }
     assert!(rules.len() > 50);
     for (name, expression) in rules {
