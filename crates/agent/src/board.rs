@@ -1,6 +1,7 @@
 //! The board: what the background threads last saw, for the server to answer from.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::AtomicBool;
 use std::sync::{PoisonError, RwLock};
 use std::time::Duration;
 
@@ -104,6 +105,8 @@ pub struct Board {
     /// Verdicts that were last answered with "yes".
     affirmed: RwLock<BTreeSet<String>>,
     galera: RwLock<GaleraState>,
+    /// This host is drained or in maintenance. Only maintained on a host with services.
+    pub(crate) drained: AtomicBool,
     pub(crate) links: Links,
     pub(crate) writes: WriteReports,
     pub(crate) network: Network,
@@ -126,6 +129,7 @@ impl Board {
             maintained: RwLock::default(),
             affirmed: RwLock::default(),
             galera: RwLock::default(),
+            drained: AtomicBool::default(),
             links: Links::default(),
             writes: WriteReports::default(),
             network: Network::default(),

@@ -12,6 +12,7 @@ mod choice;
 mod client;
 mod config;
 mod database;
+mod drain;
 pub mod election;
 mod grants;
 mod history;
@@ -73,6 +74,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     links::start(&config, &board)?;
     network::start(&config, &board)?;
     reach::start(&config, &board)?;
+    drain::start(&config, &board)?;
     witness::start(&config)?;
     let history = history::start(&config, &board, repairs);
     // Its answers come from memory: one thread is enough, and nothing that could hang runs on it.

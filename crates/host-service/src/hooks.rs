@@ -96,12 +96,16 @@ pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error>
     let serves = spec(name).is_some_and(|spec| passes(&spec.check, None).is_ok());
     if serves && !ports.is_empty() {
         write_flag(&runtime(name, "out"), "")?;
-        thread::sleep(HEARD);
-        let tables =
-            || ["tcp", "tcp6"].map(|table| fs::read_to_string(format!("/proc/net/{table}")).unwrap_or_default());
-        until(limit, || !tables().iter().any(|table| connected(table, ports)));
+        await_drained(ports, limit);
     }
     Ok(())
+}
+
+/// Waits until the gateways know that an instance is drained, and then for the connections at its ports to end.
+pub fn await_drained(ports: &[u16], limit: Duration) {
+    thread::sleep(HEARD);
+    let tables = || ["tcp", "tcp6"].map(|table| fs::read_to_string(format!("/proc/net/{table}")).unwrap_or_default());
+    until(limit, || !tables().iter().any(|table| connected(table, ports)));
 }
 
 /// Whether a table of the kernel has an established connection to one of these local ports.

@@ -20,6 +20,7 @@ use nix::fcntl::{FcntlArg, fcntl};
 use wire::database::replication::{Ask, Told};
 use wire::etcd::snapshot::{Of, SnapshotReply, SnapshotRequest};
 use wire::history::Topic;
+use wire::maintenance::Drain;
 use wire::message::Hold;
 use wire::{
     Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource,
@@ -196,8 +197,12 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             host_kubernetes::fence(&node, removed)?;
             Reply::Noted
         }
-        Request::Drain => {
+        Request::Drain(Drain::Pods) => {
             host_kubernetes::drain_for_maintenance()?;
+            Reply::Noted
+        }
+        Request::Drain(Drain::Connections { ports, limit_s }) => {
+            host_service::hooks::await_drained(&ports, Duration::from_secs(limit_s.into()));
             Reply::Noted
         }
         Request::Access(request) => Reply::Access(host_kubernetes::answer_kubeconfig(&request)?),

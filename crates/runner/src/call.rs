@@ -12,7 +12,7 @@ use wire::database::import::{ImportReply, ImportRequest};
 use wire::database::replication::{self, Status, Verification};
 use wire::history::{Event, HistoryReply, HistoryRequest, Index};
 use wire::logs::{LogPage, LogRequest};
-use wire::maintenance::Maintenance;
+use wire::maintenance::{Drain, Maintenance};
 use wire::registry::{Ask, Catalogue, Digest, Generation, Told, Uploads};
 use wire::state::Revision;
 use wire::{AccessGrant, AccessRequest};
@@ -94,7 +94,7 @@ calls! {
         => Withdrawn { removed, kept } -> (Vec<String>, Vec<String>) = (removed, kept);
 
     pub maintenance(me: String, list: Maintenance): Maintenance { me, list } => Noted;
-    pub drain(): Drain => Noted;
+    pub drain(work: Drain): Drain[work] => Noted;
     pub access(request: AccessRequest): Access[request] => Access(grants) -> Vec<AccessGrant> = grants;
     pub fence_node(node: String, removed: bool): FenceNode { node, removed } => Noted;
     pub reboot(): Reboot => Noted;

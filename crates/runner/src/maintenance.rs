@@ -84,16 +84,19 @@ pub(crate) fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
 /// Has components move others' work away from those of these hosts that were reached, one host after another.
 pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     for component in components::all() {
-        let drained = component.disruption().hosts_to_drain(cluster, hosts);
+        let drained = component.disruption().drains(cluster, hosts);
         if drained.is_empty() {
             continue;
         }
         // One that is down moves nothing, and its repair may need just this.
         let reports = remove::reports(cluster, fleet).await;
         let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
-        let works = component.hosts(cluster).iter().any(|host| seen.up(component.id(), &host.name));
-        for link in drained.iter().filter(|_| works).filter_map(|host| fleet.links.get(&host.name)) {
-            let asked = link.call(call::drain(), remove::DRAIN).await;
+        let works = |(leaf, hosts): &(String, Vec<&model::Host>)| hosts.iter().any(|host| seen.up(leaf, &host.name));
+        if !component.parts(cluster).iter().any(works) {
+            continue;
+        }
+        for (link, work) in drained.into_iter().filter_map(|(host, work)| Some((fleet.links.get(&host)?, work))) {
+            let asked = link.call(call::drain(work), remove::DRAIN).await;
             asked.map_err(|note| Error::AtHost { host: link.host.clone(), note })?;
         }
     }

@@ -25,6 +25,16 @@ impl Maintenance {
     }
 }
 
+/// Work that leaves a host before the host may be stopped.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Drain {
+    /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
+    Pods,
+    /// The gateways send no new requests to these ports. Open connections have `limit_s` to finish.
+    Connections { ports: Vec<u16>, limit_s: u32 },
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Maintained {

@@ -14,7 +14,7 @@ use crate::fault::Injection;
 use crate::history::{HistoryReply, HistoryRequest};
 use crate::lock::{LockGrant, LockRequest};
 use crate::logs::{LogPage, LogRequest};
-use crate::maintenance::Maintenance;
+use crate::maintenance::{Drain, Maintenance};
 use crate::note::Note;
 use crate::probe::{Probe, ProbeReport};
 use crate::resource::{Comparison, Resource};
@@ -154,8 +154,8 @@ pub enum Request {
     Sql(crate::database::external::Statement),
     /// Start the whole host again, a second from now.
     Reboot,
-    /// Kubernetes moves this node's pods to others, and schedules none here until its maintenance ends.
-    Drain,
+    /// Returns when the work has left this host, which is already listed as drained or in maintenance.
+    Drain(Drain),
     /// On a control plane node: list, grant or revoke the permissions of user kubeconfigs.
     Access(crate::kubernetes::AccessRequest),
     /// On a control plane node: release the pods and volumes of a Kubernetes node that is powered off or was just removed.

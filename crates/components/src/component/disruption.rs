@@ -1,7 +1,8 @@
 //! The impact of restarts, maintenance and address changes.
 
-use model::{Cluster, Host, HostName};
+use model::{Cluster, HostName};
 use wire::Resource;
+use wire::maintenance::Drain;
 
 use super::markers;
 
@@ -17,8 +18,8 @@ pub trait Disruption: markers::Disruption {
         None
     }
 
-    /// Which of these hosts it drains before they stop, provided that it works on at least one host.
-    fn hosts_to_drain<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
+    /// The work that leaves these hosts before they stop, provided that the component works on at least one host.
+    fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
         vec![]
     }
 

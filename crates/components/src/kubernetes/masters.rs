@@ -8,6 +8,7 @@ use wire::kubernetes::{
     AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE, PKI,
     SIGNING, Work, minor, secret,
 };
+use wire::maintenance::Drain;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
 
 use super::authorities::{self, replace};
@@ -180,10 +181,11 @@ impl Membership for Masters {
 }
 
 impl Disruption for Masters {
-    fn hosts_to_drain<'c>(&self, cluster: &'c Cluster, hosts: &[HostName]) -> Vec<&'c Host> {
+    fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
         let goes = |host: &&Host| hosts.contains(&host.name);
         // Where all workers go, no pod has anywhere to go, and no disruption budget can be kept.
-        if cluster.workers().iter().all(goes) { vec![] } else { cluster.nodes().into_iter().filter(goes).collect() }
+        let nodes = if cluster.workers().iter().all(goes) { vec![] } else { cluster.nodes() };
+        nodes.into_iter().filter(goes).map(|node| (node.name.clone(), Drain::Pods)).collect()
     }
 }
 

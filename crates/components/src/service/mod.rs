@@ -19,6 +19,7 @@ use model::{Cluster, Host, HostName, Route, Run, Runtime, Service, ServicePlace}
 use values::Values;
 use wire::database::time_zone::{ZONEINFO, needs_file};
 use wire::engines::Image;
+use wire::maintenance::Drain;
 use wire::query::{self, Query};
 use wire::service::{DIRECTORY, Spec, spec_file};
 use wire::singleton::STANDBY;
@@ -33,6 +34,9 @@ use crate::shared::services::{self, checked};
 use crate::shared::{Catalog, cgroups, directory};
 use crate::singleton::keeper;
 use crate::storage::ganesha;
+
+/// A service that Quorate does not start has no `drainSeconds`.
+const UNMANAGED_DRAIN_S: u32 = 10;
 
 pub struct Services(pub Catalog);
 declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
@@ -277,6 +281,18 @@ impl Membership for Services {
 impl Disruption for Services {
     fn restarts_transparently(&self, cluster: &Cluster) -> bool {
         cluster.services.iter().filter_map(|service| service.run.as_ref()).all(|run| run.spare_port.is_some())
+    }
+
+    fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
+        // A singleton is moved by its lease controller, and the last instances keep serving until they are stopped.
+        let moves = |it: &&Service| !it.runs_once() && it.hosts().iter().any(|other| !hosts.contains(other));
+        let drain = |host: &Host| {
+            let published = || services::published(cluster, host).filter(moves);
+            let limit_s = published().map(|it| it.run.as_ref().map_or(UNMANAGED_DRAIN_S, |run| run.drain_s)).max()?;
+            let ports = published().flat_map(|service| &service.routes).map(|route| route.port).collect();
+            Some((host.name.clone(), Drain::Connections { ports, limit_s }))
+        };
+        hosts.iter().filter_map(|host| drain(cluster.host(host)?)).collect()
     }
 }
 

@@ -7,6 +7,11 @@ pub(crate) fn checked<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator
     cluster.services.iter().filter(|service| service.health.is_some() && service.hosts().contains(&host.name))
 }
 
+/// Those on a host whose state the gateways ask its agent for.
+pub(crate) fn published<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
+    checked(cluster, host).filter(|service| !service.routes.is_empty())
+}
+
 /// Whether somebody else starts one of those.
 pub(crate) fn theirs(cluster: &Cluster, host: &Host) -> bool {
     checked(cluster, host).any(|service| service.run.is_none())

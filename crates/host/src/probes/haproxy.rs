@@ -49,9 +49,18 @@ pub(super) fn reader(socket: &Path, backend: &str) -> ProbeResult {
 pub(super) fn empty(socket: &Path) -> ProbeResult {
     let table = ask(socket, "show stat").unwrap_or_default();
     let backends = table.lines().filter_map(|line| Some(line.split_once(",BACKEND,")?.0));
-    let empty: Vec<_> =
-        backends.filter(|backend| !servers(backend, &table).iter().any(|s| s.up() && !s.backup)).collect();
+    let empty: Vec<_> = backends.filter(|backend| !has_server(&servers(backend, &table))).collect();
     ProbeResult::good().reading(wire::EMPTY, empty.join(" "))
+}
+
+/// A drained server still serves through its backup entry. That entry has no port check, so it proves nothing alone.
+fn has_server(servers: &[Server<'_>]) -> bool {
+    let is_last_resort = |server: &Server<'_>| {
+        let is_its_backup =
+            |it: &Server<'_>| it.backup && it.name.rsplit_once('.').is_some_and(|(of, _)| of == server.name);
+        server.state.starts_with("DRAIN") && servers.iter().any(|it| it.up() && is_its_backup(it))
+    };
+    servers.iter().any(|server| !server.backup && (server.up() || is_last_resort(server)))
 }
 
 fn judge_reader(backend: &str, table: &str) -> ProbeResult {
@@ -182,6 +191,20 @@ mod tests {
         assert_eq!(code(&[("node1", "UP"), ("node2", "UP")]).as_deref(), Some("haproxy-several-writers"));
         assert_eq!(code(&[]).as_deref(), Some("haproxy-no-backend"));
         assert_eq!(judge("database", "").note.unwrap().code, "haproxy-no-backend");
+    }
+
+    #[test]
+    fn a_drained_server_counts_only_while_it_is_a_last_resort() {
+        for (own, backup, expected) in [
+            ("UP", "DRAIN (agent)", true),
+            ("DRAIN (agent)", "no check", true),
+            ("DRAIN (agent)", "DRAIN (agent)", false),
+            ("DOWN", "no check", false),
+        ] {
+            let table =
+                format!("# pxname,svname,bck,status\nweb,a,0,{own}\nweb,a.slow,1,{backup}\nweb,b.slow,1,no check\n");
+            assert_eq!(has_server(&servers("web", &table)), expected, "{own}, {backup}");
+        }
     }
 
     #[test]
