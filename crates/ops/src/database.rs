@@ -71,13 +71,22 @@ async fn connect_replicated(session: &Session, file: &ClusterFile) -> Result<(Cl
 /// Changes the primary without data loss. `to` defaults to the synchronous replica.
 pub async fn switchover(session: &Session, file: &ClusterFile, to: Option<&str>) -> Result<RoleChange, Failure> {
     let (cluster, fleet) = connect_replicated(session, file).await?;
+    session.exclusively(&cluster, fleet.clone(), "switchover", switch_primary(session, &cluster, &fleet, to)).await
+}
+
+async fn switch_primary(
+    session: &Session,
+    cluster: &Cluster,
+    fleet: &Fleet,
+    to: Option<&str>,
+) -> Result<RoleChange, Failure> {
     session.checkpoint()?;
-    let (from, to) = order_switchover(&cluster, &fleet, to).await?;
+    let (from, to) = order_switchover(cluster, fleet, to).await?;
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
     session.report(Level::Progress, note.with("seconds", SWITCHOVER_LIMIT.as_secs()));
     let change =
-        await_primary(&cluster, &fleet, &to, SWITCHOVER_LIMIT).await?.reported(session, Note::new("db-switched"));
-    warn_unless_synchronous(session, &cluster, &fleet, &to).await;
+        await_primary(cluster, fleet, &to, SWITCHOVER_LIMIT).await?.reported(session, Note::new("db-switched"));
+    warn_unless_synchronous(session, cluster, fleet, &to).await;
     Ok(change)
 }
 

@@ -20,6 +20,8 @@ use crate::session::Session;
 
 /// For agents to yield their roles, and for others to take over.
 const HANDOVER_LIMIT: Duration = Duration::from_secs(30);
+/// The name under which the run lock is held.
+const RUN: &str = "maintenance";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
@@ -35,21 +37,33 @@ pub async fn enter(session: &Session, file: &ClusterFile, hosts: &[HostName], pu
     applied.require_hosts(hosts)?;
     require_any_host(&fleet)?;
     let cluster = &applied.cluster;
-    match purpose {
-        Purpose::Stop => {
-            check_stop(session, cluster, hosts, &mut fleet).await.map_err(|refusal| explain(*refusal, hosts))?;
-            warn_of_pods(session, cluster, hosts, &mut fleet).await;
-        }
-        Purpose::Drain => {
-            runner::remove::drainable(cluster, hosts, &mut fleet).await?;
-            pod_network::warn(session, cluster, hosts, &mut fleet).await;
-        }
-    }
-    hand_over(session, cluster, &mut fleet, hosts, purpose, &Outage::default()).await?;
+    session
+        .exclusively(cluster, fleet.clone(), RUN, check_and_hand_over(session, cluster, &mut fleet, hosts, purpose))
+        .await?;
     if purpose == Purpose::Stop {
         warn_of_backups(session, cluster, hosts);
     }
     Ok(())
+}
+
+async fn check_and_hand_over(
+    session: &Session,
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    hosts: &[HostName],
+    purpose: Purpose,
+) -> Result<(), Failure> {
+    match purpose {
+        Purpose::Stop => {
+            check_stop(session, cluster, hosts, fleet).await.map_err(|refusal| explain(*refusal, hosts))?;
+            warn_of_pods(session, cluster, hosts, fleet).await;
+        }
+        Purpose::Drain => {
+            runner::remove::drainable(cluster, hosts, fleet).await?;
+            pod_network::warn(session, cluster, hosts, fleet).await;
+        }
+    }
+    hand_over(session, cluster, fleet, hosts, purpose, &Outage::default()).await
 }
 
 #[derive(Debug, Serialize)]
@@ -65,8 +79,17 @@ pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostNam
     applied.require_hosts(hosts)?;
     require_any_host(&fleet)?;
     let cluster = &applied.cluster;
-    let mut outage = acceptable_outage(session, cluster, hosts, &mut fleet).await?;
-    warn_of_pods(session, cluster, hosts, &mut fleet).await;
+    session.exclusively(cluster, fleet.clone(), RUN, confirm_and_hand_over(session, cluster, &mut fleet, hosts)).await
+}
+
+async fn confirm_and_hand_over(
+    session: &Session,
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    hosts: &[HostName],
+) -> Result<Forced, Failure> {
+    let mut outage = acceptable_outage(session, cluster, hosts, fleet).await?;
+    warn_of_pods(session, cluster, hosts, fleet).await;
     if outage.subjects.is_empty() {
         warn_of_backups(session, cluster, hosts);
     } else {
@@ -74,12 +97,12 @@ pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostNam
         session.confirm(&preview, Question::AcceptOutage, Note::new("maintenance-declined")).await?;
         // Another host may have failed, or entered maintenance, while the question was open.
         let confirmed = outage;
-        outage = acceptable_outage(session, cluster, hosts, &mut fleet).await?;
+        outage = acceptable_outage(session, cluster, hosts, fleet).await?;
         if !outage.subjects.is_subset(&confirmed.subjects) {
             return Err(Failure::failed(describe(Note::new("maintenance-outage-grew"), &outage.subjects)));
         }
     }
-    hand_over(session, cluster, &mut fleet, hosts, Purpose::Stop, &outage).await?;
+    hand_over(session, cluster, fleet, hosts, Purpose::Stop, &outage).await?;
     Ok(Forced { outage: outage.subjects.iter().map(components::Subject::id).collect() })
 }
 

@@ -13,7 +13,7 @@ use runner::renew::Renew;
 use runner::{ApplyOptions, Fleet, Report};
 use ssh::Limits;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
-use wire::encryption::{KEYRING, Keyring};
+use wire::encryption::Keyring;
 use wire::{Note, code};
 
 use crate::cluster_file::{ClusterFile, comma_separated};
@@ -21,11 +21,9 @@ use crate::connect::Required;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
-use crate::secrets::LocalSecrets;
 use crate::session::Session;
 use crate::session::boxed;
-use crate::sources::LocalSources;
-use crate::{backup, engines};
+use crate::{backup, inputs};
 
 /// The steps to include. The default is all of them.
 #[derive(Clone, Debug, Default)]
@@ -38,7 +36,7 @@ pub struct StepFilter {
 }
 
 impl StepFilter {
-    fn validate(&self, cluster: &Cluster) -> Result<Selection, Failure> {
+    pub(crate) fn validate(&self, cluster: &Cluster) -> Result<Selection, Failure> {
         let unknown = |name: &str| {
             let components: Vec<_> = components::all().iter().map(|c| c.id()).collect();
             let hosts: Vec<_> = cluster.hosts.iter().map(|h| h.name.as_str()).collect();
@@ -135,7 +133,7 @@ pub(crate) async fn run(
     if let Some(note) = undeployable(&file.cluster) {
         return Err(Failure::failed(note));
     }
-    let (mut inputs, fleet) = connect(session, file, options, &mode).await?;
+    let (mut inputs, fleet) = inputs::load(session, file, options, &mode).await?;
     let (sender, receiver) = unbounded_channel();
     inputs.events = sender;
     let mut announced = Vec::new();
@@ -286,57 +284,6 @@ pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
 
 /// The plan as of now. Changes nothing.
 pub(crate) async fn plan(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Planned, Failure> {
-    let (inputs, mut fleet) = connect(session, file, options, &Mode::default()).await?;
+    let (inputs, mut fleet) = inputs::load(session, file, options, &Mode::default()).await?;
     runner::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
-}
-
-/// The inputs of a run or a dry run, including the secrets that the file refers to, and the connected hosts.
-pub(crate) async fn connect(
-    session: &Session,
-    file: &ClusterFile,
-    options: &RunOptions,
-    mode: &Mode,
-) -> Result<(ApplyOptions, Fleet), Failure> {
-    let mut inputs = inputs(session, file, options, mode)?;
-    let secrets = LocalSecrets::read(session, &file.cluster)?;
-    let sources = LocalSources::read(session, &file.path, &mut inputs.cluster)?;
-    let mut fleet = session.connect(file).await?;
-    inputs.passwords.extend(secrets.complete(&mut fleet).await?);
-    sources.complete(session, &mut inputs.cluster, &mut fleet).await?;
-    Ok((inputs, fleet))
-}
-
-/// The validated inputs of a run, without the secrets that the file refers to.
-pub(crate) fn inputs(
-    session: &Session,
-    file: &ClusterFile,
-    options: &RunOptions,
-    mode: &Mode,
-) -> Result<ApplyOptions, Failure> {
-    if let Some(host) = &options.recover_with
-        && !components::hosts_with_data(&file.cluster).any(|member| member.name == *host)
-    {
-        return Err(Failure::input(Note::new("galera-recover-with-unfit").with("host", host)));
-    }
-    let mut cluster = file.cluster.clone();
-    let engines = engines::source(session, &options.engines, &file.path, &mut cluster)?;
-    let keys = mode.encryption_keys.as_ref().map(|keys| (wire::kubernetes::secret(KEYRING), keys.text()));
-    Ok(ApplyOptions {
-        cluster,
-        text: file.text.clone(),
-        directory: file.directory.clone(),
-        selection: options.steps.validate(&file.cluster)?,
-        saved: options.saved_plan.clone(),
-        from_generation: options.from_generation,
-        recover_with: options.recover_with.clone(),
-        engines,
-        upgrade: mode.upgrade,
-        renew: mode.renew.clone(),
-        passwords: mode.authorities.iter().flat_map(Authorities::given).chain(keys).collect(),
-        holder: session.settings.lock_holder(),
-        changes: session.changes.clone(),
-        hold: options.hold.clone(),
-        events: unbounded_channel().0,
-        stop: session.cancellation.clone(),
-    })
 }

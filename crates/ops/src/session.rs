@@ -13,6 +13,7 @@ use wire::Note;
 use crate::failure::Failure;
 use crate::frontend::{Event, Frontend, Phase};
 use crate::history::Action;
+use crate::lock::IfLocked;
 use crate::preview::{Level, Message, Preview, Question};
 
 /// The policy for a host whose SSH key is not pinned yet. A changed key is always refused.
@@ -76,6 +77,7 @@ pub struct Session {
     pub(crate) secrets: Arc<Mutex<Vec<CachedSecret>>>,
     pub(crate) action: Option<Action>,
     pub(crate) changes: Changes,
+    pub(crate) if_locked: IfLocked,
     warnings: Arc<Mutex<BTreeSet<Note>>>,
 }
 
@@ -91,6 +93,7 @@ impl Session {
             secrets: Arc::default(),
             action: None,
             changes: Changes::default(),
+            if_locked: IfLocked::default(),
             warnings: Arc::default(),
         }
     }
@@ -105,6 +108,12 @@ impl Session {
     #[must_use]
     pub fn tracking(self, changes: Changes) -> Self {
         Self { changes, ..self }
+    }
+
+    /// Applies to a switchover, maintenance and draining. A run with a plan is always refused.
+    #[must_use]
+    pub fn if_locked(self, if_locked: IfLocked) -> Self {
+        Self { if_locked, ..self }
     }
 
     pub fn is_cancelled(&self) -> bool {

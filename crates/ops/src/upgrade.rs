@@ -185,7 +185,7 @@ async fn plan_engines(
     (run, mode): (&RunOptions, &Mode),
     preview: &mut Preview,
 ) -> Result<bool, Failure> {
-    let (inputs, mut fleet) = run::connect(session, file, run, mode).await?;
+    let (inputs, mut fleet) = crate::inputs::load(session, file, run, mode).await?;
     let plan = runner::forecast::complete_run(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
     if plan.is_empty() {
         preview

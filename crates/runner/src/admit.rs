@@ -115,7 +115,8 @@ fn unready(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks: &observ
 
 /// What about these hosts themselves would keep them out of this cluster, before anything is given up for them. Why their
 /// engines' groups would not let them in now does not count: another member has still to make room.
-pub async fn keeps_out(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
+pub async fn keeps_out(options: &ApplyOptions, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
+    let cluster = &options.cluster;
     let seen = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
     let answers = ask(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
     let view = ClusterFacts { cluster, facts: &observe::told(fleet, answers).facts, recover_with: None };

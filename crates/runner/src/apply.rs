@@ -23,7 +23,7 @@ use crate::execute::{Event, Run, StepOutcome};
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
 use crate::journal::Journal;
-use crate::lock::{Renewer, explain, fence, give_back, granted, next_token, release};
+use crate::lock::{Renewer, explain, fence, give_back, granted, next_token, release, require_free};
 use crate::moving::under_way;
 use crate::observe::FACTS_LIMIT;
 pub use crate::options::{ApplyOptions, tell};
@@ -214,6 +214,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
         return Err(Error::NotReady(refusals));
     }
     tell(&options, possible(&options, &mut fleet, &mut fleet_facts).await?);
+    require_free(&keepers, &fleet.links, &fleet_facts.facts).await?;
     let token = next_token(&fleet_facts.facts);
 
     let acquire = |host: &HostName| LockRequest::Acquire {

@@ -6,7 +6,7 @@ use model::{Cluster, HostName};
 use wire::LockRequest;
 
 use crate::fleet::{Fleet, Replies, successes};
-use crate::lock::{Renewer, fence, give_back, granted, next_token, release};
+use crate::lock::{Renewer, fence, give_back, granted, next_token, release, require_free};
 use crate::state::keepers;
 use crate::{Error, call, observe};
 
@@ -35,6 +35,7 @@ pub async fn destroy(
         .collect();
     let token = next_token(&fleet_facts.facts);
     let keepers = keepers(cluster);
+    require_free(&keepers, &fleet.links, &fleet_facts.facts).await?;
     let answers = fleet
         .ask_all(Duration::from_secs(10), |host| {
             Some(call::lock(LockRequest::Acquire {

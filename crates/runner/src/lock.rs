@@ -60,6 +60,27 @@ pub fn next_token(facts: &BTreeMap<HostName, Facts>) -> u64 {
     u64::try_from(now_ms()).unwrap_or(0).max(seen + 1)
 }
 
+/// Fails if another run holds the lock. Call it before every request for the lock: a refused request still leaves its
+/// token on the hosts without a grant, and they would reject the holder's remaining steps.
+pub async fn require_free(
+    keepers: &[HostName],
+    links: &BTreeMap<HostName, Link>,
+    facts: &BTreeMap<HostName, Facts>,
+) -> Result<(), Note> {
+    if refusal_by(keepers, facts).is_none() {
+        return Ok(());
+    }
+    // The holder may have ended since the facts were collected.
+    let current = ask(links, Duration::from_secs(10), |host| keepers.contains(host).then(|| call::facts(vec![]))).await;
+    refusal_by(keepers, &successes(current)).map_or(Ok(()), Err)
+}
+
+fn refusal_by(keepers: &[HostName], facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
+    let grant = |facts: &Facts| facts.lock.clone().map_or(LockGrant::Granted, LockGrant::Refused);
+    let grants = facts.iter().map(|(host, facts)| (host.clone(), grant(facts))).collect();
+    granted(keepers, &grants).err().filter(|note| note.code == code::LOCK_HELD)
+}
+
 /// Renews the lock until dropped. When a majority no longer grants it, `lost` is set and nothing more may begin.
 pub struct Renewer {
     task: tokio::task::JoinHandle<()>,
@@ -114,7 +135,7 @@ pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName,
     ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Renew { token }))).await;
 }
 
-/// The run lock, taken by somebody who changes nothing that a plan would: a drill, while it breaks things.
+/// The run lock of an operation that commits no cluster file, such as a drill or a switchover.
 pub struct Held {
     pub token: u64,
     links: BTreeMap<HostName, Link>,
@@ -134,6 +155,7 @@ impl Held {
         run: String,
     ) -> Result<Self, Note> {
         let (keepers, token, links) = (crate::state::keepers(cluster), next_token(facts), fleet.links.clone());
+        require_free(&keepers, &links, facts).await?;
         let control = |host: &HostName| keepers.contains(host);
         let acquire = |host: &HostName| {
             let (holder, run, control) = (holder.clone(), run.clone(), control(host));

@@ -118,6 +118,8 @@ note-state-unreachable = cannot read the cluster state: no reachable host has it
 ## The run and its lock
 
 note-lock-held = another run holds the lock: { $holder }, since { $since } (reported by { $host }). The lock expires { $left } s after that run stops responding
+note-lock-override = wait for that run to end. If it is stuck and this cannot wait, repeat this command with --ignore-lock
+note-lock-ignored = proceeding although { $holder } holds the lock. That run may fail; if it does, repeat it
 note-lock-no-majority = cannot acquire the run lock: it requires a majority, but only { $granted } of { $keepers } control hosts are available (missing: { $missing }). Restore access to them, then retry. `quorate status` shows what still works
 note-lock-lost = this step was not executed: the run lock (token { $token }) was taken over by a later run (token { $seen }, { $holder })
 note-run-lock-lost = not started: this run no longer holds the lock on a majority of the control hosts. Rerun this command

@@ -37,6 +37,7 @@ help--file = 集群文件
 help--json = 输出 JSON
 help--yes = 跳过确认提示
 help--accept-new-host-keys = 自动信任并记录未知的 SSH 主机密钥
+help--ignore-lock = 即使另一次运行持有锁也继续。用于运行卡住时的紧急操作
 help--only = 只处理这个组件、主机或步骤；可多次使用
 help--except = 不处理这个组件、主机或步骤，例如 etcd/node3；可多次使用
 help--numbers = 只执行这些编号的步骤，例如 1,2 或 3+；编号见 `plan`

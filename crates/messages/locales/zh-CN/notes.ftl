@@ -118,6 +118,8 @@ note-state-unreachable = 无法读取集群状态：可连接的主机上都没�
 ## 运行与锁
 
 note-lock-held = 另一次运行持有锁：{ $holder }，自 { $since } 起（见于 { $host }）；该运行停止响应 { $left } 秒后锁自动失效
+note-lock-override = 请等待该运行结束。如果它已卡住且情况紧急，请加上 --ignore-lock 重新运行本命令
+note-lock-ignored = { $holder } 持有锁，但仍继续执行。该运行可能因此失败；如果失败，请重新运行它
 note-lock-no-majority = 无法获取运行锁：需要多数派，但 { $keepers } 台控制主机中只有 { $granted } 台可用（缺少：{ $missing }）。请恢复对它们的访问后重试。`quorate status` 会显示哪些功能仍然可用
 note-lock-lost = 已拒绝：本次运行的锁（令牌 { $token }）已被后来的运行取得（令牌 { $seen }，{ $holder }）；此步骤未做改动
 note-run-lock-lost = 未开始：本次运行已不再持有多数控制主机上的锁；请重新运行

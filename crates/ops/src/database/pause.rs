@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::database::{order, statuses, until};
-use runner::lock::Held;
 use runner::{Fleet, call, fleet};
 use wire::database::pause::{METRIC, Pause};
 use wire::database::replication::{Ask, Status};
@@ -28,15 +27,10 @@ const STARTUP: Duration = Duration::from_secs(10);
 
 /// Returns the host that stays the writer. From then on, the agents can be stopped.
 pub async fn pause(session: &Session, file: &ClusterFile) -> Result<HostName, Failure> {
-    let (cluster, mut fleet) = connect(session, file).await?;
-    let facts = runner::observe::facts(&cluster, &mut fleet, LIMIT, |_| vec![]).await.facts;
-    session.checkpoint()?;
+    let (cluster, fleet) = connect(session, file).await?;
     // A running `apply` or drill relies on failover.
-    let lock =
-        Held::take(&cluster, &fleet, &facts, session.settings.lock_holder(), runner::unique::name("pause")).await?;
-    let outcome = begin(&cluster, &fleet).await;
-    lock.release().await;
-    let writer = outcome?;
+    let work = async { Ok(begin(&cluster, &fleet).await?) };
+    let writer = session.exclusively(&cluster, fleet.clone(), "pause", work).await?;
     session.report(Level::Info, Note::new("pause-begun").with("host", &writer));
     Ok(writer)
 }

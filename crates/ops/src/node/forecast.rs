@@ -6,9 +6,8 @@ use runner::renew::Renew;
 
 use super::request::{Removal, RemovalRequest};
 use crate::failure::Failure;
-use crate::files;
 use crate::run::{self, Mode};
-use crate::secrets::LocalSecrets;
+use crate::{files, inputs};
 
 /// If all hosts with the cluster state are replaced, their successors get it only when they join.
 pub(super) fn is_possible(removal: &Removal<'_>) -> bool {
@@ -29,11 +28,11 @@ pub(super) async fn check(removal: &Removal<'_>) -> Result<Option<Plan>, Failure
     if !is_possible(removal) {
         return before_join(removal, &leaving).await.map(|()| None);
     }
-    let plan = after_removal(&removal.request, &leaving, Renew::Nothing).await?;
+    let plan = after_removal(removal, &leaving, Renew::Nothing).await?;
     // The CA rotation restarts more servers, which a host in maintenance may not allow.
     let in_maintenance = removal.facts.values().any(|facts| !facts.maintenance.hosts.is_empty());
     if in_maintenance && !options.keep_authorities && plan.absent.is_empty() {
-        after_removal(&removal.request, &leaving, Renew::Authorities { outside: false, of_engines: false }).await?;
+        after_removal(removal, &leaving, Renew::Authorities { outside: false, of_engines: false }).await?;
     }
     Ok(Some(plan))
 }
@@ -47,9 +46,10 @@ pub(super) async fn after_join(removal: &Removal<'_>) -> Result<(), Failure> {
     })
 }
 
-async fn after_removal(request: &RemovalRequest<'_>, leaving: &[Host], renew: Renew) -> Result<Plan, Failure> {
-    let RemovalRequest { session, next, options, .. } = request;
-    let (inputs, mut fleet) = run::connect(session, next, &options.run, &Mode::confirmed(renew)).await?;
+async fn after_removal(removal: &Removal<'_>, leaving: &[Host], renew: Renew) -> Result<Plan, Failure> {
+    let RemovalRequest { session, next, options, .. } = &removal.request;
+    let mode = Mode::confirmed(renew);
+    let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &mode, &removal.fleet).await?;
     runner::forecast::after_removal(&inputs, &mut fleet, leaving).await.map_err(|error| next.failure(error))
 }
 
@@ -57,8 +57,6 @@ async fn after_removal(request: &RemovalRequest<'_>, leaving: &[Host], renew: Re
 async fn before_join(removal: &Removal<'_>, leaving: &[Host]) -> Result<(), Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
     let Some(state) = runner::state::newest(&removal.facts) else { return Ok(()) };
-    let mut inputs = run::inputs(session, next, &options.run, &Mode::default())?;
-    inputs.passwords.extend(LocalSecrets::read(session, &next.cluster)?.complete_from(Some(state))?);
-    let mut fleet = session.connect(next).await?;
+    let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &Mode::default(), &removal.fleet).await?;
     runner::forecast::before_join(&inputs, &mut fleet, leaving, state).await.map_err(|error| next.failure(error))
 }

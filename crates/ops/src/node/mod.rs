@@ -11,6 +11,7 @@ mod request;
 
 use model::{DatabaseMode, HostName, Role};
 use planner::leave::{NOT_ENDED, NOT_IN_FILE, added, dropped};
+use runner::Fleet;
 use wire::Note;
 
 pub use self::fence::fence;
@@ -21,11 +22,11 @@ pub use self::request::RemoveOptions;
 use self::request::{Removal, RemovalRequest};
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::connect::Required;
-use crate::engines;
 use crate::failure::{Failure, Reason};
+use crate::inputs;
 use crate::plan::{Planned, plan};
 use crate::preview::{Level, Preview};
-use crate::run::RunOptions;
+use crate::run::{Mode, RunOptions};
 use crate::session::Session;
 use crate::session::boxed;
 
@@ -83,7 +84,7 @@ pub async fn remove(
         session.report(Level::Notice, Note::new("node-remove-refused").with("hosts", as_argument(hosts)));
     }
     let request = RemovalRequest { session, saved: file, next: next?, options };
-    boxed(|| remove_named(request, hosts)).await
+    boxed(|| remove_named(request, hosts, &[])).await
 }
 
 /// Replaces a host. Where possible, the successor joins before the host leaves.
@@ -120,13 +121,17 @@ pub async fn replace(
         session.report(Level::Notice, Note::new("node-successor-reached").with("host", name).with("address", address));
     }
     let request = RemovalRequest { session, saved: file, next, options };
-    check_new_hosts(&request, std::slice::from_ref(name), !request.options.run.engines.is_empty()).await?;
-    boxed(|| remove_named(request, hosts)).await
+    boxed(|| remove_named(request, hosts, std::slice::from_ref(name))).await
 }
 
-async fn remove_named(request: RemovalRequest<'_>, hosts: &[HostName]) -> Result<Removed, Failure> {
+async fn remove_named(
+    request: RemovalRequest<'_>,
+    hosts: &[HostName],
+    successors: &[HostName],
+) -> Result<Removed, Failure> {
     let saved = request.saved;
     let (applied, fleet) = request.connect(saved).await?;
+    check_new_hosts(&request, successors, &fleet).await?;
     let addresses: Vec<_> = hosts.iter().filter_map(|name| Some(saved.cluster.host(name)?.address)).collect();
     let is_named = |host: &model::Host| hosts.contains(&host.name) || addresses.contains(&host.address);
     if addresses.len() == hosts.len() && !applied.cluster.hosts.iter().any(is_named) {
@@ -145,7 +150,7 @@ async fn remove_named(request: RemovalRequest<'_>, hosts: &[HostName]) -> Result
         let note = Note::new("node-also-left").with("hosts", comma_separated(&others));
         return Err(Failure::input(note.with("all", as_argument(hosts.iter().chain(&others)))));
     }
-    check_new_hosts(&request, &names_of(added(&applied.cluster, &saved.cluster)), false).await?;
+    check_new_hosts(&request, &names_of(added(&applied.cluster, &saved.cluster)), &fleet).await?;
     let removal = boxed(|| Removal::check(request, applied, fleet, hosts.to_vec())).await?;
     boxed(|| removal::run(removal)).await
 }
@@ -189,31 +194,25 @@ async fn check_dropped<'a>(
     if hosts.is_empty() {
         return Ok(None);
     }
-    check_new_hosts(&request, &names_of(added(&applied.cluster, &file.cluster)), true).await?;
+    check_new_hosts(&request, &names_of(added(&applied.cluster, &file.cluster)), &fleet).await?;
     Removal::check(request, applied, fleet, hosts).await.map(Some)
 }
 
 /// No host leaves unless these hosts of the next file are reachable and pass preflight.
-async fn check_new_hosts(
-    request: &RemovalRequest<'_>,
-    hosts: &[HostName],
-    resolve_engines: bool,
-) -> Result<(), Failure> {
+async fn check_new_hosts(request: &RemovalRequest<'_>, hosts: &[HostName], present: &Fleet) -> Result<(), Failure> {
     if hosts.is_empty() {
         return Ok(());
     }
     let RemovalRequest { session, next, options, .. } = request;
-    let mut cluster = next.cluster.clone();
-    if resolve_engines {
-        engines::source(session, &options.run.engines, &next.path, &mut cluster)?;
-    }
-    let mut fleet = session.connect(next).await?;
+    let mode = Mode::default();
+    let (inputs, mut fleet) = boxed(|| inputs::load_ahead(session, next, &options.run, &mode, present)).await?;
+    let cluster = &inputs.cluster;
     if let Some(host) = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| cluster.host(host))
     {
         let note = Note::new("node-successor-silent").with("host", &host.name).with("address", host.address);
         return Err(Failure::failed(fleet.explain(note)));
     }
-    match runner::keeps_out(&cluster, &mut fleet, hosts).await {
+    match runner::keeps_out(&inputs, &mut fleet, hosts).await {
         none if none.is_empty() => Ok(()),
         findings => Err(Failure::failed(Reason::Findings(findings))),
     }

@@ -91,7 +91,7 @@ async fn prepare_hosts(
     options: &RelocateOptions,
 ) -> Result<bool, Failure> {
     let save = || if next.text == saved.text { Ok(()) } else { saved.replace_with(session, next, "nothing") };
-    let (mut inputs, fleet) = run::connect(session, next, &options.run, &Mode::default()).await?;
+    let (mut inputs, fleet) = crate::inputs::load(session, next, &options.run, &Mode::default()).await?;
     let (sender, receiver) = unbounded_channel();
     inputs.events = sender;
     let forwarding = tokio::spawn(run::forward(session.clone(), receiver, false));

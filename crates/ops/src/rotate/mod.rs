@@ -105,7 +105,8 @@ async fn confirm(
     );
     let (mut preview, mut has_steps, several) = (Preview::default(), false, runs.len() > 1);
     for (title, renew) in runs {
-        let (inputs, mut fleet) = run::connect(session, file, &RunOptions::default(), &Mode::confirmed(renew)).await?;
+        let (inputs, mut fleet) =
+            crate::inputs::load(session, file, &RunOptions::default(), &Mode::confirmed(renew)).await?;
         // Each run must reach every host before the next one starts.
         if several && !fleet.absent.is_empty() {
             return Err(fleet.explain(Note::new("rotate-needs-all")).into());

@@ -300,7 +300,7 @@ impl<'c> LocalSecrets<'c> {
     }
 
     /// Fills the gaps from `state`, and warns about each once per command.
-    pub(crate) fn complete_from(self, state: Option<&ClusterState>) -> Result<Values, Failure> {
+    fn complete_from(self, state: Option<&ClusterState>) -> Result<Values, Failure> {
         let (session, cluster) = (self.session, self.cluster);
         let (values, warnings) = self.resolve(state.filter(|state| state.cluster == cluster.name))?;
         validate(cluster, &values)?;

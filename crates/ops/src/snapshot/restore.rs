@@ -89,7 +89,7 @@ fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, 
 
 /// No data is replaced unless the run that follows is possible.
 async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Result<(), Failure> {
-    let (inputs, mut fleet) = run::connect(session, file, &RunOptions::default(), mode).await?;
+    let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), mode).await?;
     runner::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
 }
 

@@ -87,7 +87,9 @@ impl LocalSources {
             return Ok(());
         }
         let indexes = |host: &HostName| {
-            let services = cluster.services.iter().filter(|service| service.hosts().contains(host));
+            // A host that is being replaced may have the only deployed copy.
+            let is_leaving = cluster.host(host).is_none();
+            let services = cluster.services.iter().filter(|service| is_leaving || service.hosts().contains(host));
             Some(call::facts(services.map(|service| uploads::index_query(&service.name).into()).collect()))
         };
         // The run itself reports the hosts that do not answer.

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use clap_complete::engine::ArgValueCandidates;
 
-use super::FileArgs;
+use super::{FileArgs, LockArgs};
 use crate::usage::complete;
 
 #[derive(Debug, Args)]
@@ -70,6 +70,8 @@ pub enum NodeAction {
         /// Host names, such as node4,node5
         #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
         hosts: Listed,
+        #[command(flatten)]
+        lock: LockArgs,
         #[command(flatten)]
         file: FileArgs,
     },
@@ -191,6 +193,8 @@ pub enum MaintenanceAction {
         /// Skip the confirmation prompt
         #[arg(long, short)]
         yes: bool,
+        #[command(flatten)]
+        lock: LockArgs,
         #[command(flatten)]
         file: FileArgs,
     },

@@ -157,3 +157,16 @@ pub struct FileArgs {
     #[arg(long)]
     pub accept_new_host_keys: bool,
 }
+
+#[derive(Debug, Args)]
+pub struct LockArgs {
+    /// Proceed even if another run holds the lock. For an emergency during a run that is stuck
+    #[arg(long)]
+    pub ignore_lock: bool,
+}
+
+impl LockArgs {
+    pub fn if_locked(&self) -> ops::IfLocked {
+        if self.ignore_lock { ops::IfLocked::Proceed } else { ops::IfLocked::SuggestOverride }
+    }
+}

@@ -6,31 +6,45 @@ use messages::Texts;
 use ops::Failure;
 use ops::maintenance::Purpose;
 
-use crate::args::{FileArgs, MaintenanceAction, MaintenanceArgs};
+use crate::args::{FileArgs, LockArgs, MaintenanceAction, MaintenanceArgs};
 use crate::terminal::{self, View};
 
 pub async fn run(args: &MaintenanceArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match &args.action {
-        MaintenanceAction::Enter { hosts, force: true, yes, file } => force_enter(&hosts.0, file, *yes, texts).await?,
-        MaintenanceAction::Enter { hosts, file, .. } => enter(&hosts.0, file, Purpose::Stop, texts).await?,
+        MaintenanceAction::Enter { hosts, force: true, yes, lock, file } => {
+            force_enter(&hosts.0, file, lock, *yes, texts).await?
+        }
+        MaintenanceAction::Enter { hosts, lock, file, .. } => enter(&hosts.0, file, lock, Purpose::Stop, texts).await?,
         MaintenanceAction::Exit { hosts, file } => exit(&hosts.0, file, Purpose::Stop, texts).await?,
     }
     Ok(ExitCode::SUCCESS)
 }
 
-pub async fn enter(hosts: &[String], args: &FileArgs, purpose: Purpose, texts: &Texts) -> Result<(), Failure> {
+pub async fn enter(
+    hosts: &[String],
+    args: &FileArgs,
+    lock: &LockArgs,
+    purpose: Purpose,
+    texts: &Texts,
+) -> Result<(), Failure> {
     let names = super::hosts::names(hosts, &args.file)?;
     let (session, file) = terminal::open(args, View::default(), texts)?;
-    ops::maintenance::enter(&session, &file, &names, purpose).await?;
+    ops::maintenance::enter(&session.if_locked(lock.if_locked()), &file, &names, purpose).await?;
     let text = if purpose == Purpose::Stop { "maintenance-entered" } else { "node-drained" };
     println!("{}", texts.get(text, &[("hosts", hosts.join(", ")), ("word", hosts.join(","))]));
     Ok(())
 }
 
-async fn force_enter(hosts: &[String], args: &FileArgs, yes: bool, texts: &Texts) -> Result<(), Failure> {
+async fn force_enter(
+    hosts: &[String],
+    args: &FileArgs,
+    lock: &LockArgs,
+    yes: bool,
+    texts: &Texts,
+) -> Result<(), Failure> {
     let names = super::hosts::names(hosts, &args.file)?;
     let (session, file) = terminal::open(args, View::yes(yes), texts)?;
-    let forced = ops::maintenance::force_enter(&session, &file, &names).await?;
+    let forced = ops::maintenance::force_enter(&session.if_locked(lock.if_locked()), &file, &names).await?;
     let text = if forced.outage.is_empty() { "maintenance-entered" } else { "maintenance-forced" };
     let outage = forced.outage.iter().map(|id| texts.subject(id)).collect::<Vec<_>>().join(", ");
     println!("{}", texts.get(text, &[("hosts", hosts.join(", ")), ("word", hosts.join(",")), ("outage", outage)]));

@@ -43,7 +43,9 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 render::status::hosts(&health, texts);
             }
         }
-        NodeAction::Drain { hosts, file } => maintenance::enter(&hosts.0, &file, Purpose::Drain, texts).await?,
+        NodeAction::Drain { hosts, lock, file } => {
+            maintenance::enter(&hosts.0, &file, &lock, Purpose::Drain, texts).await?
+        }
         NodeAction::Undrain { hosts, file } => maintenance::exit(&hosts.0, &file, Purpose::Drain, texts).await?,
         NodeAction::Fence { host, yes, file } => {
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;

@@ -8,7 +8,7 @@ use messages::Texts;
 use ops::Failure;
 use wire::Note;
 
-use crate::args::FileArgs;
+use crate::args::{FileArgs, LockArgs};
 use crate::exit;
 use crate::terminal::{self, View};
 use crate::usage::complete;
@@ -20,6 +20,8 @@ pub struct SwitchoverArgs {
     /// The new primary; defaults to the synchronous replica
     #[arg(long, value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub to: Option<String>,
+    #[command(flatten)]
+    pub lock: LockArgs,
 }
 
 #[derive(Debug, Args)]
@@ -75,6 +77,7 @@ pub async fn switchover(args: &SwitchoverArgs, texts: &Texts) -> Result<ExitCode
         return Err(Failure::input(Note::new("db-switchover-to").with("host", path.display())));
     }
     let (session, file) = terminal::open(&args.file, View::default(), texts)?;
+    let session = session.if_locked(args.lock.if_locked());
     ops::database::switchover(&session, &file, args.to.as_deref()).await.map(|_| ExitCode::SUCCESS)
 }
 

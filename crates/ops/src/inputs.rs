@@ -1,0 +1,84 @@
+//! Loads everything that a cluster file refers to: engine images, secrets, service files and manifests.
+//!
+//! Runs, dry runs and the checks of later phases all get their [`ApplyOptions`] here, so none of them can omit an input.
+
+use components::kubernetes::authorities::Authorities;
+use runner::{ApplyOptions, Fleet};
+use tokio::sync::mpsc::unbounded_channel;
+use wire::Note;
+use wire::encryption::KEYRING;
+
+use crate::cluster_file::ClusterFile;
+use crate::engines;
+use crate::failure::Failure;
+use crate::run::{Mode, RunOptions};
+use crate::secrets::LocalSecrets;
+use crate::session::Session;
+use crate::sources::LocalSources;
+
+/// The inputs of a run, and the connected hosts. An input that this machine lacks keeps its deployed version.
+pub(crate) async fn load(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RunOptions,
+    mode: &Mode,
+) -> Result<(ApplyOptions, Fleet), Failure> {
+    load_from(session, file, options, mode, None).await
+}
+
+/// Like [`load`], for a file whose hosts have not all joined yet. The deployed versions come from the `present` hosts.
+pub(crate) async fn load_ahead(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RunOptions,
+    mode: &Mode,
+    present: &Fleet,
+) -> Result<(ApplyOptions, Fleet), Failure> {
+    load_from(session, file, options, mode, Some(present.clone())).await
+}
+
+async fn load_from(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RunOptions,
+    mode: &Mode,
+    mut present: Option<Fleet>,
+) -> Result<(ApplyOptions, Fleet), Failure> {
+    let mut inputs = validate(session, file, options, mode)?;
+    let secrets = LocalSecrets::read(session, &file.cluster)?;
+    let sources = LocalSources::read(session, &file.path, &mut inputs.cluster)?;
+    let mut fleet = session.connect(file).await?;
+    let deployed = present.as_mut().unwrap_or(&mut fleet);
+    inputs.passwords.extend(secrets.complete(deployed).await?);
+    sources.complete(session, &mut inputs.cluster, deployed).await?;
+    Ok((inputs, fleet))
+}
+
+fn validate(session: &Session, file: &ClusterFile, options: &RunOptions, mode: &Mode) -> Result<ApplyOptions, Failure> {
+    if let Some(host) = &options.recover_with
+        && !components::hosts_with_data(&file.cluster).any(|member| member.name == *host)
+    {
+        return Err(Failure::input(Note::new("galera-recover-with-unfit").with("host", host)));
+    }
+    let mut cluster = file.cluster.clone();
+    let engines = engines::source(session, &options.engines, &file.path, &mut cluster)?;
+    let keys = mode.encryption_keys.as_ref().map(|keys| (wire::kubernetes::secret(KEYRING), keys.text()));
+    Ok(ApplyOptions {
+        cluster,
+        text: file.text.clone(),
+        directory: file.directory.clone(),
+        selection: options.steps.validate(&file.cluster)?,
+        saved: options.saved_plan.clone(),
+        from_generation: options.from_generation,
+        recover_with: options.recover_with.clone(),
+        engines,
+        upgrade: mode.upgrade,
+        renew: mode.renew.clone(),
+        passwords: mode.authorities.iter().flat_map(Authorities::given).chain(keys).collect(),
+        holder: session.settings.lock_holder(),
+        changes: session.changes.clone(),
+        hold: options.hold.clone(),
+        events: unbounded_channel().0,
+        stop: session.cancellation.clone(),
+    })
+}
