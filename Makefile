@@ -42,9 +42,9 @@ test: ## The core test set; SUITE=NAME runs one suite instead. Without a lab it 
 suites: ## List the suites
 	@scripts/suites.py
 
-proof: ## Every case of every test, a soak of HOURS (1), a long fuzz; goes on where it was stopped; PARTS="…" for some
+proof: ## Every case of every test, a soak and a long fuzz; resumes per test; takes PARTS, MINUTES and SHARD
 	@scripts/deps qemu-system-x86 qemu-system-arm qemu-user-static $(BROWSER_PACKAGES)
-	scripts/proof
+	scripts/proof.py
 
 kubernetes: ## Releases of Kubernetes for lab hosts, from conda-forge; tests otherwise fetch them on first use
 	scripts/kubernetes 1.20.3 1.29.4 1.30.3 1.32.3 1.33.4 1.34.3

@@ -68,6 +68,7 @@ mod kubeadm;
 mod kubernetes;
 mod large;
 mod library;
+mod lifecycle;
 mod load;
 mod lock;
 mod lvs;

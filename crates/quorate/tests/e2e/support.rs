@@ -4,7 +4,8 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use lab::{Architecture, Hosts, LabGuard, Options, Profile, Release};
@@ -437,6 +438,22 @@ impl Demo {
         self.assert_both_vips_answer();
         let steps = self.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
         assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");
+    }
+}
+
+/// Stops client threads when it is dropped, so that they do not outlive the lab of a test that fails.
+#[derive(Default)]
+pub struct StopSignal(Arc<AtomicBool>);
+
+impl StopSignal {
+    pub fn flag(&self) -> Arc<AtomicBool> {
+        Arc::clone(&self.0)
+    }
+}
+
+impl Drop for StopSignal {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
     }
 }
 

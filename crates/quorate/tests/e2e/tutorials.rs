@@ -1,6 +1,8 @@
-//! Runs the commands in docs/tutorials on lab hosts. Each page contains its expected exit codes and effects.
+//! Runs the demo, and the commands in docs/tutorials, on lab hosts. Each page contains its expected exit codes and effects.
 
 use std::process::Command;
+
+use crate::support::Ended;
 
 #[track_caller]
 fn follow(tutorial: &str) {
@@ -27,4 +29,14 @@ fn point_in_time() {
 #[test]
 fn air_gapped() {
     follow("air-gapped");
+}
+
+#[test]
+fn the_demo_prints_no_error() {
+    let mut demo = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../demo/run"));
+    let ended = Ended::from(demo.env("QUORATE_PROGRAM", env!("CARGO_BIN_EXE_quorate")).output().unwrap()).expect(0);
+    // The shell prefixes its own errors with the script's name and a line number.
+    let is_error = |line: &&str| line.contains("run: line ") || line.to_lowercase().starts_with("error");
+    let errors: Vec<_> = ended.stdout.lines().chain(ended.stderr.lines()).filter(is_error).collect();
+    assert!(errors.is_empty(), "{errors:#?}");
 }

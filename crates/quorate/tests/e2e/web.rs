@@ -2,10 +2,11 @@
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+
+use crate::support::StopSignal;
 
 /// The entry of `files` with the server's text.
 pub fn server() -> String {
@@ -42,7 +43,7 @@ pub fn told(address: &str) -> serde_json::Value {
 
 /// 200 requests a second, each over a connection of its own, and slow ones that are under way all the time.
 pub struct Load {
-    stop: Arc<AtomicBool>,
+    stop: StopSignal,
     clients: Vec<JoinHandle<(usize, Vec<String>)>>,
 }
 
@@ -54,9 +55,9 @@ impl Load {
 
     /// A client for each of these paths.
     pub fn start_at(address: &str, method: &str, paths: &[&str]) -> Self {
-        let stop = Arc::new(AtomicBool::new(false));
+        let stop = StopSignal::default();
         let client = |path: &str| {
-            let (stop, address, request) = (Arc::clone(&stop), address.to_owned(), format!("{method} {path}"));
+            let (stop, address, request) = (stop.flag(), address.to_owned(), format!("{method} {path}"));
             std::thread::spawn(move || {
                 let (begun, mut asked, mut failed) = (Instant::now(), 0, Vec::new());
                 while !stop.load(Ordering::Relaxed) {
@@ -74,7 +75,7 @@ impl Load {
 
     #[track_caller]
     pub fn assert_none_failed(self) {
-        self.stop.store(true, Ordering::Relaxed);
+        drop(self.stop);
         let (asked, failed): (Vec<_>, Vec<_>) = self.clients.into_iter().map(|client| client.join().unwrap()).unzip();
         let (asked, failed): (usize, _) = (asked.iter().sum(), failed.concat());
         println!("{asked} requests");

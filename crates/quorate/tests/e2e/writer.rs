@@ -2,21 +2,21 @@
 //! were acknowledged and how long each silence was.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
 
-use crate::support::{Demo, eventually};
+use crate::support::{Demo, StopSignal, eventually};
 
 /// For a server to apply what it has received, on a busy machine.
 const APPLIED: Duration = Duration::from_secs(30);
 
 /// A writer that runs until it is stopped.
 pub struct Writer {
-    stop: Arc<AtomicBool>,
+    stop: StopSignal,
     progress: Arc<AtomicUsize>,
     thread: JoinHandle<Written>,
 }
@@ -56,8 +56,8 @@ impl Writer {
         let (address, password) = (demo.database_vip(), demo.password("platform"));
         let mut connection = connect(&address, &password).unwrap();
         connection.query_drop("CREATE TABLE IF NOT EXISTS written (v BIGINT UNSIGNED PRIMARY KEY)").unwrap();
-        let stop = Arc::new(AtomicBool::new(false));
-        let flag = Arc::clone(&stop);
+        let stop = StopSignal::default();
+        let flag = stop.flag();
         let progress = Arc::new(AtomicUsize::new(0));
         let count = Arc::clone(&progress);
         let thread = std::thread::spawn(move || {
@@ -99,7 +99,7 @@ impl Writer {
 
     /// Stops writing; what was seen.
     pub fn stop(self) -> Written {
-        self.stop.store(true, Ordering::Relaxed);
+        drop(self.stop);
         self.thread.join().unwrap()
     }
 }

@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+"""Runs every case of every test, a long soak and a long fuzz, and reports the commit at which each last passed.
+
+Results are kept per test in target/proof/results.jsonl. A run skips what has passed on this commit. Settings:
+
+  PARTS="A B"   only these parts: quick, a suite's name, bare, fuzz, soak, installed
+  MINUTES=N     start nothing that is expected to end later; 0 only prints the report
+  SHARD=2/4     only the second of four disjoint shares
+  HOURS=1       the duration of the soak
+  SEED=N        the seed for random inputs; derived from the commit by default
+
+Needs root.
+"""
+
+import math
+import os
+import re
+import subprocess
+import sys
+import time
+import tomllib
+from pathlib import Path
+
+from proof_ledger import UNKNOWN_SECONDS, Check, Ledger, Result, next_batch, shard
+from suites import DEFINITION, suite_of
+
+ROOT = Path(__file__).resolve().parent.parent
+BATCH_SIZE = 8
+ENGINE_TESTS = re.compile("(deploy|failover|matrix|replication|backup|drill|returning)::")
+"""These run again on hosts that install nothing."""
+VERDICT = re.compile(r" +(PASS|LEAK|FAIL|FL\+LK|TIMEOUT|SIG(?!INT|TERM|HUP)[A-Z]+)(?: \+ LEAK)? \[ *([0-9.]+)s\] \([^)]*\) +quorate::e2e (\S+)")
+"""The test runner's line for a test that has ended by itself."""
+COMMANDS = {
+    "quick": "make lint && CASES=all scripts/test -E 'not binary_id(quorate::e2e)'",
+    "fuzz": "scripts/fuzz",
+    "soak": "cargo build --release --locked --package quorate && scripts/soak",
+    # Outside this tree, cargo does not read its settings for linking.
+    "installed": """tree=$PWD work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
+        (cd "$work" && cargo install --locked --root . --git "file://$tree" quorate) && QUORATE_PROGRAM=$work/bin/quorate demo/run""",
+}
+
+
+class UsageError(Exception):
+    pass
+
+
+def output(*command: str) -> str:
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def number(name: str, default: float) -> float:
+    try:
+        value = float(os.environ.get(name) or default)
+    except ValueError:
+        value = math.nan
+    if not value >= 0:
+        raise UsageError(f"{name} must be a number that is not negative, not '{os.environ[name]}'")
+    return value
+
+
+def selected_checks() -> dict[Check, float]:
+    """Each with its expected seconds before it has ever passed."""
+    suites = tomllib.loads(DEFINITION.read_text())["suites"]
+    known = ["quick", *suites, "bare", "fuzz", "soak", "installed"]
+    parts = os.environ.get("PARTS", "").split() or known
+    if unknown := [part for part in parts if part not in known]:
+        raise UsageError(f"there is no part '{unknown[0]}'; choose from: {' '.join(known)}")
+    share = re.fullmatch(r"([1-9]\d*)/([1-9]\d*)", os.environ.get("SHARD") or "1/1")
+    if not share or int(share[1]) > int(share[2]):
+        raise UsageError(f"SHARD must name a share and their number, such as 2/4, not '{os.environ['SHARD']}'")
+    # A short soak or fuzz does not stand for a long one.
+    hours, fuzz_seconds = number("HOURS", 1), number("FUZZ_SECONDS", 600)
+    checks = {Check("quick", "quick"): 1800.0}
+    if any(part not in COMMANDS for part in parts):
+        for test in end_to_end_tests():
+            checks[Check(suite_of(test, suites), test)] = UNKNOWN_SECONDS
+            if ENGINE_TESTS.match(test):
+                checks[Check("bare", f"bare/{test}")] = UNKNOWN_SECONDS
+    checks[Check("fuzz", f"fuzz-{fuzz_seconds:g}s")] = 4 * fuzz_seconds
+    checks[Check("soak", f"soak-{hours:g}h")] = 3600 * hours
+    checks[Check("installed", "installed")] = 1800.0
+    return {check: checks[check] for check in shard(list(checks), int(share[1]), int(share[2])) if check.part in parts}
+
+
+def end_to_end_tests() -> list[str]:
+    def listed(*options: str) -> list[str]:
+        text = output("cargo", "test", "--quiet", "--locked", "--workspace", "--test", "e2e", "--", "--list", *options)
+        return re.findall(r"^(\S+): test$", text, re.MULTILINE)
+
+    # Ignored tests are child processes of other tests.
+    ignored = listed("--ignored")
+    return [test for test in listed() if test not in ignored]
+
+
+def run(batch: list[Check], ledger: Ledger, commit: str) -> None:
+    """Records each test when it ends, so that an interruption loses only the running ones."""
+    part, tests = batch[0].part, {check.name.removeprefix("bare/"): check for check in batch}
+    # CI makes a missing tool a failure. Without the test runner, there would be no results per test.
+    settings = {"CI": "true", "CARGO_TERM_COLOR": "never", "FUZZ_SECONDS": os.environ.get("FUZZ_SECONDS") or "600"}
+    if part in COMMANDS:
+        command = ["bash", "-c", COMMANDS[part]]
+    elif part == "bare":
+        names = " | ".join(f"test(={test})" for test in tests)
+        command = ["scripts/test", "-E", f"binary_id(quorate::e2e) & ({names})"]
+        settings |= {"QUORATE_BARE": "1", "CASES": "all"}
+    else:
+        command = ["scripts/test"]
+        settings |= {"SUITE": part, "TESTS": " ".join(tests)}
+
+    def record(check: Check, passed: bool, seconds: float) -> None:
+        ledger.add(Result(check.name, commit, os.environ["SEED"], passed, time.time(), round(seconds, 1)))
+
+    started = time.monotonic()
+    ledger.path.parent.mkdir(parents=True, exist_ok=True)
+    with (
+        (ledger.path.parent / f"{commit}-{part}.log").open("a") as log,
+        subprocess.Popen(command, env=os.environ | settings, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                         text=True, errors="replace") as process,
+    ):
+        assert process.stdout
+        try:
+            for line in process.stdout:
+                for stream in (sys.stdout, log):
+                    print(line, end="", file=stream, flush=True)
+                if (verdict := VERDICT.match(line)) and verdict[3] in tests:
+                    record(tests.pop(verdict[3]), verdict[1] in ("PASS", "LEAK"), float(verdict[2]))
+        except KeyboardInterrupt:
+            # Ctrl-C has reached the command too. It needs its output open to remove its labs.
+            log.write(process.stdout.read())
+            raise
+    # A test without a verdict could not be built or started.
+    for check in tests.values():
+        record(check, part in COMMANDS and process.returncode == 0, time.monotonic() - started)
+
+
+def report(checks: list[Check], ledger: Ledger, commit: str) -> bool:
+    """Returns whether there is no failure."""
+    print(f"\nproof: commit {commit}; the results and the output are in {ledger.path.parent}")
+    failures = [check for check in checks if ledger.is_failing(check) or ledger.is_flaky(check, commit)]
+    for check in sorted(checks, key=lambda check: check in failures):
+        last = ledger.last_pass(check)
+        state = f"last passed at {last.commit} in {last.seconds:.0f} s" if last else "never passed"
+        if check in failures:
+            failed = [result for result in ledger.of(check) if not result.passed][-1]
+            state = f"FAILED at {failed.commit} with SEED={failed.seed}; {state}"
+        print(f"{check.part}: {check.name}: {state}")
+    proven = sum(ledger.is_proven(check, commit) for check in checks)
+    print(f"proof: {proven} of {len(checks)} passed on this commit, {len(failures)} failed")
+    return not failures
+
+
+def current_commit() -> str:
+    return output("git", "rev-parse", "--short=12", "HEAD").strip() + ("+" if output("git", "status", "--porcelain") else "")
+
+
+def main() -> int:
+    os.chdir(ROOT)
+    deadline = time.monotonic() + 60 * number("MINUTES", math.inf)
+    checks, ledger = selected_checks(), Ledger(Path("target/proof/results.jsonl"))
+    os.environ.setdefault("SEED", str(int(current_commit()[:7], 16)))
+    pending = ledger.pending(list(checks), current_commit())
+    seconds = {check: ledger.expected_seconds(check, checks[check]) for check in pending}
+    try:
+        while batch := next_batch(pending, seconds, deadline - time.monotonic(), BATCH_SIZE):
+            # Each batch builds the work tree as it is now.
+            run(batch, ledger, current_commit())
+            pending = [check for check in pending if check not in batch]
+    except KeyboardInterrupt:
+        report(list(checks), ledger, current_commit())
+        return 130
+    return 0 if report(list(checks), ledger, current_commit()) else 1
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except UsageError as error:
+        print(f"proof: {error}", file=sys.stderr)
+        sys.exit(2)
+    except subprocess.CalledProcessError as error:
+        sys.exit(f"proof: `{' '.join(error.cmd)}` failed; see its output above")
