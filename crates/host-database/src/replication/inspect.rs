@@ -92,6 +92,10 @@ impl Inspector {
         }
         let unparsed = || Trouble::Silent("cannot parse the server's responses".to_owned());
         let mut up = read.judge(&self.site, instance).ok_or_else(unparsed)?;
+        // Following the primary again starts a new relay log, and fetches what the deleted one held.
+        if let Some(source) = up.source.as_mut().filter(|source| source.sql && source.io) {
+            source.sql = !log_files::lacks_relay_log(&self.site.data_dir);
+        }
         up.out_of_space = disk::full(&self.site.data_dir);
         up.settings_changed =
             self.settings.have_changed(session, read.role())? || log_files::need_repair(&self.site.data_dir);

@@ -1,4 +1,4 @@
-//! Repairs the binary log's index after its files were deleted with `rm`.
+//! Detects log files that were deleted with `rm`, and repairs the binary log's index.
 //!
 //! The server keeps writing to a deleted file. A replica that needs a listed but missing file reconnects indefinitely,
 //! instead of getting the error that leads to a clone.
@@ -13,10 +13,15 @@ use super::COMPONENT;
 use crate::mariadb::{Session, Trouble, literal};
 
 const INDEX: &str = "mariadb-bin.index";
+const RELAY_INDEX: &str = "mariadb-relay.index";
+
+fn listed(data: &Path) -> Vec<String> {
+    listed_in(data, INDEX)
+}
 
 /// The file names, oldest first.
-fn listed(data: &Path) -> Vec<String> {
-    let index = fs::read_to_string(data.join(INDEX)).unwrap_or_default();
+fn listed_in(data: &Path, index: &str) -> Vec<String> {
+    let index = fs::read_to_string(data.join(index)).unwrap_or_default();
     index.lines().filter_map(|path| path.rsplit('/').next()).map(str::to_owned).collect()
 }
 
@@ -35,6 +40,14 @@ pub(super) fn need_repair(data: &Path) -> bool {
     files.first().into_iter().chain(files.last()).any(|file| is_missing(data, file))
 }
 
+/// Whether a replica may have acknowledged writes that it can no longer apply. Its threads notice that only later.
+pub(super) fn lacks_relay_log(data: &Path) -> bool {
+    let lacks_file =
+        || is_missing(data, RELAY_INDEX) || listed_in(data, RELAY_INDEX).iter().any(|file| is_missing(data, file));
+    // The server may purge a file just after the index was read.
+    (0..2).all(|_| lacks_file())
+}
+
 /// Purges no file that still exists, because a backup may need it.
 pub(super) fn repair(session: &mut Session, data: &Path) -> Result<(), Trouble> {
     let lacks_current = || listed(data).last().is_some_and(|current| is_missing(data, current));
@@ -49,5 +62,24 @@ pub(super) fn repair(session: &mut Session, data: &Path) -> Result<(), Trouble> 
     match files.iter().position(|file| !is_missing(data, file)) {
         Some(first @ 1..) => session.change(&format!("PURGE BINARY LOGS TO {}", literal(&files[first]))).map(drop),
         _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_relay_log_needs_its_index_and_every_listed_file() {
+        let files = [RELAY_INDEX, "mariadb-relay.000001", "mariadb-relay.000002"];
+        for deleted in files {
+            let data = tempfile::tempdir().unwrap();
+            for file in files {
+                fs::write(data.path().join(file), "./mariadb-relay.000001\n./mariadb-relay.000002\n").unwrap();
+            }
+            assert!(!lacks_relay_log(data.path()));
+            fs::remove_file(data.path().join(deleted)).unwrap();
+            assert!(lacks_relay_log(data.path()), "{deleted}");
+        }
     }
 }

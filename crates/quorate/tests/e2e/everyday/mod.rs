@@ -72,6 +72,7 @@ const SITUATIONS: &[Situation] = &[
     ("bootstrap", statements::bootstrap_member, None, Some(&[OnePause, Repair])),
     ("root-password", statements::set_root_password, Some(&[NoGap, NoKill, Repair]), Some(&[NoGap, NoKill, Repair])),
     ("stop-slave", statements::stop_replica, Some(&[OnePause, NoClone]), None),
+    ("deleted-relay-log", statements::delete_relay_log, Some(&[OnePause, NoKill, NoClone]), None),
     ("wsrep-off", statements::disable_wsrep, None, Some(&[])),
     ("snapshot", hosts::restore_writer_from_snapshot, Some(&[]), Some(&[])),
     // Last, because its logs would slow down every later clone and snapshot.

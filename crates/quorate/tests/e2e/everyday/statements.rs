@@ -209,6 +209,15 @@ pub fn stop_replica(scene: &mut Scene) {
     wait(3);
 }
 
+/// The replica keeps acknowledging writes into the deleted file, and reports no error.
+pub fn delete_relay_log(scene: &mut Scene) {
+    scene.demo.sh(scene.member, "rm /var/lib/mysql/mariadb-relay.*");
+    eventually("the replica has a new relay log", Duration::from_secs(20), || {
+        scene.demo.try_sh(scene.member, "cd /var/lib/mysql && test -s $(tail -n 1 mariadb-relay.index || echo none)").0
+            == 0
+    });
+}
+
 pub fn disable_wsrep(scene: &mut Scene) {
     scene.sql(scene.writer, "SET GLOBAL wsrep_on = OFF");
     wait(6);
