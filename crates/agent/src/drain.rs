@@ -19,7 +19,10 @@ pub fn start(config: &Config, board: &Arc<Board>) -> Result<(), Error> {
     if config.verdicts.get(components::SERVICE).is_none_or(Vec::is_empty) {
         return Ok(());
     }
-    let (board, sources) = (Arc::clone(board), Vec::from_iter(config.maintenance_sources.values().copied()));
+    // An agent that is no candidate for any role reports to these peers, but does not query them.
+    let peers = config.reach.iter().flat_map(|reach| &reach.witnesses).filter(|peer| peer.host != config.host);
+    let sources: Vec<_> = peers.map(|peer| peer.agent).chain(config.maintenance_sources.values().copied()).collect();
+    let board = Arc::clone(board);
     worker::start("drain", move || {
         let mut list = Maintenance::default();
         loop {
