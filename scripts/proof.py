@@ -26,7 +26,7 @@ from suites import DEFINITION, suite_of
 
 ROOT = Path(__file__).resolve().parent.parent
 BATCH_SIZE = 8
-ENGINE_TESTS = re.compile("(deploy|failover|matrix|replication|backup|drill|returning)::")
+ENGINE_TESTS = re.compile(r"(deploy|backup|drills|galera::matrix|replication(::failover|::returning)?)::\w+$")
 """These run again on hosts that install nothing."""
 VERDICT = re.compile(r" +(PASS|LEAK|FAIL|FL\+LK|TIMEOUT|SIG(?!INT|TERM|HUP)[A-Z]+)(?: \+ LEAK)? \[ *([0-9.]+)s\] \([^)]*\) +quorate::e2e (\S+)")
 """The test runner's line for a test that has ended by itself."""

@@ -63,5 +63,5 @@ class Pages(unittest.TestCase):
         self.assertEqual(code_blocks(ENGLISH), code_blocks(CHINESE))
 
     def test_every_page_has_a_lab_test(self):
-        module = (ROOT / "crates/quorate/tests/e2e/tutorials.rs").read_text(encoding="utf-8")
+        module = (ROOT / "crates/quorate/tests/e2e/tutorials/mod.rs").read_text(encoding="utf-8")
         self.assertCountEqual(re.findall(r'follow\("(.*)"\)', module), list(code_blocks(ENGLISH)))

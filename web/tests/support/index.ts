@@ -1,5 +1,5 @@
 // Support for the browser tests. They use the real binary with its embedded assets, and no mocks.
-// Run one with `scripts/web test NAME.spec`. crates/quorate/tests/e2e/console_browser.rs provides the labs.
+// Run one with `scripts/web test NAME.spec`. crates/quorate/tests/e2e/console/browser.rs provides the labs.
 //
 //   QUORATE_PROGRAM        the binary; design.spec needs nothing else
 //   CONSOLE_LAB            the name of a running lab with the hosts node1 to node3

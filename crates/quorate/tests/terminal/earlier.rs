@@ -38,7 +38,7 @@ fn what_is_printed_of_a_file_has_its_keys_and_alerts() {
     for (kind, example) in [
         ("galera", crate::run::EXAMPLE),
         ("replication", include_str!("../../../../examples/replication.yaml")),
-        ("dba2f92f", include_str!("../e2e/released.yaml")),
+        ("dba2f92f", include_str!("../e2e/fixtures/released.yaml")),
     ] {
         let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
         std::fs::write(place.path().join("cluster.yaml"), example.replace("    schemas:", backup)).unwrap();

@@ -8,7 +8,7 @@ use super::attempt;
 use super::client::Recording;
 use super::scene::{Scene, wait};
 use crate::support::HOSTS;
-use crate::writer::Written;
+use crate::support::writer::Written;
 
 /// A longer gap is a pause of writes, and must be in the history.
 const PAUSE_MS: i64 = 3000;

@@ -9,7 +9,7 @@ use runner::observe::now_ms;
 
 use super::scene::{LIMIT, Scene};
 use crate::support::eventually;
-use crate::writer::connect_patiently;
+use crate::support::writer::connect_patiently;
 
 /// The timeouts of its sessions. One sees slow commits complete, and the other soon leaves a dead host, so a gap
 /// measures the database and not a timeout.

@@ -6,8 +6,8 @@ use mysql::prelude::Queryable;
 
 use super::attempt;
 use super::scene::{LIMIT, Mode, Scene, others, wait};
+use crate::integrity::stale_bricks::with_disks;
 use crate::messages::{Says, msg};
-use crate::stale_bricks::with_disks;
 use crate::support::{HOSTS, eventually};
 
 /// The server may have been stopped in the meantime.

@@ -7,8 +7,8 @@ use lab::Options;
 use mysql::Conn;
 use runner::observe::now_ms;
 
+use crate::support::writer::connect_patiently;
 use crate::support::{Demo, HOSTS, eventually, options};
-use crate::writer::connect_patiently;
 
 pub const LIMIT: Duration = Duration::from_secs(120);
 /// Longer than writes may pause, so that waiting for the repair does not pass.

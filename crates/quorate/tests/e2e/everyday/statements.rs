@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use mysql::prelude::Queryable;
 
 use super::scene::{LIMIT, Mode, Scene, wait};
+use crate::support::writer::connect;
 use crate::support::{HOSTS, eventually};
-use crate::writer::connect;
 
 /// A former replica remembers its old position. Replicas must not skip the new transactions up to that position.
 pub fn reset_binary_log(scene: &mut Scene) {

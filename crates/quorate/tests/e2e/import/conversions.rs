@@ -8,8 +8,8 @@ use wire::database::import::{Check, ImportReply, ImportRequest, Options, Origin,
 
 use super::LIMIT;
 use super::servers::assert_finding;
-use crate::sql_server::{Engine, MYSQL_5_7, MYSQL_8_4, SqlServer};
 use crate::support::eventually;
+use crate::support::sql_server::{Engine, MYSQL_5_7, MYSQL_8_4, SqlServer};
 
 const PASSWORD: &str = "secret";
 const COMMON: &str = "CREATE DATABASE shop CHARACTER SET utf8mb4; CREATE DATABASE other; USE shop;

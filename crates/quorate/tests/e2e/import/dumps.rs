@@ -12,7 +12,7 @@ use super::contents::{Contents, SCHEMAS, Sql};
 use super::servers::SINGLE;
 use super::source::Source;
 use crate::messages::{Says, msg};
-use crate::sql_server::{Engine, MYSQL_8_0};
+use crate::support::sql_server::{Engine, MYSQL_8_0};
 use crate::support::{Demo, Ended, eventually};
 
 fn start(engine: Engine, cluster: &Cluster) -> Source {

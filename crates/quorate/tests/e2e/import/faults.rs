@@ -10,7 +10,7 @@ use super::contents::Sql;
 use super::link::Link;
 use super::source::Source;
 use super::workload::Workload;
-use crate::sql_server::MYSQL_8_0;
+use crate::support::sql_server::MYSQL_8_0;
 use crate::support::{Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");

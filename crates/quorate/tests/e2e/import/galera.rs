@@ -8,7 +8,7 @@ use super::contents::Sql;
 use super::servers::assert_finding;
 use super::source::Source;
 use super::workload::Workload;
-use crate::sql_server::{Engine, MYSQL_8_0};
+use crate::support::sql_server::{Engine, MYSQL_8_0};
 use crate::support::{Demo, HOSTS, eventually};
 
 fn await_another_writer(cluster: &mut Cluster) {

@@ -5,8 +5,8 @@ use mysql::prelude::Queryable;
 use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
 
 use super::LIMIT;
-use crate::sql_server::{Engine, MYSQL_8_0, SqlServer};
 use crate::support::eventually;
+use crate::support::sql_server::{Engine, MYSQL_8_0, SqlServer};
 
 const FIXTURE: &str = "CREATE DATABASE shop; CREATE USER mover IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO mover;
     CREATE TABLE shop.items (id INT PRIMARY KEY, price INT, twice INT AS (price * 2) STORED);

@@ -8,6 +8,7 @@ mod faults;
 mod galera;
 mod guards;
 mod link;
+mod publication;
 mod rows;
 mod servers;
 mod source;

@@ -8,8 +8,8 @@ use wire::Note;
 use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
 
 use super::LIMIT;
-use crate::sql_server::{Engine, MYSQL_8_0, SqlServer};
 use crate::support::eventually;
+use crate::support::sql_server::{Engine, MYSQL_8_0, SqlServer};
 
 /// Three chunks of narrow rows.
 const NUMBERS: &str = "CREATE DATABASE app CHARACTER SET utf8mb4; USE app; SET sql_mode = 'ALLOW_INVALID_DATES';

@@ -8,7 +8,7 @@ use super::cluster::{Cluster, status_of};
 use super::contents::{Contents, SCHEMAS, Sql};
 use super::source::Source;
 use super::workload::Workload;
-use crate::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4};
+use crate::support::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4};
 use crate::support::{Demo, eventually, on_bare_hosts, options};
 
 pub const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
@@ -119,7 +119,7 @@ fn replaced_tables_are_kept(cluster: &Cluster, mut previous: Contents, status: &
 fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
     let demo = Demo::of_options(SINGLE, Options { bare: true, ..options("e2e-import-image", 1) });
     if !on_bare_hosts() {
-        demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::bare::image().display()));
+        demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::image::image().display()));
     }
     demo.apply().expect(0);
     let cluster = Cluster::new(demo, "node1");

@@ -6,7 +6,7 @@ use mysql::prelude::Queryable;
 use mysql::{Row, Value};
 
 use super::contents::Sql;
-use crate::sql_server::{Engine, MYSQL_5_7, MYSQL_8_4, SqlServer};
+use crate::support::sql_server::{Engine, MYSQL_5_7, MYSQL_8_4, SqlServer};
 use crate::support::timed;
 
 pub const ROOT_PASSWORD: &str = "the 'source' $password";

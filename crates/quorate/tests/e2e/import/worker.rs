@@ -5,7 +5,7 @@ use std::process::Command;
 use super::LIMIT;
 use super::cluster::Cluster;
 use super::source::{ROOT_PASSWORD, Source};
-use crate::sql_server::Engine;
+use crate::support::sql_server::Engine;
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const UNIT: &str = "quorate-import";

@@ -10,8 +10,8 @@ use mysql::prelude::Queryable;
 use super::LIMIT;
 use super::contents::Sql;
 use super::source::{APP_PASSWORD, Source};
-use crate::sql_server::Engine;
 use crate::support::eventually;
+use crate::support::sql_server::Engine;
 
 /// Each transaction inserts the id `#` into its table.
 const TRANSACTIONS: [(&str, &[&str]); 3] = [

@@ -12,10 +12,10 @@ use std::time::Duration;
 
 use lab::{Cut, Release};
 
-use crate::cases::{cases, proof};
-use crate::drill::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, said};
 use crate::messages::{Says, msg};
-use crate::prometheus::Prometheus;
+use crate::support::cases::{cases, proof};
+use crate::support::prometheus::Prometheus;
 use crate::support::{Demo, ETCDCTL, eventually};
 use site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
 

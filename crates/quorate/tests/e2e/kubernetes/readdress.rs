@@ -3,7 +3,7 @@
 use lab::Release;
 
 use super::site::{LIMIT, PACKAGED};
-use crate::readdress::move_machines;
+use crate::members::readdress::move_machines;
 use crate::support::{Demo, eventually};
 
 const NODES: [&str; 2] = ["node1", "node2"];

@@ -7,8 +7,8 @@ use lab::{Options, Release};
 use super::NODES;
 use super::life::without;
 use super::site::LIMIT;
+use crate::compatibility::released::released;
 use crate::messages::{Says, msg};
-use crate::released::released;
 use crate::support::{Demo, eventually, untouched};
 
 const WITH_SNAPSHOTS: &str = "1.29.4, backup: { to: { directory: { path: /mnt/backup } } }";

@@ -7,7 +7,7 @@ mod stages;
 
 use self::site::{Operator, Site};
 use crate::support::timed;
-use crate::writer::Writer;
+use crate::support::writer::Writer;
 
 /// A stage receives a healthy cluster and must leave it healthy.
 type Stage = (&'static str, Operator, fn(&mut Site));

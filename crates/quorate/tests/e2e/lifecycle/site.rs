@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use mysql::prelude::Queryable;
 
+use crate::support::web::told;
+use crate::support::writer::{Written, connect};
 use crate::support::{Demo, eventually};
-use crate::web::told;
-use crate::writer::{Written, connect};
 
 pub const LIMIT: Duration = Duration::from_secs(120);
 /// Runs the published service. As the sixth host, it takes no part in the agents' exchange of reports.
@@ -76,7 +76,7 @@ impl Site {
         demo.add_backups("    schemas:", BACKUPS);
         demo.sh("node1", "mkdir /srv/backup");
         fs::create_dir(demo.directory().join("dist")).unwrap();
-        fs::write(demo.directory().join("dist/server.py"), include_str!("../server.py")).unwrap();
+        fs::write(demo.directory().join("dist/server.py"), include_str!("../fixtures/server.py")).unwrap();
         fs::write(demo.directory().join("job.sh"), "exec sleep infinity\n").unwrap();
         let mut site = Self { demo, is_replicated: mode == "replication", version: 0 };
         site.release();

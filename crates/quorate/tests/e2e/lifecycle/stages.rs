@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use super::site::{LIMIT, SERVICE_HOST, SPARE, Site};
 use crate::messages::{Says, msg};
-use crate::prometheus::Prometheus;
 use crate::support::eventually;
-use crate::web::Load;
+use crate::support::prometheus::Prometheus;
+use crate::support::web::Load;
 
 /// A gateway retries no POST, so every interruption shows.
 fn post_requests(site: &Site) -> Load {

@@ -3,8 +3,8 @@
 use lab::Options;
 
 use super::LIMIT;
+use crate::support::web::{HOST, ask};
 use crate::support::{Demo, eventually, options};
-use crate::web::{HOST, ask};
 
 const DIRECTORS: [&str; 2] = ["node1", "node2"];
 const FILE: &str = "\

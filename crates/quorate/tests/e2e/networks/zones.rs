@@ -3,7 +3,7 @@
 use lab::{Options, Profile};
 
 use super::LIMIT;
-use crate::bare::image;
+use crate::image::image;
 use crate::support::{Demo, eventually, options};
 
 const ALL: [&str; 4] = ["node1", "node2", "node3", "node4"];

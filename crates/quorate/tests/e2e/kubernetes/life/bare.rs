@@ -3,8 +3,8 @@
 use lab::{Options, Release};
 
 use super::without;
-use crate::bare::image_for;
-use crate::drill::assert_as_predicted;
+use crate::drills::assert_as_predicted;
+use crate::image::image_for;
 use crate::kubernetes::NODES;
 use crate::kubernetes::site::{LIMIT, MASTERS, PACKAGED};
 use crate::support::{Demo, eventually, options};

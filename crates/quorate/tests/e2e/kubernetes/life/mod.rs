@@ -17,11 +17,11 @@ use lab::Release;
 
 use super::site::{LIMIT, MASTERS, NEWER_COREDNS, PACKAGED, Requests, web};
 use super::{FAILOVER, NODES};
+use crate::changes::rolling::Watch;
 use crate::messages::{Expected, Says, msg};
-use crate::prometheus::Prometheus;
-use crate::rolling::Watch;
+use crate::support::prometheus::Prometheus;
+use crate::support::writer::Writer;
 use crate::support::{Demo, eventually};
-use crate::writer::Writer;
 
 /// [`PACKAGED`] without these hosts.
 pub(super) fn without(hosts: &[&str]) -> String {
@@ -172,7 +172,7 @@ fn the_way_back_was_kept(demo: &Demo) {
 }
 
 fn etcd_is_upgraded_after_a_snapshot(demo: &Demo) {
-    crate::upgrade::offer_newer_packages(demo, crate::support::HOSTS);
+    crate::changes::upgrade::offer_newer_packages(demo, crate::support::HOSTS);
     let kept = || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len();
     let members = || MASTERS.map(|master| demo.invocation(master, "quorate-kube-etcd"));
     let (before, writes) = ((kept(), members()), Requests::start(demo.api_write()));

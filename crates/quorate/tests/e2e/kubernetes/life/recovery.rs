@@ -8,7 +8,7 @@ use lab::Release;
 use super::{refused, without};
 use crate::kubernetes::site::{LIMIT, MASTERS};
 use crate::messages::{Says, msg};
-use crate::s3_store::{BUCKET, Store};
+use crate::support::s3_store::{BUCKET, Store};
 use crate::support::{Demo, eventually};
 
 #[test]

@@ -3,11 +3,11 @@
 use lab::Release;
 
 use super::{refused, with_database};
-use crate::drill::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, said};
 use crate::kubernetes::site::{LIMIT, MASTERS};
 use crate::messages::{Says, msg};
+use crate::support::writer::Writer;
 use crate::support::{Demo, eventually};
-use crate::writer::Writer;
 
 #[test]
 fn it_lives_beside_the_database_in_one_etcd() {

@@ -166,7 +166,7 @@ pub(super) fn a_wrong_flag_is_rolled_back(demo: &mut Demo) {
     // Without the CLI and its helper, the node daemon completes the rollback.
     let run = demo.spawn(&["apply", "--yes"]);
     eventually("the first node has the flag", LIMIT, has_wrong_flag);
-    crate::kill_walk::kill_helper(demo, "node1");
+    crate::changes::kill_walk::kill_helper(demo, "node1");
     demo.kill_run(run);
     eventually("it is rolled back", LIMIT, || !has_wrong_flag());
     demo.unset_platform("scheduler");

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use lab::{Cut, Release};
 use serde_json::Value;
 
-use crate::drill::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, said};
 use crate::kubernetes::NODES;
 use crate::kubernetes::site::{EXAMPLE, LIMIT, MASTERS};
 use crate::messages::{Says, msg};

@@ -1,0 +1,135 @@
+//! A restored schema takes the place of a live one, and the host that loads it is lost in the middle: clients find the old
+//! tables or the new ones at every moment, never a part; `status` tells what is left; and the same command ends it.
+
+use std::time::Duration;
+
+use crate::messages::{Says, msg};
+use crate::support::cases::cases;
+use crate::support::{Demo, HOSTS, eventually};
+
+const LIMIT: Duration = Duration::from_secs(180);
+const BACKUP: &str = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
+const RESTORE: [&str; 6] = ["db", "restore", "latest", "--schema", "shop", "--replace"];
+/// So many that they take a while to be recreated: that is when the host is lost.
+const ROUTINES: usize = 400;
+
+/// How far a load has come, as any host of the database sees it.
+const PHASE: &str = "for s in $(mariadb -NBe 'SHOW DATABASES' | grep -E 'quorate_(loading|replaced)_'); do \
+                     mariadb -NBe \"SELECT phase FROM $s.quorate_restore WHERE part = 0\" 2>/dev/null; done";
+
+/// Everything that clients see from now on, each answer once as long as it stays the same.
+const WATCH: &str = "nohup timeout 900 sh -c 'while :; do mariadb --skip-print-query-on-error -NBe \
+                     \"SELECT (SELECT COUNT(*) FROM shop.orders), (SELECT COUNT(*) FROM shop.items)\" 2>&1; \
+                     sleep 0.05; done | stdbuf -oL uniq >>/tmp/seen' >/dev/null 2>&1 & echo $! >/tmp/watch";
+
+fn routines() -> String {
+    (0..ROUTINES).map(|n| format!("CREATE PROCEDURE shop.p{n}() SELECT {n};\n")).collect()
+}
+
+fn on_host(demo: &Demo, host: &str, script: &str) {
+    let done = demo.lab.exec_with_stdin(host, &["mariadb"], script.as_bytes()).unwrap();
+    assert_eq!(done.code, 0, "{}", done.stderr);
+}
+
+/// The host that loads is lost while it loads, and while tables change places. `writer`: who takes writes now.
+fn lost_while_it_loads(
+    demo: &mut Demo,
+    loader: &str,
+    writer: &dyn Fn(&Demo) -> String,
+    comes_back: &dyn Fn(&mut Demo, &str),
+) {
+    let witness = HOSTS.into_iter().find(|h| *h != loader && *h != writer(demo)).unwrap();
+    let tables = "CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY);
+        CREATE TABLE shop.items (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES shop.orders (id));
+        CREATE TABLE shop.bulk (id INT PRIMARY KEY, v TEXT);
+        INSERT INTO shop.bulk SELECT seq, REPEAT(MD5(seq), 20) FROM shop.seq_1_to_60000;
+        CREATE TRIGGER shop.t BEFORE INSERT ON shop.orders FOR EACH ROW SET NEW.id = NEW.id;
+        INSERT INTO shop.orders VALUES (1), (2); INSERT INTO shop.items VALUES (1), (2);\n";
+    on_host(demo, &writer(demo), &(tables.to_owned() + &routines()));
+    demo.run(&["db", "backup"]).expect(0);
+    let newer: String = (0..ROUTINES).map(|n| format!("DROP PROCEDURE IF EXISTS shop.p{n};\n")).collect::<String>()
+        + "INSERT INTO shop.orders VALUES (3); INSERT INTO shop.items VALUES (3);\n";
+    eventually("the witness has the tables", LIMIT, || {
+        demo.try_sh(witness, "mariadb shop -e 'SELECT * FROM items'").0 == 0
+    });
+
+    for phase in cases(["loading", "changing"], 1) {
+        on_host(demo, &writer(demo), &newer);
+        eventually("the witness has what is newer", LIMIT, || {
+            demo.try_sh(witness, "mariadb -NBe 'SELECT COUNT(*) FROM shop.items'").1 == "3\n"
+        });
+        demo.sh(witness, WATCH);
+        let restoring = demo.spawn(&[&RESTORE[..], &["--yes"]].concat());
+        // A replica may see the phase when it is over.
+        eventually(phase, LIMIT, || demo.try_sh(loader, PHASE).1.contains(phase));
+        demo.lab.kill(loader).unwrap();
+        let cut_off = restoring.wait_with_output().unwrap();
+        let said = String::from_utf8_lossy(&cut_off.stderr).into_owned();
+        assert!(!cut_off.status.success() && said.says(msg!("note-restore-cut-off")), "{said}");
+        // Somebody is told, and only where clients may miss something it is a fault.
+        let told = if phase == "loading" { "restore-left-loading" } else { "restore-" };
+        eventually("status tells what is left", LIMIT, || demo.run(&["status", "--json"]).stdout.contains(told));
+
+        comes_back(demo, loader);
+        eventually("all hosts are back", LIMIT, || {
+            let health = demo.run(&["status", "--json"]).json();
+            health["capabilities"].as_array().unwrap().iter().all(|c| c["margin"] == c["fullMargin"])
+        });
+        demo.run(&[&RESTORE[..], &["--yes"]].concat()).expect(0);
+        for host in HOSTS {
+            let there = "mariadb -NBe \"SELECT (SELECT COUNT(*) FROM shop.orders), (SELECT COUNT(*) FROM shop.items), \
+                         (SELECT COUNT(*) FROM information_schema.triggers WHERE trigger_schema = 'shop'), \
+                         (SELECT COUNT(*) FROM information_schema.routines WHERE routine_schema = 'shop')\"";
+            eventually(&format!("{host} has all that was restored"), LIMIT, || {
+                demo.try_sh(host, there).1 == format!("2\t2\t1\t{ROUTINES}\n") && demo.try_sh(host, PHASE).1.is_empty()
+            });
+        }
+        eventually("clients see the new tables", LIMIT, || demo.sh(witness, "cat /tmp/seen").contains("2\t2"));
+        demo.sh(witness, "kill $(cat /tmp/watch)");
+        let seen = demo.sh(witness, "cat /tmp/seen; rm /tmp/seen");
+        println!("{phase}: clients saw {:?}", seen.lines().collect::<Vec<_>>());
+        // A server that has lost its group says so (1047), and one whose role changes ends its sessions (1927, or what the
+        // client calls a lost connection, from 2000 on). Galera aborts a read that is in the way of a RENAME (1213). One
+        // that answers has all of the old or all of the new.
+        let unanswered = ["ERROR 1047", "ERROR 1213", "ERROR 1927", "ERROR 2"];
+        let whole = |line: &str| line == "3\t3" || line == "2\t2" || unanswered.iter().any(|e| line.starts_with(e));
+        assert!(seen.lines().all(whole), "{phase}: {seen}");
+    }
+}
+
+#[test]
+fn clients_see_the_old_schema_or_the_new_one() {
+    let both: [fn(); 2] = [galera, replicated];
+    cases(both, 1).iter().for_each(|kind| kind());
+}
+
+fn galera() {
+    let mut demo = Demo::fresh("e2e-load-galera");
+    demo.add_backups("    schemas:", BACKUP);
+    demo.sh("node3", "mkdir /mnt/backup");
+    demo.apply().expect(0);
+    lost_while_it_loads(&mut demo, "node3", &|_| "node2".to_owned(), &|demo, host| {
+        demo.lab.start(host).unwrap();
+    });
+}
+
+fn replicated() {
+    let mut demo = Demo::with("e2e-load-replicated", include_str!("../../../../../examples/replication.yaml"), 3);
+    demo.add_backups("    schemas:", BACKUP);
+    demo.sh("node3", "mkdir /mnt/backup");
+    demo.apply().expect(0);
+    // Only node3 reaches the backups: it has the lead while it loads, and loses it with its power.
+    lost_while_it_loads(&mut demo, "node3", &|demo| demo.pair().0, &|demo, host| {
+        let record = &demo.db_status()["record"];
+        // Its replica was too slow for the load at that moment.
+        let no_successor = record["primary"] == host && record["sync"] == serde_json::json!([]);
+        demo.lab.start(host).unwrap();
+        eventually("the host has a working server", LIMIT, || {
+            if no_successor {
+                return demo.db_status()["primary"] == host;
+            }
+            // MariaDB does not start where its log has DDL that no replica acknowledged: the data are copied again.
+            demo.run(&["db", "reinit", host, "--yes"]).code == 0
+        });
+    });
+}

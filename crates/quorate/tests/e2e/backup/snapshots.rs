@@ -1,0 +1,157 @@
+//! etcd goes back to a snapshot, in which an old record says who has every write of the database.
+
+use std::io::{BufRead, BufReader};
+use std::time::Duration;
+
+use crate::integrity::raise_alarm;
+use crate::messages::{Says, msg};
+use crate::support::cases::proof;
+use crate::support::writer::Writer;
+use crate::support::{Demo, HOSTS, eventually};
+
+const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
+const LIMIT: Duration = Duration::from_secs(90);
+
+#[test]
+fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
+    let demo = Demo::deployed_as("e2e-snapshot", EXAMPLE, HOSTS.len());
+    let writer = Writer::start(&demo);
+    let file = demo.state().join("etcd.snapshot");
+    let path = file.to_str().unwrap();
+    demo.etcdctl("node1", "put colour old");
+    // The alarm is stored in the snapshot, and must not block any of the restores.
+    raise_alarm(&demo, "CORRUPT");
+    assert!(demo.run(&["snapshot", "save", path]).expect(0).stderr.says(msg!("note-snapshot-corrupt-alarm")));
+    demo.etcdctl("node1", "alarm disarm");
+    demo.wait_for_recovery("etcd accepts writes");
+    assert!(demo.run(&["snapshot", "save", path]).expect(2).stderr.says(msg!("note-snapshot-exists")));
+
+    // Another host is the primary, and another one has every write.
+    demo.etcdctl("node1", "put colour new");
+    let (primary, _) = demo.pair();
+    demo.hands_over_for_maintenance(&primary);
+    writer.write(50, LIMIT);
+    assert_ne!(demo.pair().0, primary);
+
+    let refused = demo.run(&["snapshot", "restore", path, "--yes"]).expect(2).stderr;
+    assert!(refused.says(msg!("note-snapshot-etcd-works")) && refused.contains("--replace"), "{refused}");
+    assert_eq!(demo.etcdctl("node1", "get colour --print-value-only"), "new\n");
+    goes_back(&demo, path, &["--replace"]);
+    writer.write(50, LIMIT);
+
+    // The member that gets the snapshot is still starting, for it finds no quorum.
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop etcd")));
+    demo.sh("node1", "systemctl start --no-block etcd");
+    goes_back(&demo, path, &["--replace"]);
+    writer.write(50, LIMIT);
+
+    is_cut_off_before_the_record_goes(&demo, path);
+    writer.write(50, LIMIT);
+
+    // All of etcd's data are lost, and nothing else.
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl kill -s KILL etcd; rm -rf /var/lib/etcd/*")));
+    goes_back(&demo, path, &[]);
+    writer.write(50, LIMIT);
+    let written = writer.stop();
+    for host in HOSTS {
+        written.assert_on(&demo, host);
+    }
+}
+
+/// A host is off meanwhile, and comes back with the etcd of before.
+#[test]
+fn a_host_that_missed_the_restore_joins_again() {
+    let mut demo = Demo::deployed_as("e2e-snapshot-absent", EXAMPLE, HOSTS.len());
+    let writer = Writer::start(&demo);
+    let path = demo.state().join("etcd.snapshot");
+    demo.run(&["snapshot", "save", path.to_str().unwrap()]).expect(0);
+    demo.lab.kill("node3").unwrap();
+    writer.write(20, LIMIT);
+    let restored = demo.run(&["snapshot", "restore", path.to_str().unwrap(), "--replace", "--yes"]);
+    assert!(restored.code != 0 && restored.stdout.says(msg!("note-snapshot-database-waits")), "{restored:?}");
+    demo.lab.start("node3").unwrap();
+    eventually("it is starting", LIMIT, || demo.try_sh("node3", "systemctl is-active etcd").1 == "activating\n");
+    demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
+    assert_eq!(demo.etcd_members("node3"), HOSTS);
+    writer.write(20, LIMIT);
+    if proof() {
+        is_restored_twice(&mut demo, path.to_str().unwrap());
+        writer.write(20, LIMIT);
+    }
+    writer.stop().assert_on(&demo, "node3");
+}
+
+/// The member that has got the snapshot is lost before the others join it. They get the snapshot, and it comes back.
+fn is_restored_twice(demo: &mut Demo, path: &str) {
+    let restore = ["snapshot", "restore", path, "--replace", "--yes"];
+    let mut restoring = demo.spawn(&restore);
+    let mut said = BufReader::new(restoring.stdout.take().unwrap()).lines();
+    assert!(said.any(|line| line.unwrap().says(msg!("note-snapshot-restored"))));
+    restoring.kill().unwrap();
+    restoring.wait().unwrap();
+    demo.lab.kill("node1").unwrap();
+    eventually("the others have it", LIMIT, || demo.run(&restore).stdout.says(msg!("note-snapshot-restored")));
+    demo.lab.start("node1").unwrap();
+    eventually("both are named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-etcd-two-clusters")));
+    assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-etcd-two-clusters")));
+    demo.run(&["apply", "--yes", "--recover-with", "node2"]).expect(0);
+    assert_eq!(demo.etcd_members("node1"), HOSTS);
+}
+
+/// Everything was switched off, and etcd's data are lost. The members of Galera were cut off one after another: the last of
+/// them has the latest writes, and not the one that gets the snapshot.
+#[test]
+fn galera_keeps_its_latest_writes_when_etcd_goes_back() {
+    let demo = Demo::deployed("e2e-snapshot-galera");
+    let path = demo.state().join("etcd.snapshot");
+    let path = path.to_str().unwrap();
+    demo.etcdctl("node1", "put colour old");
+    demo.run(&["snapshot", "save", path]).expect(0);
+    let writer = Writer::start(&demo);
+    writer.write(20, LIMIT);
+    // Or systemd would start it again.
+    let crash = "systemctl stop quorate-galera-recover; systemctl kill -s KILL mariadb; systemctl stop mariadb";
+    demo.sh("node1", crash);
+    writer.write(50, LIMIT);
+    let written = writer.stop();
+    for host in ["node2", "node3"] {
+        demo.sh(host, crash);
+    }
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl kill -s KILL etcd; rm -rf /var/lib/etcd/*")));
+    goes_back(&demo, path, &[]);
+    for host in HOSTS {
+        written.assert_on(&demo, host);
+    }
+}
+
+/// The first start with the snapshot's data fails, and systemd starts the member again by itself.
+fn is_cut_off_before_the_record_goes(demo: &Demo, path: &str) {
+    let hindrance = "/run/systemd/system/etcd.service.d";
+    let unit = "[Service]\\nExecStartPre=/usr/bin/test ! -e /run/hindered\\n";
+    demo.sh("node1", &format!("mkdir -p {hindrance}; printf '{unit}' > {hindrance}/test.conf; touch /run/hindered"));
+    demo.sh("node1", "systemctl daemon-reload");
+    demo.run(&["snapshot", "restore", path, "--yes", "--replace"]).expect(1);
+    demo.sh("node1", "rm /run/hindered; systemctl restart etcd");
+    assert_ne!(demo.etcdctl("node1", &format!("get --prefix --keys-only {}", wire::database::replication::KEYS)), "");
+    let listening = demo.sh("node1", "ss -Hltn sport 2379 | awk '{ print $4 }'");
+    assert_eq!(listening, "127.0.0.1:2379\n", "no agent can read the old record");
+    for said in [demo.status().stdout, demo.run(&["apply", "--yes"]).stderr] {
+        let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(said.says(msg!("note-etcd-restore-unfinished", host = "node1")), "{said}");
+    }
+    demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
+    is_back(demo);
+}
+
+fn goes_back(demo: &Demo, path: &str, more: &[&str]) {
+    demo.run(&[&["snapshot", "restore", path, "--yes"], more].concat()).expect(0);
+    is_back(demo);
+}
+
+fn is_back(demo: &Demo) {
+    eventually("all is healthy", LIMIT, || demo.status().code == 0);
+    for host in HOSTS {
+        assert_eq!(demo.etcdctl(host, "get colour --print-value-only"), "old\n", "{host}");
+    }
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+}

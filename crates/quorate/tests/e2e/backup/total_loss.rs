@@ -1,0 +1,142 @@
+//! All hosts are gone, and everything comes back by what the page about it says: its commands are run word for word, on
+//! hosts that were never seen before, from what it says to keep.
+
+use std::path::Path;
+use std::process::Command;
+use std::time::Instant;
+
+use crate::backup::moment;
+use crate::messages::{Says, msg};
+use crate::support::{Demo, Ended, eventually};
+
+const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
+const PAGE: &str = include_str!("../../../../../docs/total-loss.md");
+const CHINESE: &str = include_str!("../../../../../docs/zh-CN/total-loss.md");
+/// What the page names as examples.
+const BACKUP: &str = "20261120T023000Z-node3";
+const MOMENT: &str = "2026-11-20 14:05:00";
+
+/// The commands of a page, one a line, by the blocks that they stand in.
+fn blocks(page: &str) -> Vec<Vec<&str>> {
+    let blocks = page.split("```sh\n").skip(1).map(|b| b.split("```").next().unwrap());
+    blocks.map(|b| b.lines().filter(|l| !l.is_empty()).collect()).collect()
+}
+
+/// Runs a command of the page where the operator would: beside the cluster file, at home.
+fn follow(demo: &Demo, line: &str) -> Ended {
+    let program = Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap();
+    let path = format!("{}:{}", program.display(), std::env::var("PATH").unwrap());
+    let begun = Instant::now();
+    let output = Command::new("bash")
+        .args(["-euc", line])
+        .current_dir(demo.directory())
+        .env("HOME", demo.directory())
+        .env_remove("XDG_STATE_HOME")
+        .env("PATH", path)
+        .env("LANG", "C")
+        .output();
+    println!("{:.1} s  {line}", begun.elapsed().as_secs_f64());
+    Ended::from(output.unwrap())
+}
+
+#[test]
+fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
+    let pages = blocks(PAGE);
+    assert_eq!(pages, blocks(CHINESE), "both languages have the same commands");
+    let [keep, unpack, known, apply, list, restore, passwords, end] = pages.as_slice() else { panic!("{pages:?}") };
+
+    let mut demo = Demo::with("e2e-loss", EXAMPLE, 3);
+    demo.add_backups(
+        "      - { name: platform }",
+        "      - { name: platform }\n      - { name: shop }\n    accounts:\n      \
+         - { user: reports, grants: [{ privileges: [SELECT], on: shop.orders }] }\n    \
+         backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }",
+    );
+    std::fs::create_dir_all(demo.directory().join(".local")).unwrap();
+    std::os::unix::fs::symlink(demo.state(), demo.directory().join(".local/state")).unwrap();
+    demo.sh("node3", "mkdir /mnt/backup");
+    demo.apply().expect(0);
+    let sql = |demo: &Demo, statement: &str| {
+        let primary = demo.primary();
+        demo.sh(primary, &format!("mariadb -NBe \"{statement}\""))
+    };
+    for schema in ["platform", "shop"] {
+        sql(&demo, &format!("CREATE TABLE {schema}.orders (id INT PRIMARY KEY, note TEXT) ENGINE=InnoDB"));
+        sql(&demo, &format!("INSERT INTO {schema}.orders SELECT seq, MD5(seq) FROM {schema}.seq_1_to_5000"));
+    }
+    // What leads from one schema into the other comes back too, whichever is loaded first.
+    sql(&demo, "CREATE VIEW platform.sold AS SELECT id FROM shop.orders");
+    sql(&demo, "CREATE TABLE shop.sold (id INT PRIMARY KEY)");
+    sql(
+        &demo,
+        "CREATE TABLE platform.lines (id INT PRIMARY KEY, sold INT, CONSTRAINT sold FOREIGN KEY (sold) REFERENCES shop.orders (id))",
+    );
+    sql(&demo, "INSERT INTO platform.lines VALUES (1, 1)");
+    let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    let backup = made["backup"]["record"]["name"].as_str().unwrap().to_owned();
+    sql(&demo, "INSERT INTO shop.orders VALUES (9001, 'after the backup')");
+    eventually("node3 has the last row", std::time::Duration::from_secs(30), || {
+        demo.sh("node3", "mariadb -NBe 'SELECT COUNT(*) FROM shop.orders'") == "5001\n"
+    });
+    let before = moment(&demo);
+    sql(&demo, "SET SESSION foreign_key_checks = 0; DROP TABLE shop.orders");
+    // A careful operator makes a backup first; the one that is needed stays.
+    let careful = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    assert_eq!(careful["removed"].as_array().unwrap().len(), 0, "{careful}");
+    demo.sh("node3", "systemctl start quorate-binlogs");
+    let password = demo.password("reports");
+
+    let run = |demo: &Demo, commands: &[&str]| -> Vec<Ended> {
+        let words = |line: &&str| line.replace(BACKUP, &backup).replace(MOMENT, &before);
+        commands.iter().map(|line| follow(demo, &words(line)).expect(0)).collect()
+    };
+    run(&demo, keep);
+    // The directory is another machine's disk: it outlives the hosts.
+    let disk = demo.lab.exec("node3", &["sh", "-c", "tar -C /mnt -cz backup | base64"]).unwrap().stdout;
+    let (certificate, known_hosts) = (demo.state().join("quorate/demo/root-ca.crt"), "quorate/demo/known_hosts");
+    let root = std::fs::read(&certificate).unwrap();
+    demo.lose_all_hosts();
+    // So is the operator's machine, but for the host keys, which are in the way now.
+    let pinned = std::fs::read(demo.state().join(known_hosts)).unwrap();
+    std::fs::remove_dir_all(demo.state()).unwrap();
+    std::fs::create_dir_all(demo.state().join("quorate/demo")).unwrap();
+    std::fs::write(demo.state().join(known_hosts), pinned).unwrap();
+    demo.lab.exec_with_stdin("node3", &["sh", "-c", "base64 -d | tar -C /mnt -xz"], disk.as_bytes()).unwrap();
+
+    for commands in [unpack, known, apply] {
+        run(&demo, commands);
+    }
+    let listed = &run(&demo, list)[0].stdout;
+    assert!(listed.contains(&backup) && listed.says(msg!("backup-of-another")), "{listed}");
+    let lead = demo.primary();
+    run(&demo, restore);
+    // The same in the place of what is there by now.
+    let replace: Vec<String> = restore.iter().map(|line| line.replace("--yes", "--replace --yes")).collect();
+    run(&demo, &replace.iter().map(String::as_str).collect::<Vec<_>>());
+    assert_eq!(demo.primary(), lead, "the lead was lent for the load, and is back");
+    assert_eq!(sql(&demo, "SELECT COUNT(*), MAX(id) FROM shop.orders"), "5001\t9001\n");
+    let same = "SELECT COUNT(*) FROM platform.orders WHERE note = MD5(id)";
+    assert_eq!(sql(&demo, same), "5000\n");
+    assert_eq!(sql(&demo, "SELECT COUNT(*) FROM platform.sold"), "5001\n");
+    let (code, words) = demo.try_sh(demo.primary(), "mariadb -e 'INSERT INTO platform.lines VALUES (2, 77777)' 2>&1");
+    assert!(code != 0 && words.contains("foreign key"), "{words}");
+
+    let shown = &run(&demo, passwords)[0].stdout;
+    assert!(shown.trim().len() == 32 && shown.trim() != password, "the password is a new one");
+    let client = format!(
+        "mariadb -h {} -u reports -p{} -NBe 'SELECT COUNT(*) FROM shop.orders'",
+        demo.database_vip(),
+        shown.trim()
+    );
+    assert_eq!(demo.sh("node2", &client), "5001\n");
+    run(&demo, end);
+    let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
+    let backups = listed["backups"].as_array().unwrap();
+    let others = backups.iter().filter(|b| b["ofAnother"] == true).count();
+    // Its own are the first one, and the one from before the replacement.
+    assert_eq!((others, backups.len()), (2, 4), "what the lost cluster made stays: {listed}");
+    let kept = std::fs::read_dir(demo.state().join("quorate/demo")).unwrap().flatten().map(|e| e.path());
+    let old =
+        kept.into_iter().find(|p| p.to_string_lossy().contains("root-ca-until-") && p.extension().unwrap() == "crt");
+    assert_eq!(std::fs::read(old.unwrap()).unwrap(), root, "the lost cluster's authority is kept");
+}

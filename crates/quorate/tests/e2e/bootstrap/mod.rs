@@ -1,0 +1,514 @@
+//! The bootstrap pair, by its clients: skopeo, apt and Python on a host that has nothing but the pair.
+
+mod pair;
+
+use std::fs;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use lab::{Options, Release};
+use net::hash;
+use serde_json::json;
+use wire::registry::{DIRECTORY, RUNTIME, STATUS};
+
+use crate::drills::{assert_as_predicted, said};
+use crate::messages::{Expected, Says, msg};
+use crate::support::cases::proof;
+use crate::support::{Demo, Ended, HOSTS, eventually, options};
+use crate::wares::{chart, image, noise};
+
+pub const EXAMPLE: &str = include_str!("../../../../../examples/offline.yaml");
+pub const NAME: &str = "bootstrap.example.com";
+pub const LIMIT: Duration = Duration::from_secs(60);
+const RECIPE: &str = "archives: [{ from: image, as: registry.example.com/team/web:1 }]
+charts: [{ from: web.tgz }]
+files: [{ from: 说明 1.txt, as: read me }, { from: big }]
+";
+const GET: &str = "import ssl, sys, urllib.request as r
+context = ssl.create_default_context(cafile='/etc/quorate/pki/ca.crt')
+request = r.Request(sys.argv[2], method=sys.argv[1], headers=dict(h.split(': ') for h in sys.argv[3:]))
+try: answer = r.urlopen(request, context=context, timeout=2)
+except r.HTTPError as error: answer = error
+print(answer.status, answer.read().decode(errors='replace') if answer.status < 300 else '', end='')";
+
+#[track_caller]
+pub fn says(ended: Ended, code: i32, words: impl Into<Expected>) {
+    let (ended, words) = (ended.expect(code), words.into());
+    assert!(ended.stdout.says(&words) || ended.stderr.says(&words), "{words:?}: {ended:?}");
+}
+
+impl Demo {
+    pub fn stock(&self) {
+        image(&self.directory().join("image"), &noise(1, 3 << 20));
+        chart(self.directory(), "1.0.0");
+        fs::write(self.directory().join("big"), noise(2, 5 << 20)).unwrap();
+    }
+
+    /// A bundle whose text file has its name; the cluster file trusts the first one's key.
+    pub fn bundle(&self, name: &str, more: &str, words: &[&str]) -> String {
+        fs::write(self.directory().join("说明 1.txt"), format!("this is {name}")).unwrap();
+        fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{more}")).unwrap();
+        let mut create = Command::new(&self.program);
+        create
+            .args(["bundle", "create", "-o", name])
+            .args(words)
+            .current_dir(self.directory())
+            .env("XDG_STATE_HOME", self.state());
+        let made = Ended::from(create.output().unwrap()).expect(0).stdout;
+        let text = fs::read_to_string(self.file()).unwrap();
+        fs::write(self.file(), text.replace(&"A".repeat(128), made.rsplit(' ').next().unwrap().trim())).unwrap();
+        self.directory().join(name).display().to_string()
+    }
+
+    pub fn ask_pair(&self, words: &[&str]) -> String {
+        self.lab.exec("node3", &[&["python3", "-c", GET], words].concat()).unwrap().stdout
+    }
+
+    /// The text file, by the name or from one host.
+    pub fn text_at(&self, server: &str) -> String {
+        self.ask_pair(&["GET", &format!("https://{server}/files/read%20me")])
+    }
+
+    pub fn address(&self, host: &str) -> String {
+        format!("{}1{}", self.prefix(), &host[4..])
+    }
+
+    #[track_caller]
+    pub fn both_serve(&self, bundle: &str) {
+        assert_eq!(
+            ["node1", "node2"].map(|host| self.text_at(&self.address(host))),
+            [0; 2].map(|_| format!("200 this is {bundle}"))
+        );
+    }
+
+    /// With a storage driver that works in a lab host.
+    pub fn install_podman(&self, host: &str, beside: &[&str]) {
+        self.install(host, &[&["podman"], beside].concat());
+        let storage = "[storage]\ndriver='vfs'\nrunroot='/run/podman'\ngraphroot='/var/lib/podman'";
+        self.sh(host, &format!("echo \"{storage}\" > /etc/containers/storage.conf"));
+    }
+
+    /// By the name that it has outside, which leads nowhere here.
+    pub fn pulls(&self) -> bool {
+        self.try_sh("node3", "rm -rf /tmp/pulled; skopeo --command-timeout 20s copy -q docker://registry.example.com/team/web:1 dir:/tmp/pulled").0 == 0
+    }
+
+    #[track_caller]
+    pub fn pair_is_well(&self) {
+        eventually("the pair is well", LIMIT, || self.run(&["bootstrap", "status"]).code == 0);
+    }
+
+    /// A host that is busy for a second loses the name, and pushes want it with the primary.
+    #[track_caller]
+    pub fn on_primary(&self) {
+        self.pair_is_well();
+        self.run(&["bootstrap", "failback"]).expect(0);
+    }
+
+    fn exported(&self, host: &str, name: &str) -> String {
+        let all = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
+        self.try_sh(host, &format!("python3 -c \"{all}\" | grep ^{name}")).1
+    }
+
+    fn metric(&self, host: &str, name: &str) -> Option<u64> {
+        self.exported(host, name).split_whitespace().last()?.parse().ok()
+    }
+
+    /// Loses the host that has the name.
+    fn fails_over(&mut self, bundle: &str, within: Duration) {
+        self.on_primary();
+        self.lab.kill("node1").unwrap();
+        let begun = Instant::now();
+        eventually("the standby serves", within, || self.text_at(NAME) == format!("200 this is {bundle}"));
+        println!("served again after {:?}", begun.elapsed());
+        assert!(self.pulls());
+        says(self.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-on-standby", standby = "node2"));
+        eventually("it says since when", LIMIT, || {
+            self.metric("node2", "quorate_bootstrap_standby_seconds") > Some(0)
+                && self.run(&["bootstrap", "status"]).stdout.says(msg!(
+                    "note-bootstrap-on-standby",
+                    standby = "node2",
+                    minutes = 0
+                ))
+        });
+    }
+
+    fn is_drilled(&self, hold: &str) {
+        let faults = ["kill host node1", "kill host node2", "freeze bootstrap node1", "stop bootstrap node2"];
+        let drilled = self.drill_for(hold, &faults.map(|fault| ["--fault", fault]).concat());
+        let report = assert_as_predicted(&drilled, faults.len());
+        assert!(faults.iter().all(|fault| said(&report, fault, "artifacts").0));
+        self.run(&["bootstrap", "failback"]).expect(0);
+    }
+}
+
+#[test]
+fn both_hosts_serve_the_same_or_nothing() {
+    let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
+    let mut demo = Demo::of_options(EXAMPLE, Options { filesystems, bare: false, ..options("e2e-bootstrap", 3) });
+    demo.stock();
+    let first = demo.bundle("first", "packages: { names: [hello] }", &[]);
+    let applied = demo.run(&["apply", "--yes", "--from", &first]).expect(0);
+    assert!(!applied.stdout.says(msg!("note-bootstrap-empty")), "{applied:?}");
+    assert!(!applied.stderr.says(msg!("note-bootstrap-brought-back")), "{applied:?}");
+    demo.nothing_to_do();
+    clients_are_served(&demo);
+    if proof() {
+        lost_in_mid_transfer(&mut demo);
+    }
+    let second = upgrades(&demo, &first);
+    damage_is_repaired(&demo, &second);
+    pushes_that_stop(&demo);
+    if proof() {
+        demo.is_drilled("10");
+    }
+    a_host_misses_a_generation(&mut demo);
+}
+
+fn clients_are_served(demo: &Demo) {
+    demo.both_serve("first");
+    assert!(demo.pulls());
+    demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && apt-get -qy install hello && hello");
+    let at = |path: &str| format!("https://{NAME}/{path}");
+    assert_eq!(demo.ask_pair(&["GET", &at("files/read%20me"), "Range: bytes=5-6"]), "206 is");
+    assert!(demo.ask_pair(&["GET", &at("charts/index.yaml")]).contains("web-1.0.0.tgz"));
+    assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/charts/web")).contains("1.0.0"));
+    let chart = format!(
+        "skopeo copy -q docker://{NAME}/charts/web:1.0.0 dir:/tmp/chart && cat /tmp/chart/* | grep -ac helm.chart"
+    );
+    assert_eq!(demo.sh("node3", &chart), "1\n");
+    assert_eq!(demo.ask_pair(&["POST", &at("v2/a/blobs/uploads/")]), "405 ");
+    assert!(
+        demo.try_sh("node3", &format!("skopeo copy -q dir:/tmp/pulled docker://{NAME}/a:1 2>&1"))
+            .1
+            .contains("bootstrap.uploads")
+    );
+    assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("capability-artifacts")));
+}
+
+/// The host with the name is switched off while it sends, slowly, to four clients. Each may try once more.
+fn lost_in_mid_transfer(demo: &mut Demo) {
+    demo.install_podman("node3", &["containerd"]);
+    demo.sh("node3", "systemctl start containerd");
+    demo.on_primary();
+    let slow = format!("ip daddr {} tcp sport 443 limit rate over 400 kbytes/second drop", demo.address("node3"));
+    demo.sh("node1", &format!("nft 'add table inet slow; add chain inet slow out {{ type filter hook output priority 0; }}; add rule inet slow out {slow}'"));
+    let clients = [
+        ("skopeo", "skopeo copy -q docker://registry.example.com/team/web:1 dir:/tmp/slowly"),
+        ("containerd", "ctr content fetch --hosts-dir /etc/containerd/certs.d registry.example.com/team/web:1"),
+        ("podman", "podman pull -q registry.example.com/team/web:1"),
+        ("apt", "apt-get -qy install --reinstall --download-only libc6"),
+    ];
+    for (name, line) in clients {
+        demo.sh(
+            "node3",
+            &format!("systemd-run --quiet --unit try-{name} sh -c '({line} || {line}) && touch /run/{name}-done'"),
+        );
+    }
+    eventually("all four are fetching", LIMIT, || {
+        demo.sh("node1", &format!("ss -Htn sport = :443 dst {} | awk '$3 > 0' | wc -l", demo.address("node3")))
+            .trim()
+            .parse::<u8>()
+            .unwrap()
+            >= 4
+    });
+    demo.lab.kill("node1").unwrap();
+    for (name, _) in clients {
+        eventually(name, 2 * LIMIT, || demo.try_sh("node3", &format!("systemctl is-active try-{name}")).0 != 0);
+        demo.sh("node3", &format!("test -e /run/{name}-done || {{ journalctl -u try-{name} -n 20 >&2; false; }}"));
+    }
+    demo.lab.start("node1").unwrap();
+    demo.on_primary();
+}
+
+fn upgrades(demo: &Demo, first: &str) -> String {
+    let second = demo.bundle("second", "", &["--from", first]);
+    says(demo.run(&["bootstrap", "push", &second]), 2, msg!("note-bootstrap-declined", names = "debian/pool/*"));
+    demo.run(&["bootstrap", "switch"]).expect(0);
+    assert_eq!(demo.holders(&HOSTS, &format!("{}102", demo.prefix())), ["node2"]);
+    says(demo.run(&["bootstrap", "push", &second, "--yes"]), 1, "bootstrap failback");
+    demo.run(&["bootstrap", "failback"]).expect(0);
+    says(
+        demo.run(&["bootstrap", "push", &second, "--yes"]),
+        0,
+        msg!("bootstrap-lacks", host = "node1", size = "* KiB"),
+    );
+    demo.both_serve("second");
+    demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && ! apt-get download hello");
+    says(demo.run(&["bootstrap", "push", first]), 1, "--allow-older");
+    says(
+        demo.run(&["bootstrap", "push", &demo.bundle("foreign", "", &["--key", "other.key"])]),
+        2,
+        msg!("note-bundle-other-signer"),
+    );
+    says(demo.run(&["bootstrap", "rollback"]), 0, msg!("bootstrap-has", number = 3, bundle = "first*"));
+    demo.both_serve("first");
+    demo.sh("node3", "cd /tmp; apt-get -q update && apt-get download hello");
+    let whole = demo.bundle("whole", "", &[]);
+    demo.on_primary();
+    demo.run(&["bootstrap", "push", &whole, "--yes"]).expect(0);
+    whole
+}
+
+fn damage_is_repaired(demo: &Demo, bundle: &str) {
+    let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is whole").place());
+    let flip = format!("printf T | dd of={blob} conv=notrunc status=none");
+    demo.sh("node2", &flip);
+    eventually("it has the other's", LIMIT, || demo.try_sh("node2", &format!("cat {blob}")).1 == "this is whole");
+    demo.pair_is_well();
+    demo.on_primary();
+    // Without the keeper, nobody knows before the switch is asked for.
+    demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; {flip}"));
+    says(demo.run(&["bootstrap", "switch"]), 1, "files/read me");
+    demo.sh("node1", &flip);
+    eventually("neither serves it", LIMIT, || demo.text_at(&demo.address("node1")) == "404 ");
+    demo.sh("node2", "systemctl start quorate-bootstrap-keeper");
+    eventually("it is named, and the rest is served", LIMIT, || {
+        demo.run(&["bootstrap", "status"]).stdout.says(msg!("note-bootstrap-damaged")) && demo.pulls()
+    });
+    says(demo.run(&["bootstrap", "push", bundle]), 0, msg!("bootstrap-lacks", host = "node1", size = "13 B"));
+    demo.both_serve("whole");
+}
+
+fn pushes_that_stop(demo: &Demo) {
+    fs::write(demo.directory().join("big"), noise(3, 48 << 20)).unwrap();
+    let third = demo.bundle("third", "", &[]);
+    demo.on_primary();
+    let (tampered, mut bytes) = (format!("{third}-tampered"), fs::read(&third).unwrap());
+    let in_big = bytes.windows(16).position(|some| some == noise(3, 16)).unwrap();
+    bytes[in_big] ^= 1;
+    fs::write(&tampered, bytes).unwrap();
+    says(demo.run(&["bootstrap", "push", &tampered]), 1, "files/big");
+    demo.both_serve("whole");
+    demo.sh("node2", &format!("fallocate -l 160M {DIRECTORY}/theirs"));
+    says(demo.run(&["bootstrap", "push", &third]), 1, msg!("note-bootstrap-no-room"));
+    demo.sh("node2", &format!("rm {DIRECTORY}/theirs"));
+    let mut push = demo.spawn(&["bootstrap", "push", &third]);
+    demo.sh("node2", &format!("timeout 60 sh -c 'until find {DIRECTORY}/incoming {DIRECTORY}/blobs -size +6M | grep .; do sleep 0.01; done'"));
+    push.kill().and_then(|()| push.wait()).unwrap();
+    assert!(["200 this is whole", "200 this is third"].contains(&demo.text_at(NAME).as_str()));
+    demo.on_primary();
+    let again = demo.run(&["bootstrap", "push", &third]).expect(0).stdout;
+    assert!(
+        again.says(msg!("bootstrap-lacks", host = "node2"))
+            && !again.says(msg!("bootstrap-lacks", host = "node2", size = "48*")),
+        "{again}"
+    );
+    demo.both_serve("third");
+}
+
+fn a_host_misses_a_generation(demo: &mut Demo) {
+    let fourth = demo.bundle("fourth", "", &[]);
+    demo.fails_over("third", Duration::from_secs(10));
+    says(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
+    demo.run(&["bootstrap", "push", &fourth, "--only", "node2"]).expect(3);
+    eventually("the third host tells of it", LIMIT, || demo.metric("node3", wire::registry::PUSHED_METRIC) == Some(6));
+    demo.lab.kill("node2").unwrap();
+    demo.lab.start("node1").unwrap();
+    eventually("it says that it is behind", LIMIT, || {
+        assert!(!demo.text_at(&demo.address("node1")).starts_with("200"));
+        demo.run(&["bootstrap", "status"]).stdout.says(msg!(
+            "note-bootstrap-behind",
+            host = "node1",
+            has = 5,
+            newest = 6
+        ))
+    });
+    says(demo.run(&["bootstrap", "failback"]), 1, msg!("note-bootstrap-behind", newest = 6));
+    demo.lab.start("node2").unwrap();
+    demo.pair_is_well();
+    demo.both_serve("fourth");
+    demo.run(&["bootstrap", "failback"]).expect(0);
+
+    // A disk with errors is made read-only, and the damaged blob stays.
+    let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is fourth").place());
+    demo.sh("node1", &format!("echo this is fifth > /run/bad; mount --bind /run/bad {blob}"));
+    eventually("the standby serves it", LIMIT, || {
+        demo.text_at(&demo.address("node1")) == "503 " && demo.text_at(NAME) == "200 this is fourth"
+    });
+    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-unsound"));
+}
+
+/// Somebody else's BIND, with a zone and a key that may change one name in it.
+const THEIR_SERVER: &str = r#"set -e; cd /etc/bind
+echo 'key "theirs" { algorithm hmac-sha256; secret "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"; };
+zone "example.com" { type primary; file "/var/cache/bind/example"; update-policy { grant theirs name bootstrap.example.com. A; }; };' > named.conf.local
+echo 'options { directory "/var/cache/bind"; recursion no; dnssec-validation no; };' > named.conf.options
+printf '$TTL 5\n@ SOA ns root 1 9 9 9 1\n@ NS ns\nns A 127.0.0.1\n' > /var/cache/bind/example
+systemctl start named"#;
+
+#[test]
+fn the_name_follows_by_dns_where_no_address_can_move() {
+    let file = EXAMPLE
+        .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
+        .replace("    mirrors:", "    dns: {}\n    mirrors:");
+    let mut demo = Demo::of_options(&file, Options { bare: false, ..options("e2e-bootstrap-dns", 3) });
+    demo.stock();
+    let (first, [primary, standby, third]) = (demo.bundle("first", "", &[]), HOSTS.map(|host| demo.address(host)));
+    let resolvers = |demo: &Demo, host, all: &[&String]| {
+        let lines: String = all.iter().map(|address| format!("nameserver {address}\n")).collect();
+        demo.sh(host, &format!("echo '{lines}options timeout:1' > /etc/resolv.conf"));
+    };
+    says(demo.run(&["check", "--hosts"]), 0, msg!("note-bootstrap-to-be-asked"));
+    HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&primary, &standby]));
+    demo.run(&["apply", "--yes", "--from", &first]).expect(0);
+    demo.nothing_to_do();
+    let answers = |demo: &Demo, question: &str| {
+        [&primary, &standby].map(|server| demo.sh("node3", &format!("dig +short @{server} {question}")))
+    };
+    assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
+    assert_eq!(answers(&demo, &format!("-x {standby}")), [0; 2].map(|_| format!("{NAME}.\n")));
+    for host in HOSTS {
+        assert_eq!(demo.sh(host, &format!("dig +short -x {primary} -x {standby}")), format!("{NAME}.\n").repeat(2));
+    }
+    let other = format!("server {primary}\nupdate add x.{NAME} 5 A 192.0.2.1\nsend");
+    demo.sh(
+        "node1",
+        &format!("! grep {NAME} /etc/hosts && echo '{other}' | nsupdate -k /etc/bind/quorate.key 2>&1 | grep REFUSED"),
+    );
+
+    assert!(!demo.run(&["bootstrap", "status"]).expect(0).stdout.says(msg!("note-bootstrap-nameless")));
+    demo.edit("12, roles: [control, bootstrap]", "12, roles: [control]");
+    assert!(demo.run(&["plan"]).stdout.says(msg!(
+        "note-plan-bootstrap-resolvers",
+        now = primary,
+        was = format!("{primary}, {standby}")
+    )));
+    demo.edit("12, roles: [control]", "12, roles: [control, bootstrap]");
+    resolvers(&demo, "node3", &[&primary]);
+    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-one-resolver", missing = standby));
+    resolvers(&demo, "node3", &[&primary, &standby]);
+    demo.sh("node3", &format!("echo {primary} {NAME} >> /etc/hosts"));
+    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-platform-name-pinned"));
+    demo.sh("node3", "sed -i '$d' /etc/hosts");
+
+    demo.fails_over("first", Duration::from_secs(15));
+    an_hour_on_standby_wakes_somebody(&demo);
+    demo.lab.start("node1").unwrap();
+    let first_answer =
+        format!("until dig +short +tries=1 +time=1 @{primary} {NAME} | grep '^[0-9]'; do sleep 0.02; done");
+    assert_eq!(demo.sh("node3", &first_answer), format!("{standby}\n"));
+    demo.pair_is_well();
+    eventually("it stays with the standby", LIMIT, || answers(&demo, NAME) == [0; 2].map(|_| format!("{standby}\n")));
+    demo.run(&["bootstrap", "failback"]).expect(0);
+    assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
+
+    if proof() {
+        changes_are_quiet(&demo);
+        // In the first moments of a primary that is back.
+        demo.fails_over("first", Duration::from_secs(15));
+        demo.lab.start("node1").unwrap();
+        eventually("it goes back", LIMIT, || demo.run(&["bootstrap", "failback"]).code == 0);
+        std::thread::sleep(Duration::from_secs(3));
+        assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
+        demo.is_drilled("20");
+        demo.sh("node3", THEIR_SERVER);
+        fs::write(demo.directory().join("secret"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3\n").unwrap();
+        let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
+        demo.edit("dns: {}", &format!("dns: {{ server: {{ address: {third}, key: theirs, {secret} }} }}"));
+        HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third]));
+        says(demo.apply(), 3, msg!("note-bootstrap-only-resolver"));
+        HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third, &standby]));
+        demo.apply().expect(0);
+        demo.run(&["bootstrap", "failback"]).expect(0);
+        says(
+            demo.run(&["bootstrap", "status"]),
+            0,
+            msg!("note-bootstrap-nameless", hosts = "node1, node2, node3", address = primary),
+        );
+        demo.fails_over("first", Duration::from_secs(15));
+        demo.lab.start("node1").unwrap();
+        demo.on_primary();
+        by_hand(&demo, &primary);
+    }
+}
+
+/// A run leaves an operator's switch alone, and another standby is there before the primary restarts for it.
+fn changes_are_quiet(demo: &Demo) {
+    demo.run(&["bootstrap", "switch"]).expect(0);
+    std::thread::sleep(Duration::from_secs(8));
+    demo.edit("mirrors: [", "mirrors: [more.example.com, ");
+    assert!(!demo.run(&["apply", "--yes"]).stderr.says(msg!("note-bootstrap-brought-back")));
+    says(demo.run(&["bootstrap", "status"]), 0, msg!("note-bootstrap-on-standby"));
+    demo.run(&["bootstrap", "failback"]).expect(0);
+    let file = fs::read_to_string(demo.file()).unwrap();
+    let moved = file.replace("12, roles: [control, bootstrap]", "12, roles: [control]");
+    for text in [moved.replace("13, roles: [", "13, roles: [bootstrap, "), file] {
+        fs::write(demo.file(), text).unwrap();
+        let ended = demo.run(&["apply", "--yes"]);
+        assert!([0, 3].contains(&ended.code) && !format!("{ended:?}").says(msg!("note-guard-refused")), "{ended:?}");
+    }
+    demo.on_primary();
+}
+
+/// Prometheus' own judge is given the cluster's rules, and what the standby exports.
+fn an_hour_on_standby_wakes_somebody(demo: &Demo) {
+    const METRIC: &str = "quorate_bootstrap_standby_seconds";
+    let rules = Command::new(env!("CARGO_BIN_EXE_quorate")).arg("alerts").arg(demo.file()).output().unwrap();
+    fs::write(demo.directory().join("rules.yaml"), Ended::from(rules).expect(0).stdout).unwrap();
+    let fires = || {
+        let (series, seconds) = (demo.exported("node2", METRIC), demo.metric("node2", METRIC).unwrap());
+        let input = json!([{ "series": series.split(' ').next(), "values": format!("{seconds}x5") }]);
+        let firing = r#"count(ALERTS{alertstate="firing", alertname=~"(?i).*standby.*"})"#;
+        let expected = json!([{ "expr": firing, "eval_time": "3m", "exp_samples": [{ "labels": "{}", "value": 1 }] }]);
+        let test = json!({ "interval": "1m", "input_series": input, "promql_expr_test": expected });
+        let all = json!({ "rule_files": ["rules.yaml"], "tests": [test] });
+        fs::write(demo.directory().join("test.json"), all.to_string()).unwrap();
+        let mut judge = Command::new("promtool");
+        judge.args(["test", "rules", "test.json"]).current_dir(demo.directory()).output().unwrap().status.success()
+    };
+    assert!(!fires());
+    let chosen_at = |ms: i64| {
+        let edit = format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STATUS}"#);
+        demo.sh("node2", &format!("k=quorate-bootstrap-keeper; systemctl stop $k; {edit}; systemctl start $k"));
+    };
+    chosen_at(host_system::clock::now_ms() - 3_700_000);
+    eventually("it is exported", LIMIT, || demo.metric("node2", METRIC) > Some(3600));
+    assert!(fires());
+    // The primary's own choice is of a moment ago, and would be the later one.
+    chosen_at(host_system::clock::now_ms());
+}
+
+/// Nobody changes the record for the operator.
+fn by_hand(demo: &Demo, primary: &str) {
+    let text = fs::read_to_string(demo.file()).unwrap();
+    fs::write(demo.file(), text.lines().filter(|line| !line.contains("theirs")).collect::<Vec<_>>().join("\n"))
+        .unwrap();
+    demo.apply().expect(0);
+    says(
+        demo.run(&["bootstrap", "switch"]),
+        1,
+        msg!("note-bootstrap-switch-by-hand", name = NAME, address = demo.address("node2")),
+    );
+    let certificate = "/etc/quorate/bootstrap/tls/server";
+    demo.sh("node2", &format!("for end in crt key; do cp /etc/quorate/pki/host.$end {certificate}.$end; done; systemctl restart quorate-bootstrap"));
+    says(demo.run(&["bootstrap", "switch"]), 1, "certificate");
+    demo.sh("node3", "systemctl stop named");
+    let refused = demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[])]);
+    says(refused, 1, msg!("note-bootstrap-upgrade-nowhere"));
+    assert_eq!(demo.text_at(primary), "200 this is first");
+}
+
+#[test]
+fn one_bundle_is_all_that_bare_hosts_need() {
+    let demo = Demo::of_options(
+        EXAMPLE,
+        Options { bare: true, release: Release::Trixie, ..crate::support::untouched("e2e-bootstrap-bare", 3) },
+    );
+    demo.stock();
+    let first = demo.bundle("first", &format!("engines: {}", crate::image::image().display()), &[]);
+    says(demo.run(&["apply", "--yes", "--from", &first]), 0, msg!("bootstrap-served", served = 3, tried = 3));
+    demo.nothing_to_do();
+    demo.edit("102, names", "103, names");
+    demo.apply().expect(0);
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let ca = demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
+    let service = components::registry::service(&demo.cluster()).unwrap();
+    let client =
+        net::registry::Client::new(&service, format!("{}103", demo.prefix()).parse().unwrap(), ca.as_bytes(), LIMIT);
+    let seen = client.fetch().unwrap();
+    assert_eq!((seen.status.host.as_str(), seen.generation.unwrap().content.samples.len()), ("node1", 5));
+    demo.run(&["node", "drain", "node2"]).expect(0);
+    says(demo.run(&["bootstrap", "switch"]), 1, "node undrain node2");
+    says(demo.run(&["destroy", "--yes", "demo"]), 0, DIRECTORY);
+}

@@ -1,0 +1,631 @@
+//! The bootstrap pair goes on serving whatever happens to it: uploads, pushes that break, hosts that die or leave.
+
+use std::fs;
+use std::process::{Child, Command};
+use std::time::Duration;
+
+use lab::Options;
+use net::hash;
+use wire::registry::{DIRECTORY, Revision, WITNESS_RECORD};
+
+use crate::bootstrap::{EXAMPLE, LIMIT, NAME, says};
+use crate::messages::{Says, msg};
+use crate::support::cases::{cases, proof};
+use crate::support::{Demo, Ended, eventually, options};
+use crate::wares::noise;
+
+const PAIR: [&str; 2] = ["node1", "node2"];
+
+/// With the bundle `first`, on small disks.
+fn deployed(lab: &str, file: &str, hosts: usize, recipe: &str) -> Demo {
+    let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
+    let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(lab, hosts) });
+    demo.stock();
+    let first = demo.bundle("first", recipe, &[]);
+    demo.run(&["apply", "--yes", "--from", &first]).expect(0);
+    demo
+}
+
+fn ended(child: Child) -> Ended {
+    Ended::from(child.wait_with_output().unwrap())
+}
+
+/// A client of the protocol by hand: a blob in chunks, whose second breaks in its middle.
+const IN_CHUNKS: &str = r"
+import base64, hashlib, http.client as h, json, re, ssl, sys, time
+name, password = sys.argv[1], sys.stdin.read()
+context = ssl.create_default_context(cafile='/etc/quorate/pki/ca.crt')
+def ask(method, path, status, body=None, **headers):
+    to = h.HTTPSConnection(name, context=context, timeout=20)
+    to.request(method, path, body, {key.replace('_', '-'): value for key, value in headers.items()})
+    answer = to.getresponse()
+    assert answer.status == status, (method, path, answer.status, answer.read())
+    return answer
+realm = re.search('realm=.https://[^/]*([a-z/]*)', ask('POST', '/v2/a/blobs/uploads/', 401).headers['www-authenticate'])[1]
+login = 'Basic ' + base64.b64encode(f'upload:{password}'.encode()).decode()
+me = {'authorization': 'Bearer ' + json.load(ask('GET', realm, 200, authorization=login))['token']}
+form = f'grant_type=password&username=upload&password={password}'
+assert me['authorization'].endswith(json.load(ask('POST', realm, 200, form))['access_token'])
+blob = bytes(range(256)) * 16384
+digest, place = 'sha256:' + hashlib.sha256(blob).hexdigest(), ask('POST', '/v2/a/blobs/uploads/', 202, **me).headers['location']
+ask('PATCH', place, 202, blob[:1000], content_range='0-999', **me)
+to = h.HTTPSConnection(name, context=context)
+to.request('PATCH', place, blob[1000:2000000], {'content-length': str(len(blob) - 1000), **me})
+time.sleep(0.5)
+to.close()
+at = int(ask('GET', place, 204, **me).headers['range'].split('-')[1]) + 1
+assert 1000 < at <= 2000000, at
+ask('PATCH', place, 416, b'x', content_range='1000-1000', **me)
+ask('PUT', f'{place}?digest={digest}', 201, blob[at:], content_range=f'{at}-{len(blob) - 1}', **me)
+assert ask('HEAD', f'/v2/a/blobs/{digest}', 200, **me).headers['content-length'] == str(len(blob))
+ask('GET', f'/v2/a/blobs/{digest}', 404, **me)
+";
+
+/// The host and the command that an upload error names while node2 is down.
+const NODE2_DOWN: [&str; 2] = ["node2", "quorate bootstrap status"];
+
+/// Whether skopeo reports the registry error code DENIED, with these values in its message.
+fn is_denied(output: &str, values: &[&str]) -> bool {
+    output.split_once("denied").is_some_and(|(_, message)| values.iter().all(|value| message.contains(value)))
+}
+
+impl Demo {
+    /// The image of the bundle with one more layer of so many MiB, as `team/own:TAG`; what skopeo says.
+    fn upload(&self, tag: &str, mib: usize) -> (i32, String) {
+        let place = self.directory().join(format!("own-{tag}"));
+        crate::wares::image(&place, &noise(hash::of(tag.as_bytes()).hex().as_bytes()[0].into(), mib << 20));
+        let tar = Command::new("tar").args(["-c", "."]).current_dir(place).output().unwrap().stdout;
+        let copy =
+            format!("cd $(mktemp -d) && tar -x && skopeo copy -q --all oci:.:1 docker://{NAME}/team/own:{tag} 2>&1");
+        let done = self.lab.exec_with_stdin("node3", &["sh", "-c", &copy], &tar).unwrap();
+        (done.code, done.stdout)
+    }
+
+    /// Whether a client without an account gets all of it.
+    fn pulls_own(&self, from: &str, tag: &str) -> bool {
+        let from =
+            format!("--src-no-creds --src-cert-dir /etc/containers/certs.d/{NAME} docker://{from}/team/own:{tag}");
+        self.try_sh(
+            "node3",
+            &format!("rm -rf /tmp/own; skopeo --command-timeout 20s copy -q --all {from} dir:/tmp/own"),
+        )
+        .0 == 0
+    }
+
+    fn have_own(&self, tag: &str) -> [bool; 2] {
+        PAIR.map(|host| self.pulls_own(&self.address(host), tag))
+    }
+
+    /// Waits until node3 has recorded all uploads of both hosts.
+    #[track_caller]
+    fn wait_for_witness(&self) {
+        eventually("the witness has recorded the uploads", LIMIT, || {
+            let record = serde_json::from_str::<Revision>(&self.try_sh("node3", &format!("cat {WITNESS_RECORD}")).1);
+            let count = |host| self.sh(host, &format!("cat {DIRECTORY}/uploads-count")).trim().parse::<u64>().unwrap();
+            record.is_ok_and(|record| PAIR.map(count) == [record.uploads; 2])
+        });
+    }
+
+    fn power_cycle(&mut self, host: &str) {
+        self.lab.kill(host).unwrap();
+        self.lab.start(host).unwrap();
+    }
+
+    fn log_in(&self, program: &str) {
+        let login = [program, "login", "--username", "upload", "--password-stdin", NAME];
+        let done = self.lab.exec_with_stdin("node3", &login, self.password("bootstrap/upload").as_bytes()).unwrap();
+        assert_eq!(done.code, 0, "{}", done.stderr);
+    }
+}
+
+#[test]
+fn a_restored_host_does_not_serve_an_outdated_tag() {
+    let mut demo =
+        deployed("e2e-pair-stale", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
+    demo.on_primary();
+    demo.log_in("skopeo");
+    assert_eq!(demo.upload("1", 1).0, 0);
+    demo.sh("node2", &format!("cp -a {DIRECTORY} /srv/snapshot"));
+    assert_eq!(demo.upload("2", 2).0, 0);
+    demo.sh("node3", &format!("skopeo delete docker://{NAME}/team/own:1"));
+    let restore = format!("find {DIRECTORY} -mindepth 1 -delete; cp -a /srv/snapshot/. {DIRECTORY}");
+    // The immutable list keeps the host from catching up.
+    demo.sh(
+        "node2",
+        &format!("set -e; systemctl stop quorate-bootstrap-keeper; {restore}; chattr +i {DIRECTORY}/uploads"),
+    );
+    demo.power_cycle("node2");
+    eventually("the host is reported", LIMIT, || demo.status().stdout.contains("bootstrap-uploads-behind"));
+    assert_eq!(demo.have_own("1"), [false; 2]);
+    demo.sh("node2", &format!("chattr -i {DIRECTORY}/uploads"));
+    demo.pair_is_well();
+    assert_eq!([demo.have_own("1"), demo.have_own("2")], [[false; 2], [true; 2]]);
+    restored_while_the_peer_is_offline(&mut demo, &restore);
+}
+
+fn restored_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
+    let node2 = demo.address("node2");
+    demo.on_primary();
+    demo.wait_for_witness();
+    demo.sh("node2", &format!("rm -r /srv/snapshot && cp -a {DIRECTORY} /srv/snapshot"));
+    demo.sh("node3", "systemctl stop quorate-agent");
+    assert_eq!(demo.upload("3", 1).0, 0, "an upload needs no witness");
+    demo.sh("node3", "systemctl start quorate-agent");
+    demo.wait_for_witness();
+
+    demo.lab.kill("node1").unwrap();
+    demo.power_cycle("node2");
+    eventually("a current host serves alone", LIMIT, || demo.pulls_own(&node2, "3"));
+
+    // The restarted witness has only its stored record.
+    demo.sh("node2", &format!("set -e; systemctl stop quorate-bootstrap-keeper; {restore}"));
+    demo.lab.kill("node2").unwrap();
+    demo.sh("node3", "systemctl restart quorate-agent");
+    demo.lab.start("node2").unwrap();
+    let is_withheld = |demo: &Demo| {
+        assert!(!demo.text_at(&node2).starts_with("200"));
+        demo.run(&["bootstrap", "status"]).stdout.says(msg!("note-bootstrap-uploads-missing", host = "node2"))
+    };
+    eventually("the witness exposes the restore", LIMIT, || is_withheld(demo));
+    demo.sh("node3", "systemctl stop quorate-agent");
+    demo.power_cycle("node2");
+    eventually("the host remembers it without the witness", LIMIT, || is_withheld(demo));
+    demo.sh("node3", "systemctl start quorate-agent");
+
+    let accepted = demo.run(&["bootstrap", "rollback", "--only", "node2"]);
+    says(accepted, 3, msg!("note-bootstrap-without-uploads", host = "node2"));
+    assert_eq!(demo.text_at(&node2), "200 this is first");
+    assert_eq!(["2", "3"].map(|tag| demo.pulls_own(&node2, tag)), [true, false]);
+    demo.lab.start("node1").unwrap();
+    eventually("the returning peer brings the upload back", LIMIT, || demo.have_own("3") == [true; 2]);
+    demo.pair_is_well();
+}
+
+#[test]
+fn an_upload_is_acknowledged_when_both_hosts_have_it() {
+    let mut demo = deployed("e2e-uploads", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
+    demo.nothing_to_do();
+    assert!(demo.pulls(), "without an account");
+    let (code, said) = demo.upload("1", 1);
+    assert!(code != 0 && said.contains("secret show bootstrap/upload"), "{said}");
+    assert_ne!(demo.try_sh("node3", &format!("skopeo login -u upload -p wrong {NAME}")).0, 0);
+    let password = demo.password("bootstrap/upload");
+    let by_hand = demo.lab.exec_with_stdin("node3", &["python3", "-c", IN_CHUNKS, NAME], password.as_bytes()).unwrap();
+    assert_eq!(by_hand.code, 0, "{}", by_hand.stderr);
+
+    demo.log_in("skopeo");
+    assert_eq!((demo.upload("1", 8), demo.have_own("1")), ((0, String::new()), [true; 2]));
+    assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/team/own")).contains("\"1\""));
+    says(demo.run(&["bootstrap", "status"]), 0, msg!("bootstrap-uploaded", count = 3));
+    says(demo.run(&["bootstrap", "uploads"]), 0, "UPLOADED\nteam/own@sha256:");
+    let listed = demo.run(&["bootstrap", "uploads", "--json"]).expect(0).json();
+    assert!(
+        listed[0]["tags"][0] == "1" && listed[0]["bytes"].as_u64() > Some(8 << 20) && listed[1].is_null(),
+        "{listed}"
+    );
+    let over =
+        format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/registry.example.com/team/web:1 2>&1");
+    assert!(is_denied(&demo.try_sh("node3", &over).1, &["team/web:1"]));
+    for host in PAIR {
+        demo.sh(
+            host,
+            &format!("fallocate -l $(($(df -k --output=avail {DIRECTORY} | tail -1) - 70000))K {DIRECTORY}/theirs"),
+        );
+        let (code, said) = demo.upload("large", 8);
+        assert!(code != 0 && is_denied(&said, &["MiB"]) && demo.have_own("large") == [false; 2], "{host}: {said}");
+        demo.sh(host, &format!("rm {DIRECTORY}/theirs"));
+    }
+    demo.on_primary();
+    demo.sh("node3", &format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/charts/web:2.0.0"));
+    crate::wares::chart(demo.directory(), "2.0.0");
+    says(
+        demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[]), "--yes"]),
+        0,
+        msg!("note-bootstrap-hides", names = "charts/web:2.0.0*"),
+    );
+    if proof() {
+        other_clients_upload(&demo);
+    }
+
+    // The standby takes uploads as well. Then it comes back with an empty disk.
+    demo.run(&["bootstrap", "switch"]).expect(0);
+    assert_eq!(demo.upload("2", 1).0, 0);
+    demo.lab.kill("node2").unwrap();
+    eventually("the other one has both", LIMIT, || demo.pulls_own(NAME, "2") && demo.pulls_own(NAME, "1"));
+    let (code, said) = demo.upload("3", 1);
+    assert!(code != 0 && is_denied(&said, &NODE2_DOWN) && !demo.pulls_own(NAME, "3"), "{said}");
+    demo.lab.start("node2").unwrap();
+    demo.pair_is_well();
+    demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; find {DIRECTORY} -mindepth 1 -delete; systemctl start quorate-bootstrap-keeper"));
+    eventually("it has the generation again", LIMIT, || demo.text_at(&demo.address("node2")) == "200 this is second");
+    assert_eq!([demo.have_own("1"), demo.have_own("2")], [[true; 2]; 2]);
+    demo.sh("node1", &format!("sed -i s,team/own:2,team/own:4, {DIRECTORY}/uploads"));
+    eventually("a damaged list is the other's again", LIMIT, || {
+        demo.try_sh("node1", &format!("grep -q team/own:2 {DIRECTORY}/uploads")).0 == 0
+    });
+    demo.pair_is_well();
+    demo.sh("node3", &format!("skopeo delete docker://{NAME}/team/own:2"));
+    assert_eq!([demo.have_own("1"), demo.have_own("2")], [[true; 2], [false; 2]]);
+    demo.sh(
+        "node3",
+        &format!(
+            "skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/gone:1; skopeo delete docker://{NAME}/gone:1"
+        ),
+    );
+    let catalogue = demo.ask_pair(&["GET", &format!("https://{NAME}/v2/_catalog")]);
+    assert!(catalogue.contains("team/own") && !catalogue.contains("gone"), "{catalogue}");
+    if proof() {
+        // The other host takes the offer, and never answers.
+        demo.on_primary();
+        demo.bar("node2", DIRECTORY);
+        let again = format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/team/own:4 2>/tmp/said");
+        demo.sh("node3", &format!("systemd-run --quiet --unit again sh -c '{again}'"));
+        demo.at_bar("node2", DIRECTORY);
+        demo.lab.pause("node2").unwrap();
+        eventually("it is refused", LIMIT, || is_denied(&demo.sh("node3", "cat /tmp/said"), &NODE2_DOWN));
+        demo.lab.resume("node2").unwrap();
+        demo.unbar("node2");
+        eventually("both have what one has taken", LIMIT, || demo.have_own("4") == [true; 2]);
+    }
+    demo.run(&["secret", "rotate", "--account", "bootstrap/upload", "--yes"]).expect(0);
+    assert!(demo.upload("5", 1).0 != 0 && demo.pulls(), "an outdated login keeps nobody from pulling");
+}
+
+fn other_clients_upload(demo: &Demo) {
+    demo.install_podman("node3", &["containerd"]);
+    let password = demo.password("bootstrap/upload");
+    let (web, ctr) = ("registry.example.com/team/web:1", "--hosts-dir /etc/containerd/certs.d");
+    demo.log_in("podman");
+    demo.sh("node3", &format!("podman pull -q {web} && podman push -q {web} {NAME}/team/own:podman"));
+    demo.sh(
+        "node3",
+        &format!("systemctl start containerd && ctr content fetch --all-platforms {ctr} {NAME}/team/own:1"),
+    );
+    demo.sh(
+        "node3",
+        &format!("timeout 60 ctr image push {ctr} --user upload:{password} {NAME}/team/own:ctr {NAME}/team/own:1"),
+    );
+    assert_eq!([demo.have_own("podman"), demo.have_own("ctr")], [[true; 2]; 2]);
+}
+
+/// Where a push waits.
+#[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
+enum Stage {
+    Sending,
+    /// The primary has made the generation ready, the standby has not.
+    Staging,
+    Staged,
+    /// The primary serves it, the standby does not.
+    Flipping,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Disruption {
+    KillPush,
+    CtrlC,
+    Kill(&'static str),
+    Fill(&'static str),
+}
+
+impl Demo {
+    /// Takes a lock that a push needs.
+    fn bar(&self, host: &str, path: &str) {
+        let hold =
+            format!("systemd-run --quiet --collect --unit bar flock {path} sh -c 'touch /run/barred; sleep 600'");
+        self.sh(host, &format!("rm -f /run/barred; {hold}; until test -e /run/barred; do sleep 0.02; done"));
+    }
+
+    fn unbar(&self, host: &str) {
+        self.try_sh(host, "systemctl stop bar");
+    }
+
+    /// Until somebody waits for the bar.
+    fn at_bar(&self, host: &str, path: &str) {
+        eventually(&format!("the push waits on {host}"), LIMIT, || {
+            self.try_sh(host, &format!("grep -q -- \"-> .*:$(stat -c %i {path}) \" /proc/locks")).0 == 0
+        });
+    }
+
+    fn push_until(&self, stage: Stage, bundle: &str, big: &[u8]) -> Child {
+        let first = match stage {
+            Stage::Sending => format!("{DIRECTORY}/incoming/{}", hash::of(big).hex()),
+            _ => DIRECTORY.to_owned(),
+        };
+        self.bar("node2", &first);
+        let push = self.spawn(&["bootstrap", "push", bundle]);
+        self.at_bar("node2", &first);
+        let came = format!("test -e {DIRECTORY}/blobs/{} && ! ls {DIRECTORY}/incoming/*", hash::of(big).place());
+        eventually("the primary has all", LIMIT, || self.try_sh("node1", &came).0 == 0);
+        if stage >= Stage::Staging {
+            let staged = format!(
+                "grep -l '\"content\":{{\"bundle\":\"{}\"' {DIRECTORY}/generations/*-*/generation.json",
+                bundle.rsplit('/').next().unwrap()
+            );
+            eventually("the primary has staged it", LIMIT, || self.try_sh("node1", &staged).0 == 0);
+        }
+        for (from, waits, goes) in [(Stage::Staged, "node1", "node2"), (Stage::Flipping, "node2", "node1")] {
+            if stage >= from {
+                self.bar(waits, DIRECTORY);
+                self.unbar(goes);
+                self.at_bar(waits, DIRECTORY);
+            }
+        }
+        push
+    }
+
+    /// The bundle that a server serves: its two files are of the same one.
+    fn served_by(&self, server: &str) -> Option<String> {
+        let text = || self.text_at(server).strip_prefix("200 this is ").map(str::to_owned);
+        let (before, big) =
+            (text()?, self.ask_pair(&["GET", &format!("https://{server}/files/big"), "Range: bytes=-8"]));
+        assert!(
+            text().as_ref() != Some(&before) || big.trim_end() == format!("206 {before}"),
+            "{server}: {before}, {big}"
+        );
+        Some(before)
+    }
+}
+
+#[test]
+fn a_push_may_break_at_every_stage() {
+    let mut demo = deployed("e2e-pushes", EXAMPLE, 3, "");
+    let stages = [Stage::Sending, Stage::Staging, Stage::Staged, Stage::Flipping];
+    let disruptions = [
+        Disruption::KillPush,
+        Disruption::CtrlC,
+        Disruption::Kill("node1"),
+        Disruption::Kill("node2"),
+        Disruption::Fill("node1"),
+        Disruption::Fill("node2"),
+    ];
+    let bundle = |demo: &Demo, n: usize| {
+        let name = format!("push{n}");
+        let big = [noise(n as u64, 4 << 20), format!("{name:8}").into()].concat();
+        fs::write(demo.directory().join("big"), &big).unwrap();
+        (demo.bundle(&name, "", &[]), name, big)
+    };
+    let (path, mut before, _) = bundle(&demo, 0);
+    demo.run(&["bootstrap", "push", &path]).expect(0);
+    for (n, (stage, disruption)) in
+        cases(stages.into_iter().flat_map(|s| disruptions.map(|b| (s, b))), 2).into_iter().enumerate()
+    {
+        println!("{disruption:?} while {stage:?}");
+        let (path, name, big) = bundle(&demo, n + 1);
+        demo.on_primary();
+        let mut push = demo.push_until(stage, &path, &big);
+        match disruption {
+            Disruption::KillPush => push.kill().unwrap(),
+            Disruption::CtrlC => {
+                assert!(Command::new("kill").args(["-INT", &push.id().to_string()]).status().unwrap().success());
+                assert_eq!(push.wait().unwrap().code(), Some(130));
+            }
+            Disruption::Kill(host) => demo.lab.kill(host).unwrap(),
+            Disruption::Fill(host) => drop(demo.try_sh(host, &format!("cat /dev/zero > {DIRECTORY}/theirs"))),
+        }
+        let alive: Vec<_> =
+            PAIR.into_iter().filter(|host| !matches!(disruption, Disruption::Kill(dead) if dead == *host)).collect();
+        alive.iter().for_each(|host| demo.unbar(host));
+        let pushed = ended(push);
+        let stopped = stage == Stage::Sending && !matches!(disruption, Disruption::Fill(_) | Disruption::Kill("node1"));
+        for host in &alive {
+            let served = demo.served_by(&demo.address(host));
+            let new = served.as_ref() == Some(&name);
+            assert!(served.is_none_or(|served| served == before || new) && !(stopped && new), "{host}: {pushed:?}");
+            assert!(pushed.code != 0 || new, "{host}: {pushed:?}");
+        }
+        eventually("the name serves", LIMIT, || demo.served_by(NAME).is_some() && demo.pulls());
+        match disruption {
+            Disruption::KillPush | Disruption::CtrlC => {}
+            Disruption::Kill(host) => demo.lab.start(host).unwrap(),
+            Disruption::Fill(host) => drop(demo.sh(host, &format!("rm -f {DIRECTORY}/theirs"))),
+        }
+        demo.on_primary();
+        let again = demo.run(&["bootstrap", "push", &path]).expect(0).stdout;
+        let have_all = if stage == Stage::Sending { &PAIR[..1] } else { &PAIR };
+        assert!(have_all.iter().all(|host| again.says(msg!("bootstrap-lacks", host = host, size = "0 B"))), "{again}");
+        demo.both_serve(&name);
+        before = name;
+    }
+}
+
+/// It brings a service, whose package is on its way from the host with the name.
+#[test]
+fn apply_goes_on_when_the_active_host_dies() {
+    let mut demo = deployed(
+        "e2e-pair-apply",
+        &EXAMPLE.replace("roles: [control] }", "roles: [control, build] }"),
+        3,
+        "packages: { names: [busybox-static] }",
+    );
+    demo.on_primary();
+    let run = "run: { packages: [busybox-static], command: [/bin/busybox, httpd, -f, -p, '8080'] }";
+    demo.edit(
+        "  bootstrap:\n",
+        &format!("  services:\n    - {{ name: web, role: build, ports: [8080], {run} }}\n  bootstrap:\n"),
+    );
+    let slow = format!("ip daddr {} tcp sport 443 limit rate over 30 kbytes/second drop", demo.address("node3"));
+    demo.sh("node1", &format!("nft 'add table inet slow; add chain inet slow out {{ type filter hook output priority 0; }}; add rule inet slow out {slow}'"));
+    let plan = demo.run(&["plan", "--json"]).json();
+    let apply = demo.spawn(&["apply", "--yes"]);
+    // The guard may refuse to restart an agent once node1 is down.
+    eventually("the agents are updated", LIMIT, || {
+        let journal = demo.run_directory(apply.id()).and_then(|run| fs::read_to_string(run.join("journal.jsonl")).ok());
+        let entries = journal.iter().flat_map(|text| text.lines()).flat_map(serde_json::from_str::<serde_json::Value>);
+        let done: Vec<_> =
+            entries.filter(|entry| entry["outcome"] == "done").map(|entry| entry["step"].clone()).collect();
+        plan["steps"].as_array().unwrap().iter().all(|step| step["component"] != "agent" || done.contains(&step["id"]))
+    });
+    eventually("apt is fetching", LIMIT, || demo.try_sh("node3", "ls /var/cache/apt/archives/partial/busybox*").0 == 0);
+    demo.lab.kill("node1").unwrap();
+    ended(apply).expect(3);
+    assert_eq!(demo.try_sh("node3", "ss -Hltn sport 8080 | grep .").0, 0, "the first run starts the service");
+    demo.lab.start("node1").unwrap();
+    demo.pair_is_well();
+    demo.apply().expect(0);
+}
+
+/// Nobody can tell clients outside of a new root, and the one who leaves must be shut out all the same.
+#[test]
+fn hosts_leave_and_clients_outside_notice_nothing() {
+    let workers: String =
+        [4, 5].map(|n| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [build] }}\n")).concat();
+    let mut demo = deployed(
+        "e2e-pair-leave",
+        &EXAMPLE.replace("\n  endpoints:", &format!("{workers}\n  endpoints:")),
+        5,
+        "packages: { names: [hello] }",
+    );
+    let root = || fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
+    let (service, vip) = (components::registry::service(&demo.cluster()).unwrap(), format!("{}102", demo.prefix()));
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let served = |root: &[u8]| {
+        net::registry::Client::new(&service, vip.parse().unwrap(), root, Duration::from_secs(5)).fetch().is_ok()
+    };
+    let first = root();
+    demo.sh("node4", "cp -r /etc/quorate/pki /root/copy");
+    let ask_etcd = format!(
+        "cd /root/copy; ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert host.crt --key host.key --endpoints https://{}:2379 get a",
+        demo.address("node3")
+    );
+    demo.sh("node4", &ask_etcd);
+    let removed = demo.run(&["node", "remove", "node4", "--yes"]).expect(0).stdout;
+    assert!(
+        removed.says(msg!("note-authority-outside-stays")) && !removed.says(msg!("note-node-had-outside-key")),
+        "{removed}"
+    );
+    assert_ne!(demo.try_sh("node4", &ask_etcd).0, 0);
+    let second = root();
+    assert!(second != first && served(&first) && served(&second) && demo.pulls());
+    demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any");
+    demo.nothing_to_do();
+
+    // Of a lost host it matters what it had.
+    demo.lab.kill("node5").unwrap();
+    says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, msg!("note-authority-outside-stays"));
+    assert!(served(&first));
+    cut_off_in_its_first_step(&demo);
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-outside-stays"));
+    assert!(served(&first));
+    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-hand-out"));
+    let last = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
+    assert!(!served(&first) && !served(&second) && served(&last) && demo.pulls());
+    assert_eq!(demo.sh("node3", "grep -c BEGIN /etc/quorate/pki/ca.crt"), "1\n");
+    demo.nothing_to_do();
+}
+
+/// One command goes on, and keeps what was begun.
+fn cut_off_in_its_first_step(demo: &Demo) {
+    let rotate = demo.spawn(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]);
+    eventually("it has begun", LIMIT, || demo.steps_under_way(rotate.id()) > 0);
+    assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
+    for said in [ended(rotate).expect(130), demo.status().expect(3), demo.apply()] {
+        let said = said.stdout + &said.stderr;
+        assert!(said.contains("secret rotate --authorities") && !said.contains("`quorate apply"), "{said}");
+    }
+}
+
+/// Neither a key that is locked away nor a replacement that was cut off leaves a host accepted in silence, or cuts a client off.
+#[test]
+fn a_host_of_the_pair_leaves_at_a_bad_time() {
+    let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 5, "");
+    let (key, away) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
+    let first = fs::read_to_string(key.with_extension("crt")).unwrap();
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let (service, at) = (components::registry::service(&demo.cluster()).unwrap(), demo.address("node4"));
+    let accepted =
+        |by: &str| net::registry::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();
+    let trusted = |demo: &Demo| demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
+    fs::rename(&key, &away).unwrap();
+    says(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");
+    let successor = format!("node4={}", demo.address("node4"));
+    says(
+        demo.run(&["node", "replace", "node1", &successor, "--yes"]),
+        0,
+        msg!("note-authority-waits-for-key", hosts = "node1"),
+    );
+    says(demo.run(&["status"]), 3, "secret rotate --authorities");
+    assert!(accepted(&first));
+
+    fs::rename(&away, &key).unwrap();
+    cut_off_in_its_first_step(&demo);
+    let known = trusted(&demo);
+    demo.lab.kill("node2").unwrap();
+    let successor = format!("node5={}", demo.address("node5"));
+    let removed = demo.run(&["node", "replace", "node2", &successor, "--lost", "--yes"]).expect(0).stdout;
+    let (once, again) = removed.split_at(msg!("note-authority-once-more").position(&removed).unwrap());
+    assert!(!once.says(msg!("note-authority-hand-out")) && again.says(msg!("note-authority-hand-out")), "{removed}");
+    assert!(!accepted(&known) && accepted(&trusted(&demo)));
+    demo.nothing_to_do();
+}
+
+/// The pair has no room for a third, so its host leaves first: not for a successor that could not serve.
+#[test]
+fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
+    let demo = deployed("e2e-pair-successor", &EXAMPLE.replace("# uploads:", "uploads:"), 4, "");
+    demo.log_in("skopeo");
+    assert_eq!(demo.upload("1", 8).0, 0);
+    let successor = format!("node4={}", demo.address("node4"));
+    let theirs = "server { listen 443; }";
+    demo.sh("node4", &format!("echo '{theirs}' > /etc/nginx/sites-enabled/default; systemctl start nginx"));
+    says(
+        demo.run(&["node", "replace", "node1", &successor, "--yes"]),
+        1,
+        msg!("note-bootstrap-port-taken", port = 443).or(msg!("note-preflight-port-taken", port = 443)),
+    );
+    demo.both_serve("first");
+    demo.sh("node4", "systemctl stop nginx");
+    let root = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
+    demo.sh("node1", "cp -r /etc/quorate/bootstrap/tls /root/copy");
+    let pose = "systemd-run -q openssl s_server -www -accept 8443 -key /root/copy/server.key -cert /root/copy/server.crt \
+                -cert_chain /root/copy/server.crt";
+    demo.sh("node1", pose);
+    let verdict = |host: &str, port: u16| {
+        let ask = format!("openssl s_client -CAfile /etc/quorate/pki/ca.crt -connect {}:{port}", demo.address(host));
+        demo.try_sh("node3", &format!("{ask} </dev/null | grep -m1 '^Verification'")).1
+    };
+    eventually("the copy is accepted", LIMIT, || verdict("node1", 8443) == "Verification: OK\n");
+    says(
+        demo.run(&["node", "replace", "node1", &successor, "--yes"]),
+        0,
+        msg!("note-node-had-outside-key", hosts = "node1"),
+    );
+    assert!(verdict("node1", 8443).starts_with("Verification error"));
+    assert_eq!(verdict("node4", 443), "Verification: OK\n");
+    demo.pair_is_well();
+    assert!(demo.pulls_own(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
+    assert!(fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap().starts_with(&root));
+    demo.nothing_to_do();
+
+    // The replacement left the endpoint on the standby, and `apply` fails back only after a switchover that it caused.
+    demo.run(&["bootstrap", "failback"]).expect(0);
+    // Address, name and port at once, and back.
+    let (before, after) = (format!("102, names: [{NAME}]"), "103, names: [hub.example.com], ports: [5443]");
+    for (from, to, name) in [(before.as_str(), after, "hub.example.com:5443"), (after, &before, NAME)] {
+        demo.edit(from, to);
+        let applied = demo.apply().expect(0).stdout;
+        assert!(!applied.contains("failback") && demo.text_at(name) == "200 this is first", "{applied}");
+    }
+}
+
+/// At a site there may be no other machine: the program, the key and the bundle are on the primary.
+#[test]
+fn the_operators_machine_is_the_first_bootstrap_host() {
+    let demo = Demo::of_options(EXAMPLE, Options { bare: false, ..options("e2e-pair-own", 3) });
+    let file = fs::read_to_string(demo.file()).unwrap();
+    let key = file.lines().find_map(|line| line.trim().strip_prefix("keyFile: ")).unwrap();
+    let program = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();
+    let file = file.replace(key, "/root/key");
+    for (name, bytes) in [("key", &fs::read(key).unwrap()), ("cluster.yaml", &file.into()), ("quorate", &program)] {
+        let put = format!("umask 077; cat > /root/{name}; chmod u+x /root/{name}");
+        assert_eq!(demo.lab.exec_with_stdin("node1", &["sh", "-c", &put], bytes).unwrap().code, 0);
+    }
+    // The bundle is made on a disk that has room for nothing else.
+    let script = "set -e; cd /root; mkdir files disk; mount -t tmpfs -o size=33m disk disk
+        for n in 1 2 3 4; do head -c 8M /dev/urandom > files/$n; done; printf 'this is own' > 'files/read me'
+        echo '{ name: own, files: [{ from: files/1 }, { from: files/2 }, { from: files/3 }, { from: files/4 }, { from: files/read me }] }' > bundle.yaml
+        signer=$(TMPDIR=/root/disk ./quorate bundle create -o disk/own.tar | tail -1 | sed 's/.* //')
+        sed -i \"s|signer: .*|signer: $signer|\" cluster.yaml
+        ./quorate apply --yes --accept-new-host-keys --from disk/own.tar cluster.yaml";
+    demo.sh("node1", script);
+    demo.both_serve("own");
+}

@@ -1,0 +1,157 @@
+//! A change that cannot be done whole is refused by `plan` and `apply`, and nothing on any host is touched; what an earlier
+//! attempt left behind is taken back.
+
+use std::time::Duration;
+
+use crate::messages::{Says, msg};
+use crate::support::neighbour::Neighbour;
+use crate::support::{Demo, eventually};
+
+const LIMIT: Duration = Duration::from_secs(60);
+
+const EXAMPLE: &str = include_str!("../../../../../examples/three-node.yaml");
+const ALL: [&str; 4] = ["node1", "node2", "node3", "node4"];
+
+/// Files with their inodes and times, and since when each unit runs.
+fn state_of(demo: &Demo, host: &str) -> String {
+    let files =
+        "find /etc /var/lib/quorate/manifest.json /var/lib/quorate/state.json -printf '%p %i %T@ %m %u\\n' | sort";
+    let units = "systemctl show -p Id,InvocationID,ActiveState,UnitFileState mariadb etcd haproxy nginx keepalived \
+                 quorate-agent";
+    demo.sh(host, &format!("{files}; {units}"))
+}
+
+fn all_of(demo: &Demo) -> [String; 4] {
+    ALL.map(|host| state_of(demo, host))
+}
+
+/// Somebody's server on a host that is to become a member: it goes on as it was, also after a restart.
+fn foreign_data(demo: &Demo) {
+    demo.sh("node2", "systemctl start mariadb && mariadb -e 'CREATE DATABASE shop'");
+    // Data that the option files have elsewhere, and a second server that reads those files.
+    let moved = "/etc/mysql/mariadb.conf.d/60-moved.cnf";
+    demo.sh("node1", &format!("printf '[mysqld]\\ndatadir = /data/mysql\\n' > {moved}"));
+    let neighbour = Neighbour::start(demo, "node3", "--defaults-extra-file");
+    let before = all_of(demo);
+    for words in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
+        let refused = demo.run(words).expect(1);
+        let said = format!("{}{}", refused.stdout, refused.stderr);
+        for (host, what) in
+            [("node1", moved.into()), ("node2", "shop".into()), ("node3", msg!("note-preflight-server-shares-files"))]
+        {
+            assert!(said.lines().any(|line| line.contains(host) && line.says(&what)), "{words:?}: {said}");
+        }
+    }
+    assert_eq!(all_of(demo), before);
+    neighbour.assert_as_it_was(demo);
+    // With a file of its own, and a port that the cluster needs.
+    demo.sh(
+        "node3",
+        "sed -i s/-extra-file/-file/ /etc/systemd/system/shop-db.service; sed -i s/3310/3307/ /srv/shop.cnf",
+    );
+    demo.sh("node3", "systemctl daemon-reload && systemctl restart shop-db");
+    let refused = demo.run(&["apply", "--yes"]).expect(1).stderr;
+    assert!(
+        refused.says(msg!("note-preflight-port-taken", port = 3307, process = "mariadbd[*"))
+            && !refused.says(msg!("note-preflight-server-shares-files")),
+        "{refused}"
+    );
+    neighbour.remove(demo);
+    demo.sh("node1", &format!("rm {moved}"));
+    demo.sh("node2", "systemctl restart mariadb && mariadb -e 'DROP DATABASE shop' && systemctl stop mariadb");
+}
+
+/// What a version left that began with another database mode and could not end it: the settings of that mode, and a unit
+/// that waits for an agent to start it.
+fn half_an_attempt(demo: &Demo, host: &str) {
+    let settings = "/etc/mysql/mariadb.conf.d/90-quorate-replication.cnf";
+    let unit = "/etc/systemd/system/mariadb.service.d/quorate.conf";
+    demo.sh(
+        host,
+        &format!(
+            "printf '[mariadbd]\\nport = 1\\n' > {settings}
+             printf '[Unit]\\nConditionPathExists=/run/quorate/mariadb-role.env\\n' > {unit}
+             python3 -c \"
+import json
+path = '/var/lib/quorate/manifest.json'
+manifest = json.load(open(path))
+manifest['entries'].append({{'key': 'file:{settings}', 'before': 'nothing', 'left': None}})
+json.dump(manifest, open(path, 'w'))\""
+        ),
+    );
+}
+
+#[test]
+fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
+    // A host without data: it could be taken for one that may just go.
+    let more =
+        "    - { name: node4, address: 10.88.0.14, roles: [gateway], failureDomain: { rack: a } }\n\n  endpoints:\n";
+    let example = EXAMPLE.replacen("\n  endpoints:\n", more, 1);
+    let mut demo = Demo::with("e2e-whole", &example, ALL.len());
+    foreign_data(&demo);
+    demo.apply().expect(0);
+
+    let file = std::fs::read_to_string(demo.file()).unwrap();
+    let before = all_of(&demo);
+    let gone = file.lines().find(|l| l.contains("name: node4")).unwrap();
+    let third = format!("{}13", demo.prefix());
+    let cases = [
+        ("another mode", file.replace("galera: {}", "replication: {}"), "galera".into()),
+        ("a host that left", file.replace(gone, ""), "node4".into()),
+        ("a host with another name", file.replace("name: node3", "name: omega"), "node3".into()),
+        (
+            "a host in another's place",
+            file.replace("name: node3", "name: node5")
+                .replace(&third, &format!("{}14", demo.prefix()))
+                .replace(gone, ""),
+            "node3".into(),
+        ),
+        (
+            "an address that somebody has",
+            file.replace(&demo.database_vip(), &demo.lab.operator().to_string()),
+            msg!("note-preflight-vip-taken"),
+        ),
+        ("a member that moved", file.replace(&third, &format!("{}33", demo.prefix())), "node3".into()),
+    ];
+    for (case, text, named) in cases {
+        assert_ne!(text, file, "{case}");
+        std::fs::write(demo.file(), text).unwrap();
+        for words in [&["plan"][..], &["apply", "--yes"]] {
+            let refused = demo.run(words).expect(1);
+            assert!(refused.stderr.says(&named), "{case}, {words:?}: {}", refused.stderr);
+        }
+        // A busy machine may keep one look waiting for an answer.
+        let mut said = String::new();
+        eventually("the running cluster is healthy", LIMIT, || {
+            let status = demo.run(&["status"]);
+            said = status.stderr;
+            status.code == 0
+        });
+        assert!(said.says(msg!("note-file-differs")), "{case}: {said}");
+        assert_eq!(all_of(&demo), before, "{case}");
+    }
+
+    // A role without data may go; what served it goes with it.
+    std::fs::write(
+        demo.file(),
+        file.replace("13, roles: [control, gateway, database]", "13, roles: [control, database]"),
+    )
+    .unwrap();
+    demo.apply().expect(0);
+    assert_eq!(
+        demo.try_sh("node3", "systemctl is-active nginx; test -e /etc/nginx/conf.d/quorate.conf").1,
+        "inactive\n"
+    );
+    assert_eq!(demo.holders(&ALL, &demo.platform_vip()).len(), 1);
+    demo.assert_converged();
+
+    half_an_attempt(&demo, "node1");
+    demo.apply().expect(0);
+    assert_eq!(demo.try_sh("node1", "ls /etc/mysql/mariadb.conf.d/ | grep replication").1, "");
+    demo.lab.kill_all(&ALL).unwrap();
+    for host in ALL {
+        demo.lab.start(host).unwrap();
+    }
+    eventually("all hosts are back", Duration::from_secs(90), || demo.status().code == 0);
+    demo.assert_converged();
+}

@@ -1,0 +1,4 @@
+//! Interfaces and data of released versions.
+
+pub mod earlier;
+pub mod released;

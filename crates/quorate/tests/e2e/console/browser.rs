@@ -1,0 +1,55 @@
+//! The web console in Chromium. These tests provide the hosts; the steps are Playwright tests in `web/tests`.
+
+use std::process::Command;
+
+use crate::support::{Demo, HOSTS};
+
+const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
+const BACKUP: &str = "    backup: { to: { directory: { host: node1, path: /srv/backup } } }\n    schemas:\n";
+
+/// Runs one Playwright file. Its output appears if it fails.
+fn browse(demo: &Demo, spec: &str) {
+    let status = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/web"))
+        .args(["test", spec])
+        .env("QUORATE_PROGRAM", &demo.program)
+        .env("CONSOLE_LAB", demo.lab.name())
+        .env("CONSOLE_CLUSTER_FILE", demo.file())
+        .env("CONSOLE_STATE_HOME", demo.state())
+        .status()
+        .unwrap();
+    assert!(status.success(), "{spec} failed");
+}
+
+fn with_console(name: &str) -> Demo {
+    let text = format!("{}  console: {{}}\n", model::preset(model::Preset::ThreeNode));
+    Demo::deployed_as(name, &text, HOSTS.len())
+}
+
+fn with_backups(demo: Demo) -> Demo {
+    demo.add_backups("    schemas:\n", BACKUP);
+    demo.sh("node1", "mkdir /srv/backup");
+    demo.apply().expect(0);
+    demo
+}
+
+#[test]
+fn from_an_empty_directory_to_a_healthy_cluster() {
+    let demo = Demo::fresh("browser-deploy");
+    browse(&demo, "deploy.spec");
+    demo.assert_both_vips_answer();
+}
+
+#[test]
+fn the_page_survives_the_loss_of_its_host_and_of_the_quorum() {
+    browse(&with_console("browser-failover"), "failover.spec");
+}
+
+#[test]
+fn every_page_is_accessible_while_healthy_and_while_failing() {
+    browse(&with_backups(with_console("browser-pages")), "pages.spec");
+}
+
+#[test]
+fn operations_are_guarded_and_recorded() {
+    browse(&with_backups(Demo::with("browser-operate", REPLICATION, HOSTS.len())), "operate.spec");
+}

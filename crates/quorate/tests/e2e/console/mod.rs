@@ -1,0 +1,5 @@
+//! The web console on lab hosts.
+
+mod browser;
+mod cluster;
+mod runs;

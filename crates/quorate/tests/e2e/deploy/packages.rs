@@ -1,0 +1,105 @@
+//! Hosts on which nothing is installed, what their packages would do by themselves, and the package of the program.
+
+use std::process::Command;
+
+use crate::messages::{Says, msg};
+use crate::support::{Demo, HOSTS};
+
+/// Leaves a host as its distribution delivers it: no engine, no data, no configuration, and a package source.
+const BARE: &str = "set -e
+installed() { dpkg-query -Wf '${Package} ${db:Status-Status}\\n' | awk '$2 == \"installed\" {print $1}'; }
+engines=$(installed | grep -xE 'etcd-server|mariadb-(server|client|backup|plugin).*|galera-.*|haproxy|keepalived|nginx.*|libnginx-.*')
+DEBIAN_FRONTEND=noninteractive dpkg --purge $engines >/dev/null 2>&1
+rm -rf /var/lib/mysql /var/lib/etcd
+echo 'deb [trusted=yes] file:/srv/debian ./' > /etc/apt/sources.list";
+
+/// A service that runs a program which has been replaced since, and needrestart as Ubuntu has it: it asks nobody.
+const OUTDATED: &str = "set -e
+echo '$nrconf{restart} = q(a); $nrconf{kernelhints} = 0; $nrconf{ucodehints} = 0;' > /etc/needrestart/conf.d/ubuntu.conf
+cp /usr/bin/sleep /usr/bin/theirs
+printf '[Service]\\nType=exec\\nExecStart=/usr/bin/theirs infinity\\n' > /etc/systemd/system/theirs.service
+systemctl start theirs
+cp --remove-destination /usr/bin/sleep /usr/bin/theirs";
+
+#[test]
+fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
+    let demo = Demo::untouched("e2e-packages");
+    for host in HOSTS {
+        demo.sh(host, BARE);
+    }
+    demo.install("node3", &["needrestart"]);
+    demo.sh("node3", OUTDATED);
+    let theirs = demo.invocation("node3", "theirs");
+    // No source has the package.
+    demo.sh("node2", "mv /etc/apt/sources.list /root/");
+    let ended = demo.run(&["apply", "--yes"]);
+    assert_ne!(ended.code, 0);
+    let said = format!("{}{}", ended.stdout, ended.stderr);
+    assert!(said.contains("node2") && said.says(msg!("note-package-failed")), "{said}");
+    demo.sh("node2", "mv /root/sources.list /etc/apt/");
+
+    demo.apply().expect(0);
+    demo.assert_converged();
+    for host in HOSTS {
+        demo.sh(host, "test ! -e /usr/sbin/policy-rc.d");
+        // A member that the package had started by itself would have left its data here.
+        assert_eq!(demo.sh(host, "ls /var/lib/etcd"), "quorate\n", "{host}");
+        let enabled = demo.sh(host, "systemctl is-enabled etcd mariadb haproxy keepalived nginx");
+        assert_eq!(enabled, "enabled\n".repeat(5), "{host}");
+    }
+    assert_eq!(demo.invocation("node3", "theirs"), theirs, "needrestart was let loose");
+    demo.sh("node3", "DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall nginx-light");
+    assert_ne!(demo.invocation("node3", "theirs"), theirs, "it restarts after anybody else's installation");
+}
+
+/// Installs the RPM into an empty root, which also shows that it has no dependencies.
+fn assert_rpm_installs(package: &std::path::Path) {
+    let root = tempfile::tempdir().unwrap();
+    let installed = Command::new("rpm").arg("--root").arg(root.path()).arg("--install").arg(package).output().unwrap();
+    assert!(installed.status.success(), "{}", String::from_utf8_lossy(&installed.stderr));
+    let binary = std::fs::read(root.path().join("usr/bin/quorate")).unwrap();
+    assert!(binary == std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap(), "rpmbuild has modified the binary");
+    for file in ["man/man1/quorate.1.gz", "zsh/site-functions/_quorate", "quorate/examples/three-node.yaml"] {
+        assert!(root.path().join("usr/share").join(file).exists(), "{file}");
+    }
+}
+
+/// A machine with neither Rust nor this tree, and with nothing but the package, deploys another one.
+#[test]
+fn the_package_has_all_that_an_operator_needs() {
+    let demo = Demo::of_options(model::preset(model::Preset::Single), crate::support::untouched("e2e-package", 2));
+    let made = demo.directory().join("package");
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/package");
+    let packed = Command::new(script).arg(env!("CARGO_BIN_EXE_quorate")).arg(&made).output().unwrap();
+    assert!(packed.status.success(), "{}", String::from_utf8_lossy(&packed.stderr));
+    let files: Vec<_> = std::fs::read_dir(&made).unwrap().flatten().map(|e| e.path()).collect();
+    let package = files.iter().find(|f| f.extension().is_some_and(|e| e == "deb")).unwrap();
+    assert_rpm_installs(files.iter().find(|f| f.extension().is_some_and(|e| e == "rpm")).unwrap());
+
+    let operator = demo.lab.host("node2").unwrap().address.to_string();
+    let key = demo.lab.key_file();
+    let options = ["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-i"];
+    let copied = Command::new("scp")
+        .args(options)
+        .args([&key, package, &key, &demo.file()])
+        .arg(format!("root@{operator}:/root/"))
+        .output()
+        .unwrap();
+    assert!(copied.status.success(), "{}", String::from_utf8_lossy(&copied.stderr));
+    let name = |path: &std::path::Path| path.file_name().unwrap().to_str().unwrap().to_owned();
+    demo.sh("node2", &format!("dpkg --install /root/{}", name(package)));
+    demo.sh("node2", &format!("sed -i 's,keyFile:.*,keyFile: /root/{},' /root/cluster.yaml", name(&key)));
+    let said = demo.sh("node2", "quorate apply --yes --accept-new-host-keys /root/cluster.yaml 2>&1");
+    assert!(demo.silent_to_clients(&demo.cluster()).is_empty(), "{said}");
+    demo.sh("node2", "quorate survive /usr/share/quorate/examples/three-node.yaml");
+    // Lab hosts leave documents out, as many small systems do.
+    let files = demo.sh("node2", "dpkg --listfiles quorate");
+    for file in ["man/man1/quorate.1.gz", "man/man1/quorate-apply.1.gz", "bash-completion/completions/quorate"] {
+        assert!(files.contains(&format!("/usr/share/{file}\n")), "{files}");
+    }
+    let links =
+        include_str!("../../../../../README.md").split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
+    for page in links.filter(|link| !link.is_empty() && !link.starts_with("http") && !link.starts_with("examples")) {
+        assert!(files.contains(&format!("/usr/share/doc/quorate/{}\n", page.trim_end_matches('/'))), "{page}");
+    }
+}

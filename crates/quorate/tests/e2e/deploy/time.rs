@@ -1,0 +1,125 @@
+//! Clocks that Quorate keeps. Containers have this machine's clock, so only an emulated host can have a wrong one.
+
+use std::time::Duration;
+
+use crate::deploy::firewall::harden;
+use crate::messages::{Says, msg};
+use crate::support::{Demo, HOSTS, eventually};
+
+const LIMIT: Duration = Duration::from_secs(90);
+const THREE: &str = include_str!("../../../../../examples/three-node.yaml");
+
+/// Whom a host's chrony follows; nobody where it is the site's source.
+fn follows(demo: &Demo, host: &str) -> String {
+    demo.sh(host, "chronyc -c -n tracking").split(',').nth(1).unwrap().to_owned()
+}
+
+fn agreeing(demo: &Demo) -> u64 {
+    let health = demo.status().json();
+    health["components"].as_array().unwrap().iter().find(|c| c["component"] == "time").unwrap()["healthy"]
+        .as_u64()
+        .unwrap()
+}
+
+#[test]
+fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
+    let demo = Demo::deployed("e2e-time");
+    harden(&demo);
+    demo.edit(
+        "  endpoints:\n",
+        &format!("  firewall: managed\n  time: {{ servers: [{}9] }}\n  endpoints:\n", demo.prefix()),
+    );
+    let started = HOSTS.map(|host| demo.invocation(host, "mariadb"));
+    demo.apply().expect(0);
+    assert_eq!(HOSTS.map(|host| demo.invocation(host, "mariadb")), started);
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-time-alone")));
+    let address = |n: u8| format!("{}{n}", demo.prefix());
+    eventually("all follow the first", LIMIT, || {
+        ["node2", "node3"].iter().all(|host| follows(&demo, host) == address(11))
+    });
+    let key = demo.password("time/key");
+    demo.sh(
+        "node2",
+        &format!("grep -q {key} /etc/chrony/quorate.keys && ! setpriv --reuid nobody cat /etc/chrony/quorate.keys"),
+    );
+    assert!(demo.sh("node2", "chronyc -c -n authdata").contains(&format!("{},SK,1,", address(11))));
+
+    demo.run(&["secret", "rotate", "--account", "time/key", "--yes"]).expect(0);
+    assert_ne!(demo.password("time/key"), key);
+    eventually("they follow it with the new key", LIMIT, || follows(&demo, "node3") == address(11));
+
+    demo.sh("node1", "systemctl stop quorate-time");
+    let said = demo.run(&["status"]).expect(3).stdout;
+    assert!(said.says(msg!("note-time-silent").on("node1")), "{said}");
+    // Otherwise they would run on by themselves for hours.
+    demo.sh("node2", "systemctl restart quorate-time");
+    demo.sh("node3", "systemctl restart quorate-time");
+    eventually("the second is the source", LIMIT, || follows(&demo, "node3") == address(12));
+    assert_eq!(agreeing(&demo), 2);
+
+    // A server outside, as a site has it that keeps its own time.
+    let server = format!(
+        "chronyd -n -x -u root 'bindaddress {}' 'local stratum 10' allow 'cmdport 0' 'bindcmdaddress /' 'pidfile /run/outside.pid'",
+        address(8)
+    );
+    demo.sh(
+        "node3",
+        &format!("ip address add {}/32 dev host0 && systemd-run --quiet --unit outside {server}", address(8)),
+    );
+    demo.edit(&format!("servers: [{}]", address(9)), &format!("servers: [{}]", address(8)));
+    demo.apply().expect(0);
+    eventually("the server is followed", LIMIT, || {
+        ["node1", "node2"].iter().all(|host| follows(&demo, host) == address(8))
+    });
+    assert!(!demo.run(&["status"]).stdout.says(msg!("note-time-alone")));
+
+    demo.edit(&format!("  time: {{ servers: [{}] }}\n", address(8)), "");
+    demo.apply().expect(0);
+    demo.sh("node2", "! pidof chronyd && test ! -e /etc/chrony/quorate.keys");
+}
+
+/// Not one of the tests in `make test`: an emulated host takes minutes.
+mod emulated {
+    use super::*;
+
+    fn off(demo: &Demo, host: &str) -> i64 {
+        demo.sh(host, "date +%s").trim().parse::<i64>().unwrap()
+            - demo.sh("node1", "date +%s").trim().parse::<i64>().unwrap()
+    }
+
+    #[test]
+    fn a_clock_that_is_a_year_off_is_set_or_refused_before_anything_is_signed() {
+        let fourth = "rack: c } }\n    - { name: node4, address: 10.88.0.14, roles: [build] }\n";
+        let mut demo = Demo::with_vm("e2e-clock", &THREE.replacen("rack: c } }\n", fourth, 1), 4, "node4");
+        // Emulated, it needs longer to start than a probe may take.
+        demo.sh("node4", "rm /usr/sbin/nft");
+        demo.sh("node4", "date -s '1 year ago'");
+        assert!(demo.apply().expect(1).stderr.says(msg!("note-preflight-clock-behind").on("node4")));
+        demo.sh("node4", "test ! -e /etc/quorate");
+
+        demo.edit("  endpoints:\n", "  time: {}\n  endpoints:\n");
+        assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.says(msg!("note-preflight-clocks-set")));
+        demo.apply().expect(0);
+        assert!(off(&demo, "node4").abs() <= 2);
+        demo.sh("node4", "cd /etc/quorate/pki && openssl verify -CAfile ca.crt -untrusted host.crt host.crt");
+
+        demo.run(&["secret", "rotate", "--account", "time/key", "--yes"]).expect(0);
+
+        // After its first three updates nothing jumps, and nothing is signed for it.
+        let mut updates = std::collections::BTreeSet::new();
+        eventually("chrony is past them", LIMIT, || {
+            updates.insert(demo.sh("node4", "chronyc -c -n tracking | cut -d, -f4"));
+            updates.len() > 4
+        });
+        demo.sh("node4", "date -s '1 year'");
+        assert!(demo.run(&["status"]).expect(3).stdout.says(msg!("note-time-ahead")));
+        assert!(demo.apply().expect(1).stderr.says(msg!("note-preflight-clock-ahead")));
+        demo.sh("node4", "systemctl restart quorate-time");
+        eventually("it is set again", LIMIT, || agreeing(&demo) == 4);
+
+        demo.lab.kill("node4").unwrap();
+        demo.lab.start("node4").unwrap();
+        eventually("it keeps the time after a start", 3 * LIMIT, || agreeing(&demo) == 4);
+    }
+}

@@ -1,0 +1,72 @@
+//! The installers' public rules for hosts, on deployed foundations. kubeadm's own program is run in `kubeadm`.
+
+use crate::support::Demo;
+
+impl Demo {
+    /// The rules of an installer that a host does not meet. `at`: an address for the rules that take one.
+    pub fn unmet(&self, installer: &str, host: &str, at: &str) -> Vec<String> {
+        let control = self.cluster().with_role(model::Role::Control).iter().any(|it| it.name.as_str() == host);
+        let words = ["sh", "-s", installer, if control { "control" } else { "worker" }, at];
+        let ran = self.lab.exec_with_stdin(host, &words, include_bytes!("../fixtures/installers.sh")).unwrap();
+        assert_eq!((ran.code, ran.stderr.as_str()), (0, ""));
+        ran.stdout.lines().map(str::to_owned).collect()
+    }
+
+    /// A container has this machine's size, swap and kernel, which are not the foundation's to meet.
+    #[track_caller]
+    pub fn assert_content(&self, installer: &str, hosts: &[&str]) {
+        for host in self.lab.hosts().iter().filter(|host| hosts.contains(&host.name.as_str())) {
+            let unmet = self.unmet(installer, &host.name, &host.address.to_string());
+            println!("{installer} on {}: unmet {unmet:?}", host.name);
+            assert!(unmet.iter().all(|rule| MACHINES.contains(&rule.as_str())), "{}: {unmet:?}", host.name);
+        }
+    }
+}
+
+const MACHINES: [&str; 5] = ["processors", "memory", "disk", "swap", "nbd"];
+
+mod emulated {
+    use lab::{Options, Size};
+
+    use crate::messages::{Says, msg};
+    use crate::support::{Demo, options};
+
+    const CLOUDPODS: &str = "apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { keyFile: ~/.ssh/id_ed25519 }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway, compute] }
+    - { name: node2, address: 10.88.0.12, roles: [database] }
+  endpoints:
+    - { name: platform, vip: 10.88.0.100, by: platform, ports: [80, 443, 6443] }
+    - { name: database, host: node2 }
+  database: { single: {} }
+  platform: { kind: cloudpods, version: 3.11.9 }
+";
+
+    #[test]
+    fn a_host_of_the_size_that_ocboot_wants_meets_all_its_rules() {
+        let (vms, vm_size) = (vec!["node1".to_owned()], Size { processors: 4, mib: 6144 });
+        let demo = Demo::of_options(CLOUDPODS, Options { vms, vm_size, ..options("e2e-ocboot", 2) });
+        demo.apply().expect(0);
+        assert_eq!(demo.unmet("ocboot", "node1", ""), [""; 0]);
+        let said = || {
+            let checked = demo.run(&["check", "--hosts"]).expect(0);
+            checked.stdout + &checked.stderr
+        };
+        assert!(said().says(msg!("note-platform-cloudpods-reboot", host = "node1")), "{}", said());
+        // The first release that accepts cgroup v2.
+        demo.edit("3.11.9", "3.11.12");
+        assert!(!said().contains("ocboot"), "{}", said());
+        for installer in ["grctl", "kubespray"] {
+            assert_eq!(demo.unmet(installer, "node1", &format!("{}11", demo.prefix())), [""; 0], "{installer}");
+        }
+
+        demo.sh("node1", "echo 0 > /sys/devices/system/cpu/cpu3/online");
+        assert_eq!(demo.unmet("ocboot", "node1", ""), ["processors"]);
+        assert!(said().says(msg!("note-platform-cloudpods-small", processors = 3)), "{}", said());
+    }
+}

@@ -1,0 +1,259 @@
+//! The Rancher guide's file as a whole. In Rancher's place is OpenStack Keystone, which keeps all its state in the database
+//! too; beside it a server of WebSockets, for the workers.
+
+use std::time::{Duration, Instant};
+
+use lab::Options;
+use serde_json::{Value, json};
+
+use crate::drills::{assert_as_predicted, said};
+use crate::services::comes_and_goes;
+use crate::support::web::{HOST, IDLE, WebSocket, ask, server};
+use crate::support::{Demo, eventually, options};
+
+const EXAMPLE: &str = include_str!("../../../../../examples/rancher-1.6.yaml");
+/// The example's hosts with the ends of their addresses, in the order of the lab's.
+const HOSTS: [(&str, u8); 11] = [
+    ("lvs1", 11),
+    ("lvs2", 12),
+    ("nginx1", 21),
+    ("nginx2", 22),
+    ("server1", 31),
+    ("server2", 32),
+    ("db1", 41),
+    ("db2", 42),
+    ("db3", 43),
+    ("worker1", 51),
+    ("worker2", 52),
+];
+const DIRECTORS: [&str; 2] = ["node1", "node2"];
+const GATEWAYS: [&str; 2] = ["node3", "node4"];
+const SERVERS: [&str; 2] = ["node5", "node6"];
+const WORKERS: [&str; 2] = ["node10", "node11"];
+const SOCKETS: usize = 150;
+const LIMIT: Duration = Duration::from_secs(240);
+
+const SERVICES: &str = r#"  services:
+    - name: keystone
+      role: control
+      health: { http: /v3 }
+      publish: [{ port: 8080, path: /v3 }]
+      run:
+        # Each of these programs takes a minute to start on a busy machine.
+        command: [/bin/sh, -c, "test -e prepared || (keystone-manage --config-dir /etc/identity db_sync && keystone-manage --config-dir /etc/identity bootstrap && touch prepared) && exec keystone-wsgi-public --port 8080"]
+        env: { OS_KEYSTONE_CONFIG_DIR: /etc/identity, OS_BOOTSTRAP_PASSWORD: "{{ secret.admin }}" }
+        secrets: [{ name: admin }, { name: tokens }]
+        startSeconds: 240
+        files:
+          /etc/identity/keys/0: "{{ secret.tokens }}AAAAAAAAAAA="
+          /etc/identity/keys/1: "{{ secret.tokens }}AAAAAAAAAAA="
+          /etc/identity/keystone.conf: |
+            [database]
+            connection = mysql+pymysql://{{ database.cattle.url }}
+            [identity]
+            password_hash_rounds = 4
+            [fernet_tokens]
+            key_repository = /etc/identity/keys
+            [fernet_receipts]
+            key_repository = /etc/identity/keys
+    - name: agents
+      hosts: [node5, node6]
+      publish: [{ port: 8090, protocol: websocket }, { port: 8090, path: /session, sticky: true }]
+      run:
+        command: [/usr/bin/python3, /opt/web/server.py, 8090]
+        env: { HOST: "{{ host.name }}", VERSION: one }
+        files:
+"#;
+
+/// With the remedy that it names for MaxScale, which no package source here has.
+fn file() -> String {
+    let example = EXAMPLE.split("  services:").next().unwrap();
+    let example =
+        example.replace("host: db1, through: maxscale", "vip: 10.88.0.101, candidates: [db1, db2], through: haproxy");
+    let renamed = (1..).zip(HOSTS).fold(example, |text, (n, (name, end))| {
+        let text =
+            text.replace(&format!("{name}, address: 10.88.0.{end},"), &format!("{name}, address: 10.88.0.{},", 10 + n));
+        text.replace(name, &format!("node{n}"))
+    });
+    renamed + SERVICES + &server()
+}
+
+#[test]
+fn its_foundation_is_deployed_on_bare_hosts() {
+    let services = EXAMPLE.split_once("  services:").unwrap().1;
+    let file = format!("{}  services:{services}", file().split("  services:").next().unwrap());
+    let vms = DIRECTORS.map(str::to_owned).into();
+    let demo = Demo::of_options(&file, Options { bare: true, vms, ..options("e2e-rancher-bare", HOSTS.len()) });
+    demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::image::image().display()));
+    eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
+    demo.run(&["apply", "--yes"]).expect(0);
+    demo.nothing_to_do();
+    assert_eq!(ask(&address(&demo), "GET /.quorate/healthz", HOST).0, 200);
+    assert_eq!(ask(&address(&demo), "GET /", HOST).0, 503, "nobody has started Rancher");
+}
+
+struct Keystone {
+    url: String,
+    password: String,
+}
+
+impl Keystone {
+    fn token(&self) -> Result<String, ureq::Error> {
+        let named = |name: &str| json!({ "name": name, "domain": { "id": "default" }, "password": self.password });
+        let identity = json!({ "methods": ["password"], "password": { "user": named("admin") } });
+        let login = json!({ "auth": { "identity": identity, "scope": { "system": { "all": true } } } });
+        let answer = self.client().post(format!("{}/auth/tokens", self.url)).send_json(login)?;
+        Ok(answer.headers()["x-subject-token"].to_str().unwrap().to_owned())
+    }
+
+    fn client(&self) -> ureq::Agent {
+        ureq::Agent::config_builder().proxy(None).timeout_global(Some(Duration::from_secs(20))).build().into()
+    }
+
+    /// Makes a project, unless it is there; the names of all.
+    fn with_project(&self, name: &str) -> Result<Vec<String>, ureq::Error> {
+        let (token, url) = (self.token()?, format!("{}/projects", self.url));
+        match self
+            .client()
+            .post(&url)
+            .header("x-auth-token", &token)
+            .send_json(json!({ "project": { "name": name, "domain_id": "default" } }))
+        {
+            Ok(_) | Err(ureq::Error::StatusCode(409)) => {}
+            Err(error) => return Err(error),
+        }
+        let listed: Value = self.client().get(&url).header("x-auth-token", &token).call()?.body_mut().read_json()?;
+        Ok(listed["projects"].as_array().unwrap().iter().map(|p| p["name"].as_str().unwrap().to_owned()).collect())
+    }
+}
+
+/// The server of each WebSocket that a worker has open.
+fn sockets(demo: &Demo, worker: &str) -> Vec<String> {
+    demo.try_sh(worker, "cat /run/sockets").1.split_whitespace().map(str::to_owned).collect()
+}
+
+/// Deploys the file, with agents on the workers and a server that was added after them.
+fn deployed(demo: &Demo) -> Keystone {
+    std::thread::scope(|scope| {
+        SERVERS.into_iter().for_each(|host| drop(scope.spawn(|| demo.install(host, &["python3-keystone"]))));
+    });
+    // While emulated directors take the program in, they leave the other hosts no processor.
+    eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    let password = demo.password("service/keystone/admin");
+    let keystone = Keystone { url: format!("http://{}/v3", demo.platform_vip()), password };
+    keystone.with_project("before").unwrap();
+
+    let agent = include_str!("../fixtures/agent.py");
+    for worker in WORKERS {
+        let start = format!(
+            "systemd-run --quiet --unit agent python3 /root/agent.py rancher.example.com {SOCKETS} /run/sockets"
+        );
+        demo.sh(worker, &format!("cat > /root/agent.py <<'END'\n{agent}END\n{start}"));
+    }
+    all_connected(demo);
+    demo.edit("hosts: [node5, node6]", "hosts: [node5, node6, node9]");
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+    keystone
+}
+
+fn all_connected(demo: &Demo) {
+    eventually("all agents are connected", LIMIT, || WORKERS.iter().all(|w| sockets(demo, w).len() == SOCKETS));
+}
+
+/// The deployed file, and what must be the same after each loss.
+struct Site<'d> {
+    demo: &'d Demo,
+    keystone: Keystone,
+    projects: Vec<String>,
+    agents: [String; 2],
+    /// The server of this machine's session.
+    session: String,
+}
+
+impl<'d> Site<'d> {
+    fn of(demo: &'d Demo) -> Self {
+        let keystone = deployed(demo);
+        Self { demo, keystone, projects: vec!["before".to_owned()], agents: agents(demo), session: session(demo) }
+    }
+
+    fn loses(&mut self, host: &str) {
+        let fault = format!("kill host {host}");
+        // Keystone's server for trials answers a dozen requests a second here.
+        let report = assert_as_predicted(&self.demo.drill(&["--fault", &fault, "--interval", "200"]), 1);
+        for capability in ["control", "ingress", "database"] {
+            assert_eq!(said(&report, &fault, capability), (true, "served"), "{fault}: {capability}");
+        }
+        let project = format!("after-{host}");
+        self.projects.push(project.clone());
+        eventually("Keystone has all that it was given", LIMIT, || {
+            self.keystone.with_project(&project).is_ok_and(|all| self.projects.iter().all(|p| all.contains(p)))
+        });
+        all_connected(self.demo);
+        assert!((0..5).all(|_| session(self.demo) == self.session), "after {fault}, a session is with its server");
+    }
+
+    fn loses_the_databases_address(&mut self) {
+        self.loses(self.demo.holders(&["node7", "node8"], &self.demo.database_vip())[0]);
+    }
+
+    fn assert_untouched_agents_use_the_added_server(&self) {
+        assert!(WORKERS.iter().any(|worker| sockets(self.demo, worker).contains(&"node9".to_owned())));
+        assert_eq!(agents(self.demo), self.agents);
+    }
+}
+
+fn agents(demo: &Demo) -> [String; 2] {
+    WORKERS.map(|worker| demo.invocation(worker, "agent"))
+}
+
+fn address(demo: &Demo) -> String {
+    format!("{}:80", demo.platform_vip())
+}
+
+fn session(demo: &Demo) -> String {
+    let (status, told) = ask(&address(demo), "GET /session", HOST);
+    assert_eq!(status, 200, "{told}");
+    serde_json::from_str::<Value>(&told).unwrap()["HOST"].as_str().unwrap().to_owned()
+}
+
+#[test]
+fn each_claim_of_the_guide_holds_with_its_directors() {
+    let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-rancher-lvs", HOSTS.len()) };
+    let demo = Demo::of_options(&file(), options);
+    // Emulated, it needs longer to start than a probe may take.
+    DIRECTORS.iter().for_each(|director| drop(demo.sh(director, "rm /usr/sbin/nft")));
+    let (mut site, address) = (Site::of(&demo), address(&demo));
+    let gateway = || ask(&address, "GET /.quorate/healthz", HOST).1.trim().replace("rancher ", "");
+    site.loses(&gateway());
+    let kept = gateway();
+
+    let mut idle: Vec<_> = (0..30).map(|_| WebSocket::open(&address)).collect();
+    let opened = Instant::now();
+    idle.retain(|socket| socket.host != SERVERS[0]);
+    site.loses(SERVERS[0]);
+    site.loses_the_databases_address();
+    site.loses(demo.holders(&DIRECTORS, &demo.platform_vip())[0]);
+    let mut many = comes_and_goes(&demo, &address, &GATEWAYS, SERVERS[0], "quorate-service-agents");
+    assert!(many.iter_mut().all(WebSocket::echoes));
+    site.assert_untouched_agents_use_the_added_server();
+
+    std::thread::sleep(IDLE.saturating_sub(opened.elapsed()));
+    assert!(!idle.is_empty() && idle.iter_mut().all(WebSocket::echoes));
+    assert!((0..5).all(|_| gateway() == kept && session(&demo) == site.session), "the client has stayed where it was");
+    demo.wait_for_recovery("all is healthy");
+}
+
+#[test]
+fn a_server_a_gateway_and_a_database_host_are_lost() {
+    let kept = |line: &&str| !line.contains("[balancer]") && !line.contains("through: lvs") && !line.contains("lvs: {");
+    let file: String = file().lines().filter(kept).map(|line| format!("{line}\n")).collect();
+    let demo = Demo::with("e2e-rancher", &file, HOSTS.len());
+    let mut site = Site::of(&demo);
+    site.loses(SERVERS[0]);
+    site.loses(demo.holders(&GATEWAYS, &demo.platform_vip())[0]);
+    site.loses_the_databases_address();
+    site.assert_untouched_agents_use_the_added_server();
+}

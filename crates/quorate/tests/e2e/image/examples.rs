@@ -1,0 +1,80 @@
+//! The examples on bare hosts whose systemd and C library are older than the image's. `offline.yaml` is in `bootstrap`,
+//! `services.yaml` in `further`, and the others in `rancher` and `kubernetes::life::bare`.
+
+use lab::{Options, Release};
+
+use super::image;
+use crate::drills::assert_as_predicted;
+use crate::support::{Demo, options};
+
+/// With the lab's names and addresses, and so many hosts to spare.
+fn on_debian_11(name: &str, spare: usize) -> Demo {
+    let mut file =
+        std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let mut hosts = model::parse(&file).unwrap().hosts;
+    hosts.sort_by_key(|host| host.address);
+    for (host, n) in hosts.iter().zip(1..) {
+        file = file.replace(host.name.as_str(), &format!("node{n}"));
+        file = file.replace(&format!("{},", host.address), &format!("10.88.0.{},", 10 + n));
+    }
+    let file = file.replace("spec:\n", &format!("spec:\n  engines: {}\n", image().display()));
+    let filesystems = file.contains("glusterfs").then(|| "/srv/glusterfs=1G".parse().unwrap()).into_iter().collect();
+    let lab = options(&format!("e2e-11-{}", name.replace('.', "")), hosts.len() + spare);
+    Demo::of_options(&file, Options { bare: true, release: Release::Bullseye, filesystems, ..lab })
+}
+
+fn deploys(demo: &Demo) {
+    demo.apply().expect(0);
+    demo.nothing_to_do();
+}
+
+#[test]
+fn databases_are_deployed_backed_up_and_drilled() {
+    for name in ["three-node", "galera-arbitrator", "replication", "replication-balanced"] {
+        let demo = on_debian_11(name, 0);
+        demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt } } }\n    schemas:");
+        deploys(&demo);
+        demo.run(&["db", "backup"]).expect(0);
+        assert_as_predicted(&demo.drill_for("15", &["--fault", "kill host node1"]), 1);
+        if name == "three-node" {
+            demo.sh("node2", "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
+            demo.wait_for_recovery("it has got a full copy");
+        }
+    }
+}
+
+#[test]
+fn foundations_are_deployed() {
+    for name in ["single", "five-node", "cloudpods-3", "cloudpods-4", "cloudpods-5", "rainbond-5.17", "dce-5"] {
+        deploys(&on_debian_11(name, 0));
+    }
+}
+
+#[test]
+fn those_with_an_external_database_are_deployed() {
+    for name in ["rainbond-5.1-shared", "rainbond-5.1-split", "rainbond-5.17-external"] {
+        let demo = on_debian_11(name, 1);
+        let keeper = demo.lab.hosts().last().unwrap();
+        // The lab has no other way to a database than a second cluster.
+        let (theirs, password) = (demo.directory().join("keeper.yaml"), demo.directory().join("password"));
+        let spec = serde_json::json!({
+            "ssh": { "keyFile": demo.lab.key_file() }, "engines": image(),
+            "networks": [{ "name": "lan", "cidr": demo.lab.subnet().to_string() }],
+            "hosts": [{ "name": keeper.name, "address": keeper.address, "roles": ["control", "database"] }],
+            "database": { "single": {} },
+        });
+        let head = "apiVersion: quorate.dev/v1alpha1\nkind: Cluster\nmetadata: { name: keeper }";
+        std::fs::write(&theirs, format!("{head}\nspec: {spec}\n")).unwrap();
+        crate::support::Ended::from(demo.command_on(&theirs, &["apply", "--yes"]).output().unwrap()).expect(0);
+        let serve = "printf '[mysqld]\\nversion = 5.7.44\\n' > /etc/mysql/mariadb.conf.d/99-keeper.cnf; systemctl restart mariadb; \
+                     /opt/quorate/bin/mariadb -e \"GRANT ALL ON *.* TO rainbond IDENTIFIED BY 'of-the-keeper'\"";
+        demo.sh(&keeper.name, serve);
+        std::fs::write(&password, "of-the-keeper").unwrap();
+        demo.edit("env: RAINBOND_DB_PASSWORD", &format!("file: {}", password.display()));
+        let model::DatabaseMode::External { host, .. } = demo.cluster().database.unwrap().mode else {
+            panic!("{name}")
+        };
+        demo.edit(&host, &keeper.address.to_string());
+        deploys(&demo);
+    }
+}

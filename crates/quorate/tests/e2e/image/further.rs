@@ -1,0 +1,92 @@
+//! What only some clusters need comes in an image that was made for them.
+
+use std::time::Duration;
+
+use lab::{Options, Release};
+
+use super::{image, image_for};
+use crate::bootstrap::says;
+use crate::messages::msg;
+use crate::support::cases::{cases, proof};
+use crate::support::web::ask;
+use crate::support::{Demo, HOSTS, eventually, options};
+
+const SERVICES: &str = include_str!("../../../../../examples/services.yaml");
+const OFFLINE: &str = include_str!("../../../../../examples/offline.yaml");
+const LIMIT: Duration = Duration::from_secs(60);
+
+fn bare(name: &str, file: &str, release: Release) -> Demo {
+    Demo::of_options(file, Options { bare: true, release, ..options(name, HOSTS.len()) })
+}
+
+fn images(demo: &Demo) -> usize {
+    demo.sh("node1", "ls -d /opt/quorate/engines/????????????????").lines().count()
+}
+
+#[test]
+fn a_service_gets_its_packages_and_keeps_them() {
+    let [plain, own] = [image(), image_for("services", &[SERVICES])].map(|path| path.display().to_string());
+    for release in cases(std::iter::once(Release::Trixie).chain(proof().then_some(Release::Bullseye)), 1) {
+        let demo = bare("e2e-bare-service", SERVICES, release);
+        says(demo.run(&["check", "--engines", &plain]), 0, msg!("engines-left-out", packages = "python3*"));
+        says(demo.run(&["check", "--hosts", "--engines", &plain]), 1, "--for");
+        demo.run(&["check", "--hosts", "--engines", &own]).expect(0);
+        says(demo.run(&["apply", "--yes", "--engines", &plain]), 1, "--for");
+        demo.run(&["apply", "--yes", "--engines", &own]).expect(0);
+        demo.nothing_to_do();
+        let (status, page) = ask(&format!("{}:80", demo.platform_vip()), "GET /", "Host: shop.example.com");
+        assert!(status == 200 && page.contains("shop on node"), "{status} {page}");
+        let inside = "nsenter -m -t $(systemctl show -p MainPID --value quorate-service-shop)";
+        assert_eq!(demo.sh("node1", &format!("TZ=Asia/Shanghai {inside} date +%z")), "+0800\n");
+        says(demo.run(&["apply", "--yes", "--engines", &plain]), 1, msg!("note-engines-lack", package = "python3"));
+        demo.edit("[python3]", "[python3, jq]");
+        says(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-lack", package = "jq"));
+        assert_eq!(images(&demo), 1);
+
+        let text = std::fs::read_to_string(demo.file()).unwrap();
+        std::fs::write(demo.file(), text.split("  services:").next().unwrap()).unwrap();
+        demo.run(&["apply", "--yes", "--engines", &plain]).expect(0);
+        assert_eq!(images(&demo), 2, "the one before stays");
+        demo.sh(
+            "node1",
+            &format!("test -s {0} && ! grep python3 {0}", format_args!("{}/engines.json", wire::STATE_DIR)),
+        );
+    }
+}
+
+#[test]
+fn the_pairs_name_follows_by_dns() {
+    let file = OFFLINE
+        .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
+        .replace("    mirrors:", "    dns: {}\n    mirrors:");
+    let mut demo = bare("e2e-bare-dns", &file, Release::Trixie);
+    demo.stock();
+    let bundle = demo.bundle("first", &format!("engines: {}", image_for("dns", &[&file]).display()), &[]);
+    let [primary, standby, _] = HOSTS.map(|host| demo.address(host));
+    for host in HOSTS {
+        demo.sh(
+            host,
+            &format!("echo 'nameserver {primary}\nnameserver {standby}\noptions timeout:1' > /etc/resolv.conf"),
+        );
+    }
+    says(demo.run(&["plan", "--engines", image().to_str().unwrap()]), 1, "BIND");
+    demo.run(&["apply", "--yes", "--from", &bundle]).expect(0);
+    demo.nothing_to_do();
+    let answer =
+        |demo: &Demo| demo.try_sh("node3", &format!("/opt/quorate/bin/dig +short @{standby} bootstrap.example.com")).1;
+    assert_eq!(answer(&demo).trim(), primary);
+    demo.lab.kill("node1").unwrap();
+    eventually("the standby has the name", LIMIT, || answer(&demo).trim() == standby);
+}
+
+/// The hosts have packages, for the client's sake, but no nfs-ganesha.
+#[test]
+fn the_export_is_served() {
+    let file = format!("{}    export: {{ vip: 10.88.0.106 }}\n", crate::storage::once::FILE);
+    let demo = crate::storage::once::with_bricks("e2e-image-export", &file);
+    demo.run(&["apply", "--yes", "--engines", image_for("export", &[&file]).to_str().unwrap()]).expect(0);
+    demo.nothing_to_do();
+    demo.install("node3", &["libnfs-utils"]);
+    demo.sh("node3", &format!("echo kept > /tmp/word; nfs-cp /tmp/word 'nfs://{}106//word?version=4'", demo.prefix()));
+    assert_eq!(demo.sh("node1", "test ! -e /usr/bin/ganesha.nfsd && cat /shared/nfs/word"), "kept\n");
+}

@@ -1,0 +1,623 @@
+//! Hosts that come, leave and are replaced while clients write.
+
+mod library;
+mod moves;
+pub mod readdress;
+
+use std::time::{Duration, Instant};
+
+use crate::changes::kill_walk::{Point, again, stand_still};
+use crate::drills::assert_as_predicted;
+use crate::messages::{Says, msg};
+use crate::support::cases::{cases, proof};
+use crate::support::writer::Writer;
+use crate::support::{Demo, HOSTS, eventually};
+
+const EXAMPLE: &str = include_str!("../../../../../examples/three-node.yaml");
+const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
+const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
+/// A longer gap between writes is an outage, of which the gap is the only evidence. It allows for one failover (at most
+/// the 5 s lease) and one 5 s read timeout of the writer.
+pub const PAUSE: Duration = Duration::from_secs(10);
+
+/// A host is gone at once with all its disks, and another machine has its name.
+const NEW_MACHINE: &str = "systemctl kill -s KILL quorate-agent mariadb etcd keepalived haproxy nginx; \
+    systemctl stop quorate-agent mariadb etcd keepalived haproxy nginx; \
+    rm -rf /var/lib/etcd/* /var/lib/mysql/* /var/lib/quorate /etc/quorate /usr/local/lib/quorate; \
+    mariadb-install-db --user=mysql >/dev/null";
+
+impl Demo {
+    pub fn etcd_members(&self, host: &str) -> Vec<String> {
+        let list = self.etcdctl(host, "member list");
+        let mut names: Vec<_> = list.lines().filter_map(|l| Some(l.split(", ").nth(2)?.to_owned())).collect();
+        names.sort_unstable();
+        names
+    }
+}
+
+/// New hosts come and those who bootstrapped the cluster leave, all but one.
+#[test]
+fn a_cluster_outlives_those_who_bootstrapped_it() {
+    let all = [is_replaced_in_the_file as fn(), grows_and_shrinks, is_replaced_host_by_host, outlives_a_successor];
+    cases(all, 1).into_iter().for_each(|case| case());
+}
+
+/// A replicated database has three hosts at most, so others take their places.
+fn is_replaced_host_by_host() {
+    let demo = Demo::deployed_as("e2e-replicas", REPLICATION, 5);
+    let writer = Writer::start(&demo);
+    for (old, new) in [("node1", 4), ("node2", 5)] {
+        let new = format!("node{new}={}1{new}", demo.prefix());
+        let said = demo.run(&["node", "replace", old, &new, "--yes", "--keep-authorities"]).expect(0).stdout;
+        assert!(
+            said.says(msg!("note-node-successor-first")) && said.says(msg!("note-node-successor-copies")),
+            "{said}"
+        );
+        writer.write(20, Duration::from_secs(20));
+        survives(&demo, "node3");
+    }
+    assert_eq!(demo.etcd_members("node5"), ["node3", "node4", "node5"]);
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    let written = writer.stop();
+    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    for host in ["node3", "node4", "node5"] {
+        written.assert_on(&demo, host);
+    }
+}
+
+/// Somebody writes another host in the place of the first one. The run is killed while that joins; etcd never has fewer than
+/// three members, and a copy of the old host's disks opens nothing afterwards.
+fn is_replaced_in_the_file() {
+    let mut demo = Demo::deployed_as("e2e-in-the-file", EXAMPLE, 6);
+    let writer = Writer::start(&demo);
+    demo.sh("node1", "cp -r /etc/quorate/etcd /root/copy");
+    let copy = "cd /root/copy && ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert member.crt --key member.key";
+    let opens = |demo: &Demo| {
+        demo.try_sh("node1", &format!("{copy} --endpoints https://{}12:2379 get any", demo.prefix())).0 == 0
+    };
+    assert!(opens(&demo));
+    let list = demo.etcdctl("node2", "member list");
+    let former = list.lines().find(|line| line.contains("node1")).unwrap().split(',').next().unwrap();
+    swap(&demo, 1, 4);
+    let planned = demo.run(&["plan"]).expect(1);
+    assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
+    assert!(planned.stdout.says(msg!("note-node-successor-first", former = "node1")), "{}", planned.stderr);
+    assert!(!planned.stdout.says(msg!("note-plan-tolerance-replaced")), "{}", planned.stdout);
+
+    let words = ["apply", "--yes", "--remove-hosts"];
+    let mut operator = demo.spawn(&words);
+    eventually("it is in etcd", Duration::from_secs(90), || demo.etcd_members("node2").len() == 4);
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-replacement-not-ended", successor = "node4", host = "node1")));
+    demo.lab.kill("node4").unwrap();
+    eventually("the old host stays while its successor is away", Duration::from_secs(120), || {
+        let refused = demo.run(&words).expect(1).stderr;
+        refused.says(msg!("note-node-not-joined", host = "node1"))
+    });
+    demo.lab.start("node4").unwrap();
+    eventually("it has booted", Duration::from_secs(60), || {
+        demo.try_sh("node4", "systemctl is-system-running").1 != "starting\n"
+    });
+    again(|| demo.run(&words));
+    let either = format!("promote member|removed member {former}");
+    let changes = demo.sh("node2", &format!("journalctl -u etcd -o cat | grep -oE '{either}'"));
+    assert!(changes.starts_with("promote") && changes.contains("removed"), "{changes}");
+    assert_eq!(demo.etcd_members("node4"), ["node2", "node3", "node4"]);
+    assert_eq!(demo.galera("node4").1, "3");
+    assert!(!opens(&demo), "its certificate is accepted");
+    demo.wait_for_recovery("all is healthy");
+    if proof() {
+        // Most members at once.
+        swap(&demo, 2, 5);
+        swap(&demo, 3, 6);
+        demo.run(&["apply", "--yes", "--remove-hosts", "--keep-authorities"]).expect(0);
+        assert_eq!(demo.etcd_members("node4"), ["node4", "node5", "node6"]);
+    }
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    written.assert_on(&demo, "node4");
+}
+
+/// The host with the backups is to be replaced. The first successor dies while it joins, and is given up as the messages say; the
+/// second one has a backup when the command ends.
+fn outlives_a_successor() {
+    let mut demo = Demo::deployed_as("e2e-second-successor", EXAMPLE, 5);
+    for host in ["node3", "node5"] {
+        demo.sh(host, "mkdir /srv/backup");
+    }
+    demo.add_backups("    galera: {}", "    backup: { to: { directory: { path: /srv/backup } } }\n    galera: {}");
+    demo.apply().expect(0);
+    let writer = Writer::start(&demo);
+    let [first, second] = [4, 5].map(|n| format!("node{n}={}1{n}", demo.prefix()));
+    let mut operator = demo.spawn(&["node", "replace", "node3", &first, "--yes"]);
+    eventually("it is a member of Galera", Duration::from_secs(120), || demo.galera("node1").1 == "4");
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    demo.lab.kill("node4").unwrap();
+    eventually("its donor serves again", Duration::from_secs(180), || {
+        let state = "mariadb -NBe \"SHOW STATUS LIKE 'wsrep_local_state_comment'\"";
+        demo.galera("node1").1 == "3" && HOSTS.iter().all(|host| demo.try_sh(host, state).1.contains("Synced"))
+    });
+    writer.write(20, Duration::from_secs(60));
+    let replace = ["node", "replace", "node3", &second, "--yes", "--keep-authorities"];
+    for words in [&["apply", "--yes"][..], &replace, &["node", "replace", "--lost", "node4", &second]] {
+        let refused = demo.run(words);
+        assert!(refused.code != 0 && refused.stderr.contains("quorate node remove node4"), "{refused:?}");
+    }
+    again(|| demo.run(&["node", "remove", "node4", "--lost", "--yes", "--keep-authorities"]));
+    assert_eq!(demo.etcd_members("node1"), HOSTS);
+
+    assert!(demo.run(&replace).expect(0).stdout.says(msg!("note-plan-backups-elsewhere", to = "node5", stays = "no")));
+    assert_eq!(demo.etcd_members("node1"), ["node1", "node2", "node5"]);
+    let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
+    assert!(!listed["backups"].as_array().unwrap().is_empty(), "{listed:#}");
+    writer.write(20, Duration::from_secs(20));
+    writer.stop().assert_on(&demo, "node5");
+}
+
+fn swap(demo: &Demo, old: u8, new: u8) {
+    demo.edit(&format!("name: node{old}"), &format!("name: node{new}"));
+    demo.edit(&format!("{}1{old}", demo.prefix()), &format!("{}1{new}", demo.prefix()));
+}
+
+fn grows_and_shrinks() {
+    let demo = Demo::deployed_as("e2e-members", EXAMPLE, 5);
+    survives(&demo, "node1");
+    let writer = Writer::start(&demo);
+    let member = |host: &str| (demo.invocation(host, "etcd"), demo.invocation(host, "mariadb"));
+    let before = HOSTS.map(member);
+
+    let new = format!("node4={0}14,node5={0}15", demo.prefix());
+    demo.run(&["node", "add", &new, "--roles", "control,gateway,database"]).expect(0);
+    demo.apply().expect(0);
+    assert_eq!(demo.etcd_members("node5"), ["node1", "node2", "node3", "node4", "node5"]);
+    assert_eq!(demo.galera("node5").1, "5");
+    assert_eq!(HOSTS.map(member), before, "nobody restarts for those who come");
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    writer.write(20, Duration::from_secs(20));
+    survives(&demo, "node1,node4");
+
+    // Two lose etcd's data at once: neither comes back while the other one's vote is missing.
+    for host in ["node2", "node5"] {
+        demo.sh(host, "systemctl stop etcd; rm -rf /var/lib/etcd/*");
+    }
+    demo.apply().expect(0);
+    assert_eq!(demo.etcd_members("node2"), ["node1", "node2", "node3", "node4", "node5"]);
+
+    // What would cost a quorum is refused, and nothing is changed.
+    let refused = demo.run(&["node", "remove", "node1,node2,node3", "--yes"]);
+    assert_ne!(refused.code, 0, "{}", refused.stdout);
+    demo.run(&["node", "remove", "node1,node2", "--yes", "--keep-authorities"]).expect(0);
+    for host in ["node1", "node2"] {
+        demo.sh(host, "! pgrep -x 'etcd|mariadbd|keepalived|haproxy|quorate' && test ! -e /etc/quorate");
+    }
+    assert_eq!(demo.etcd_members("node5"), ["node3", "node4", "node5"]);
+    assert_eq!(demo.galera("node3").1, "3");
+    assert_eq!(demo.status().code, 0);
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    writer.write(20, Duration::from_secs(20));
+    survives(&demo, "node5");
+    let written = writer.stop();
+    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    for host in ["node3", "node4", "node5"] {
+        written.assert_on(&demo, host);
+    }
+}
+
+/// At each size a drill sees what `survive` promises: the loss of as many hosts as may fail. It takes its time.
+pub fn survives(demo: &Demo, hosts: &str) {
+    if proof() {
+        let faults: Vec<_> = hosts.split(',').map(|host| format!("kill host {host}")).collect();
+        assert_as_predicted(&demo.drill_for("20", &["--expect-loss", "--fault", &faults.join(" + ")]), 1);
+        eventually("all is healthy", Duration::from_secs(90), || demo.status().code == 0);
+    }
+}
+
+/// A host comes back with new disks under its old name: it gets a vote and the data again, and nothing that was acknowledged is missing.
+#[test]
+fn a_host_that_lost_its_disks_is_taken_in_again() {
+    let demo = Demo::deployed_as("e2e-replaced", REPLICATION, HOSTS.len());
+    let writer = Writer::start(&demo);
+    writer.write(20, Duration::from_secs(20));
+    let status = demo.run(&["db", "status", "--json"]).expect(0).stdout;
+    let primary = HOSTS.into_iter().find(|h| demo.try_sh(h, "mariadb -NBe 'SELECT @@read_only'").1 == "0\n");
+    let lost = primary.unwrap_or_else(|| panic!("{status}"));
+    // The agent outlives keepalived, here for long enough to miss its server.
+    let slow = "/run/systemd/system/keepalived.service.d";
+    demo.sh(lost, &format!("mkdir -p {slow}; printf '[Service]\\nExecStopPost=/bin/sleep 3\\n' > {slow}/slow.conf"));
+    demo.sh(lost, "systemctl daemon-reload; systemctl stop quorate-agent mariadb etcd keepalived haproxy nginx");
+    assert_eq!(demo.try_sh(lost, "pgrep -x mariadbd").1, "", "the agent has started the server again");
+    demo.sh(lost, &format!("rm {slow}/slow.conf; systemctl daemon-reload"));
+    demo.sh(lost, NEW_MACHINE);
+    writer.write(20, Duration::from_secs(30));
+    demo.apply().expect(0);
+    assert_eq!(demo.etcd_members(lost), HOSTS);
+    eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
+
+    // The disk of its data alone is a new one: the same, but not while a disk waits to be mounted there.
+    demo.sh(lost, "systemctl stop quorate-agent mariadb; find /var/lib/mysql -mindepth 1 -delete");
+    demo.sh(lost, "echo '/dev/sdz /var/lib/mysql ext4 defaults 0 2' >> /etc/fstab");
+    let planned = || demo.run(&["plan", "--json"]).expect(0).json().to_string().contains(r#""aspect":"data""#);
+    assert!(!planned());
+    demo.sh(lost, "sed -i '/sdz/d' /etc/fstab");
+    assert!(planned());
+    demo.apply().expect(0);
+    eventually("all is healthy again", Duration::from_secs(60), || demo.status().code == 0);
+    let written = writer.stop();
+    for host in HOSTS {
+        written.assert_on(&demo, host);
+    }
+}
+
+/// What the smallest example promises: two more hosts, another word for the database, and clients notice a restart.
+#[test]
+fn a_single_host_becomes_three() {
+    let demo = Demo::deployed_as("e2e-grows", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
+    let writer = Writer::start(&demo);
+    writer.write(20, Duration::from_secs(20));
+    let host = |n: u8| {
+        format!("    - {{ name: node{n}, address: {}1{n}, roles: [control, gateway, database] }}\n", demo.prefix())
+    };
+    demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
+    demo.edit("single: {}", "galera: {}");
+    // Cut off while it is the only member, the server serves, and `status` says so.
+    let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
+    // A new host may get its address at any moment, for keepalived is reloaded.
+    eventually("a new host has the address", Duration::from_secs(120), || {
+        let has = |host: &&str| demo.sh(host, "ip -o address").contains(&format!("{}101/", demo.prefix()));
+        let ready = demo.try_sh("node3", "/usr/local/lib/quorate/quorate verdict vip-database").0 == 0;
+        let moved = HOSTS[1..].iter().any(has);
+        if ready && !moved {
+            demo.sh("node1", "systemctl stop keepalived; sleep 2; systemctl start keepalived");
+        }
+        moved
+    });
+    eventually("the database is not called down", Duration::from_secs(60), || {
+        let health = demo.status().json();
+        let mut capabilities = health["capabilities"].as_array().unwrap().iter();
+        capabilities.any(|c| c["capability"] == "database" && c["state"] == "degraded" && c["margin"] == 0)
+    });
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    writer.write(20, Duration::from_secs(20));
+    again(|| demo.apply());
+    demo.assert_one_of_each();
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    // The conversion also restarts the only server.
+    assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
+    for host in HOSTS {
+        written.assert_on(&demo, host);
+    }
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+}
+
+/// The only member with data is half of two. It loses its quorum with the joiner, and the third host has never been a member.
+#[test]
+fn a_new_member_that_dies_during_its_copy_stops_the_database_only_for_a_while() {
+    let demo = Demo::deployed_as("e2e-joiner-dies", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
+    let writer = Writer::start(&demo);
+    let host = |n: u8| {
+        format!("    - {{ name: node{n}, address: {}1{n}, roles: [control, gateway, database] }}\n", demo.prefix())
+    };
+    demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
+    demo.edit("single: {}", "galera: {}");
+    let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
+    let runs = |host: &&str| {
+        demo.try_sh(host, "systemctl is-active --quiet etcd && systemctl is-active quorate-galera-recover").0 == 0
+    };
+    eventually("all else is done", Duration::from_secs(120), || {
+        HOSTS.iter().all(runs) && demo.steps_under_way(operator.id()) == 1
+    });
+    operator.kill().unwrap();
+    operator.wait().unwrap();
+    demo.sh("node2", "systemctl start --no-block mariadb");
+    eventually("it is in the group", Duration::from_secs(60), || demo.galera("node1").1 == "2");
+    demo.sh("node2", "systemctl kill --signal=KILL mariadb; rm -f /var/lib/mysql/gvwstate.dat");
+    let primary =
+        || demo.try_sh("node1", "mariadb -NBe \"show status like 'wsrep_cluster_status'\" | cut -f2").1 == "Primary\n";
+    eventually("the quorum is lost", Duration::from_secs(30), || !primary());
+    eventually("it comes back by itself", Duration::from_secs(180), primary);
+    again(|| demo.apply());
+    demo.assert_one_of_each();
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    HOSTS.into_iter().for_each(|host| written.assert_on(&demo, host));
+}
+
+/// One server with data of its own, which nobody declared, becomes a primary with two replicas.
+#[test]
+fn a_single_database_is_replicated_with_all_that_it_has() {
+    let demo = Demo::deployed_as("e2e-replicates", SINGLE, HOSTS.len());
+    // Backups keep binary logs, which do not go back to the beginning of all data.
+    demo.sh("node1", "mkdir -p /mnt/backup");
+    demo.add_backups("    single: {}", "    backup: { to: { directory: { path: /mnt/backup } } }\n    single: {}");
+    demo.apply().expect(0);
+    let data = "CREATE DATABASE legacy; CREATE USER old IDENTIFIED BY 'old'; GRANT ALL ON legacy.* TO old;
+        CREATE TABLE legacy.t (id INT PRIMARY KEY, v TEXT);
+        INSERT INTO legacy.t SELECT seq, REPEAT(MD5(seq), 20) FROM legacy.seq_1_to_50000;\n";
+    let data = data.replace("legacy.seq_1_to_50000", "seq_1_to_50000");
+    let made = demo.lab.exec_with_stdin("node1", &["mariadb", "mysql"], data.as_bytes()).unwrap();
+    assert_eq!(made.code, 0, "{}", made.stderr);
+    demo.run(&["db", "backup"]).expect(0);
+    demo.sh("node1", "mariadb -e 'CREATE DATABASE later; CREATE TABLE later.t (id INT)'");
+    let writer = Writer::start(&demo);
+    writer.write(20, Duration::from_secs(20));
+    let host = |n: u8| {
+        format!("    - {{ name: node{n}, address: {}1{n}, roles: [control, gateway, database] }}\n", demo.prefix())
+    };
+    demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
+    demo.edit("single: {}", "replication: {}");
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "mkdir -p /mnt/backup")));
+    demo.apply();
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    // The conversion also restarts the only server.
+    assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
+    let sum = |host: &str| demo.try_sh(host, "mariadb -NBe 'CHECKSUM TABLE legacy.t, later.t; SHOW GRANTS FOR old'").1;
+    assert!(sum("node1").contains("GRANT"), "{}", sum("node1"));
+    for host in HOSTS {
+        eventually("the host has everything", Duration::from_secs(60), || sum(host) == sum("node1"));
+        written.assert_on(&demo, host);
+    }
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+}
+
+/// The members stopped one after another, and the last one is away when the operator names the first. It comes back with writes
+/// whose numbers others have by then.
+fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
+    let insert = |demo: &Demo, host: &str, v: u8| {
+        demo.sh(host, &format!("mariadb platform -e 'INSERT INTO ahead VALUES ({v})'"))
+    };
+    demo.sh("node1", "mariadb platform -e 'CREATE TABLE ahead (v INT PRIMARY KEY)'; systemctl stop mariadb");
+    insert(demo, "node2", 1);
+    demo.sh("node2", "systemctl stop mariadb");
+    insert(demo, "node3", 2);
+    demo.sh("node3", "systemctl stop mariadb");
+    demo.lab.kill("node3").unwrap();
+    let recovered = demo.run(&["apply", "--yes", "--recover-with", "node1"]);
+    assert!(recovered.stdout.says(msg!("note-plan-galera-ahead", host = "node2")), "{recovered:?}");
+    (3..30).for_each(|v| drop(insert(demo, "node1", v)));
+    demo.lab.start("node3").unwrap();
+    demo.wait_for_recovery("it is a member again");
+    for host in HOSTS {
+        assert_eq!(
+            demo.sh(host, "mariadb platform -NBe 'SELECT COUNT(*), SUM(v < 3) FROM ahead'"),
+            "28\t1\n",
+            "{host}"
+        );
+    }
+}
+
+/// Two of three machines are gone for good. New ones have their names, and the operator says whose data count.
+#[test]
+fn one_survivor_of_three_gives_the_others_everything() {
+    let mut demo = Demo::deployed_as("e2e-survivor", EXAMPLE, HOSTS.len());
+    a_member_that_was_ahead_comes_back(&mut demo);
+    let writer = Writer::start(&demo);
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    for host in ["node2", "node3"] {
+        demo.sh(host, NEW_MACHINE);
+    }
+    let refused = demo.run(&["apply", "--yes"]);
+    assert!(
+        refused.code != 0 && format!("{}{}", refused.stdout, refused.stderr).contains("--recover-with"),
+        "{refused:?}"
+    );
+    demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
+    demo.assert_converged();
+    for host in HOSTS {
+        written.assert_on(&demo, host);
+    }
+}
+
+/// The same with a replicated database: who has every write stood in etcd, and is found out from the databases themselves.
+#[test]
+fn a_replicated_database_goes_on_from_one_survivor() {
+    let demo = Demo::deployed_as("e2e-last-replica", REPLICATION, HOSTS.len());
+    let writer = Writer::start(&demo);
+    writer.write(20, Duration::from_secs(20));
+    let (_, survivor) = demo.pair();
+    let written = writer.stop();
+    HOSTS.into_iter().filter(|host| *host != survivor).for_each(|host| drop(demo.sh(host, NEW_MACHINE)));
+    // One of the new machines has an empty disk for the database, without the first data that a package makes.
+    demo.sh(HOSTS.into_iter().find(|host| *host != survivor).unwrap(), "find /var/lib/mysql -mindepth 1 -delete");
+    let done = demo.run(&["apply", "--yes", "--recover-with", &survivor]).expect(0);
+    assert!(!format!("{done:?}").says(msg!("note-step-stuck")), "{done:?}");
+    eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+    for host in HOSTS {
+        written.assert_on(&demo, host);
+    }
+}
+
+/// A machine is dead, another one has a name and an address of its own. And data of etcd that somebody deleted under it.
+#[test]
+fn a_dead_host_is_replaced_by_another_one() {
+    let mut demo = Demo::deployed_as("e2e-successor", EXAMPLE, 4);
+    let writer = Writer::start(&demo);
+    demo.sh("node2", "rm -rf /var/lib/etcd; systemctl restart etcd; sleep 1");
+    demo.apply().expect(0);
+    assert_eq!(demo.etcd_members("node2"), HOSTS);
+
+    demo.lab.kill("node3").unwrap();
+    let successor = format!("node4={}14", demo.prefix());
+    // Somebody has a database there: nobody leaves for it.
+    demo.sh("node4", "systemctl start mariadb; mariadb -e 'CREATE DATABASE shop; CREATE TABLE shop.t (v INT)'");
+    let refused = demo.run(&["node", "replace", "node3", &successor, "--yes", "--lost"]).expect(1).stderr;
+    assert!(refused.contains("shop") && !refused.contains("etcd"), "{refused}");
+    assert_eq!(demo.etcd_members("node1"), HOSTS);
+    demo.sh("node4", "mariadb -e 'DROP DATABASE shop'; systemctl stop mariadb");
+    let unsaid = demo.run(&["node", "replace", "node3", &successor, "--yes"]);
+    assert!(unsaid.code != 0 && unsaid.stderr.contains("--lost"), "{}", unsaid.stderr);
+    demo.run(&["node", "replace", "node3", &successor, "--yes", "--lost"]).expect(0);
+    assert_eq!(demo.etcd_members("node4"), ["node1", "node2", "node4"]);
+    assert_eq!(demo.galera("node4").1, "3");
+    assert_eq!(demo.status().code, 0);
+    writer.write(20, Duration::from_secs(20));
+
+    // Somebody finds the dead one's disks, and switches it on as it was.
+    demo.lab.start("node3").unwrap();
+    eventually("its agent is back", Duration::from_secs(60), || {
+        demo.try_sh("node3", "systemctl is-active quorate-agent").1 == "active\n"
+    });
+    std::thread::sleep(Duration::from_secs(15));
+    let all = ["node1", "node2", "node3", "node4"];
+    for vip in [demo.platform_vip(), demo.database_vip()] {
+        let holders = demo.holders(&all, &vip);
+        assert!(holders.len() == 1 && holders != ["node3"], "{vip} is held by {holders:?}");
+    }
+    assert_eq!(demo.galera("node1").1, "3", "it is no member");
+    let own = "cd /etc/quorate/etcd && ETCDCTL_API=3 etcdctl --cacert ca.crt --cert member.crt --key member.key";
+    let asked = format!("{own} --endpoints https://{}11:2379 get --prefix / 2>&1", demo.prefix());
+    let (code, said) = demo.try_sh("node3", &asked);
+    assert!(code != 0, "its certificate is accepted: {said}");
+    // What is on it is taken back, and nothing on a member is.
+    let refused = demo.run(&["node", "clean", &successor, "--yes"]);
+    assert!(refused.code != 0 && refused.stderr.contains("node remove node4"), "{}", refused.stderr);
+    let begun = Instant::now();
+    demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);
+    // Below MariaDB's TimeoutStopSec of 120 s, after which the command would succeed too.
+    assert!(begun.elapsed() < Duration::from_secs(100), "its database, which waits for the others, was asked to stop");
+    demo.sh(
+        "node3",
+        "! systemctl is-active etcd mariadb haproxy keepalived nginx quorate-agent && ! test -e /etc/quorate",
+    );
+    writer.write(20, Duration::from_secs(20));
+    let written = writer.stop();
+    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+    written.assert_on(&demo, "node4");
+}
+
+/// A host is gone, and another machine answers at its address: with another key, and nothing to do with the cluster.
+#[test]
+fn a_stranger_at_a_lost_hosts_address_is_left_alone() {
+    let demo = Demo::deployed_as("e2e-stranger", EXAMPLE, 4);
+    let units = "etcd mariadb haproxy keepalived nginx quorate-agent quorate-galera-recover";
+    demo.sh("node3", &format!("systemctl disable --quiet --now {units}; rm /etc/ssh/ssh_host_ed25519_key*"));
+    demo.sh("node3", "ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key; systemctl restart ssh");
+    let before = demo.sh("node3", "find /etc /opt /usr/local /var/lib -newer /etc/ssh/ssh_host_ed25519_key | sort");
+    let successor = format!("node4={}14", demo.prefix());
+    demo.run(&["node", "replace", "node3", &successor, "--yes", "--lost", "--keep-authorities"]).expect(0);
+    assert_eq!(demo.etcd_members("node4"), ["node1", "node2", "node4"]);
+    assert_eq!(demo.status().code, 0);
+    let after = demo.sh("node3", "find /etc /opt /usr/local /var/lib -newer /etc/ssh/ssh_host_ed25519_key | sort");
+    assert_eq!(after, before, "nothing was written there");
+}
+
+/// Somebody is to work on the host that leads everything: others lead when the command ends, and clients hardly notice.
+#[test]
+fn a_host_in_maintenance_leads_nothing() {
+    let demo = Demo::deployed_as("e2e-maintenance", EXAMPLE, HOSTS.len());
+    let led = |host: &str| {
+        let hosts = demo.run(&["node", "list", "--json"]).expect(0).json();
+        let one = hosts.as_array().unwrap().iter().find(|h| h["host"] == host).cloned().unwrap();
+        one["leads"].as_array().map_or(0, Vec::len)
+    };
+    let writer = Writer::start(&demo);
+    writer.write(20, Duration::from_secs(20));
+    let leader = HOSTS.into_iter().max_by_key(|host| led(host)).unwrap();
+    assert!(led(leader) > 0);
+    demo.run(&["maintenance", "enter", leader]).expect(0);
+    assert_eq!(led(leader), 0);
+    let listed = demo.run(&["node", "list"]).expect(0).stdout;
+    let row = listed.lines().find(|line| line.starts_with(&format!("{leader}  "))).unwrap();
+    assert!(row.says(msg!("state-maintenance")) && !listed.says(msg!("state-degraded")), "{listed}");
+    let other = HOSTS.into_iter().find(|host| *host != leader).unwrap();
+    let refused = demo.run(&["maintenance", "enter", other]);
+    assert!(refused.code != 0 && refused.stderr.says(msg!("note-stop-loses")), "{}", refused.stderr);
+    assert_ne!(demo.run(&["node", "ok-to-stop", other]).code, 0);
+    demo.edit("galera: {}", "galera: { maxConnections: 300 }");
+    let refused = demo.run(&["apply", "--yes"]).expect(1).stderr;
+    assert!(refused.contains(&format!("quorate maintenance exit {leader}")), "{refused}");
+    demo.edit("galera: { maxConnections: 300 }", "galera: {}");
+
+    writer.write(20, Duration::from_secs(20));
+    demo.sh(leader, "systemctl stop quorate-agent mariadb etcd keepalived haproxy nginx");
+    writer.write(20, Duration::from_secs(20));
+    demo.sh(leader, "systemctl start etcd mariadb quorate-agent haproxy nginx keepalived");
+    demo.run(&["maintenance", "exit", leader]).expect(0);
+    let said = demo.status().stdout;
+    assert!(!said.says(crate::deploy::firewall::suspected()), "{said}");
+    eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
+    assert_eq!(led(leader), 0, "nothing moves back");
+    let written = writer.stop();
+    // Below the writer's 5 s read timeout: the only evidence that no connection was left hanging.
+    assert!(written.longest_gap < Duration::from_secs(4), "{:?}", written.longest_gap);
+    for host in HOSTS {
+        written.assert_on(&demo, host);
+    }
+
+    let ssh = |verb: &str, hosts: &[&str]| {
+        hosts.iter().for_each(|host| drop(demo.sh(host, &format!("systemctl {verb} ssh"))))
+    };
+    for (unreached, code, said) in
+        [(&HOSTS[..], 1, msg!("note-maintenance-nobody")), (&[leader], 3, msg!("note-maintenance-unseen"))]
+    {
+        ssh("stop", unreached);
+        let refused = demo.run(&["node", "drain", leader]).expect(code).stderr;
+        assert!(refused.says(said), "{refused}");
+        ssh("start", unreached);
+    }
+}
+
+/// The address of the host that holds both virtual IPs goes to a bridge, as Cloudpods has it (CP-3); a host gets another role.
+#[test]
+fn another_interface_and_another_role_concern_one_host_alone() {
+    for example in cases([EXAMPLE, REPLICATION], 1) {
+        let demo = Demo::deployed_as("e2e-interface", example, HOSTS.len());
+        let writer = Writer::start(&demo);
+        let host = demo.holders(&HOSTS, &demo.database_vip())[0];
+        let (address, router) = (demo.lab.host(host).unwrap().address, demo.lab.operator());
+        // With a link address of its own, the bridge would be out of reach until neighbours have forgotten the former one.
+        // The pause lets the virtual IP come back to the former interface first.
+        demo.sh(
+            host,
+            &format!(
+                "ip link add br0 address $(cat /sys/class/net/host0/address) up type bridge && \
+                 ip address flush dev host0 && sleep 0.3 && ip link set host0 master br0 && \
+                 ip address add {address}/24 dev br0 && ip route replace default via {router}"
+            ),
+        );
+        eventually("keepalived follows to the bridge", Duration::from_secs(30), || {
+            demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0")
+        });
+        demo.wait_for_recovery("all is healthy before an apply");
+        let concerns = |host: &str| {
+            let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+            let steps = done["outcomes"].as_object().unwrap();
+            assert!(steps.keys().all(|step| step.contains(&format!("/{host}/"))), "{done}");
+        };
+        concerns(host);
+        assert!(demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0"));
+        demo.wait_for_recovery("all is healthy");
+        writer.write(20, Duration::from_secs(20));
+        writer.stop().assert_on(&demo, host);
+
+        let roles = |more: &str| format!("{}13, roles: [{more}", demo.prefix());
+        demo.edit(&roles(""), &roles("build, "));
+        concerns("node3");
+    }
+}
+
+/// A host without a step is asked as often as by a run that changes nothing, and knows the new file all the same.
+#[test]
+fn an_untouched_host_takes_three_round_trips() {
+    let demo = Demo::deployed_as("e2e-untouched", EXAMPLE, 6);
+    // The first five watch the virtual IPs' candidates.
+    let new = format!("node4={0}14,node5={0}15,node6={0}16", demo.prefix());
+    demo.run(&["node", "add", &new, "--roles", "compute"]).expect(0);
+    demo.apply().expect(0);
+    let roles = format!("{}14, roles: [", demo.prefix());
+    demo.edit(&roles, &format!("{roles}gateway, "));
+    let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+    let steps = done["outcomes"].as_object().unwrap();
+    assert!(!steps.is_empty() && !steps.keys().any(|step| step.contains("/node6/")), "{done}");
+    assert_eq!(demo.run(&["status", "--json"]).json()["owed"], serde_json::Value::Null);
+    let count = |key: &str| done[key]["node6"].as_u64().unwrap();
+    assert_eq!(count("roundTrips") - count("settlingRetries"), 3, "{done}");
+}

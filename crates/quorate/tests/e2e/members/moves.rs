@@ -1,0 +1,244 @@
+//! Changes of the members that are cut short, while a client writes: the program is killed, or a host loses its power. The same
+//! command ends them, with one etcd, one database and every acknowledged write. `planner/tests/moves` tries every moment.
+
+mod gateway;
+mod growth;
+
+use std::time::Duration;
+
+use lab::Cut;
+
+use crate::changes::kill_walk::{Point, again, kill_at, stand_still};
+use crate::members::{PAUSE, survives};
+use crate::messages::{Says, msg};
+use crate::support::cases::{cases, proof};
+use crate::support::writer::{Writer, Written, connect};
+use crate::support::{Demo, HOSTS, eventually};
+
+const GALERA: &str = include_str!("../../../../../examples/three-node.yaml");
+const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
+const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
+const FIVE: [&str; 5] = ["node1", "node2", "node3", "node4", "node5"];
+const LIMIT: Duration = Duration::from_secs(90);
+
+fn add_two(demo: &Demo, roles: &str) {
+    demo.run(&["node", "add", &format!("node4={0}14,node5={0}15", demo.prefix()), "--roles", roles]).expect(0);
+}
+
+/// Killed when etcd has let the first of them go.
+fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
+    let words = ["node", "remove", hosts, "--yes", "--keep-authorities"];
+    let mut removing = demo.spawn(&words);
+    eventually("the first host has left etcd", LIMIT, || {
+        demo.try_sh(witness, "journalctl -b -u etcd -o cat | grep -q 'removed member'").0 == 0
+    });
+    removing.kill().unwrap();
+    removing.wait().unwrap();
+    // Its helper finishes clearing the host, and would take the next one's program away.
+    let first = hosts.split(',').next().unwrap();
+    eventually("the helper has ended", LIMIT, || {
+        demo.try_sh(first, "pgrep -f '^/var/lib/quorate/bin/.* helper'").0 != 0
+    });
+    again(|| demo.run(&words));
+}
+
+/// These hosts are the cluster, and nothing is left to do.
+#[track_caller]
+fn assert_members(demo: &Demo, hosts: &[&str]) {
+    demo.wait_for_recovery("all is healthy");
+    for host in hosts {
+        assert_eq!(demo.etcd_members(host), hosts, "{host}");
+    }
+    assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
+}
+
+#[track_caller]
+fn assert_equal_copies(demo: &Demo, writer: Writer, hosts: &[&str]) -> Written {
+    writer.write(20, LIMIT);
+    let written = writer.stop();
+    let sum = |host: &str| demo.sh(host, "mariadb -NBe 'CHECKSUM TABLE platform.written'");
+    for host in hosts {
+        written.assert_on(demo, host);
+        eventually("the copies are equal", LIMIT, || sum(host) == sum(hosts[0]));
+    }
+    println!("{} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
+    written
+}
+
+#[test]
+fn galera_grows_and_shrinks_although_a_host_is_lost_on_the_way() {
+    let losses = [("etcd/node4/run", "node4"), ("galera/node5/run", "node5"), ("etcd/node4/run", "node1")];
+    for (step, lost) in cases(losses, 1) {
+        let mut demo = Demo::deployed_as("e2e-moves-galera", GALERA, FIVE.len());
+        let (writer, group) = (Writer::start(&demo), demo.galera("node3").0);
+        add_two(&demo, "control,gateway,database");
+        let mut operator = stand_still(&demo, step, Point::BeforeResult);
+        demo.lab.kill(lost).unwrap();
+        operator.kill().unwrap();
+        operator.wait().unwrap();
+        writer.write(20, LIMIT);
+        demo.lab.start(lost).unwrap();
+        eventually("it has booted", LIMIT, || demo.try_sh(lost, "systemctl is-system-running").1 != "starting\n");
+        again(|| demo.apply());
+        assert_members(&demo, &FIVE);
+
+        remove_with_a_kill(&demo, "node1,node2", "node3");
+        assert_members(&demo, &FIVE[2..]);
+        assert_eq!(demo.galera("node5"), (group, "3".to_owned()));
+        assert_equal_copies(&demo, writer, &FIVE[2..]);
+    }
+}
+
+/// One server with data that nobody declared, a gigabyte in a proof, becomes a pair on three hosts, then three on five, then
+/// a pair again without the host that it began on.
+#[test]
+fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
+    let demo = Demo::deployed_as("e2e-moves-replication", &SINGLE.replace("name: solo", "name: demo"), FIVE.len());
+    let sql = |host: &str, text: &str| demo.sh(host, &format!("mariadb -NBe \"{text}\" mysql"));
+    sql("node1", "CREATE DATABASE legacy; CREATE USER old IDENTIFIED BY 'old'; GRANT ALL ON legacy.* TO old");
+    let rows = if proof() { 16_384 } else { 160 };
+    let fill = format!("SELECT seq id, REPEAT(RANDOM_BYTES(1024), 64) v FROM seq_1_to_{rows}");
+    sql("node1", &format!("CREATE TABLE legacy.t (id INT PRIMARY KEY, v LONGBLOB) {fill}"));
+    let legacy = |host: &str| sql(host, "CHECKSUM TABLE legacy.t; SHOW GRANTS FOR old");
+    let before = legacy("node1");
+    let writer = Writer::start(&demo);
+
+    let host =
+        |n: u8, roles: &str| format!("    - {{ name: node{n}, address: {}1{n}, roles: [{roles}] }}\n", demo.prefix());
+    let add = |one: String, other: String| demo.edit("  endpoints:\n", &format!("{one}{other}  endpoints:\n"));
+    add(host(2, "control, gateway, database"), host(3, "control, gateway"));
+    demo.edit("single: {}", "replication: {}");
+    // Between two members of etcd the one server still serves.
+    kill_at(&demo, "etcd/node2/run", Point::BeforeResult);
+    eventually("etcd is called incomplete", LIMIT, || {
+        demo.run(&["status"]).stdout.says(msg!("note-etcd-members-differ", state = "incomplete", joined = 2, of = 3))
+    });
+    writer.write(20, LIMIT);
+    again(|| demo.apply());
+    assert_members(&demo, &HOSTS);
+    assert_eq!(legacy("node2"), before);
+    survives(&demo, "node3");
+
+    add(host(4, "control, gateway, database"), host(5, "control, gateway"));
+    kill_at(&demo, "etcd/node4/run", Point::BeforeResult);
+    again(|| demo.apply());
+    assert_members(&demo, &FIVE);
+    survives(&demo, "node3,node4");
+
+    remove_with_a_kill(&demo, "node1,node3", "node2");
+    assert_members(&demo, &["node2", "node4", "node5"]);
+    assert_eq!(legacy("node4"), before);
+    survives(&demo, "node5");
+    let written = assert_equal_copies(&demo, writer, &["node2", "node4"]);
+    // The longest one is the restart of the single server.
+    assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
+}
+
+/// The primary is cut off and goes on running. It is replaced, and the cut heals.
+#[test]
+fn a_primary_that_was_replaced_comes_back_to_nothing() {
+    let mut demo = Demo::deployed_as("e2e-moves-cut", REPLICATION, 4);
+    let writer = Writer::start(&demo);
+    let lost = demo.primary();
+    let others: Vec<_> = FIVE[..4].iter().copied().filter(|host| *host != lost).collect();
+    let cut = Cut::Host(lost.to_owned());
+    demo.lab.cut(cut.clone()).unwrap();
+    writer.write(20, LIMIT);
+    demo.run(&["node", "replace", lost, &format!("node4={}14", demo.prefix()), "--yes", "--lost"]).expect(0);
+
+    demo.lab.heal_cut(&cut).unwrap();
+    for vip in [demo.platform_vip(), demo.database_vip()] {
+        eventually("it holds no address", LIMIT, || demo.holders(&[lost], &vip).is_empty());
+    }
+    assert_members(&demo, &others);
+    assert_ne!(demo.try_sh(lost, "mariadb -NBe 'SELECT @@read_only'").1, "0\n", "it takes writes");
+    let own =
+        "cd /etc/quorate/etcd && ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert member.crt --key member.key";
+    let asks = |host| demo.try_sh(host, &format!("{own} --endpoints https://{}14:2379 get any", demo.prefix())).0 == 0;
+    assert!(asks(others[0]) && !asks(lost), "only its certificate is refused");
+    assert_equal_copies(&demo, writer, &others);
+}
+
+/// A gateway is added while the first host is cut off. Then that one and another are given up, and their cut heals.
+#[test]
+fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
+    let host =
+        |n: u8| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [control, gateway, database] }}\n");
+    let five = GALERA.replace("  endpoints:\n", &format!("{}{}  endpoints:\n", host(4), host(5)));
+    let mut demo = Demo::with("e2e-moves-lost", &five, 6);
+    demo.apply().expect(0);
+    let writer = Writer::start(&demo);
+    let (lost, stay) = FIVE.split_at(2);
+    let cuts: Vec<_> = lost.iter().map(|host| Cut::Host((*host).to_owned())).collect();
+    demo.lab.cut(cuts[0].clone()).unwrap();
+    eventually("the others go on", LIMIT, || demo.galera("node3").1 == "4");
+    demo.run(&["node", "add", &format!("node6={}16", demo.prefix()), "--roles", "gateway"]).expect(3);
+    demo.apply().expect(3);
+    demo.sh("node6", "systemctl is-active quorate-agent && systemctl is-active nginx");
+
+    demo.lab.cut(cuts[1].clone()).unwrap();
+    eventually("three go on", LIMIT, || demo.galera("node3").1 == "3");
+    writer.write(20, LIMIT);
+    demo.run(&["node", "drain", "node1"]).expect(3);
+    demo.run(&["node", "remove", &lost.join(","), "--lost", "--yes"]).expect(0);
+    assert!(!demo.run(&["node", "list"]).expect(0).stdout.contains("node1"), "it is drained no longer");
+    cuts.iter().for_each(|cut| demo.lab.heal_cut(cut).unwrap());
+    for vip in [demo.platform_vip(), demo.database_vip()] {
+        eventually("they hold no address", LIMIT, || demo.holders(lost, &vip).is_empty());
+    }
+    let own = "cd /etc/quorate/mariadb && timeout 5 openssl s_client -tls1_2 -cert server.crt -cert_chain server.crt -key server.key </dev/null";
+    let shakes_hands =
+        |host: &str, port: u16| demo.try_sh(host, &format!("{own} -connect {}13:{port}", demo.prefix())).0 == 0;
+    for port in [2379, 2380, 4567] {
+        assert!(
+            shakes_hands("node4", port) && !shakes_hands("node1", port),
+            "only their certificates are refused at {port}"
+        );
+    }
+    assert_members(&demo, stay);
+    assert_eq!(demo.galera("node3").1, "3");
+    assert_ne!(demo.try_sh("node1", "mariadb -e 'INSERT INTO platform.written VALUES (987654321)'").0, 0);
+    assert_equal_copies(&demo, writer, stay);
+
+    if proof() {
+        // They knew the passwords, too.
+        let former = demo.password("platform");
+        demo.run(&["secret", "rotate", "--all", "--yes"]).expect(0);
+        assert!(connect(&demo.database_vip(), &former).is_err());
+        assert_members(&demo, stay);
+    }
+}
+
+/// The operator's program is killed before the authorities are replaced, and somebody switches the lost host on.
+#[test]
+fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
+    let mut demo = Demo::deployed_as("e2e-moves-trusted", GALERA, 4);
+    let (writer, successor) = (Writer::start(&demo), format!("node4={}14", demo.prefix()));
+    let file = |demo: &Demo| std::fs::read_to_string(demo.file()).unwrap();
+    let written = file(&demo);
+    demo.run(&["node", "add", &successor, "--roles", "gateway"]).expect(0);
+    demo.run(&["node", "remove", "node4"]).expect(0);
+    assert_eq!(file(&demo), written);
+    assert!(demo.run(&["node", "remove", "node1,node2", "--yes"]).expect(2).stderr.says(msg!("note-remove-to-single")));
+
+    demo.lab.kill("node3").unwrap();
+    writer.write(20, LIMIT);
+    let mut replacing = demo.spawn(&["node", "replace", "node3", &successor, "--yes", "--lost"]);
+    eventually("it has left", LIMIT, || file(&demo) != written);
+    replacing.kill().unwrap();
+    replacing.wait().unwrap();
+    again(|| demo.apply());
+    assert!(demo.run(&["status"]).expect(3).stdout.contains("secret rotate --authorities"));
+
+    demo.lab.start("node3").unwrap();
+    eventually("it is a member again", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-galera-cluster-large")));
+    assert!(demo.run(&["status"]).stdout.says(msg!("note-galera-stranger", address = demo.prefix() + "13")));
+    let rotate = ["secret", "rotate", "--authorities", "--yes"];
+    assert!(demo.run(&rotate).expect(1).stderr.contains(&format!("{}13", demo.prefix())));
+    demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);
+    eventually("it has gone", LIMIT, || demo.galera("node1").1 == "3");
+    demo.run(&rotate).expect(0);
+    let stay = ["node1", "node2", "node4"];
+    assert_members(&demo, &stay);
+    assert!(assert_equal_copies(&demo, writer, &stay).longest_gap < PAUSE);
+}

@@ -1,0 +1,116 @@
+//! The shared storage gets a further replica set.
+
+use std::time::{Duration, Instant};
+
+use serde_json::json;
+
+use crate::drills::assert_as_predicted;
+use crate::messages::{Says, msg};
+use crate::storage::{ALL, BRICK, FILE, SERVICE, Users, fresh};
+use crate::support::cases::cases;
+use crate::support::{Demo, eventually};
+
+const LIMIT: Duration = Duration::from_secs(60);
+const SUMS: &str =
+    "cd /grdata && find old -type f | sort | xargs sha256sum; stat -c '%n %a %u:%g' . $(find old busy -type d | sort)";
+
+#[test]
+fn a_volume_grows_and_no_host_misses_a_file() {
+    cases([false, true], 1).into_iter().for_each(grows);
+}
+
+fn grows(cut_off: bool) {
+    let mut demo = fresh("e2e-growth", &(FILE.replace(", arbiters: [node3]", "") + SERVICE), 6);
+    demo.edit("cat /grdata/note", "ls /grdata");
+    demo.apply().expect(0);
+    demo.sh("node4", "for d in $(seq 8); do mkdir -p /grdata/old/$d/in; for f in $(seq 8); do head -c 9000 /dev/urandom > /grdata/old/$d/in/$f; done; done");
+    demo.sh("node4", "cd /grdata; mkdir busy; chown 1000:50 . old/[1-4]; chmod 2775 . old/[3-6]");
+    // It looks directories up again and again, from the first moment of each mount.
+    let looks = "systemd-run -q sh -c 'while sleep 0.1; do mkdir -p /grdata/busy /grdata/old/5/in; done'";
+    ["node1", "node4"].into_iter().for_each(|host| drop(demo.sh(host, looks)));
+    let (sums, first) = (demo.sh("node4", SUMS), std::fs::read_to_string(demo.file()).unwrap());
+
+    let both = ["node5", "node6"].map(|host| format!("{host}={}", demo.address(host)));
+    assert_ne!(demo.run(&["node", "add", &both[0], "--roles", "storage"]).code, 0, "one host is no replica set");
+    let said = demo.run(&["node", "add", &both.join(","), "--roles", "storage"]).stdout;
+    assert!(said.says(msg!("note-plan-growth", sets = 2)) && !said.says(msg!("plan-summary")), "{said}");
+    demo.run(&["apply", "--yes", "--only", "node1"]);
+    demo.sh("node1", "findmnt /grdata");
+    if cut_off {
+        is_cut_off(&mut demo);
+    }
+    // Its new version needs the mount, and must not be waited for without one.
+    demo.edit("ls /grdata", "ls -a /grdata");
+    let begun = Instant::now();
+    demo.apply().expect(0);
+    assert!(begun.elapsed() < 2 * LIMIT);
+    demo.nothing_to_do();
+    assert_eq!(demo.storage(), (json!("healthy"), json!(1)));
+    for host in ["node1", "node4", "node6", "node1", "node4", "node6"] {
+        std::thread::sleep(Duration::from_millis(400));
+        assert_eq!(demo.sh(host, SUMS), sums, "{host}");
+    }
+
+    let kept = |host: &str, path: &str| demo.sh(host, &format!("find {BRICK}/{path} -type f -size +0")).lines().count();
+    let write = |path: &str| {
+        demo.sh(
+            "node3",
+            &format!("mkdir -p /grdata/{path}; for f in $(seq 40); do echo $f > /grdata/{path}/new$f; done"),
+        )
+    };
+    write("new");
+    let (former, further) = (kept("node1", "new"), kept("node5", "new"));
+    assert!(former > 0 && further > 0 && former + further == 40, "{former} and {further}");
+    demo.sh("node5", "mv /grdata/old/1 /grdata/new/moved; rm -r /grdata/old/2");
+    eventually("others see that", LIMIT, || demo.sh("node2", "cd /grdata; ls old new/moved/in | wc -w") == "16\n");
+    // A directory from before takes the new set when its own is nearly full.
+    let fill = "cd /srv/glusterfs; fallocate -l $(( $(df -B1 --output=avail . | tail -1) - 50000000 )) full";
+    ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, fill)));
+    // A client asks for the bricks' room once a second, beside the file that it makes then.
+    eventually("it has seen that they are full", LIMIT, || {
+        demo.sh("node3", "echo 1 > $(mktemp -p /grdata/old/4)");
+        kept("node5", "old/4") > 0
+    });
+    write("old/3");
+    assert_eq!(kept("node5", "old/3"), 40);
+    assert_eq!(demo.sh("node6", "cat /grdata/old/3/new* | wc -l"), "40\n");
+    ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, "rm /srv/glusterfs/full")));
+
+    // One host of each set.
+    let users = Users::start(&demo, "grown", &ALL[1..]);
+    demo.lab.kill_all(&["node1", "node5"]).unwrap();
+    users.go_on(&demo, "");
+    demo.lab.start_all(&["node1", "node5"]).unwrap();
+    users.stop(&demo, "");
+    demo.healed(["node1", "node2"]);
+    demo.healed(["node5", "node6"]);
+
+    let both = ["--fault", "stop glusterfs node5 + stop glusterfs node6", "--expect-loss"];
+    assert_as_predicted(&demo.drill_for("8", &both), 1);
+
+    assert_ne!(demo.run(&["node", "remove", "node5,node6", "--yes"]).code, 0);
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    std::fs::write(demo.file(), first).unwrap();
+    demo.refuses("brick 1 of 6");
+}
+
+/// One host has still the former mount when the others have ended theirs, and is then lost.
+fn is_cut_off(demo: &mut Demo) {
+    demo.lab.kill("node3").unwrap();
+    let said = demo.apply();
+    assert!((said.stdout + &said.stderr).says(msg!("note-growth-needs-all")));
+    demo.sh("node1", "findmnt /grdata");
+    demo.lab.start("node3").unwrap();
+    let stays = "mkdir /run/systemd/system/quorate-mount.service.d; \
+        printf '[Unit]\\nRefuseManualStop=yes\\n' > /run/systemd/system/quorate-mount.service.d/stays.conf; systemctl daemon-reload";
+    demo.sh("node2", stays);
+    assert_ne!(demo.apply().code, 0);
+    demo.lab.kill_all(&["node1", "node2"]).unwrap();
+    demo.lab.start("node1").unwrap();
+    let said = demo.apply();
+    assert!((said.stdout + &said.stderr).says(msg!("note-growth-unproved", absent = "*node2")));
+    for host in ["node1", "node3", "node4", "node5"] {
+        assert_ne!(demo.try_sh(host, "findmnt /grdata").0, 0, "{host}");
+    }
+    demo.lab.start("node2").unwrap();
+}

@@ -1,0 +1,172 @@
+//! Hosts get other names and addresses, and keep their data.
+
+use std::time::Duration;
+
+use crate::changes::kill_walk::{Point, again, kill_command_at};
+use crate::messages::{Says, msg};
+use crate::support::cases::cases;
+use crate::support::writer::{self, Writer};
+use crate::support::{Demo, HOSTS, eventually};
+use mysql::prelude::Queryable;
+
+const LIMIT: Duration = Duration::from_secs(180);
+const READDRESS: [&str; 3] = ["node", "readdress", "--yes"];
+const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
+/// The first ones are those where most is at stake. They are walked in the order of their numbers.
+const STEPS: [(usize, &str, Point); 9] = [
+    (4, "etcd/node2/reconnect", Point::BeforeResult),
+    (6, "etcd/node1/update", Point::BeforeResult),
+    (2, "galera/node2/stop", Point::BeforeAction),
+    (1, "agent/node2/stop", Point::Operator),
+    (3, "etcd/node2/configure", Point::BeforeResult),
+    (5, "etcd/node1/update", Point::Operator),
+    (7, "etcd/node3/finish", Point::BeforeAction),
+    (8, "etcd/node2/run", Point::BeforeAction),
+    (9, "vip/node2/run", Point::BeforeResult),
+];
+
+/// Three hosts with a database, shared files and backups, and data in the database, the files and etcd.
+fn deployed(name: &str, example: &str) -> Demo {
+    let storage = "  storage:\n    glusterfs: { replicas: 3 }\n    mounts: [{ path: /grdata }]\n\n  database:\n";
+    let backup = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
+    let file = example.replace("database],", "database, storage],").replace("  database:\n", storage);
+    let demo = crate::storage::fresh(name, &file, HOSTS.len());
+    demo.add_backups("    schemas:", backup);
+    demo.sh("node3", "mkdir /mnt/backup");
+    demo.apply().expect(0);
+    let mut database = writer::connect(&demo.database_vip(), &demo.password("platform")).unwrap();
+    database.query_drop("CREATE TABLE kept (id INT PRIMARY KEY, v TEXT)").unwrap();
+    database.query_drop("INSERT INTO kept SELECT seq, MD5(seq) FROM seq_1_to_5000").unwrap();
+    demo.sh("node1", "mkdir /grdata/kept && for n in $(seq 20); do head -c 100k /dev/urandom >/grdata/kept/$n; done; sync /grdata/kept/*");
+    demo.etcdctl("node1", "put kept value");
+    demo
+}
+
+/// The checksums of the table and the files, and etcd's value and members, as one host sees them.
+fn checksums(demo: &Demo, host: &str) -> String {
+    let sums = demo.sh(host, "mariadb -NBe 'CHECKSUM TABLE platform.kept' && cd /grdata/kept && sha256sum *");
+    sums + &demo.etcdctl(host, "get kept") + &demo.etcdctl(host, "member list | cut -d, -f1")
+}
+
+/// `status` is healthy, nothing is left to do, and every host has the data.
+#[track_caller]
+fn assert_complete(demo: &Demo, before: &str) {
+    eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
+    let steps = demo.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
+    assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");
+    demo.assert_both_vips_answer();
+    for host in HOSTS {
+        assert_eq!(checksums(demo, host), before, "{host}");
+    }
+}
+
+/// Moves the machines and edits the file. Returns the first three numbers of the former addresses.
+pub fn move_machines(demo: &mut Demo) -> String {
+    let former = demo.prefix();
+    demo.lab.move_subnet(None).unwrap();
+    demo.edit(&former, &demo.prefix());
+    former
+}
+
+#[track_caller]
+fn assert_no_file_has(demo: &Demo, former: &str) {
+    let search = format!("grep -rlF {former} /etc/quorate /etc/hosts /etc/mysql /etc/keepalived /etc/systemd/system");
+    for host in HOSTS {
+        assert_eq!(demo.try_sh(host, &search).1, "", "{host}");
+    }
+}
+
+#[test]
+fn an_interrupted_move_to_another_subnet_is_finished_from_another_machine() {
+    let mut demo = deployed("e2e-readdress-galera", model::preset(model::Preset::ThreeNode));
+    let (before, cluster) = (checksums(&demo, "node1"), demo.galera("node1"));
+    let former = move_machines(&mut demo);
+    let refused = demo.apply().expect(1);
+    assert!(format!("{refused:?}").says(msg!("note-relocation-needed")), "{refused:?}");
+
+    let mut steps = cases(STEPS, 3);
+    steps.sort_by_key(|(order, ..)| *order);
+    for (index, (_, step, point)) in steps.into_iter().enumerate() {
+        kill_command_at(&demo, &READDRESS, step, point);
+        if index == 0 {
+            let refused = demo.apply().expect(1);
+            assert!(format!("{refused:?}").says(msg!("note-relocation-incomplete")), "{refused:?}");
+        }
+    }
+    std::fs::remove_dir_all(demo.state()).unwrap();
+    again(|| demo.run(&READDRESS));
+
+    assert_complete(&demo, &before);
+    assert_no_file_has(&demo, &former);
+    demo.assert_one_of_each();
+    assert_eq!(demo.galera("node1"), cluster);
+    demo.run(&["db", "backup"]).expect(0);
+}
+
+#[test]
+fn a_host_that_misses_the_move_of_a_replicated_database_follows_later() {
+    let mut demo = deployed("e2e-readdress-replicated", REPLICATION);
+    let (before, (primary, _)) = (checksums(&demo, "node1"), demo.pair());
+    let late = HOSTS.into_iter().find(|host| *host != primary && *host != "node3").unwrap();
+    demo.lab.kill_all(&HOSTS).unwrap();
+    let former = move_machines(&mut demo);
+    demo.lab.start_all(&HOSTS.into_iter().filter(|host| *host != late).collect::<Vec<_>>()).unwrap();
+
+    let refused = demo.run(&READDRESS).expect(1);
+    assert!(format!("{refused:?}").says(msg!("note-relocation-unreachable")), "{refused:?}");
+    let without = [&READDRESS[..], &["--without", late]].concat();
+    kill_command_at(&demo, &without, "etcd/node3/update", Point::BeforeAction);
+    eventually("the killed run has lost its lock", LIMIT, || {
+        let ended = demo.run(&without);
+        assert!(ended.code == 3 || ended.stderr.says(msg!("note-lock-held")), "{ended:?}");
+        ended.code == 3
+    });
+    demo.assert_both_vips_answer();
+    assert!(demo.status().stdout.contains("relocation-incomplete"));
+
+    demo.lab.start(late).unwrap();
+    demo.run(&READDRESS).expect(0);
+    assert_complete(&demo, &before);
+    assert_no_file_has(&demo, &former);
+    demo.run(&["db", "backup"]).expect(0);
+}
+
+/// `active` returns the host that takes the writes.
+fn one_host_at_a_time(name: &str, example: &str, active: fn(&Demo) -> String) {
+    let mut demo = deployed(name, example);
+    let before = checksums(&demo, "node1");
+    let writer = Writer::start(&demo);
+
+    let moved = HOSTS.into_iter().rfind(|host| *host != active(&demo)).unwrap();
+    let (former, address) = (demo.lab.host(moved).unwrap().address, format!("{}23", demo.prefix()));
+    demo.run(&["node", "drain", moved]).expect(0);
+    demo.lab.readdress(moved, address.parse().unwrap()).unwrap();
+    demo.edit(&format!("{former},"), &format!("{address},"));
+    demo.run(&READDRESS).expect(0);
+    writer.write(20, LIMIT);
+
+    let renamed = active(&demo);
+    let rename = ["node", "rename", &renamed, "db1", "--yes"];
+    kill_command_at(&demo, &rename, "etcd/db1/reconnect", Point::Operator);
+    again(|| demo.run(&rename));
+    writer.write(20, LIMIT);
+
+    let written = writer.stop();
+    // The gap is the only evidence that the cluster stayed online: each command takes longer than this.
+    assert!(written.longest_gap < Duration::from_secs(20), "{:?}", written.longest_gap);
+    assert!(demo.cluster().host(&"db1".into()).is_some());
+    assert!(demo.etcdctl("node1", "member list").contains(", db1, "));
+    assert_complete(&demo, &before);
+    HOSTS.iter().for_each(|host| written.assert_on(&demo, host));
+}
+
+#[test]
+fn a_galera_host_is_readdressed_and_another_renamed_while_clients_write() {
+    let writer = |demo: &Demo| demo.sh("node1", "mariadb -NBe 'SELECT host FROM quorate.writer'").trim().to_owned();
+    one_host_at_a_time("e2e-rename-galera", model::preset(model::Preset::ThreeNode), writer);
+}
+
+#[test]
+fn a_replica_is_readdressed_and_the_primary_renamed_while_clients_write() {
+    one_host_at_a_time("e2e-rename-replicated", REPLICATION, |demo| demo.pair().0);
+}

@@ -1,0 +1,331 @@
+//! What the operator is told: findings before anything is deployed, and the state while hosts die and come back.
+
+use std::collections::BTreeSet;
+use std::io::{Read, Write};
+use std::net::TcpStream;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use serde_json::Value;
+use survival::alerts::{Alert, Level, alerts};
+
+use crate::messages::{Says, msg};
+use crate::support::room;
+use crate::support::{Demo, Ended, HOSTS, eventually};
+
+#[test]
+fn findings_and_status_tell_what_is_wrong() {
+    let mut demo = Demo::fresh("e2e-status");
+    preflight(&demo);
+    demo.edit("galera: {}", "galera: { maxConnections: 60 }");
+    demo.apply().expect(0);
+    healthy(&demo);
+    another_key(&demo);
+    names_lead_elsewhere(&demo);
+    room::a_large_table_is_changed(&demo);
+    room::connections_run_out(&demo);
+    dropped_schema(&demo);
+    full_etcd(&demo);
+    dead_host(&mut demo);
+    failover(&mut demo);
+    lost(&mut demo);
+}
+
+/// A host offers another key than the pinned one: nothing is done anywhere, and the others can be looked at all the same.
+fn another_key(demo: &Demo) {
+    let key = "/etc/ssh/ssh_host_ed25519_key";
+    demo.sh(
+        "node3",
+        &format!(
+            "mkdir /run/keys; mv {key}* /run/keys; ssh-keygen -q -t ed25519 -N '' -f {key}; systemctl restart ssh"
+        ),
+    );
+    demo.run(&["apply", "--yes"]).expect(1);
+    let said = demo.run(&["status"]).expect(3).stdout;
+    assert!(said.says(msg!("note-ssh-host-key-changed")) && said.contains("known_hosts"), "{said}");
+    assert!(said.lines().any(|l| l.starts_with("node1 ") && l.says(msg!("state-healthy"))), "{said}");
+    demo.sh("node3", "systemctl stop ssh");
+    let said = demo.run(&["status"]).expect(3).stdout;
+    assert!(said.says(msg!("note-ssh-connection-refused")) && !said.contains("--lost"), "{said}");
+    demo.sh("node3", "mv /run/keys/* /etc/ssh; systemctl restart ssh");
+    demo.run(&["status"]).expect(0);
+}
+
+/// The endpoint answers, and clients on two hosts do not get there.
+fn names_lead_elsewhere(demo: &Demo) {
+    demo.sh("node2", "sed -i '1i 192.0.2.7 platform.example.com' /etc/hosts");
+    demo.sh("node3", "sed -i '/quorate demo: begin/,$d' /etc/hosts");
+    let said = demo.run(&["status"]).expect(3).stdout;
+    assert!(
+        said.says(msg!("note-name-twice", name = "platform.example.com", found = "192.0.2.7", line = 1).on("node2")),
+        "{said}"
+    );
+    assert!(said.says(msg!("note-names-missing", names = "database.demo*").on("node3")), "{said}");
+    let missing = "quorate_probe_ok{component=\"names\",name=\"listed\",cluster=\"demo\"} 0";
+    eventually("one agent reports missing names", Duration::from_secs(30), || {
+        scrape(demo).iter().filter(|text| text.contains(missing)).count() == 1
+    });
+    demo.sh("node2", "sed -i 1d /etc/hosts");
+    demo.sh("node1", "sed -i '/quorate demo: end/d' /etc/hosts");
+    let refused = demo.apply().expect(1).stderr;
+    assert!(
+        refused.contains("node1: ") && refused.says(msg!("note-block-without-end", line = "# quorate demo: end.")),
+        "{refused}"
+    );
+    demo.sh("node3", "! grep -q quorate /etc/hosts");
+    demo.sh("node1", "echo '# quorate demo: end.' >> /etc/hosts");
+    demo.apply().expect(0);
+}
+
+/// Runs a command on this machine.
+fn here(argv: &[&str]) -> String {
+    let output = Command::new(argv[0]).args(&argv[1..]).output().unwrap();
+    assert!(output.status.success(), "{argv:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
+/// The interface of this machine on the lab's network.
+fn bridge(demo: &Demo) -> String {
+    let all = here(&["ip", "-4", "-o", "address"]);
+    let own = format!(" {}/", demo.lab.operator());
+    let line = all.lines().find(|l| l.contains(&own)).unwrap();
+    line.split_whitespace().nth(1).unwrap().to_owned()
+}
+
+/// Everything that is wrong before anything is deployed is said at once.
+fn preflight(demo: &Demo) {
+    let (platform, database, bridge) = (demo.platform_vip(), demo.database_vip(), bridge(demo));
+    let names = "hostname; cat /etc/machine-id";
+    let before: Vec<_> = HOSTS.iter().map(|h| demo.sh(h, names)).collect();
+    demo.sh("node1", "systemd-run --quiet --unit=stranger socat TCP-LISTEN:80,fork,reuseaddr PIPE");
+    demo.sh("node2", &format!("ip address add {platform}/24 dev host0"));
+    demo.sh("node2", "hostname wrong");
+    demo.sh("node3", &format!("echo {} > /etc/machine-id", before[0].lines().nth(1).unwrap()));
+    here(&["ip", "address", "add", &format!("{database}/24"), "dev", &bridge]);
+    let found = demo.run(&["check", "--hosts", "--json"]);
+    let words = demo.run(&["check", "--hosts"]);
+    here(&["ip", "address", "del", &format!("{database}/24"), "dev", &bridge]);
+    demo.sh("node1", "systemctl stop stranger");
+    demo.sh("node2", &format!("ip address del {platform}/24 dev host0; hostname node2"));
+    demo.sh("node3", &format!("echo {} > /etc/machine-id", before[2].lines().nth(1).unwrap()));
+
+    let found = found.expect(1).json();
+    let codes: BTreeSet<_> = found
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|f| (f["host"].as_str().unwrap_or("-"), f["code"].as_str().unwrap(), f["severity"].as_str().unwrap()))
+        .collect();
+    for expected in [
+        ("node1", "preflight-port-taken", "error"),
+        ("node2", "preflight-vip-on-host", "error"),
+        ("node2", "preflight-hostname", "warning"),
+        ("node1", "preflight-vip-taken", "error"),
+        ("-", "preflight-same-machine-id", "error"),
+    ] {
+        assert!(codes.contains(&expected), "{expected:?} is not in {codes:#?}");
+    }
+    let words = words.expect(1).stdout;
+    for text in [
+        platform.as_str().into(),
+        database.as_str().into(),
+        msg!("note-preflight-port-taken", port = 80, process = "socat*"),
+        "wrong".into(),
+        "machine-id".into(),
+    ] {
+        assert!(words.says(&text), "{text:?}: {words}");
+    }
+    let clean = demo.run(&["check", "--hosts", "--json"]).expect(0).json();
+    let errors: Vec<_> = clean.as_array().unwrap().iter().filter(|f| f["severity"] == "error").collect();
+    assert!(errors.is_empty(), "{errors:?}");
+    assert_eq!(HOSTS.iter().map(|h| demo.sh(h, names)).collect::<Vec<_>>(), before);
+}
+
+fn capability<'s>(status: &'s Value, name: &str) -> &'s Value {
+    let all = status["capabilities"].as_array().unwrap();
+    all.iter().find(|c| c["capability"] == name).unwrap_or_else(|| panic!("{name} is not in {status:#}"))
+}
+
+fn host<'s>(status: &'s Value, name: &str) -> &'s Value {
+    status["hosts"].as_array().unwrap().iter().find(|h| h["host"] == name).unwrap()
+}
+
+fn healthy(demo: &Demo) {
+    let json = demo.status().expect(0).json();
+    assert_eq!(json["state"], "healthy");
+    for name in ["coordination", "database", "ingress"] {
+        assert_eq!(capability(&json, name)["state"], "healthy");
+        assert!(capability(&json, name)["margin"].as_u64().unwrap() >= 1);
+    }
+    let text = demo.run(&["status"]).expect(0).stdout;
+    for columns in [
+        &[msg!("column-capability"), msg!("column-state"), msg!("column-margin")][..],
+        &[msg!("column-service"), msg!("column-healthy")],
+        &[msg!("column-node"), msg!("column-address"), msg!("column-roles"), msg!("column-state")],
+        &["MariaDB".into(), "Galera".into(), "3/3".into()],
+        &["etcd".into(), "3/3".into()],
+        &["node3".into(), "control,gateway,database".into(), msg!("state-healthy")],
+    ] {
+        let has = |l: &&str| columns.iter().all(|c| l.says(c));
+        assert!(text.lines().any(|l| has(&l)), "{columns:?}: {text}");
+    }
+    // The hosts are Quorate's now: what runs there is no finding any more.
+    demo.run(&["check", "--hosts"]).expect(0);
+}
+
+/// `status` reports a dead host and the remaining margins. bench/failover.py holds the ceiling for its duration.
+fn dead_host(demo: &mut Demo) {
+    let holders = [demo.platform_vip(), demo.database_vip()].map(|v| demo.holders(&HOSTS, &v)[0]);
+    let victim = *HOSTS.iter().rev().find(|h| !holders.contains(h)).unwrap();
+    demo.lab.kill(victim).unwrap();
+    eventually("the others have settled", Duration::from_secs(30), || {
+        let ended = demo.status();
+        ended.code == 3 && capability(&ended.json(), "database")["margin"] == 0
+    });
+    // The verdict is stable.
+    for _ in 0..5 {
+        demo.status().expect(3);
+    }
+
+    let status = demo.status().expect(3).json();
+    assert_eq!(status["state"], "degraded");
+    for (name, margin) in [("coordination", 0), ("database", 0), ("ingress", 1)] {
+        let seen = capability(&status, name);
+        assert_eq!((&seen["state"], &seen["margin"]), (&"degraded".into(), &margin.into()), "{seen:#}");
+    }
+    assert_eq!(host(&status, victim)["reached"], false);
+    let why = host(&status, victim)["notes"][0]["message"].as_str().unwrap();
+    assert!(why.contains(victim) || why.contains(host(&status, victim)["address"].as_str().unwrap()), "{why}");
+    let text = demo.run(&["status"]).expect(3).stdout;
+    assert!(text.lines().any(|l| l.starts_with(victim) && l.says(msg!("state-unreachable"))), "{text}");
+    demo.lab.start(victim).unwrap();
+    eventually("all is well again", Duration::from_secs(90), || demo.status().code == 0);
+}
+
+/// The host that holds the database's address dies: no look, at whatever moment, calls that healthy.
+fn failover(demo: &mut Demo) {
+    let vip = demo.database_vip();
+    let victim = demo.holders(&HOSTS, &vip)[0];
+    demo.lab.kill(victim).unwrap();
+    let begun = Instant::now();
+    let mut last: Option<Ended> = None;
+    let mut codes = Vec::new();
+    while begun.elapsed() < Duration::from_secs(12) {
+        let ended = demo.status();
+        let status = ended.json();
+        assert_ne!(status["state"], "healthy", "{:?} after the loss: {status:#}", begun.elapsed());
+        assert_ne!(capability(&status, "database")["state"], "healthy", "{status:#}");
+        assert_eq!(host(&status, victim)["reached"], false, "{status:#}");
+        let code = match status["state"].as_str().unwrap() {
+            "degraded" => 3,
+            _ => 4,
+        };
+        assert_eq!(ended.code, code);
+        codes.push(code);
+        last = Some(ended);
+        std::thread::sleep(Duration::from_millis(200));
+    }
+    println!("exit codes during the failover: {codes:?}");
+    let settled = last.unwrap().expect(3).json();
+    assert_eq!(capability(&settled, "database")["margin"], 0, "{settled:#}");
+    let survivors: Vec<_> = HOSTS.into_iter().filter(|h| *h != victim).collect();
+    assert_eq!(demo.holders(&survivors, &vip).len(), 1);
+    demo.lab.start(victim).unwrap();
+    eventually("all is well again", Duration::from_secs(90), || demo.status().code == 0);
+}
+
+/// Every server works, and the application's schema is gone.
+fn dropped_schema(demo: &Demo) {
+    demo.sh("node1", "mariadb -e 'DROP DATABASE platform'");
+    let words = demo.run(&["status"]).expect(3).stdout;
+    assert!(
+        words.says(msg!("note-schemas-missing", schemas = "platform*")) && words.contains("quorate db restore"),
+        "{words}"
+    );
+    demo.apply().expect(0);
+    demo.status().expect(0);
+}
+
+/// Beyond its quota etcd answers every read and refuses every write: nobody who needs it can go on.
+fn full_etcd(demo: &Demo) {
+    assert_eq!(demo.etcdctl("node1", "get --prefix --keys-only quorate/probe").trim(), "", "probes write nothing");
+    // What etcd does itself at the first write beyond the quota.
+    let alarm = r#"
+import ssl, urllib.request as web
+to = ssl.create_default_context(cafile="/etc/quorate/etcd/ca.crt")
+to.load_cert_chain("/etc/quorate/etcd/member.crt", "/etc/quorate/etcd/member.key")
+order = b'{"action": "ACTIVATE", "memberID": "1", "alarm": "NOSPACE"}'
+web.urlopen(web.Request("https://127.0.0.1:2379/v3/maintenance/alarm", order), context=to).read()
+"#;
+    demo.sh("node1", &format!("python3 -c '{}'", alarm.replace('\'', r"'\''")));
+    assert!(demo.etcdctl("node2", "get --prefix --limit=1 ''").is_ascii(), "it is read");
+    let status = demo.status().expect(4).json();
+    assert_eq!(capability(&status, "coordination")["state"], "lost", "{status:#}");
+    let words = demo.run(&["status"]).expect(4).stdout;
+    assert!(words.says(msg!("note-etcd-full")) && words.contains("NOSPACE"), "{words}");
+    eventually("the alert fires", Duration::from_secs(10), || alert(demo, "etcd") == Some(Level::Lost));
+    demo.etcdctl("node1", "alarm disarm");
+    eventually("etcd takes writes again", Duration::from_secs(10), || demo.status().code == 0);
+}
+
+/// What every agent that answers exports.
+pub fn scrape(demo: &Demo) -> Vec<String> {
+    let metrics = |n: usize| {
+        let address = format!("{}{}:9346", demo.prefix(), 10 + n).parse().ok()?;
+        let mut agent = TcpStream::connect_timeout(&address, Duration::from_millis(300)).ok()?;
+        agent.set_read_timeout(Some(Duration::from_secs(1))).ok()?;
+        agent.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").ok()?;
+        let mut text = String::new();
+        agent.read_to_string(&mut text).ok()?;
+        Some(text)
+    };
+    (1..=HOSTS.len()).filter_map(metrics).collect()
+}
+
+/// The gravest alert about a component, as Prometheus would calculate it from what the agents export now.
+fn alert(demo: &Demo, component: &str) -> Option<Level> {
+    let probe = format!("quorate_probe_ok{{component=\"{component}\"");
+    let works = |text: &&String| {
+        let mut probes = text.lines().filter(|l| l.starts_with(&probe)).peekable();
+        probes.peek().is_some() && probes.all(|l| l.ends_with(" 1"))
+    };
+    let working = scrape(demo).iter().filter(works).count();
+    let cluster = demo.cluster();
+    let fires = |a: &Alert| a.component == component && a.fires(working);
+    alerts(&cluster).iter().filter(|a| fires(a)).map(|a| a.level).max()
+}
+
+/// Two of three are gone: what needs a majority is down, the exit code says so, and somebody is woken.
+fn lost(demo: &mut Demo) {
+    eventually("no alert fires", Duration::from_secs(10), || alert(demo, "galera").is_none());
+    let well = scrape(demo);
+    for (name, value) in [("cluster_size", 3), ("local_state", 4), ("ready", 1)] {
+        let line = format!("quorate_galera_{name}{{cluster=\"demo\"}} {value}\n");
+        assert!(well.iter().all(|text| text.contains(&line)), "{line}: {well:#?}");
+    }
+    let canary = |text: &String| {
+        let name = "quorate_canary_age_milliseconds{cluster=\"demo\"} ";
+        let age = text.lines().find_map(|l| l.strip_prefix(name)?.parse::<u64>().ok());
+        age.is_some_and(|age| age < 5000)
+    };
+    assert!(well.iter().all(canary), "what the writer writes is read back on each member: {well:#?}");
+    demo.lab.kill_all(&["node1", "node2"]).unwrap();
+    let begun = Instant::now();
+    eventually("the alert fires", Duration::from_secs(10), || alert(demo, "galera") == Some(Level::Lost));
+    println!("alert {:?} after the loss of two of three", begun.elapsed());
+    eventually("status says what is lost", Duration::from_secs(30), || {
+        let ended = demo.status();
+        let status = ended.json();
+        ended.code == 4 && ["coordination", "database"].iter().all(|c| capability(&status, c)["state"] == "lost")
+    });
+    println!("status lost {:?} after the loss of two of three", begun.elapsed());
+    let status = demo.status().expect(4).json();
+    assert_eq!(capability(&status, "database")["margin"], Value::Null);
+    eventually("the survivor knows that it has no quorum", Duration::from_secs(10), || {
+        scrape(demo)[0].contains("quorate_galera_primary{cluster=\"demo\"} 0\n")
+    });
+    demo.lab.kill("node3").unwrap();
+    let nobody = demo.status().expect(4).json();
+    assert_eq!(nobody["state"], "lost");
+    assert!(nobody["hosts"].as_array().unwrap().iter().all(|h| h["reached"] == false));
+}

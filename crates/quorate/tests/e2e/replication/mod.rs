@@ -1,0 +1,240 @@
+//! A replicated database: deployed from one file, failed over by the agents without losing what was acknowledged, and
+//! whole again without a hand.
+
+mod block;
+mod by_hand;
+mod comes_back;
+mod durability;
+mod failover;
+mod guarantee;
+mod proxy;
+mod returning;
+mod takeover;
+
+use std::time::Duration;
+
+use crate::members::PAUSE;
+use crate::messages::{Says, msg};
+use crate::support::writer::{Writer, Written};
+use crate::support::{Demo, ETCDCTL, HOSTS, eventually};
+
+const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
+/// For a failover, a server's recovery and a host's start, on a busy machine.
+const LIMIT: Duration = Duration::from_secs(60);
+/// So long the protocol may take until everything is as it should be (I8).
+const WHOLE: Duration = Duration::from_secs(90);
+
+impl Demo {
+    /// The one host that holds the database's address.
+    #[track_caller]
+    pub fn primary(&self) -> &'static str {
+        let holders = self.holders(&HOSTS, &self.database_vip());
+        assert_eq!(holders.len(), 1, "{holders:?}");
+        holders[0]
+    }
+
+    /// Waits until the margin is what the file provides, by the program's own word.
+    #[track_caller]
+    pub fn wait_for_recovery(&self, when: &str) {
+        eventually(when, WHOLE, || self.status().code == 0);
+    }
+
+    /// The primary's agent hands etcd's lead on, wherever it comes from: lost together, they cost more time.
+    #[track_caller]
+    fn etcds_leader_leaves_the_primarys_host(&self) {
+        let primary = self.primary();
+        self.give_etcds_lead_to(primary);
+        eventually("etcd's leader has left the primary's host", 2 * LIMIT, || !self.leads_etcd(primary));
+    }
+
+    pub fn leads_etcd(&self, host: &str) -> bool {
+        self.etcdctl(host, "endpoint status").contains(", true, ")
+    }
+
+    #[track_caller]
+    pub fn give_etcds_lead_to(&self, host: &str) {
+        let member = self.etcdctl(host, "endpoint status").split(", ").nth(1).unwrap().to_owned();
+        // It may be on its way, or be handed on before etcdctl has seen it arrive.
+        eventually("etcd's leader is where it was sent", LIMIT, || {
+            let moves = |leader| self.try_sh(leader, &format!("{ETCDCTL} move-leader {member}")).0 == 0;
+            HOSTS.into_iter().find(|h| self.leads_etcd(h)).is_some_and(|leader| leader == host || moves(leader))
+        });
+    }
+
+    /// The lead is handed over. A client that still takes the old host for the holder of the address is refused at once,
+    /// though that host holds it no more.
+    #[track_caller]
+    fn who_asks_the_old_holder_is_refused(&self) {
+        let (old, vip) = (self.primary(), self.database_vip());
+        let status = self.run(&["db", "status", "--json"]).json();
+        let next = status["record"]["sync"][0].as_str().unwrap();
+        let client = HOSTS.iter().find(|h| **h != old && **h != next).unwrap();
+        let link = self.sh(old, "cat /sys/class/net/host0/address");
+        let link = link.trim();
+        self.sh(client, &format!("ip neigh replace {vip} lladdr {link} dev host0 nud permanent"));
+        let mut handing_over = self.spawn(&["db", "switchover"]);
+        eventually("the old host gives the address up", LIMIT, || !self.holders(&HOSTS, &vip).contains(&old));
+        let (_, said) = self.try_sh(client, &format!("timeout 5 bash -c '</dev/tcp/{vip}/3306' 2>&1"));
+        assert!(said.contains("refused"), "{said}");
+        assert!(handing_over.wait().unwrap().success());
+        self.sh(client, &format!("ip neigh del {vip} dev host0"));
+        self.wait_for_recovery("the lead was handed over");
+    }
+
+    /// Somebody reads on the replica that is to be the next primary and keeps a table, which the primary changes meanwhile: it
+    /// has received everything and can apply nothing more.
+    fn a_reader_holds_the_replica_up(&self) {
+        let (primary, replica) = self.pair();
+        self.sh(&primary, "mariadb platform -e 'CREATE OR REPLACE TABLE held (v INT); INSERT INTO held VALUES (1)'");
+        eventually("the table is there", LIMIT, || {
+            self.try_sh(&replica, "mariadb platform -e 'SELECT * FROM held'").1.contains('1')
+        });
+        let read = "START TRANSACTION; SELECT * FROM held; SELECT SLEEP(600)";
+        self.sh(&replica, &format!("setsid mariadb platform -e '{read}' >/dev/null 2>&1 </dev/null &"));
+        eventually("it is kept", LIMIT, || self.sh(&replica, "mariadb -e 'SHOW PROCESSLIST'").contains("SLEEP(600)"));
+        self.sh(&primary, "mariadb platform -e 'ALTER TABLE held ADD COLUMN w INT'");
+        eventually("nothing is applied any more", LIMIT, || {
+            self.sh(&replica, "mariadb -e 'SHOW PROCESSLIST'").contains("Waiting for table metadata lock")
+        });
+        assert_eq!(self.pair(), (primary, replica));
+    }
+
+    /// Somebody loads other rules into the packet filter of every host, and throws everything away before.
+    fn the_packet_filter_is_emptied(&self, writer: &Writer) {
+        let primary = self.primary();
+        HOSTS.iter().for_each(|host| drop(self.sh(host, "nft flush ruleset")));
+        for host in HOSTS {
+            let gate = format!("nft list table inet {}", wire::database::replication::GATE);
+            eventually("the gate is built again", Duration::from_secs(5), || self.try_sh(host, &gate).0 == 0);
+        }
+        // Longer than the address lives without being held on to.
+        std::thread::sleep(Duration::from_secs(5));
+        writer.write(50, LIMIT);
+        assert_eq!(self.primary(), primary);
+        self.wait_for_recovery("replicas are admitted again");
+    }
+
+    /// What was acknowledged is on every host; replicas may be a moment behind.
+    #[track_caller]
+    fn nothing_is_lost(&self, written: &Written) {
+        assert!(!written.acknowledged.is_empty());
+        for host in HOSTS {
+            written.assert_on(self, host);
+        }
+    }
+
+    /// No commit waits for this one, and the primary's thread for it would stand in the way of its return.
+    fn the_connection_to_a_dead_replica_ends(&mut self) {
+        let (primary, sync) = self.pair();
+        let replica = HOSTS.into_iter().find(|host| *host != primary && *host != sync).unwrap();
+        let connections = |demo: &Self| demo.sh(&primary, "ss -Htn state established sport = :3307 | wc -l");
+        eventually("both replicas are connected", LIMIT, || connections(self) == "2\n");
+        let cut = lab::Cut::Host(replica.to_owned());
+        self.lab.cut(cut.clone()).unwrap();
+        eventually("one is left", Duration::from_secs(20), || connections(self) == "1\n");
+        self.lab.heal_cut(&cut).unwrap();
+        self.wait_for_recovery("the replica follows again");
+    }
+
+    pub fn hands_over_for_maintenance(&self, primary: &str) {
+        self.run(&["maintenance", "enter", primary]).expect(0);
+        let status = self.db_status();
+        let sync = status["record"]["sync"][0].as_str();
+        assert!(status["primary"] != primary && sync.is_some_and(|sync| sync != primary), "{status:#}");
+        assert!(
+            self.run(&["db", "switchover", "--to", primary]).expect(1).stderr.says(msg!("note-db-successor-rests"))
+        );
+        assert!(self.run(&["node", "undrain", primary]).expect(0).stdout.says(msg!("maintenance-ended-too")));
+    }
+}
+
+#[test]
+fn a_replicated_database_fails_over_and_loses_nothing() {
+    let mut demo = Demo::with("e2e-replication", EXAMPLE, HOSTS.len());
+    demo.apply().expect(0);
+    demo.status().expect(0);
+    for host in HOSTS {
+        assert_eq!(demo.try_sh(host, "systemctl is-enabled mariadb").1.trim(), "disabled", "only the agent starts it");
+        // Each had everything it needs before it was started: one restarted now would be missed by the first writes.
+        let starts = "journalctl -u mariadb -o cat | grep -c 'ready for connections'";
+        assert_eq!(demo.try_sh(host, starts).1.trim(), "1", "{host}");
+    }
+    let again = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+    assert_eq!(again["outcomes"].as_object().unwrap().len(), 0, "{again}");
+
+    demo.etcds_leader_leaves_the_primarys_host();
+
+    // The server is killed.
+    let writer = Writer::start(&demo);
+    writer.write(50, LIMIT);
+    demo.sh(demo.primary(), "kill -9 $(pidof mariadbd)");
+    writer.write(50, LIMIT);
+    demo.wait_for_recovery("the killed server is part of it again");
+    writer.write(20, LIMIT);
+    demo.the_packet_filter_is_emptied(&writer);
+    let written = writer.stop();
+    demo.nothing_is_lost(&written);
+    println!("server killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
+
+    // The host is killed, and comes back.
+    demo.sh(demo.primary(), "mariadb platform -e 'DROP TABLE written'");
+    let writer = Writer::start(&demo);
+    writer.write(50, LIMIT);
+    demo.a_reader_holds_the_replica_up();
+    let lost = demo.primary();
+    demo.lab.kill(lost).unwrap();
+    writer.write(50, LIMIT / 2);
+    demo.lab.start(lost).unwrap();
+    demo.wait_for_recovery("the killed host is part of it again");
+    assert_ne!(demo.primary(), lost, "it does not take the lead back");
+    writer.write(20, LIMIT);
+    let written = writer.stop();
+    demo.nothing_is_lost(&written);
+    println!("host killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
+
+    demo.the_connection_to_a_dead_replica_ends();
+    demo.who_asks_the_old_holder_is_refused();
+
+    // A changed setting is taken up by one server after another, and the writer hardly notices.
+    demo.sh(demo.primary(), "mariadb platform -e 'DROP TABLE written'");
+    let writer = Writer::start(&demo);
+    let primary = demo.primary();
+    let handovers = || demo.sh(primary, "journalctl -u quorate-agent -o cat").matches("HandingOver {").count();
+    let handovers_before = handovers();
+    demo.edit("timing: safe ", "timing: safe\n      maxConnections: 123 ");
+    demo.apply().expect(0);
+    writer.write(20, LIMIT);
+    let written = writer.stop();
+    for host in HOSTS {
+        assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT @@max_connections'").trim(), "123", "{host}");
+    }
+    demo.nothing_is_lost(&written);
+    println!("restarts: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
+    assert!(handovers() > handovers_before, "{primary} restarted without a planned handover");
+    assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
+
+    crate::services::vip::filtered_at_the_address(&demo);
+
+    let (_, replica) = demo.pair();
+    demo.give_etcds_lead_to(&replica);
+    demo.run(&["node", "drain", &replica]).expect(0);
+    let sync = demo.db_status()["record"]["sync"].to_string();
+    assert!(!sync.contains(&replica), "a drained host confirms writes: {sync}");
+    demo.etcds_leader_leaves_the_primarys_host();
+    assert!(!demo.leads_etcd(&replica), "a drained host was given etcd's lead");
+    demo.run(&["node", "undrain", &replica]).expect(0);
+    demo.wait_for_recovery("no host is drained");
+
+    crate::services::vip::moved_under_a_stubborn_client(&demo);
+
+    // What was made is taken back, the address and the gate included; the data stay.
+    demo.sh("node1", "mount --bind /var/lib/quorate /var/lib/quorate");
+    demo.run(&["destroy", "--yes", "demo"]).expect(0);
+    assert_eq!(demo.sh("node1", "ls -A /var/lib/quorate"), "", "a disk of its own stays, empty");
+    assert_eq!(demo.holders(&HOSTS, &format!("{}111", demo.prefix())), [""; 0]);
+    for host in HOSTS {
+        assert_eq!(demo.sh(host, "nft list tables"), "", "{host}: nobody is kept out any more");
+        assert_eq!(demo.try_sh(host, "systemctl is-active mariadb").1.trim(), "inactive", "{host}");
+        demo.sh(host, "test -d /var/lib/mysql/platform");
+    }
+}

@@ -1,0 +1,265 @@
+//! Virtual IPs: one holder at any time, whatever ends keepalived; and one that clients reach, whatever filters packets.
+
+use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use mysql::prelude::Queryable;
+use serde_json::Value;
+
+use crate::messages::{Says, msg};
+use crate::support::{Demo, Ended, HOSTS, eventually};
+
+/// How often the holders are counted; each count asks three hosts and takes some tens of milliseconds.
+const SAMPLES: usize = 60;
+
+/// What a careful distribution or colleague loads: nothing gets in but SSH, pings and answers.
+const FILTER: &str = "nft 'table inet careful { chain input { type filter hook input priority 0; policy drop; \
+    ct state established,related accept; iif lo accept; tcp dport 22 accept; meta l4proto { 1, 58 } accept; }; }'";
+const NO_FILTER: &str = "nft delete table inet careful";
+/// From the filter to the moment when everything is served elsewhere.
+const MOVED: Duration = Duration::from_secs(20);
+
+#[test]
+fn a_killed_keepalived_leaves_no_address_behind() {
+    let mut demo = Demo::fresh("e2e-vip");
+    filtered_before(&demo);
+    killed(&demo);
+    moved_under_a_query(&demo);
+    filtered_while_it_serves(&demo);
+    filtered_everywhere(&demo);
+    filtered_at_the_address(&demo);
+    moved(&demo);
+    moved_while_a_host_was_away(&mut demo);
+}
+
+/// Its own address answers, so only holding the virtual one shows it.
+pub fn filtered_at_the_address(demo: &Demo) {
+    let vip = demo.database_vip();
+    let holder = demo.holders(&HOSTS, &vip)[0];
+    let rule = format!("iifname != lo ip daddr {vip} drop");
+    demo.sh(
+        holder,
+        &format!("nft 'table inet careful {{ chain input {{ type filter hook input priority 0; {rule}; }}; }}'"),
+    );
+    eventually(
+        "another host has it",
+        2 * MOVED,
+        || matches!(demo.holders(&HOSTS, &vip)[..], [other] if other != holder),
+    );
+    demo.sh(holder, &format!("{NO_FILTER}; systemctl restart quorate-agent"));
+    demo.wait_for_recovery("it may have the address again");
+}
+
+/// Asks for the database's greeting again and again, by name or address, and keeps the time of every answer.
+const CLIENT: &str = "while :; do timeout 1 bash -c 'exec 3<>/dev/tcp/TARGET/3306 && head -c 5 <&3 | grep -q .' \
+    && date +%s%3N; sleep 0.1; done > /run/LOG 2>/dev/null";
+/// For one client, while an address moves: a failover of VRRP, and a try that was under way.
+const PAUSE: u64 = 3000;
+
+/// The database gets another address: who comes by its name is served all the time, and who still has the old address until
+/// the names have moved.
+fn moved(demo: &Demo) {
+    let (old, new) = (demo.database_vip(), format!("{}111", demo.prefix()));
+    for host in HOSTS {
+        let client = CLIENT.replace("TARGET", "database.demo").replace("LOG", "by-name");
+        demo.sh(host, &format!("systemd-run -q --unit by-name bash -c \"{client}\""));
+    }
+    std::thread::sleep(Duration::from_secs(2));
+    demo.edit(&old, &new);
+    interrupted(demo, (&old, &new));
+    demo.apply().expect(0);
+    std::thread::sleep(Duration::from_secs(2));
+    for host in HOSTS {
+        demo.sh(host, "systemctl stop by-name");
+        let answers: Vec<u64> = demo.sh(host, "cat /run/by-name").lines().map(|l| l.parse().unwrap()).collect();
+        let longest = answers.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
+        println!("{host}: {} answers by name while the address moved, longest pause {longest} ms", answers.len());
+        assert!(longest < PAUSE, "{host}: {longest} ms");
+    }
+    assert_eq!((demo.holders(&HOSTS, &old).len(), demo.holders(&HOSTS, &new).len()), (0, 1));
+}
+
+/// The operator presses Ctrl-C at the first step, so the new address is probably held by nobody: clients are served at the old
+/// one, and that is what he is told.
+fn interrupted(demo: &Demo, (old, new): (&str, &str)) {
+    let run = demo.spawn(&["apply", "--yes"]);
+    let pid = run.id();
+    eventually("a step is under way", Duration::from_secs(60), || demo.steps_under_way(pid) > 0);
+    assert!(Command::new("kill").args(["-INT", &pid.to_string()]).status().unwrap().success());
+    assert_ne!(Ended::from(run.wait_with_output().unwrap()).code, 0);
+    let moved = || !demo.holders(&HOSTS, new).is_empty();
+    let before = moved();
+    let status = demo.status().expect(3).json();
+    let told = notes(&status);
+    assert!(told.iter().any(|code| code == "run-not-ended"), "{status:#}");
+    // keepalived may take the new address while `status` looks.
+    let says_moved = !told.iter().any(|code| code == "endpoint-at-former");
+    assert!([before, moved()].contains(&says_moved), "{status:#}");
+    assert_eq!(demo.holders(&HOSTS, old).len(), 1);
+}
+
+/// A host that missed the change comes back with the old address in its files: it must not answer there.
+fn moved_while_a_host_was_away(demo: &mut Demo) {
+    let (old, new) = (format!("{}111", demo.prefix()), format!("{}121", demo.prefix()));
+    demo.lab.kill("node1").unwrap();
+    demo.edit(&old, &new);
+    demo.run(&["apply", "--yes"]).expect(3);
+    assert_eq!(demo.holders(&["node2", "node3"], &new).len(), 1);
+    demo.lab.start("node1").unwrap();
+    let since = Instant::now();
+    while since.elapsed() < Duration::from_secs(15) {
+        assert_eq!(demo.holders(&HOSTS, &old), Vec::<&str>::new(), "after {:?}", since.elapsed());
+    }
+    let status = demo.status().expect(3).json();
+    assert!(notes(&status).contains(&"host-older".to_owned()), "{status:#}");
+    demo.apply().expect(0);
+    demo.status().expect(0);
+}
+
+/// The host that would be the first to hold both addresses lets nobody in, from before anything is deployed: it is named,
+/// with what would open it.
+fn filtered_before(demo: &Demo) {
+    demo.sh("node1", FILTER);
+    let refused = demo.apply().expect(1);
+    assert!(refused.stderr.says(msg!("note-preflight-firewall", by = "nftables").on("node1")), "{}", refused.stderr);
+    assert!(refused.stderr.contains("nft 'insert rule inet careful input tcp dport { 80, 3306 } accept"));
+    demo.sh("node1", NO_FILTER);
+    demo.apply().expect(0);
+}
+
+/// The notes of a status, wherever they stand.
+fn notes(value: &Value) -> Vec<String> {
+    match value {
+        Value::Array(all) => all.iter().flat_map(notes).collect(),
+        Value::Object(map) => map
+            .get("code")
+            .and_then(Value::as_str)
+            .map(str::to_owned)
+            .into_iter()
+            .chain(map.values().flat_map(notes))
+            .collect(),
+        _ => vec![],
+    }
+}
+
+/// Whoever holds the addresses lets nobody in any more: they go to a host that clients reach, and stay there.
+fn filtered_while_it_serves(demo: &Demo) {
+    let vips = [demo.platform_vip(), demo.database_vip()];
+    for vip in &vips {
+        let holder = demo.holders(&HOSTS, vip)[0];
+        demo.sh(holder, FILTER);
+        let begun = Instant::now();
+        eventually("clients are served elsewhere", MOVED, || {
+            demo.silent_to_clients(&demo.cluster()).is_empty() && !demo.holders(&HOSTS, vip).contains(&holder)
+        });
+        println!("{vip} left {holder} {:?} after the filter came", begun.elapsed());
+        demo.assert_both_vips_answer();
+        let now = vips.each_ref().map(|vip| demo.holders(&HOSTS, vip));
+        let status = demo.status().expect(3).json();
+        assert!(notes(&status).contains(&"reach-yields".to_owned()), "{status:#}");
+        for sample in 0..SAMPLES {
+            assert_eq!(vips.each_ref().map(|vip| demo.holders(&HOSTS, vip)), now, "sample {sample}");
+        }
+        demo.sh(holder, NO_FILTER);
+        eventually("all is well again", Duration::from_secs(20), || demo.status().code == 0);
+        assert_eq!(vips.each_ref().map(|vip| demo.holders(&HOSTS, vip)), now, "nobody takes an address back");
+    }
+}
+
+/// Nobody can do better than who has the addresses, so they stay; and nobody calls that healthy.
+fn filtered_everywhere(demo: &Demo) {
+    let vip = demo.platform_vip();
+    HOSTS.iter().for_each(|host| drop(demo.sh(host, FILTER)));
+    eventually("it is called lost", Duration::from_secs(10), || {
+        let status = demo.status();
+        status.code == 4 && {
+            let notes = notes(&status.json());
+            ["endpoint-unreached", "endpoint-shut"].iter().any(|code| notes.iter().any(|n| n == code))
+        }
+    });
+    std::thread::sleep(Duration::from_secs(5));
+    assert!(!demo.holders(&HOSTS, &vip).is_empty());
+    HOSTS.iter().for_each(|host| drop(demo.sh(host, NO_FILTER)));
+    eventually("all is well again", Duration::from_secs(30), || demo.status().code == 0);
+}
+
+fn killed(demo: &Demo) {
+    let vips = [demo.platform_vip(), demo.database_vip()];
+    for vip in &vips {
+        for _ in 0..10 {
+            assert_eq!(demo.holders(&HOSTS, vip).len(), 1, "{vip} in peace");
+        }
+    }
+    let vip = &vips[1];
+    let holder = demo.holders(&HOSTS, vip)[0];
+    // All of its processes at once: none of them gets to say goodbye or to clean up.
+    demo.sh(holder, "pkill -KILL keepalived");
+    eventually("the unit has taken the address off", Duration::from_secs(2), || {
+        !demo.sh(holder, "ip -4 -o address").contains(&format!(" {vip}/"))
+    });
+    for sample in 0..SAMPLES {
+        let holders = demo.holders(&HOSTS, vip);
+        assert!(holders.len() <= 1, "sample {sample}: {holders:?}");
+    }
+    for vip in &vips {
+        eventually("another host holds it", Duration::from_secs(5), || {
+            let holders = demo.holders(&HOSTS, vip);
+            holders.len() == 1 && holders[0] != holder
+        });
+    }
+    eventually("keepalived is back, as a backup", Duration::from_secs(10), || {
+        demo.try_sh(holder, "systemctl is-active keepalived").0 == 0
+    });
+    demo.wait_for_recovery("the host can hold addresses again");
+}
+
+/// A client that waits for its answer sends nothing, so the next holder cannot tell it that its connection is gone.
+fn moved_under_a_query(demo: &Demo) {
+    let vip = demo.database_vip();
+    let holder = demo.holders(&HOSTS, &vip)[0];
+    let mut client = crate::support::writer::connect_patiently(&vip, &demo.password("platform"), MOVED).unwrap();
+    let writer = demo.galera_writer();
+    let sql = |statement: &str| demo.sh(&writer, &format!("mariadb -NBe \"{statement}\""));
+    let session = client.connection_id();
+    let asking = std::thread::spawn(move || client.query_drop("SELECT SLEEP(600)"));
+    // So long that TCP has acknowledged it: the client would send it again otherwise.
+    let runs = "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep' AND TIME_MS > 500";
+    eventually("the query runs", MOVED, || !sql(runs).is_empty());
+    demo.sh(holder, "systemctl stop keepalived");
+    sql(&format!("KILL QUERY {session}"));
+    let answer = asking.join().unwrap();
+    assert!(matches!(answer, Ok(()) | Err(mysql::Error::MySqlError(_))), "{answer:?}");
+    demo.sh(holder, "systemctl start keepalived");
+    demo.wait_for_recovery("the host can hold addresses again");
+}
+
+/// A client that knows the old address alone, and comes again whenever it is sent away, is never left without an answer.
+pub fn moved_under_a_stubborn_client(demo: &Demo) {
+    let (old, password) = (demo.database_vip(), demo.password("platform"));
+    let done = AtomicBool::new(false);
+    std::thread::scope(|scope| {
+        let client = scope.spawn(|| {
+            let mut longest = Duration::ZERO;
+            while !done.load(Ordering::SeqCst) {
+                let Ok(mut client) = crate::support::writer::connect_patiently(&old, &password, MOVED) else {
+                    continue;
+                };
+                let mut asked = Instant::now();
+                while !done.load(Ordering::SeqCst) && client.query_drop("SELECT SLEEP(0.05)").is_ok() {
+                    asked = Instant::now();
+                }
+                longest = longest.max(asked.elapsed());
+            }
+            longest
+        });
+        demo.edit(&old, &format!("{}111", demo.prefix()));
+        let applied = demo.run(&["apply", "--yes"]);
+        done.store(true, Ordering::SeqCst);
+        applied.expect(0);
+        assert_eq!(demo.holders(&HOSTS, &old), [""; 0]);
+        let longest = client.join().unwrap();
+        // A query that gets neither a response nor a reset lasts until the client's read timeout, MOVED.
+        assert!(longest < MOVED / 2, "{longest:?}");
+    });
+}

@@ -1,0 +1,522 @@
+//! A lab with a cluster file for it, and the program to run against them.
+
+pub mod cases;
+mod debian;
+mod evidence;
+mod kubeadm;
+pub mod neighbour;
+pub mod prometheus;
+pub mod room;
+pub mod s3_store;
+pub mod saved;
+pub mod sql_server;
+pub mod web;
+pub mod witness;
+pub mod writer;
+
+use std::io::{Read, Write};
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use lab::{Architecture, Hosts, LabGuard, Options, Profile, Release};
+use mysql::prelude::Queryable;
+use tempfile::TempDir;
+
+pub use crate::ended::Ended;
+use crate::image::image;
+use crate::messages::{Says, msg};
+use crate::support::writer;
+
+/// The hosts of every lab here.
+pub const HOSTS: [&str; 3] = ["node1", "node2", "node3"];
+
+/// Makes the engines' own clients callable by name, as tests call them.
+const CALLABLE: &str = "for p in etcdctl mariadb mariadb-admin mariadb-binlog mariadb-dump mariadbd; do \
+                        ln -sf /opt/quorate/bin/$p /usr/local/bin/$p; done";
+
+/// Asks a host's own etcd member.
+pub const ETCDCTL: &str = "ETCDCTL_API=3 etcdctl --cacert /etc/quorate/etcd/ca.crt --cert /etc/quorate/etcd/member.crt \
+                           --key /etc/quorate/etcd/member.key --endpoints https://127.0.0.1:2379";
+
+/// Whether all tests are to run on hosts that install nothing, with their engines from an image: the variable QUORATE_BARE.
+pub fn on_bare_hosts() -> bool {
+    std::env::var_os("QUORATE_BARE").is_some()
+}
+
+/// For a lab with so many hosts, which have been sent the program.
+pub fn options(name: &str, hosts: usize) -> Options {
+    Options { layer: Some(crate::support::saved::uploaded()), ..untouched(name, hosts) }
+}
+
+/// For hosts that Quorate has never been on.
+pub fn untouched(name: &str, hosts: usize) -> Options {
+    Options { bare: on_bare_hosts(), volatile: true, ..Options::new(name, hosts) }
+}
+
+/// Three hosts, nothing deployed yet.
+pub struct Demo {
+    pub lab: LabGuard,
+    directory: TempDir,
+    pub program: PathBuf,
+    /// The last command, with what it said.
+    pub last: Mutex<String>,
+}
+
+impl Demo {
+    /// Three fresh hosts and the three-node example for their addresses.
+    pub fn fresh(name: &str) -> Self {
+        Self::of(name, model::Preset::ThreeNode, HOSTS.len())
+    }
+
+    /// The same, and Quorate has never been on them.
+    pub fn untouched(name: &str) -> Self {
+        Self::of_options(model::preset(model::Preset::ThreeNode), untouched(name, HOSTS.len()))
+    }
+
+    /// Fresh hosts and the example for so many of them.
+    pub fn of(name: &str, preset: model::Preset, hosts: usize) -> Self {
+        Self::with(name, model::preset(preset), hosts)
+    }
+
+    /// Fresh hosts and a cluster file for so many of them, which names them and their network as the examples do.
+    pub fn with(name: &str, example: &str, hosts: usize) -> Self {
+        Self::of_options(example, options(name, hosts))
+    }
+
+    /// The same, and each host's database has a filesystem of its own that can run full.
+    pub fn with_small_disks(name: &str, example: &str, hosts: usize) -> Self {
+        let filesystems = vec!["/var/lib/mysql=512M".parse().unwrap()];
+        Self::of_options(example, Options { filesystems, ..options(name, hosts) })
+    }
+
+    /// The same, and one of them is an emulated machine.
+    pub fn with_vm(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
+        Self::of_options(example, Options { vms: vec![vm.to_owned()], ..options(name, hosts) })
+    }
+
+    /// The same, and one of them is an emulated bare ARM host. The containers are bare too.
+    pub fn with_arm_host(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
+        let (vms, vm_architecture) = (vec![vm.to_owned()], Architecture::Aarch64);
+        Self::of_options(example, Options { vms, vm_architecture, bare: true, ..untouched(name, hosts) })
+    }
+
+    /// Hosts that imitate another system. With SELinux, node1 is an emulated host and the others are bare containers.
+    pub fn with_profile(profile: Profile, name: &str, example: &str, hosts: usize) -> Self {
+        let options = match profile {
+            Profile::Selinux => Options { vms: vec![HOSTS[0].to_owned()], bare: true, ..untouched(name, hosts) },
+            _ => options(name, hosts),
+        };
+        Self::of_options(example, Options { profile, ..options })
+    }
+
+    /// The same on another release of Debian.
+    pub fn on(release: Release, name: &str, example: &str, hosts: usize) -> Self {
+        Self::of_options(example, Options { release, ..untouched(name, hosts) })
+    }
+
+    pub fn of_options(example: &str, options: Options) -> Self {
+        let lab = timed("lab up", || LabGuard::up(options)).unwrap();
+        let key = lab.key_file();
+        Self::on_lab(lab, example, &key)
+    }
+
+    /// The example's hosts are those of a lab, which are entered with this key.
+    pub fn on_lab(lab: LabGuard, example: &str, key: &Path) -> Self {
+        // The program that is built for tests keeps an emulated host busy all by itself.
+        let emulated = lab.hosts().iter().any(|host| host.kind == lab::Kind::Vm);
+        let release = std::env::var_os("QUORATE_RELEASE").filter(|_| emulated);
+        let program = release.map_or_else(|| env!("CARGO_BIN_EXE_quorate").into(), PathBuf::from);
+        let demo = Self { lab, program, directory: tempfile::tempdir().unwrap(), last: Mutex::default() };
+        std::fs::create_dir(demo.host_binaries()).unwrap();
+        if let Some(binary) = std::env::var_os("QUORATE_RELEASE_AARCH64").filter(|_| emulated) {
+            std::os::unix::fs::symlink(binary, demo.host_binaries().join("quorate-linux-aarch64")).unwrap();
+        }
+        let network = demo.lab.subnet().to_string();
+        let prefix = demo.prefix();
+        let text = example
+            .replace("10.88.0.0/24", &network)
+            .replace("10.88.0.", &prefix)
+            .replace("~/.ssh/id_ed25519", key.to_str().unwrap());
+        std::fs::write(demo.file(), text).unwrap();
+        if on_bare_hosts() {
+            demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", image().display()));
+            demo.lab.hosts().iter().for_each(|host| drop(demo.sh(&host.name, CALLABLE)));
+        }
+        demo
+    }
+
+    /// All hosts are gone, with their disks and keys. New ones have their names and addresses, and nothing on them.
+    pub fn lose_all_hosts(&mut self) {
+        let names: Vec<String> = self.lab.hosts().iter().map(|h| h.name.clone()).collect();
+        self.lab.kill_all(&names.iter().map(String::as_str).collect::<Vec<_>>()).unwrap();
+        let hosts = Hosts::Count(names.len(), Some(self.lab.subnet()));
+        let options = Options { hosts, ..options(self.lab.name(), names.len()) };
+        // The lost lab goes with the new one's coming, for they share a name; its guard must not take the new one down.
+        std::mem::forget(std::mem::replace(&mut self.lab, LabGuard::up(options).unwrap()));
+    }
+
+    /// Three hosts with everything deployed and healthy.
+    pub fn deployed(name: &str) -> Self {
+        Self::deployed_as(name, model::preset(model::Preset::ThreeNode), HOSTS.len())
+    }
+
+    /// The first three numbers of the lab's addresses, with the dot.
+    pub fn prefix(&self) -> String {
+        let address = self.lab.subnet().network().to_string();
+        address[..=address.rfind('.').unwrap()].to_owned()
+    }
+
+    pub fn platform_vip(&self) -> String {
+        format!("{}100", self.vip_prefix())
+    }
+
+    pub fn database_vip(&self) -> String {
+        format!("{}101", self.vip_prefix())
+    }
+
+    pub fn file(&self) -> PathBuf {
+        self.directory.path().join("cluster.yaml")
+    }
+
+    /// What the program keeps on the operator's machine.
+    pub fn state(&self) -> PathBuf {
+        self.directory.path().join("state")
+    }
+
+    /// The directory in which commands find the binaries for hosts of other architectures.
+    pub fn host_binaries(&self) -> PathBuf {
+        self.directory.path().join("host-binaries")
+    }
+
+    /// Changes the cluster file.
+    #[track_caller]
+    pub fn edit(&self, from: &str, to: &str) {
+        let text = std::fs::read_to_string(self.file()).unwrap();
+        assert!(text.contains(from), "{text}");
+        std::fs::write(self.file(), text.replace(from, to)).unwrap();
+    }
+
+    /// Another program runs all commands from now on; the one that did so far.
+    pub fn use_program(&mut self, program: PathBuf) -> PathBuf {
+        std::mem::replace(&mut self.program, program)
+    }
+
+    /// The program with these words and the cluster file.
+    pub fn command(&self, words: &[&str]) -> Command {
+        self.command_on(&self.file(), words)
+    }
+
+    /// The program with these words and another cluster file.
+    pub fn command_on(&self, file: &Path, words: &[&str]) -> Command {
+        let mut command = Command::new(&self.program);
+        command
+            .args(words)
+            .arg(file)
+            .arg("--accept-new-host-keys")
+            .env("HOME", self.directory())
+            .env("XDG_STATE_HOME", self.state())
+            .env("QUORATE_HOST_BINARIES", self.host_binaries())
+            .env("LANG", "C")
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        command
+    }
+
+    /// Whatever `status` calls healthy is tried by clients.
+    #[track_caller]
+    pub fn run(&self, words: &[&str]) -> Ended {
+        let line = words.join(" ");
+        let ended: Ended = timed(&line, || self.to_its_end(words));
+        *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
+        if words[0] == "status" && ended.code == 0 {
+            // It judges by the file that was applied last.
+            // Upgrade tests also run earlier releases, which have their own wording.
+            let differs = ended.stderr.says(msg!("note-file-differs").or("not the one that was applied last".into()));
+            self.assert_served(&if differs { self.applied() } else { self.cluster() }, &ended);
+        }
+        ended
+    }
+
+    pub fn spawn(&self, words: &[&str]) -> Child {
+        self.command(words).spawn().unwrap()
+    }
+
+    /// What it ends well with is seen by clients, too.
+    #[track_caller]
+    pub fn apply(&self) -> Ended {
+        let ended = self.run(&["apply", "--yes"]);
+        if ended.code == 0 {
+            self.assert_served(&self.cluster(), &ended);
+        }
+        ended
+    }
+
+    /// Runs a change whose steps must all succeed, and waits until the cluster is healthy. An emulated host that has just
+    /// started its engines misses the probes' time limits for longer than the command waits.
+    #[track_caller]
+    pub fn change_emulated(&self, words: &[&str]) {
+        let ended = self.run(words);
+        assert!([0, 3, 4].contains(&ended.code), "exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
+        eventually("the cluster is healthy", Duration::from_secs(420), || self.status().code == 0);
+    }
+
+    #[track_caller]
+    pub fn status(&self) -> Ended {
+        self.run(&["status", "--json"])
+    }
+
+    pub fn cluster(&self) -> model::Cluster {
+        model::parse(&std::fs::read_to_string(self.file()).unwrap()).unwrap()
+    }
+
+    fn applied(&self) -> model::Cluster {
+        let kept = |host: &str| self.lab.exec(host, &["cat", "/var/lib/quorate/state.json"]).ok();
+        let states = self
+            .lab
+            .hosts()
+            .iter()
+            .filter_map(|host| kept(&host.name))
+            .filter_map(|kept| serde_json::from_str(&kept.stdout).ok());
+        let newest: wire::ClusterState = states.max_by_key(|state: &wire::ClusterState| state.generation).unwrap();
+        model::parse(&newest.file).unwrap()
+    }
+
+    #[track_caller]
+    fn assert_served(&self, cluster: &model::Cluster, ended: &Ended) {
+        let silent = self.silent_to_clients(cluster);
+        assert!(
+            silent.is_empty(),
+            "called healthy, and no answer from {silent:?}:
+{}",
+            ended.stdout
+        );
+    }
+
+    /// Where clients get no answer: one on this machine a page from the gateway and a greeting from the database, `etcdctl`
+    /// on a host a read that needs the quorum.
+    pub fn silent_to_clients(&self, cluster: &model::Cluster) -> Vec<String> {
+        let reads = |member: &&model::Host| {
+            let read = format!(
+                "PATH=$PATH:/opt/quorate/bin; {} get any",
+                ETCDCTL.replace("2379", &cluster.etcd.client_port.to_string())
+            );
+            let host = self.lab.hosts().iter().find(|host| member.address == host.address);
+            host.and_then(|host| self.lab.exec(&host.name, &["sh", "-c", &read]).ok())
+                .is_some_and(|read| read.code == 0)
+        };
+        let members = cluster.etcd_members();
+        let etcd = (!members.is_empty() && !members.iter().any(reads)).then(|| "etcd".to_owned());
+        // Whether the platform is installed yet, the test knows.
+        let ours = cluster.endpoints.iter().filter(|endpoint| endpoint.ports_by == model::Owner::Quorate);
+        let places = ours.filter_map(|endpoint| match &endpoint.kind {
+            model::EndpointKind::Vip(vip) => Some((endpoint, vip.address)),
+            model::EndpointKind::Host { host } => Some((endpoint, cluster.host(host)?.address)),
+            _ => None,
+        });
+        let ports = places.flat_map(|(endpoint, address)| endpoint.ports.iter().map(move |p| (endpoint, address, *p)));
+        let silent = ports.filter(|(endpoint, address, port)| {
+            let database = endpoint.name.starts_with(model::DATABASE);
+            let tcp = |r: &model::Route| r.endpoint == endpoint.name && r.protocol == model::Protocol::Tcp;
+            let tls = endpoint.tls.as_ref().is_some_and(|tls| tls.redirect || tls.ports.contains(port));
+            // What is spoken there, the test knows.
+            let api = cluster.kubernetes.is_some() && endpoint.name == model::CONTROL;
+            if tls || api || endpoint.pair || cluster.routes().any(|(_, route)| tcp(route)) {
+                return TcpStream::connect_timeout(&(*address, *port).into(), Duration::from_secs(2)).is_err();
+            }
+            !answers((*address, *port).into(), database)
+        });
+        silent.map(|(endpoint, address, port)| format!("{} at {address}:{port}", endpoint.name)).chain(etcd).collect()
+    }
+
+    /// Runs a shell script as root on a host, from outside Quorate.
+    #[track_caller]
+    pub fn sh(&self, host: &str, script: &str) -> String {
+        let output = self.lab.exec(host, &["sh", "-c", script]).unwrap();
+        assert_eq!(output.code, 0, "{host}: {script}\n{}", output.stderr);
+        output.stdout
+    }
+
+    /// Which start of a unit this is: changes with every start and restart, not with a reload.
+    #[track_caller]
+    pub fn invocation(&self, host: &str, unit: &str) -> String {
+        self.sh(host, &format!("systemctl show -p InvocationID --value {unit}")).trim().to_owned()
+    }
+
+    /// Like [`Demo::sh`], whatever the exit code.
+    pub fn try_sh(&self, host: &str, script: &str) -> (i32, String) {
+        let output = self.lab.exec(host, &["sh", "-c", script]).unwrap();
+        (output.code, output.stdout)
+    }
+
+    /// Which hosts hold an address.
+    pub fn holders(&self, hosts: &[&'static str], address: &str) -> Vec<&'static str> {
+        hosts.iter().copied().filter(|h| self.sh(h, "ip -4 -o address").contains(&format!(" {address}/"))).collect()
+    }
+
+    /// `wsrep_cluster_state_uuid` and size as a host's own server tells them.
+    pub fn galera(&self, host: &str) -> (String, String) {
+        let ask = |name: &str| {
+            let (_, out) = self.try_sh(host, &format!("mariadb -NBe \"show status like '{name}'\" | cut -f2"));
+            out.trim().to_owned()
+        };
+        (ask("wsrep_cluster_state_uuid"), ask("wsrep_cluster_size"))
+    }
+
+    /// Asks a host's own etcd member.
+    #[track_caller]
+    pub fn etcdctl(&self, host: &str, words: &str) -> String {
+        self.sh(host, &format!("{ETCDCTL} {words}"))
+    }
+
+    /// One Galera cluster and one etcd cluster, of three members each, by the engines' own word.
+    #[track_caller]
+    pub fn assert_one_of_each(&self) {
+        let galera: Vec<_> = HOSTS.iter().map(|h| self.galera(h)).collect();
+        assert!(galera.iter().all(|g| *g == galera[0] && g.1 == "3" && g.0.len() == 36), "{galera:?}");
+        let etcd: Vec<_> = HOSTS
+            .iter()
+            .map(|h| {
+                let status: serde_json::Value =
+                    serde_json::from_str(&self.etcdctl(h, "endpoint status -w json")).unwrap();
+                let members = self.etcdctl(h, "member list");
+                (status[0]["Status"]["header"]["cluster_id"].to_string(), members.lines().count())
+            })
+            .collect();
+        assert!(etcd.iter().all(|e| *e == etcd[0] && e.1 == 3), "{etcd:?}");
+    }
+
+    /// The password of an account, as the operator gets it.
+    pub fn password(&self, account: &str) -> String {
+        self.run(&["secret", "show", account]).expect(0).stdout.trim().to_owned()
+    }
+
+    pub fn directory(&self) -> &Path {
+        self.directory.path()
+    }
+
+    /// Where this program's run keeps its journal; runs are named after their start and their process.
+    pub fn run_directory(&self, pid: u32) -> Option<PathBuf> {
+        let runs = self.state().join("quorate/demo/runs");
+        let ours = |path: &PathBuf| path.to_string_lossy().ends_with(&format!("-{pid}"));
+        std::fs::read_dir(runs).ok()?.flatten().map(|e| e.path()).find(ours)
+    }
+
+    /// Whether the operator's journal of this program's run holds a step's intent, and no result of it.
+    pub fn intent_stands(&self, pid: u32, step: &str) -> bool {
+        let Some(directory) = self.run_directory(pid) else { return false };
+        stands(&std::fs::read_to_string(directory.join("journal.jsonl")).unwrap_or_default(), step)
+    }
+
+    /// How many steps the operator's journal of this program's run holds as begun and not ended.
+    pub fn steps_under_way(&self, pid: u32) -> usize {
+        let journal =
+            self.run_directory(pid).map(|d| std::fs::read_to_string(d.join("journal.jsonl")).unwrap_or_default());
+        let mut last = std::collections::BTreeMap::new();
+        for entry in
+            journal.unwrap_or_default().lines().filter_map(|l| serde_json::from_str::<serde_json::Value>(l).ok())
+        {
+            last.insert(entry["step"].to_string(), entry["outcome"] == "intent");
+        }
+        last.values().filter(|under_way| **under_way).count()
+    }
+
+    /// Whether a host's journal holds the intent of a step of this program's run, and no result of it.
+    pub fn intent_stands_on(&self, host: &str, pid: u32, step: &str) -> bool {
+        stands(&self.try_sh(host, &format!("grep -e '-{pid}\"' /var/lib/quorate/journal.jsonl")).1, step)
+    }
+
+    /// Both virtual IPs do their work: a page comes from the gateway, a write is acknowledged by the database.
+    #[track_caller]
+    pub fn assert_both_vips_answer(&self) {
+        let mut gateway = TcpStream::connect((self.platform_vip(), 80)).unwrap();
+        gateway.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
+        gateway.write_all(b"GET / HTTP/1.0\r\nHost: platform.example.com\r\n\r\n").unwrap();
+        let mut page = String::new();
+        gateway.read_to_string(&mut page).unwrap();
+        assert!(page.starts_with("HTTP/1.1 200"), "{page}");
+        let mut database = writer::connect(&self.database_vip(), &self.password("platform")).unwrap();
+        database.query_drop("CREATE TABLE IF NOT EXISTS answers (id SERIAL)").unwrap();
+        database.query_drop("INSERT INTO answers VALUES ()").unwrap();
+        assert_eq!(database.affected_rows(), 1);
+    }
+
+    /// The cluster is whole by the word of its parts, its addresses answer, and there is nothing left to do.
+    #[track_caller]
+    pub fn assert_converged(&self) {
+        self.assert_one_of_each();
+        self.assert_both_vips_answer();
+        let steps = self.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
+        assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");
+    }
+}
+
+/// Stops client threads when it is dropped, so that they do not outlive the lab of a test that fails.
+#[derive(Default)]
+pub struct StopSignal(Arc<AtomicBool>);
+
+impl StopSignal {
+    pub fn flag(&self) -> Arc<AtomicBool> {
+        Arc::clone(&self.0)
+    }
+}
+
+impl Drop for StopSignal {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}
+
+/// Whether a database greets, or else a web server has a page.
+fn answers(address: std::net::SocketAddr, database: bool) -> bool {
+    let ask = || -> std::io::Result<Vec<u8>> {
+        let mut stream = TcpStream::connect_timeout(&address, Duration::from_secs(2))?;
+        stream.set_read_timeout(Some(Duration::from_secs(2)))?;
+        if !database {
+            stream.write_all(b"GET / HTTP/1.0\r\nHost: platform.example.com\r\n\r\n")?;
+        }
+        let mut answer = vec![0; 12];
+        stream.read_exact(&mut answer)?;
+        Ok(answer)
+    };
+    // The fifth byte of a greeting is the protocol's version.
+    ask().is_ok_and(|a| if database { a[4] == 10 } else { a == b"HTTP/1.1 200" })
+}
+
+/// Whether the last word of a journal about a step is its intent.
+fn stands(journal: &str, step: &str) -> bool {
+    let mut entries = journal.lines().filter_map(|l| serde_json::from_str::<serde_json::Value>(l).ok());
+    entries.rfind(|e| e["step"] == step).is_some_and(|e| e["outcome"] == "intent")
+}
+
+/// Waits until something holds; the deadline's panic names it.
+#[track_caller]
+pub fn eventually(what: &str, limit: Duration, mut holds: impl FnMut() -> bool) {
+    let begun = Instant::now();
+    let mut asked = begun;
+    while !holds() {
+        assert!(begun.elapsed() < limit, "not within {limit:?}: {what}");
+        // `status` without a pause would take one of the two processors from the hosts that it waits for.
+        std::thread::sleep(asked.elapsed().clamp(Duration::from_millis(100), Duration::from_secs(1)));
+        asked = Instant::now();
+    }
+    took(what, begun);
+}
+
+/// Says how long something took, where that is worth knowing: the test runner keeps it in its report.
+pub fn timed<T>(what: &str, act: impl FnOnce() -> T) -> T {
+    let begun = Instant::now();
+    let result = act();
+    took(what, begun);
+    result
+}
+
+fn took(what: &str, begun: Instant) {
+    if begun.elapsed() > Duration::from_millis(500) {
+        println!("{:6.1} s  {what}", begun.elapsed().as_secs_f64());
+    }
+}
