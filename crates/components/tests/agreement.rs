@@ -1,7 +1,5 @@
 //! The database time zone and the ids of service accounts are decided for the whole cluster.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests")]
-
 use components::ClusterFacts;
 use wire::database::time_zone::{SETTING, Zone, ZoneFacts};
 use wire::service::AccountId;

@@ -1,8 +1,6 @@
 //! Who makes backups, and what the servers must write for them.
 
-#![allow(clippy::unwrap_used)]
-
-mod common;
+use crate::common;
 
 use components::At;
 use model::{Cluster, Preset};

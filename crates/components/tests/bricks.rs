@@ -1,7 +1,5 @@
 //! Which directories are served as bricks of GlusterFS, and which changes of the file a volume goes along with.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use components::{At, ClusterFacts, Component, Start};
 use model::{Cluster, HostName};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts};

@@ -1,8 +1,6 @@
 //! The console's place in a cluster: its virtual IP, its port, and what it must not affect.
 
-#![allow(clippy::unwrap_used)] // also in helpers of tests
-
-mod common;
+use crate::common;
 
 use components::{At, Caller, Port};
 use model::Cluster;

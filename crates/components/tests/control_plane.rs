@@ -1,7 +1,5 @@
 //! The control plane's flags and files, and the phases of encryption at rest.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests, not only the tests themselves")]
-
 use std::collections::BTreeMap;
 
 use components::ClusterFacts;

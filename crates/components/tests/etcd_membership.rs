@@ -1,12 +1,8 @@
 //! How etcd's members start: what was seen on each host in, how each may start out.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
 use std::collections::BTreeMap;
 
-use common::{cluster, facts};
+use crate::common::{cluster, facts};
 use components::{ClusterFacts, Start};
 use model::Preset;
 use wire::facts::EtcdMember;

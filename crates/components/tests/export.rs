@@ -1,7 +1,5 @@
 //! Which NFS servers will do, by what the hosts found there; and what a host is told of one.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use components::{At, ClusterFacts, Component, Start};
 use model::Cluster;
 use wire::storage::nfs::{Examined, Found, Locks};

@@ -1,7 +1,5 @@
 //! No mount starts with a further replica set while one without it may run.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use std::collections::BTreeMap;
 
 use components::{At, ClusterFacts, Start};

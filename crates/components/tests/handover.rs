@@ -1,8 +1,6 @@
 //! What each platform's installer is given, and what keeps it from being given anything.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod installers;
+use crate::installers;
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,5 @@
 //! What `status` makes of an installed platform's files, programs and pages.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use std::collections::BTreeMap;
 
 use components::ClusterFacts;

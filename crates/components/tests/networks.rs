@@ -1,10 +1,6 @@
 //! Virtual IPs on a service network: what the hosts are configured with, and what is refused.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests")]
-
-mod common;
-
-use common::facts;
+use crate::common::facts;
 use components::{At, ClusterFacts, Start};
 use model::{Cluster, Preset};
 use wire::{Resource, Traffic};

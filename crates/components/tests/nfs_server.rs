@@ -1,7 +1,5 @@
 //! The cluster's single NFS server: its clients, and the changes that would strand its files.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use std::collections::BTreeMap;
 
 use components::{At, ClusterFacts, Component, Start};

@@ -1,7 +1,5 @@
 //! Services that run once: what they rest on, what is refused so that no two run, and who may mount the export.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use components::{At, Capability, ClusterFacts, Component, Losses, Start};
 use model::{Cluster, HostName};
 use serde_json::{Value, json};

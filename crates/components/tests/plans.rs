@@ -1,8 +1,6 @@
 //! Plans that stand on more than Quorate deploys: what is left to others, what comes later, and what stays as it was.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests, not only the tests themselves")]
-
-mod common;
+use crate::common;
 
 use components::{At, Capability, Deployable, Order};
 use model::Cluster;

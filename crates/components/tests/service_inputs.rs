@@ -1,7 +1,5 @@
 //! Services with uploaded files, gRPC routes and TLS to their servers.
 
-#![allow(clippy::unwrap_used)] // helpers of tests, not only the tests themselves
-
 use components::{At, uploads};
 use model::{Cluster, Listing, SourceContents, SourceEntry};
 use serde_json::{Value, json};

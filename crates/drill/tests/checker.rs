@@ -1,10 +1,6 @@
 //! The checker, on histories with planted faults: each kind is found, and only it.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
-use common::*;
+use crate::common::*;
 use components::Capability;
 use drill::checker::{Contradiction, Findings, Gap, Spread, Tally, check, percentile, tally};
 use drill::history::{Copy, Final, History, Kind, Outcome};

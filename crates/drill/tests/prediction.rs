@@ -1,7 +1,5 @@
 //! What is promised of a trial, calculated by hand for the presets and examples.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use components::{Capability, Rule};
 use drill::{EXERCISED, Expected, Holders, Means, Prediction, Reads, parse, trials};
 use model::Cluster;

@@ -1,13 +1,9 @@
 //! Random histories of a cluster that does what it should: nothing is found; and with one fault planted, that fault and
 //! no other.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
 use std::collections::BTreeSet;
 
-use common::*;
+use crate::common::*;
 use drill::checker::{Contradiction, check};
 use drill::history::{Act, Final, History, Operation, Outcome, Value};
 use proptest::prelude::*;

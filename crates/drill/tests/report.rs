@@ -1,7 +1,5 @@
 //! What a report sums up: whether the drill passed, and how long nothing served.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use components::Capability::{self, Database, Ingress};
 use drill::{
     CapabilityObservation, Expected, Gaps, Holders, NotTested, Observation, Observed, Outcome, Prediction, Promise,

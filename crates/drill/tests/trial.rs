@@ -1,8 +1,6 @@
 //! What an operator may write after `--fault`, as data: every form, everything that is misunderstood, and which trials a
 //! drill makes by itself.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use drill::{How, Means, Misunderstood, Trial, parse, trials};
 use model::{Cluster, HostName, Preset, preset};
 use proptest::prelude::*;

@@ -1,7 +1,5 @@
 //! What counts as a difference between a prediction and what was seen: each kind alone, and none where all is well.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use components::Capability::{Coordination, Database, Ingress, Storage};
 use drill::{
     CapabilityObservation, DataObservation, Difference, Expected, HolderObservation, Holders, Holding, Observation,

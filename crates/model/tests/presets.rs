@@ -1,7 +1,5 @@
 //! The example files: they parse, and mean what their comments say.
 
-#![allow(clippy::expect_used, reason = "helpers of tests")]
-
 use model::{
     Availability, Capability, DatabaseMode, EndpointKind, PlatformKind, Preset, SecretSource, ServicePlace, SshAuth,
     Storage, Through, mask_secrets, parse, preset, preset_in_chinese,

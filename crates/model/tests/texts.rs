@@ -1,7 +1,5 @@
 //! Every kind of problem has its three texts in both languages, and no text names an argument that is never given.
 
-#![allow(clippy::expect_used, reason = "helpers of tests")]
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use fluent_syntax::ast::{Entry, Expression, InlineExpression, Pattern, PatternElement};

@@ -1,8 +1,6 @@
 //! What `status` makes of the probes of an existing load balancer, and of the gateways behind it (R517-2).
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
+use crate::common;
 
 use std::collections::BTreeMap;
 

@@ -1,10 +1,6 @@
 //! The bootstrap pair in plans.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
-use common::World;
+use crate::common::World;
 use wire::facts::Listening;
 
 const EXAMPLE: &str = include_str!("../../../examples/offline.yaml");

@@ -1,10 +1,6 @@
 //! Every flaw is found in a plan that was sound before.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
-use common::{World, edited, owes, stopped, was_at};
+use crate::common::{World, edited, owes, stopped, was_at};
 use model::Preset;
 use planner::Plan;
 use planner::check::{Flaw, check};

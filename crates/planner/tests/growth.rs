@@ -1,10 +1,6 @@
 //! The order of steps when a service changes and gets new hosts in the same run.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
-use common::{World, owes};
+use crate::common::{World, owes};
 use wire::Difference;
 
 const SERVICES: &str = "

@@ -1,5 +1,4 @@
 //! Every keepalived configuration defines what it references, including those used while a virtual IP changes.
-#![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,5 @@
 //! Kubernetes in plans: the order of its parts, and the versions that may follow each other.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests, not only the tests themselves")]
-
 use std::collections::BTreeMap;
 
 use components::{At, Capability, ClusterFacts, Losses, Start};

@@ -1,12 +1,8 @@
 //! Laws that hold of every plan, whatever was observed.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
 use std::collections::BTreeSet;
 
-use common::{World, changed, edited, owes, stopped};
+use crate::common::{World, changed, edited, owes, stopped};
 use model::Preset;
 use planner::{Plan, Stage, desired};
 use proptest::prelude::*;

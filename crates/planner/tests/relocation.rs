@@ -1,10 +1,8 @@
 //! Which hosts a file moves, what is refused, and the order of the steps.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests")]
+use crate::common;
 
-mod common;
-
-use common::World;
+use crate::common::World;
 use components::ClusterFacts;
 use model::{Cluster, HostName, Preset};
 use planner::desired::Supply;

@@ -1,10 +1,6 @@
 //! A replicated database: bootstrapped once, restarted through its agents, never beside data of somebody else.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
-use common::{World, follower, line, owes, stopped};
+use crate::common::{World, follower, line, owes, stopped};
 use planner::Plan;
 use wire::database::replication::{FOUND_FLAG, Server, Status};
 use wire::facts::ReplicaFacts;

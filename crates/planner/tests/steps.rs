@@ -1,10 +1,8 @@
 //! Facts in, plan out.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+use crate::common;
 
-mod common;
-
-use common::{World, changed, edited, line, owes, primary, stopped, was_at};
+use crate::common::{World, changed, edited, line, owes, primary, stopped, was_at};
 use model::Preset;
 use planner::select::{Selection, select};
 use planner::{Plan, Stage};

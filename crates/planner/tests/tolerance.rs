@@ -1,10 +1,6 @@
 //! A plan says what it costs while it is carried out.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
-use common::{World, cluster, owes, stopped};
+use crate::common::{World, cluster, owes, stopped};
 use model::{HostName, Preset};
 use planner::tolerance::{of_plan, of_replacement};
 

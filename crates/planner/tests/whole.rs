@@ -1,13 +1,9 @@
 //! Files that no run can bring about: refused before anything is begun, and what is possible is not.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
-mod common;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use common::World;
+use crate::common::World;
 use model::{Cluster, Preset};
 use planner::preflight::refusals;
 use planner::select::Selection;

@@ -1,7 +1,5 @@
 //! Calculating takes time in proportion to the hosts, not to their square.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use rustix::time::{ClockId, clock_gettime};
 use survival::survey::{Question, survey};
 

@@ -1,7 +1,5 @@
 //! Reading Open-PSA models: names, expressions, common causes, what is broken; and writing them back.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests")]
-
 use std::path::Path;
 
 use survival::diagram::{Analysis, Limits};

@@ -1,8 +1,6 @@
 //! The promises of the source documents, as data: each claim of the requirements held against the margin and the
 //! smallest fatal sets of the example file that it is about.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests, not only the tests themselves")]
-
 use std::collections::BTreeSet;
 
 use components::{Capability, Losses, Rule};

@@ -1,8 +1,6 @@
 //! What `quorate survive` says of presets and examples, held against what can be calculated by hand or by trying
 //! everything.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use components::Capability::{self, Coordination, Database, Ingress};

@@ -1,7 +1,5 @@
 //! Histories made by hand.
 
-#![allow(clippy::unwrap_used, clippy::panic, dead_code)] // helpers of tests; each test file uses some of them
-
 use components::Capability;
 use drill::history::{Act, Client, Copy, Final, History, Kind, Operation, Outcome, Value};
 

@@ -1,6 +1,6 @@
 //! The bootstrap pair.
 
-use crate::findings;
+use crate::refused::findings;
 
 const EXAMPLE: &str = include_str!("../../../../examples/offline.yaml");
 const VIP: &str = "vip: 10.88.0.102, names: [bootstrap.example.com]";

@@ -1,6 +1,6 @@
 //! What Quorate does not deploy and takes into account.
 
-use crate::{BASE, DATABASE, case, findings};
+use crate::refused::{BASE, DATABASE, case, findings};
 
 #[test]
 fn storage() {

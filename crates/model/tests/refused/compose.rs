@@ -1,6 +1,6 @@
 //! Input pasted from a Compose file or `docker run` means the same as the file's own keys, or is refused with advice.
 
-use crate::{BASE, findings};
+use crate::refused::{BASE, findings};
 
 /// A file with one service that has these keys. `IMAGE` stands for a pinned image.
 pub fn file(keys: &str) -> String {

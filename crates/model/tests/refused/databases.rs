@@ -1,6 +1,6 @@
 //! The database: its modes, what lives in it, and where its backups go.
 
-use crate::{BASE, DATABASE, case, findings};
+use crate::refused::{BASE, DATABASE, case, findings};
 
 #[test]
 fn databases() {

@@ -1,6 +1,6 @@
 //! Addresses, who may hold them, and what stands behind them.
 
-use crate::{BASE, DATABASE, NODE1, PLATFORM, case, findings};
+use crate::refused::{BASE, DATABASE, NODE1, PLATFORM, case, findings};
 
 #[test]
 fn endpoints() {

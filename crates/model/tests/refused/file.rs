@@ -1,6 +1,6 @@
 //! What the file itself may not be.
 
-use crate::{BASE, case, findings};
+use crate::refused::{BASE, case, findings};
 
 #[test]
 fn shape() {
@@ -74,7 +74,7 @@ fn header() {
 #[test]
 fn who_is_told() {
     let with = |notify: &str| {
-        let text = format!("{}  notify: {notify}\n", crate::BASE);
+        let text = format!("{}  notify: {notify}\n", crate::refused::BASE);
         let problems = model::parse(&text).err().map(|problems| problems.0).unwrap_or_default();
         assert!(!format!("{problems:?}").contains("t0ken"), "{problems:?}");
         problems.iter().map(|problem| problem.code).collect::<Vec<_>>()

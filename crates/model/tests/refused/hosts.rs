@@ -2,7 +2,7 @@
 
 use model::mask_secrets;
 
-use crate::{BASE, DATABASE, NODE1, case, findings};
+use crate::refused::{BASE, DATABASE, NODE1, case, findings};
 
 #[test]
 fn networks() {

@@ -1,6 +1,6 @@
 //! Kubernetes.
 
-use crate::findings;
+use crate::refused::findings;
 
 const EXAMPLE: &str = include_str!("../fixtures/kubernetes-packages.yaml");
 

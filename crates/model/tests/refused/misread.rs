@@ -1,7 +1,7 @@
 //! Input that is accepted, with a warning that it probably does something else than intended.
 
-use crate::BASE;
-use crate::compose::file;
+use crate::refused::BASE;
+use crate::refused::compose::file;
 
 const TEXTS: [&str; 2] =
     [include_str!("../../../messages/locales/en/typed.ftl"), include_str!("../../../messages/locales/zh-CN/typed.ftl")];

@@ -2,7 +2,7 @@
 
 use model::Version;
 
-use crate::findings;
+use crate::refused::findings;
 
 fn file(keys: &str) -> String {
     include_str!("../fixtures/kubernetes-packages.yaml").replace("1.29.4", &format!("1.29.4, {keys}"))

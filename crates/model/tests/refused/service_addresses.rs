@@ -1,6 +1,6 @@
 //! Service addresses, and virtual IPs on service networks.
 
-use crate::findings;
+use crate::refused::findings;
 
 /// The codes that the example with three networks gets after these replacements.
 fn codes(replacements: &[(&str, &str)]) -> Vec<String> {

@@ -1,6 +1,6 @@
 //! Services that are run and published, and what stands in front of them.
 
-use crate::{BASE, PLATFORM, findings};
+use crate::refused::{BASE, PLATFORM, findings};
 
 const COMMAND: &str = "run: { command: [/bin/web] }";
 

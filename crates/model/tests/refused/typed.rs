@@ -1,6 +1,6 @@
 //! Files as people type them: the same cluster as from a clean file, or the cause at its place.
 
-use crate::{BASE, case, findings};
+use crate::refused::{BASE, case, findings};
 
 /// Takes the changes and expects the cluster of the unchanged file.
 #[track_caller]

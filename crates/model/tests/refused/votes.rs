@@ -1,6 +1,6 @@
 //! Numbers of members that a quorum would not gain from.
 
-use crate::{NODE1, NODE3, case};
+use crate::refused::{NODE1, NODE3, case};
 
 #[test]
 fn quorums() {

@@ -1,5 +1,4 @@
 //! A cluster as observed, built up in a few words: fresh or settled hosts, and then what is otherwise on them.
-#![allow(dead_code, reason = "each test file uses its part")]
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -3,7 +3,7 @@
 use model::Preset;
 use planner::health::State;
 
-use crate::{Probed, state_of};
+use crate::health::{Probed, state_of};
 
 fn without_links(hosts: &[&str]) -> Probed {
     let well = Probed::well(Preset::Networks).held("platform", &["node1"]).held("database", &["node1"]);

@@ -10,9 +10,9 @@ use planner::select::{Selection, select};
 use planner::steps::{Comparisons, plan};
 use planner::{Plan, Step, check, desired};
 
-use crate::database::{Database, State};
-use crate::etcd::{Refused, UNIT, World};
-use crate::guard::Guard;
+use crate::moves::database::{Database, State};
+use crate::moves::etcd::{Refused, UNIT, World};
+use crate::moves::guard::Guard;
 
 const RECOVERY: &str = "unit:quorate-galera-recover.service";
 /// Moments in which every server that can join has joined.
@@ -131,7 +131,7 @@ impl Site {
     /// Counts the moments in which a host has the database's name at an address that nobody is told to hold.
     fn look_for_the_database(&mut self) {
         let Some(between) = &self.former else { return };
-        let has = |machine: &crate::etcd::Machine, keys: &[&str], address: &str| {
+        let has = |machine: &crate::moves::etcd::Machine, keys: &[&str], address: &str| {
             machine.made.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
         };
         let there = || self.world.machines.iter().filter(|(host, _)| !self.struck.contains(host)).map(|(_, m)| m);
@@ -182,7 +182,7 @@ impl Site {
         let host = HostName::from(host);
         self.database.stop(&host, false);
         self.database.servers.remove(&host);
-        self.world.machines.insert(host, crate::etcd::Machine::default());
+        self.world.machines.insert(host, crate::moves::etcd::Machine::default());
     }
 
     /// Takes hosts out; where that is cut off, the same command is given again when everybody is back.

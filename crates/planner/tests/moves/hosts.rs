@@ -8,9 +8,9 @@ use wire::facts::EtcdMember;
 use wire::state::ClusterSecrets;
 use wire::{Change, ClusterState, Comparison, Difference, Fact, FactQuery, Facts, Resource, UnitEffect, UnitFacts};
 
-use crate::carry::Site;
-use crate::database::{Mode, State};
-use crate::etcd::{Refused, UNIT};
+use crate::moves::carry::Site;
+use crate::moves::database::{Mode, State};
+use crate::moves::etcd::{Refused, UNIT};
 
 const ENVIRONMENT: &str = "file:/etc/quorate/etcd/etcd.env";
 
@@ -87,7 +87,7 @@ impl Site {
 
     pub fn effect(&mut self, cluster: &Cluster, host: &HostName, resource: &Resource) -> Refused {
         // Every tick visits all simulated servers, so compute hosts get none.
-        if !host.as_str().starts_with(crate::large::COMPUTE) {
+        if !host.as_str().starts_with(crate::moves::large::COMPUTE) {
             self.on_database(host, resource)?;
         }
         match resource {
@@ -189,7 +189,7 @@ fn content(resource: &Resource) -> String {
     }
 }
 
-fn member(peer: &crate::etcd::Peer) -> EtcdMember {
+fn member(peer: &crate::moves::etcd::Peer) -> EtcdMember {
     EtcdMember {
         id: peer.id.to_string(),
         name: peer.name.clone(),

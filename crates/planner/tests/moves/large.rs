@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use planner::Plan;
 
-use crate::carry::Site;
-use crate::{Kind, file, names, voters};
+use crate::moves::carry::Site;
+use crate::moves::{Kind, file, names, voters};
 
 /// The prefix of the compute hosts' names.
 pub const COMPUTE: &str = "worker";
@@ -28,7 +28,9 @@ fn with_compute(hosts: usize) -> String {
 
 fn first_plan(hosts: usize) -> Plan {
     let (mut site, cluster) = (Site::default(), model::parse(&with_compute(hosts)).unwrap());
-    site.world.machines.extend(cluster.hosts.iter().map(|host| (host.name.clone(), crate::etcd::Machine::default())));
+    site.world
+        .machines
+        .extend(cluster.hosts.iter().map(|host| (host.name.clone(), crate::moves::etcd::Machine::default())));
     let (plan, refused) = site.plan(&cluster, &cluster);
     assert_eq!((plan.hosts().len(), refused), (hosts, vec![]));
     plan
@@ -46,6 +48,6 @@ fn a_thousand_hosts_are_deployed() {
     let mut site = Site::default();
     site.bring(&with_compute(1000), &[]);
     assert_eq!(voters(&site), names(&CONTROL));
-    let has_agent = |machine: &&crate::etcd::Machine| machine.made.contains_key("unit:quorate-agent.service");
+    let has_agent = |machine: &&crate::moves::etcd::Machine| machine.made.contains_key("unit:quorate-agent.service");
     assert_eq!(site.world.machines.values().filter(has_agent).count(), 1000);
 }

@@ -1,7 +1,5 @@
 //! What is refused, where the finding points, and that no finding repeats a secret.
 
-#![allow(clippy::expect_used, reason = "helpers of tests")]
-
 mod bootstrap;
 mod calculated;
 mod compose;

@@ -1,7 +1,5 @@
 //! Facts in, findings out: a sound set of hosts has none, and each thing that can be wrong is found by its name.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 mod build_disks;
 mod clocks;
 mod outside;

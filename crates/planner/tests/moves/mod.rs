@@ -2,8 +2,6 @@
 //! upgrades. At any moment a host may lose its power or the operator's program be killed; the next runs end what was begun, and all the time there is one etcd,
 //! and one database with every acknowledged write.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 mod carry;
 mod database;
 mod etcd;

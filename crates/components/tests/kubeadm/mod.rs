@@ -1,7 +1,5 @@
 //! What is written for the releases from 1.31 on has only fields that Kubernetes publishes, each of its type.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests, not only the tests themselves")]
-
 use components::{At, ClusterFacts};
 use serde_json::{Value, json};
 use wire::kubernetes::Work;

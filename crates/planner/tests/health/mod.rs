@@ -1,11 +1,7 @@
 //! What the probes saw in, what works and what more may fail out; and what the guard makes of it.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
-
 mod backups;
 mod capabilities;
-#[path = "../common/mod.rs"]
-mod common;
 mod endpoints;
 mod failsafe;
 mod impaired;
@@ -21,7 +17,7 @@ mod storage;
 
 use std::collections::BTreeMap;
 
-use common::{cluster, well};
+use crate::common::{cluster, well};
 use model::{Cluster, HostName, Preset};
 use planner::guard::{beside_maintenance, doubts, guard, hosts_to_probe};
 use planner::health::{ClusterReports, Health, State, health};

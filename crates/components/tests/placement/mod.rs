@@ -1,7 +1,5 @@
 //! API objects in, the failure tolerance of workloads out.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests, not only the tests themselves")]
-
 use components::Capability;
 use components::placement::{self, Collector, Placement};
 use model::{Cluster, HostName};

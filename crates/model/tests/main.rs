@@ -1,0 +1,9 @@
+//! The integration tests, as one executable, because each executable compiles and links the shared code again.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "helpers of tests")]
+
+mod hostile;
+mod presets;
+mod refused;
+mod schema;
+mod texts;

@@ -1,0 +1,20 @@
+//! The integration tests, as one executable, because each executable compiles and links the shared code again.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "helpers of tests")]
+
+mod balancer;
+mod bootstrap;
+mod check;
+mod common;
+mod growth;
+mod health;
+mod keepalived;
+mod kubernetes;
+mod laws;
+mod moves;
+mod preflight;
+mod relocation;
+mod replication;
+mod steps;
+mod tolerance;
+mod whole;

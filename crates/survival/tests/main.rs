@@ -1,0 +1,10 @@
+//! The integration tests, as one executable, because each executable compiles and links the shared code again.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "helpers of tests")]
+
+mod diagram;
+mod growth;
+mod margin;
+mod open_psa;
+mod promises;
+mod survey;
