@@ -20,6 +20,7 @@
 //! | `links` | additional networks |
 //! | [`faults`] | cuts and pauses as one nftables ruleset |
 //! | `host_faults` | stalling processes and exhausted inodes |
+//! | `containment` | keeps traffic on this machine, also after a lab is removed |
 //! | [`cgroup`] | one cgroup per host: kill and freeze |
 //! | [`disk`] | what distinguishes one host's disk from another's |
 //! | [`container`] | starting a host, running a command in it |
@@ -34,6 +35,7 @@ mod capacity;
 pub mod cgroup;
 pub mod command;
 pub mod container;
+mod containment;
 mod derived;
 pub mod disk;
 pub mod down;
@@ -63,6 +65,7 @@ pub mod up;
 pub mod vm;
 
 pub use command::Output;
+pub use containment::{blocked_subnets, unblock};
 pub use down::{down, down_all};
 pub use error::Error;
 pub use faults::{Cut, OPERATOR};

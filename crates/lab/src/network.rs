@@ -10,7 +10,7 @@ use nix::ifaddrs::getifaddrs;
 use crate::command::run;
 use crate::names::Names;
 use crate::options::candidate_subnets;
-use crate::{Error, Result};
+use crate::{Error, Result, containment};
 
 /// Subnets that are in use on the machine, each with who uses it.
 pub fn used_subnets() -> Vec<(Ipv4Net, String)> {
@@ -52,8 +52,9 @@ pub fn create_bridge(names: &Names, network: usize, subnet: Ipv4Net, operator: I
          link set dev {bridge} up\n",
         owner.display()
     );
+    containment::confine(subnet)?;
     run("creating the lab's bridge", "ip", &["-batch", "-"], script.as_bytes())?;
-    Ok(())
+    containment::disable_forwarding(&bridge)
 }
 
 /// Lays the cable of an emulated host: its machine's end is on the bridge before the host is there. A container's is

@@ -10,7 +10,7 @@ use crate::disk::Disk;
 use crate::error::IoContext;
 use crate::options::{HostSpec, check_hosts};
 use crate::state::{Kind, State, lab_subnets};
-use crate::{Error, Health, Lab, Result, network};
+use crate::{Error, Health, Lab, Result, containment, network};
 
 /// Arguments: the former and the new address, each with its prefix length, and the gateway.
 const READDRESS: &str = r#"set -eu
@@ -52,6 +52,7 @@ impl Lab {
         let mut next = State { subnet, operator: moved(self.state.operator), ..self.state.clone() };
         next.hosts.iter_mut().for_each(|host| host.address = moved(host.address));
         self.check_move(&next)?;
+        containment::confine(subnet)?;
         // The bridge keeps its former address too, so packets to the former subnet stay in this lab.
         let address = format!("{}/{}", next.operator, subnet.prefix_len());
         let words = ["address", "add", &address, "broadcast", "+", "dev", &self.names.bridge()];

@@ -206,6 +206,44 @@ fn a_lab_does_what_it_promises() {
     assert_eq!(traces(&names, &site), [] as [String; 0]);
 }
 
+/// In its own network namespace, and only with route lookups, so that a failure sends nothing anywhere.
+#[test]
+fn traffic_stays_on_the_machine_after_the_lab_is_removed() {
+    // A sweep in the machine's namespace would take this lab for a leftover, because it cannot see its bridge.
+    let _sweeping = sweeping();
+    let (_dir, site) = site();
+    // Building the hosts' root needs the machine's network.
+    drop(LabGuard::up(options(&site, "confined", 1)).unwrap());
+    let child = "mount -t sysfs sysfs /mnt && mount --bind /mnt/class/net /sys/class/net && \
+        mount --bind /mnt/devices/virtual/net /sys/devices/virtual/net && \
+        ip link add uplink up type bridge && ip route add default dev uplink && \
+        echo 1 > /proc/sys/net/ipv4/ip_forward && exec \"$0\" --exact checks_the_routes_of_a_lab --ignored";
+    let mut isolated = Command::new("unshare");
+    isolated.args(["--net", "--mount", "sh", "-c", child]).arg(std::env::current_exe().unwrap());
+    assert!(isolated.status().unwrap().success());
+}
+
+#[test]
+#[ignore = "a child process of another test"]
+fn checks_the_routes_of_a_lab() {
+    let (_dir, site) = site();
+    let leaves = |packet: &str| {
+        let route = Command::new("ip").args(["route", "get"]).args(packet.split(' ')).output().unwrap();
+        String::from_utf8_lossy(&route.stdout).contains("uplink")
+    };
+    let bridge = Names::new(&site.state, "confined").bridge();
+    for (subnet, is_blocked) in [("10.88.0.0/24", true), ("10.88.0.0/24", true), ("198.51.100.0/24", false)] {
+        let hosts = Hosts::Count(1, subnet.parse().ok());
+        let lab = LabGuard::up(Options { hosts, ..options(&site, "confined", 1) }).unwrap();
+        let host = lab.hosts()[0].address.to_string();
+        assert!(greets(&lab, "node1") && !leaves(&format!("203.0.113.1 from {host} iif {bridge}")));
+        drop(lab);
+        assert_eq!(leaves(&host), !is_blocked, "{subnet}");
+    }
+    lab::blocked_subnets().unwrap().into_iter().try_for_each(lab::unblock).unwrap();
+    assert!(leaves("10.88.0.11"));
+}
+
 #[test]
 fn labs_live_side_by_side() {
     // In directories of their own: what they share is the machine.

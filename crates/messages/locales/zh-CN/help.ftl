@@ -309,6 +309,7 @@ help-lab-move--subnet = 所有主机的新网段；默认选择空闲网段
 help-lab-heal--network = 只恢复这些主机与该网络的链路
 help-lab-status = 显示每台主机的状态：运行、冻结、隔离、关闭
 help-lab-down = 删除实验环境及其所有资源
+help-lab-down--unblock = 同时允许发往已删除实验环境网段的流量再次离开本机
 help-lab-down--all = 删除所有实验环境，包括崩溃后的残留
 help-maintenance = 让主机进入或退出维护模式
 help-maintenance-after =

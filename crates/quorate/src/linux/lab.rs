@@ -144,6 +144,9 @@ enum Action {
         /// Remove all labs, including leftovers from crashes
         #[arg(long)]
         all: bool,
+        /// Also let traffic to the subnets of removed labs leave this machine again
+        #[arg(long)]
+        unblock: bool,
     },
 }
 
@@ -237,18 +240,28 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         }
         Action::Supervise => lab::supervise(&site)?,
         Action::Status { json } => print_status(&open()?, *json)?,
-        Action::Down { all: true } => {
-            for name in lab::down_all(&site)? {
-                eprintln!("removed {name}");
-            }
-        }
-        Action::Down { all: false } => {
-            if !lab::down(&site, &args.name)? {
-                eprintln!("there was no lab named {}", args.name);
-            }
-        }
+        Action::Down { all, unblock } => down(&site, (!all).then_some(args.name.as_str()), unblock)?,
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// Removes the named lab, or all labs.
+fn down(site: &Site, name: Option<&str>, unblock: bool) -> Result<(), Error> {
+    let blocked_before = lab::blocked_subnets()?;
+    match name {
+        Some(name) if !lab::down(site, name)? => eprintln!("there was no lab named {name}"),
+        Some(_) => {}
+        None => lab::down_all(site)?.iter().for_each(|name| eprintln!("removed {name}")),
+    }
+    for subnet in lab::blocked_subnets()? {
+        if unblock {
+            lab::unblock(subnet)?;
+            eprintln!("unblocked {subnet}");
+        } else if !blocked_before.contains(&subnet) {
+            eprintln!("traffic to {subnet} stays blocked; to reach real hosts there, repeat this with --unblock");
+        }
+    }
+    Ok(())
 }
 
 /// The hosts of a cluster file, as lab hosts.
