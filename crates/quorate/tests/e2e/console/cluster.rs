@@ -13,7 +13,7 @@ const KEY: &str = "  console: {}\n  endpoints:\n";
 const UNIT: &str = "quorate-console";
 const PASSWORD: &str = "console/password";
 
-struct Client {
+pub struct Client {
     agent: ureq::Agent,
     token: String,
 }
@@ -34,7 +34,7 @@ impl Client {
         Self { agent: config.build().into(), token: String::new() }
     }
 
-    fn signed_in(demo: &Demo) -> Self {
+    pub fn signed_in(demo: &Demo) -> Self {
         let mut client = Self::new(demo);
         assert_eq!(client.sign_in(&demo.platform_vip(), &demo.password(PASSWORD)), 200);
         client
@@ -60,7 +60,7 @@ impl Client {
 
     /// Waits for a status that satisfies `holds`, and returns it.
     #[track_caller]
-    fn await_status(&self, address: &str, holds: impl Fn(&Value) -> bool) -> Value {
+    pub fn await_status(&self, address: &str, holds: impl Fn(&Value) -> bool) -> Value {
         let begun = Instant::now();
         loop {
             let (_, live) = self.get(address, "status");

@@ -1,5 +1,5 @@
 //! The web console on lab hosts.
 
 mod browser;
-mod cluster;
+pub mod cluster;
 mod runs;

@@ -67,7 +67,7 @@ pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[E
         }
     }
     let causes = Vec::from_iter(causes(&history).map(|cause| cause["code"].as_str().unwrap()));
-    println!("history outages: {} {causes:?}", scene.describe(&outages(&history, &recording.period())));
+    println!("history outages: {} {causes:?}", scene.describe(&outages(&history, &["database"], &recording.period())));
     problems.extend(disagreements(scene, recording, &history));
 
     let (has_long_gap, gaps) = (!recording.gaps(PAUSE_MS).is_empty(), recording.gaps(1000));
@@ -94,7 +94,7 @@ fn count_pauses(gaps: &[Range<i64>]) -> usize {
 }
 
 fn disagreements(scene: &Scene, recording: &Recording, history: &Value) -> Vec<String> {
-    let outages = outages(history, &recording.period());
+    let outages = outages(history, &["database"], &recording.period());
     let unmatched = |periods: &[Range<i64>], others: &[Range<i64>], problem: &str| {
         let differs = |period: &&Range<i64>| period.end - period.start - overlap_ms(period, others) > TOLERANCE_MS;
         let found: Vec<_> = periods.iter().filter(differs).cloned().collect();
@@ -109,9 +109,9 @@ fn disagreements(scene: &Scene, recording: &Recording, history: &Value) -> Vec<S
     problems.into_iter().flatten().collect()
 }
 
-/// The database's outages within a period.
-fn outages(history: &Value, period: &Range<i64>) -> Vec<Range<i64>> {
-    let all = list(&history["incidents"]).flat_map(database_outages).map(|outage| {
+/// The outages of some capabilities or services within a period.
+pub fn outages(history: &Value, components: &[&str], period: &Range<i64>) -> Vec<Range<i64>> {
+    let all = list(&history["incidents"]).flat_map(|incident| outages_of(incident, components)).map(|outage| {
         let start_ms = outage["startedMs"].as_i64().unwrap();
         start_ms.max(period.start)..outage["durationMs"].as_i64().map_or(i64::MAX, |ms| start_ms + ms)
     });
@@ -119,17 +119,17 @@ fn outages(history: &Value, period: &Range<i64>) -> Vec<Range<i64>> {
 }
 
 fn causes(history: &Value) -> impl Iterator<Item = &Value> {
-    list(&history["incidents"]).filter(|it| database_outages(it).next().is_some()).map(|it| &it["cause"])
+    list(&history["incidents"]).filter(|it| outages_of(it, &["database"]).next().is_some()).map(|it| &it["cause"])
 }
 
-fn database_outages(incident: &Value) -> impl Iterator<Item = &Value> {
-    list(&incident["outages"]).filter(|outage| outage["component"] == "database")
+fn outages_of<'a>(incident: &'a Value, components: &[&str]) -> impl Iterator<Item = &'a Value> {
+    list(&incident["outages"]).filter(|outage| components.iter().any(|name| outage["component"] == *name))
 }
 
 fn list(array: &Value) -> impl Iterator<Item = &Value> {
     array.as_array().unwrap().iter()
 }
 
-fn overlap_ms(period: &Range<i64>, others: &[Range<i64>]) -> i64 {
+pub fn overlap_ms(period: &Range<i64>, others: &[Range<i64>]) -> i64 {
     others.iter().map(|other| (other.end.min(period.end) - other.start.max(period.start)).max(0)).sum()
 }

@@ -28,18 +28,29 @@ pub struct Recording {
 
 impl Client {
     pub fn start(scene: &Scene) -> Self {
+        Self::with_sessions(|timeout| {
+            let (address, password, mut open) = (scene.demo.database_vip(), scene.password.clone(), None);
+            move |value| {
+                // A literal, so that the client's packets are large too.
+                let insert = format!("INSERT INTO written VALUES ({value}, '{}')", "x".repeat(2048));
+                open = open.take().or_else(|| connect_patiently(&address, &password, timeout).ok());
+                open.take_if(|connection| connection.query_drop(insert).is_err());
+                open.is_some()
+            }
+        })
+    }
+
+    /// A session gets a timeout. It sends each value, and returns whether that was acknowledged.
+    pub fn with_sessions<S: FnMut(u64) -> bool + Send + 'static>(session: impl Fn(Duration) -> S) -> Self {
         let client = Self(Arc::default());
-        for (session, timeout) in (0..).zip(TIMEOUTS) {
-            let (address, password) = (scene.demo.database_vip(), scene.password.clone());
-            let (recording, mut open) = (Arc::downgrade(&client.0), None);
+        for (number, timeout) in (0..).zip(TIMEOUTS) {
+            let (recording, mut send) = (Arc::downgrade(&client.0), session(timeout));
             std::thread::spawn(move || {
                 while recording.strong_count() > 0 {
-                    let value = now_ms().unsigned_abs() * 10 + session;
-                    // A literal, so that the client's packets are large too.
-                    let insert = format!("INSERT INTO written VALUES ({value}, '{}')", "x".repeat(2048));
-                    open = open.or_else(|| connect_patiently(&address, &password, timeout).ok());
-                    open.take_if(|connection| connection.query_drop(insert).is_err());
-                    if let Some(recording) = recording.upgrade().filter(|_| open.is_some()) {
+                    let value = now_ms().unsigned_abs() * 10 + number;
+                    if send(value)
+                        && let Some(recording) = recording.upgrade()
+                    {
                         let mut recording = recording.lock().unwrap();
                         recording.acknowledged.push(value);
                         recording.times_ms.push(now_ms());

@@ -2,12 +2,12 @@
 //!
 //! `SITUATIONS=mtu,dump` selects rows of the table.
 
-mod checks;
-mod client;
+pub mod checks;
+pub mod client;
 mod disks;
 mod hosts;
 mod network;
-mod scene;
+pub mod scene;
 mod statements;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -19,13 +19,13 @@ use crate::support::timed;
 
 /// The name, the fault, and the expectations with replication and with Galera (`None`: the row does not apply).
 /// Every row must also end healthy, lose no acknowledged write, and have a history that agrees with the client.
-type Situation = (&'static str, fn(&mut Scene), Option<&'static [Expect]>, Option<&'static [Expect]>);
+pub type Situation = (&'static str, fn(&mut Scene), Option<&'static [Expect]>, Option<&'static [Expect]>);
 
 const BLOCKED: Expect = Cause("history-writes-blocked");
 const AGENT_DOWN: Expect = Cause("history-writer-agent-down");
 const HOST_DOWN: Expect = Cause("history-writer-host-down");
 
-const SITUATIONS: &[Situation] = &[
+pub const SITUATIONS: &[Situation] = &[
     ("reset-master", statements::reset_binary_log, Some(&[Repair]), None),
     ("semi-sync-timeout", network::shorten_timeout_and_partition, Some(&[Repair]), None),
     ("inodes", disks::exhaust_inodes, Some(&[]), Some(&[])),
@@ -117,6 +117,7 @@ fn run_table(mode: Mode) {
 
 /// Returns the problems.
 fn run(scene: &mut Scene, fault: fn(&mut Scene), expected: &[Expect]) -> Vec<String> {
+    scene.await_quiet();
     scene.begin();
     let before = checks::Servers::read(scene);
     let client = Client::start(scene);
@@ -136,7 +137,7 @@ fn run(scene: &mut Scene, fault: fn(&mut Scene), expected: &[Expect]) -> Vec<Str
 }
 
 /// Turns a panic into its message.
-fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let literal = panic.downcast_ref::<&str>().map(ToString::to_string);
         panic.downcast_ref::<String>().cloned().or(literal).unwrap_or_default()

@@ -54,6 +54,11 @@ impl Scene {
         let filesystems = vec!["/var/lib/mysql=4096M".parse().unwrap()];
         let demo = Demo::of_options(file, Options { filesystems, ..options(name, HOSTS.len()) });
         demo.apply().expect(0);
+        Self::new(demo, mode)
+    }
+
+    /// The first three hosts of the deployed cluster must be the database's members.
+    pub fn new(demo: Demo, mode: Mode) -> Self {
         let scene =
             Self { password: demo.password("platform"), demo, mode, writer: "", member: "", begun_ms: now_ms() };
         scene.sql(scene.find_writer(&HOSTS), TABLES);
@@ -64,8 +69,8 @@ impl Scene {
         scene
     }
 
-    pub fn begin(&mut self) {
-        // An incident attracts new failures for ten seconds after its end, and would lend them its cause.
+    /// An incident attracts new failures for ten seconds after its end, and would lend them its cause.
+    pub fn await_quiet(&self) {
         let mut ends = None;
         eventually("the earlier incidents are resolved", LIMIT, || {
             let history = self.history();
@@ -75,6 +80,9 @@ impl Scene {
         });
         let left_ms = ends.unwrap().into_iter().max().map_or(0, |end_ms| end_ms + 11_000 - now_ms());
         std::thread::sleep(Duration::from_millis(left_ms.try_into().unwrap_or(0)));
+    }
+
+    pub fn begin(&mut self) {
         self.writer = self.find_writer(&HOSTS);
         let sync = (self.mode == Mode::Replication).then(|| self.demo.pair().1);
         let holder = self.demo.primary();

@@ -1,48 +1,102 @@
-//! Runs the workflows one after another on clusters that combine many features, while a client writes.
+//! Runs every workflow as a named stage on clusters that combine all features, under client traffic.
 //!
-//! `STAGES=backup,lost-host` selects stages.
+//! `STAGES=restore,lost-host` selects stages.
 
+mod changes;
+mod coverage;
+mod data;
+mod growth;
+mod hosts;
+mod inspection;
+mod maintenance;
+mod observe;
 mod site;
-mod stages;
+mod soak;
 
-use self::site::{Operator, Site};
-use crate::support::timed;
-use crate::support::writer::Writer;
+use self::observe::Impact::{self, Handover, Outage, Seamless};
+use self::site::Operator::{self, First, Second};
+use self::site::Site;
+use crate::everyday::attempt;
+use crate::everyday::scene::Mode;
 
-/// A stage receives a healthy cluster and must leave it healthy.
-type Stage = (&'static str, Operator, fn(&mut Site));
+/// The name, the operator, the allowed impact, the steps, and the commands that they must run.
+///
+/// A stage receives a healthy cluster, and leaves it healthy and with the same hosts, so that stages run in any order.
+type Stage = (&'static str, Operator, Impact, fn(&mut Site), &'static str);
 
+#[rustfmt::skip]
 const STAGES: &[Stage] = &[
-    ("backup", Operator::Second, stages::back_up),
-    ("service-update", Operator::First, stages::update_service),
-    ("stuck-run", Operator::First, stages::operate_during_a_stuck_run),
-    ("service-host-maintenance", Operator::Second, stages::maintain_a_service_host),
-    ("database-host-maintenance", Operator::First, stages::maintain_a_database_host),
-    ("lost-host", Operator::Second, stages::replace_a_lost_host),
+    ("inspect", Second, Seamless, inspection::inspect,
+        "check, plan, status, history, logs, node list, node ok-to-stop, service list, db status, db verify, \
+         config show, config diff, config revisions, support-bundle"),
+    ("service-update", First, Seamless, changes::update_service, "apply"),
+    ("service-restart", Second, Handover, changes::restart_services, "service restart"),
+    ("setting", Second, Handover, changes::change_setting, "apply"),
+    ("restore", Second, Handover, data::restore_table, "db backup, db search, db restore"),
+    ("files-restore", Second, Seamless, data::restore_files, "storage backup, storage restore"),
+    ("import", First, Seamless, data::import, "db import, db cutover"),
+    ("passwords", First, Seamless, changes::rotate_passwords, "secret rotate, secret show"),
+    ("stuck-run", First, Handover, maintenance::operate_during_a_stuck_run, "node undrain"),
+    ("drain", Second, Handover, maintenance::drain_the_writer, "node drain, db pause, db resume"),
+    ("replicas", Second, Handover, data::switch_over_and_rebuild, "db switchover, db reinit"),
+    ("forced-failover", First, Outage, data::force_a_failover, "db failover"),
+    ("service-host-maintenance", Second, Seamless, maintenance::maintain_a_service_host, "maintenance exit"),
+    ("database-host-maintenance", First, Handover, maintenance::maintain_a_database_host, "maintenance enter"),
+    ("reboot", Second, Handover, maintenance::reboot, "node reboot"),
+    ("upgrade", First, Handover, changes::upgrade, "upgrade"),
+    ("drill", First, Outage, inspection::drill, "drill"),
+    ("add-host", First, Handover, hosts::add_and_remove, "node add, node remove"),
+    ("rename", Second, Handover, hosts::rename, "node rename"),
+    ("readdress", First, Outage, hosts::readdress, "node readdress"),
+    ("lost-host", Second, Outage, hosts::replace_lost_and_running, "node replace, node clean"),
+    ("authorities", First, Handover, changes::rotate_authorities, "secret rotate"),
+    ("etcd-restore", Second, Outage, data::restore_etcd, "snapshot take, snapshot list, snapshot save, snapshot restore"),
 ];
+const REPLICATION_ONLY: [&str; 2] = ["replicas", "forced-failover"];
+/// Always last, because it deletes the history.
+const DESTROY: &str = "destroy";
 
 #[test]
 fn replication() {
-    run_stages(Site::deploy("e2e-lifecycle-repl", "replication"));
+    run_stages("e2e-lifecycle-repl", Mode::Replication);
 }
 
 #[test]
 fn galera() {
-    run_stages(Site::deploy("e2e-lifecycle-galera", "galera"));
+    run_stages("e2e-lifecycle-galera", Mode::Galera);
 }
 
-fn run_stages(mut site: Site) {
-    let find = |name: &str| STAGES.iter().find(|stage| stage.0 == name).unwrap_or_else(|| panic!("no stage {name}"));
-    let stages: Vec<_> = match std::env::var("STAGES") {
-        Ok(names) => names.split(',').map(find).collect(),
-        Err(_) => STAGES.iter().collect(),
-    };
-    for &(name, operator, stage) in stages {
-        println!("=== {name}");
-        let writer = Writer::start(&site.demo);
-        writer.write(10, site::LIMIT);
-        timed(name, || site.operate_as(operator, stage));
-        writer.write(10, site::LIMIT);
-        site.verify(&writer.stop());
+fn stages(mode: Mode) -> impl Iterator<Item = &'static Stage> {
+    STAGES.iter().filter(move |stage| mode == Mode::Replication || !REPLICATION_ONLY.contains(&stage.0))
+}
+
+fn run_stages(lab: &str, mode: Mode) {
+    let all = Vec::from_iter(STAGES.iter().map(|stage| stage.0).chain([DESTROY]));
+    let selection = std::env::var("STAGES").unwrap_or_else(|_| all.join(","));
+    let names = Vec::from_iter(selection.split(','));
+    assert!(names.iter().all(|name| all.contains(name)), "STAGES must name some of {all:?}");
+    let (mut cluster, mut failed) = (None, vec![]);
+    for stage in names.iter().filter_map(|name| stages(mode).find(|stage| stage.0 == *name)) {
+        if !run_stage(cluster.get_or_insert_with(|| Site::deploy(lab, mode)), stage) {
+            failed.push(stage.0);
+            // A cluster that has not recovered would fail the later stages too.
+            cluster.take_if(|site| attempt(|| (site.run("status"), site.demo.nothing_to_do(), site.begin())).is_err());
+        }
     }
+    if names.contains(&DESTROY) {
+        let site = cluster.get_or_insert_with(|| Site::deploy(lab, mode));
+        failed.extend(site.operate_as(Second, hosts::destroy).is_err().then_some(DESTROY));
+    }
+    assert!(failed.is_empty(), "failed stages: {failed:?}");
+}
+
+fn run_stage(site: &mut Site, &(name, operator, impact, steps, commands): &Stage) -> bool {
+    site.observe(name, operator, impact, |site| {
+        site.demo.commands.lock().unwrap().clear();
+        steps(site);
+        let ran = site.demo.commands.lock().unwrap().clone();
+        for command in commands.split(", ") {
+            assert!(ran.iter().any(|line| line.starts_with(command)), "the stage did not run `{command}`");
+        }
+    })
 }

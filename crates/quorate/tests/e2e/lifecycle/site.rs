@@ -1,61 +1,21 @@
-//! A cluster with a time zone, backups and services from local files, and the checks after each stage.
+//! The two fully configured clusters, and their two operators.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::time::Duration;
+use std::ops::{Deref, DerefMut};
+use std::path::PathBuf;
 
-use mysql::prelude::Queryable;
+use lab::Options;
 
+use crate::everyday::attempt;
+use crate::everyday::scene::{Mode, Scene};
+use crate::monitoring::notify::{Inbox, TOKEN, http};
+use crate::networks::FIREWALL;
+use crate::support::prometheus::Prometheus;
 use crate::support::web::told;
-use crate::support::writer::{Written, connect};
-use crate::support::{Demo, eventually};
+use crate::support::{CALLABLE, Demo, Ended, options};
 
-pub const LIMIT: Duration = Duration::from_secs(120);
-/// Runs the published service. As the sixth host, it takes no part in the agents' exchange of reports.
-pub const SERVICE_HOST: &str = "node6";
-/// Not in the cluster file.
-pub const SPARE: &str = "node7";
-
-const FILE: &str = r#"apiVersion: quorate.dev/v1alpha1
-kind: Cluster
-metadata: { name: demo }
-spec:
-  ssh: { user: root, keyFile: ~/.ssh/id_ed25519 }
-  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
-  hosts:
-    - { name: node1, address: 10.88.0.11, roles: [control, gateway, database] }
-    - { name: node2, address: 10.88.0.12, roles: [control, gateway, database] }
-    - { name: node3, address: 10.88.0.13, roles: [control, gateway, database] }
-    - { name: node4, address: 10.88.0.14, roles: [compute] }
-    - { name: node5, address: 10.88.0.15, roles: [compute] }
-    - { name: node6, address: 10.88.0.16, roles: [compute] }
-  endpoints:
-    - { name: platform, vip: 10.88.0.100, names: [platform.example.com] }
-    - { name: database, vip: 10.88.0.101 }
-  database:
-    MODE: {}
-    timeZone: Asia/Shanghai
-    schemas: [{ name: platform }]
-  services:
-    - name: web
-      hosts: [node1, node6]
-      health: { http: /ping }
-      publish: [{ port: 8080 }]
-      run:
-        command: [/bin/sh, /opt/web/run]
-        env: { HOST: "{{ host.name }}" }
-        files: { /opt/web: { source: dist } }
-    - name: job
-      role: control
-      run:
-        command: [/bin/sh, /opt/job.sh]
-        files: { /opt/job.sh: { source: job.sh } }
-"#;
-const BACKUPS: &str = "    backup: { to: { directory: { host: node1, path: /srv/backup } } }\n    schemas:";
-/// The entries of the first operator's directory that the second one lacks.
-const PRIVATE: [&str; 3] = ["state", "dist", "job.sh"];
-
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operator {
     /// Deployed the cluster.
     First,
@@ -64,70 +24,155 @@ pub enum Operator {
 }
 
 pub struct Site {
-    pub demo: Demo,
-    pub is_replicated: bool,
-    version: u32,
+    // Before the scene, so that it stops before the lab does.
+    pub prometheus: Prometheus,
+    pub notifications: Inbox,
+    scene: Scene,
+    /// Runs only the published service.
+    pub service_host: &'static str,
+    /// A lab host that is not in the cluster file.
+    pub spare: &'static str,
+    serial: u32,
+}
+
+impl Deref for Site {
+    type Target = Scene;
+
+    fn deref(&self) -> &Scene {
+        &self.scene
+    }
+}
+
+impl DerefMut for Site {
+    fn deref_mut(&mut self) -> &mut Scene {
+        &mut self.scene
+    }
 }
 
 impl Site {
-    /// `mode` is the database's key in the cluster file.
-    pub fn deploy(name: &str, mode: &str) -> Self {
-        let demo = Demo::with(name, &FILE.replace("MODE", mode), 7);
-        demo.add_backups("    schemas:", BACKUPS);
+    pub fn deploy(name: &str, mode: Mode) -> Self {
+        let filesystems = Vec::from(["/var/lib/mysql=4096M", "/srv/glusterfs=1G"].map(|it| it.parse().unwrap()));
+        let lab = |hosts| Options { filesystems, ..options(name, hosts) };
+        let (demo, service_host, spare) = match mode {
+            Mode::Replication => {
+                let networks = ["service", "management"];
+                (Demo::with_networks(include_str!("replication.yaml"), networks, lab(7)), "node6", "node7")
+            }
+            Mode::Galera => (Demo::of_options(include_str!("galera.yaml"), lab(5)), "node4", "node5"),
+        };
+        let common = include_str!("common.yaml").replace("SERVICE_HOST", service_host);
+        demo.append(&common.replace("STORE_VIP", &(demo.vip_prefix() + "105")));
+        demo.add_backups("backup:", "backup:");
         demo.sh("node1", "mkdir /srv/backup");
-        fs::create_dir(demo.directory().join("dist")).unwrap();
-        fs::write(demo.directory().join("dist/server.py"), include_str!("../fixtures/server.py")).unwrap();
-        fs::write(demo.directory().join("job.sh"), "exec sleep infinity\n").unwrap();
-        let mut site = Self { demo, is_replicated: mode == "replication", version: 0 };
-        site.release();
-        site.demo.apply().expect(0);
-        site
+        let notifications = Inbox::default();
+        write_inputs(&demo, notifications.serve(&demo, http));
+        let preparation = match mode {
+            Mode::Replication => {
+                FIREWALL.replace("OPERATOR", &demo.lab.operator().to_string()) + "; systemctl enable nftables"
+            }
+            Mode::Galera => {
+                let image = crate::image::image_for("lifecycle", &[&fs::read_to_string(demo.file()).unwrap()]);
+                std::os::unix::fs::symlink(image, private(&demo, "engines.img")).unwrap();
+                CALLABLE.to_owned()
+            }
+        };
+        demo.lab.hosts().iter().for_each(|host| drop(demo.sh(&host.name, &preparation)));
+        demo.apply().expect(0);
+        let prometheus = Prometheus::with_discovery(&demo);
+        Self { prometheus, notifications, scene: Scene::new(demo, mode), service_host, spare, serial: 0 }
+    }
+
+    /// Runs a command that must succeed at the first attempt.
+    #[track_caller]
+    pub fn run(&self, line: &str) -> Ended {
+        self.try_run(line).expect(0)
+    }
+
+    #[track_caller]
+    pub fn try_run(&self, line: &str) -> Ended {
+        self.demo.run(&Vec::from_iter(line.split_whitespace()))
+    }
+
+    /// For unique names, because the soak repeats stages.
+    pub fn next_serial(&mut self) -> u32 {
+        self.serial += 1;
+        self.serial
     }
 
     /// Changes the local source of the published service, and returns the version that it will report.
     pub fn release(&mut self) -> String {
-        self.version += 1;
-        let script = format!("VERSION={} exec python3 /opt/web/server.py 8080\n", self.version);
-        fs::write(self.demo.directory().join("dist/run"), script).unwrap();
-        self.version.to_string()
+        let version = self.next_serial();
+        write_version(&self.demo, version);
+        version.to_string()
+    }
+
+    /// Changes a database setting that needs a rolling restart, and returns its value.
+    pub fn edit_setting(&mut self) -> String {
+        // Records the revision on which the edit is based.
+        self.run("status");
+        let (old, new) = (self.sql("node1", "SELECT @@innodb_open_files"), 1000 + self.next_serial());
+        self.demo.edit(&format!("innodb_open_files: {old}"), &format!("innodb_open_files: {new}"));
+        new.to_string()
+    }
+
+    pub fn path(&self, name: &str) -> String {
+        self.demo.directory().join(name).display().to_string()
     }
 
     pub fn gateway(&self) -> String {
         format!("{}:80", self.demo.platform_vip())
     }
 
+    /// A lab host as `node add` and `node replace` take it.
+    pub fn new_host(&self, name: &str) -> String {
+        let host = self.demo.lab.host(name).unwrap();
+        let links: String =
+            ['+', '@'].iter().zip(host.links.values()).map(|(sign, it)| format!("{sign}{it}")).collect();
+        format!("{name}={}{links}", host.address)
+    }
+
     /// The values of a field in the responses of all instances that the gateway uses.
+    #[track_caller]
     pub fn responses(&self, field: &str) -> Vec<String> {
-        let values: BTreeSet<_> = (0..8).map(|_| told(&self.gateway())[field].as_str().unwrap().to_owned()).collect();
+        let values: BTreeSet<_> = (0..16).map(|_| told(&self.gateway())[field].as_str().unwrap().to_owned()).collect();
         values.into_iter().collect()
     }
 
-    pub fn operate_as(&mut self, operator: Operator, stage: fn(&mut Self)) {
+    /// Returns the message of a panic.
+    pub fn operate_as(&mut self, operator: Operator, work: impl FnOnce(&mut Self)) -> Result<(), String> {
         if operator == Operator::First {
-            return stage(self);
+            return attempt(|| work(self));
         }
-        let directory = self.demo.directory().to_owned();
-        let paths = PRIVATE.map(|name| (directory.join(name), directory.join(format!("{name}.first"))));
+        let paths = ["state", "private"].map(|name| (self.path(name), self.path(&format!("{name}.first"))));
         paths.iter().for_each(|(path, hidden)| fs::rename(path, hidden).unwrap());
-        stage(self);
+        fs::create_dir(self.demo.state()).unwrap();
+        let result = attempt(|| work(self));
         fs::remove_dir_all(self.demo.state()).unwrap();
         paths.iter().for_each(|(path, hidden)| fs::rename(hidden, path).unwrap());
+        result
     }
+}
 
-    pub fn await_health(&self) {
-        eventually("the cluster is healthy", LIMIT, || self.demo.status().code == 0);
-    }
+fn private(demo: &Demo, name: &str) -> PathBuf {
+    demo.directory().join("private").join(name)
+}
 
-    /// The cluster is healthy and converged, and every member has every acknowledged write.
-    pub fn verify(&self, written: &Written) {
-        self.demo.status().expect(0);
-        self.demo.nothing_to_do();
-        assert_eq!(self.responses("HOST"), ["node1", SERVICE_HOST]);
-        for member in self.demo.cluster().database_members() {
-            written.assert_on(&self.demo, member.name.as_str());
-        }
-        // The next stage's client starts with the same values.
-        let mut session = connect(&self.demo.database_vip(), &self.demo.password("platform")).unwrap();
-        session.query_drop("DELETE FROM written").unwrap();
+fn write_inputs(demo: &Demo, hook_port: u16) {
+    fs::create_dir_all(private(demo, "dist")).unwrap();
+    let own = rcgen::generate_simple_self_signed(["platform.example.com".to_owned()]).unwrap();
+    for (name, text) in [
+        ("dist/server.py", include_str!("../fixtures/server.py")),
+        ("store.py", include_str!("store.py")),
+        ("password", "the-password-of-platform"),
+        ("hook", &format!("http://{}:{hook_port}/hook?key={TOKEN}", demo.lab.operator())),
+        ("site.crt", &own.cert.pem()),
+        ("site.key", &own.signing_key.serialize_pem()),
+    ] {
+        fs::write(private(demo, name), text).unwrap();
     }
+    write_version(demo, 0);
+}
+
+fn write_version(demo: &Demo, version: u32) {
+    fs::write(private(demo, "dist/run"), format!("VERSION={version} exec python3 /opt/web/server.py 8080\n")).unwrap();
 }

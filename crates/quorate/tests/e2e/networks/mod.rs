@@ -32,7 +32,7 @@ const SINGLETON: &str = "  firewall: managed
 ";
 
 /// Admits SSH, and this machine on the cluster network, where a drill runs its clients.
-const FIREWALL: &str = "cat > /etc/nftables.conf <<END
+pub const FIREWALL: &str = "cat > /etc/nftables.conf <<END
 table inet filter {
   chain input {
     type filter hook input priority 0; policy drop;
@@ -51,12 +51,12 @@ impl Demo {
         if self.lab.networks().is_empty() { self.prefix() } else { self.network_prefix(1) }
     }
 
-    fn network_prefix(&self, number: usize) -> String {
+    pub fn network_prefix(&self, number: usize) -> String {
         self.lab.networks()[number - 1].subnet.network().to_string().trim_end_matches('0').to_owned()
     }
 
     /// A lab with two additional networks, which the file has as 10.88.1.0/24 and 10.88.2.0/24.
-    fn with_networks(file: &str, names: [&str; 2], options: Options) -> Self {
+    pub fn with_networks(file: &str, names: [&str; 2], options: Options) -> Self {
         let networks = names.map(|name| name.parse().unwrap()).into();
         let demo = Self::of_options(file, Options { networks, ..options });
         (1..=2).for_each(|number| demo.edit(&format!("10.88.{number}."), &demo.network_prefix(number)));

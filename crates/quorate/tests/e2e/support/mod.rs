@@ -35,7 +35,7 @@ use crate::support::writer;
 pub const HOSTS: [&str; 3] = ["node1", "node2", "node3"];
 
 /// Makes the engines' own clients callable by name, as tests call them.
-const CALLABLE: &str = "for p in etcdctl mariadb mariadb-admin mariadb-binlog mariadb-dump mariadbd; do \
+pub const CALLABLE: &str = "for p in etcdctl mariadb mariadb-admin mariadb-binlog mariadb-dump mariadbd; do \
                         ln -sf /opt/quorate/bin/$p /usr/local/bin/$p; done";
 
 /// Asks a host's own etcd member.
@@ -64,6 +64,8 @@ pub struct Demo {
     pub program: PathBuf,
     /// The last command, with what it said.
     pub last: Mutex<String>,
+    /// The arguments of all commands so far.
+    pub commands: Mutex<Vec<String>>,
 }
 
 impl Demo {
@@ -130,7 +132,13 @@ impl Demo {
         let emulated = lab.hosts().iter().any(|host| host.kind == lab::Kind::Vm);
         let release = std::env::var_os("QUORATE_RELEASE").filter(|_| emulated);
         let program = release.map_or_else(|| env!("CARGO_BIN_EXE_quorate").into(), PathBuf::from);
-        let demo = Self { lab, program, directory: tempfile::tempdir().unwrap(), last: Mutex::default() };
+        let demo = Self {
+            lab,
+            program,
+            directory: tempfile::tempdir().unwrap(),
+            last: Mutex::default(),
+            commands: Mutex::default(),
+        };
         std::fs::create_dir(demo.host_binaries()).unwrap();
         if let Some(binary) = std::env::var_os("QUORATE_RELEASE_AARCH64").filter(|_| emulated) {
             std::os::unix::fs::symlink(binary, demo.host_binaries().join("quorate-linux-aarch64")).unwrap();
@@ -212,6 +220,7 @@ impl Demo {
 
     /// The program with these words and another cluster file.
     pub fn command_on(&self, file: &Path, words: &[&str]) -> Command {
+        self.commands.lock().unwrap().push(words.join(" "));
         let mut command = Command::new(&self.program);
         command
             .args(words)

@@ -47,6 +47,29 @@ impl Prometheus {
         Self::start(demo)
     }
 
+    /// Runs the rules unchanged, and follows the hosts that [`Prometheus::discover`] finds.
+    pub fn with_discovery(demo: &Demo) -> Self {
+        let settings = json!({
+            "global": { "scrape_interval": HOLD, "evaluation_interval": HOLD },
+            "rule_files": ["rules.yml"],
+            "scrape_configs": [
+                { "job_name": "quorate", "honor_labels": true, "file_sd_configs": [{ "files": ["targets.json"] }] },
+            ],
+        });
+        fs::write(demo.directory().join("rules.yml"), printed(demo, &["alerts"]).stdout).unwrap();
+        fs::write(demo.directory().join("prometheus.yml"), settings.to_string()).unwrap();
+        Self::discover(demo);
+        Self::start(demo)
+    }
+
+    /// Lists all lab hosts, so that a host is scraped as soon as it joins the cluster.
+    pub fn discover(demo: &Demo) {
+        let targets: Vec<_> = demo.lab.hosts().iter().map(|host| format!("{}:9346", host.address)).collect();
+        let draft = demo.directory().join("targets.draft");
+        fs::write(&draft, json!([{ "targets": targets }]).to_string()).unwrap();
+        fs::rename(&draft, draft.with_extension("json")).unwrap();
+    }
+
     fn start(demo: &Demo) -> Self {
         let hosts = demo.cluster().hosts.len();
         let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();

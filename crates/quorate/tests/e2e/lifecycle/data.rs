@@ -1,0 +1,91 @@
+//! Stages that back up, restore, import or copy data.
+
+use super::site::Site;
+use crate::everyday::scene::{LIMIT, others};
+use crate::support::sql_server::{Engine, SqlServer};
+use crate::support::{HOSTS, eventually};
+
+/// Both kinds of time, because the servers' zone is not UTC.
+const COLUMNS: &str = "id INT PRIMARY KEY, instant TIMESTAMP DEFAULT NOW(), local DATETIME DEFAULT NOW()";
+
+#[track_caller]
+fn assert_on_all_members(site: &Site, query: &str, expected: &str) {
+    for host in HOSTS {
+        eventually("the member has the table", LIMIT, || site.try_sql(host, query));
+        assert_eq!(site.sql(host, query), expected, "{host}");
+    }
+}
+
+pub fn restore_table(site: &mut Site) {
+    let table = format!("platform.orders{}", site.next_serial());
+    site.sql(site.writer, &format!("CREATE TABLE {table} ({COLUMNS}); INSERT INTO {table} (id) VALUES (1)"));
+    let backups = || site.run("db backup --list --json").json()["backups"].as_array().unwrap().len();
+    let before = backups();
+    site.run("db backup");
+    assert_eq!(backups(), before + 1);
+    let rows = site
+        .sql(site.writer, &format!("INSERT INTO {table} (id) VALUES (2); SELECT * FROM {table}; DROP TABLE {table}"));
+    let found = site.run(&format!("db search --table {table} --since 1m")).stdout;
+    let advice = found.split('`').find_map(|it| it.strip_prefix("quorate ")).unwrap_or_else(|| panic!("{found}"));
+    let advice = advice.replace(&site.path("cluster.yaml"), "");
+    site.run(&format!("{advice} --table {table} --yes"));
+    assert_on_all_members(site, &format!("SELECT * FROM {table}_restored"), &rows);
+}
+
+pub fn restore_files(site: &mut Site) {
+    let name = format!("upload{}", site.next_serial());
+    site.demo.sh("node2", &format!("echo {name} > /shared/{name}"));
+    site.run("storage backup");
+    site.demo.sh("node2", &format!("rm /shared/{name}"));
+    site.run(&format!("storage restore latest --path {name} --as restored-{name}"));
+    assert_eq!(site.demo.sh("node3", &format!("cat /shared/restored-{name}/{name}")).trim(), name);
+}
+
+pub fn restore_etcd(site: &mut Site) {
+    let file = site.path("etcd.snapshot");
+    site.demo.etcdctl("node1", "put marker saved");
+    site.run("snapshot take");
+    site.run("snapshot list");
+    site.demo.etcdctl("node1", "put marker overwritten");
+    site.run(&format!("snapshot save {file} --backup latest"));
+    site.run(&format!("snapshot restore {file} --replace --yes"));
+    assert_eq!(site.demo.etcdctl("node3", "get marker --print-value-only"), "saved\n");
+    std::fs::remove_file(file).unwrap();
+}
+
+pub fn import(site: &mut Site) {
+    let schema = format!("legacy{}", site.next_serial());
+    let mut source = SqlServer::initialize(Engine::MariaDb, site.demo.lab.operator());
+    source.restart(&["--server-id=1", "--log-bin=log", "--binlog-format=ROW", "--default-time-zone=+08:00"]);
+    let insert = |id: u8| format!("INSERT INTO {schema}.t VALUES ({id}, '2020-01-01 12:00', '2020-01-01 12:00')");
+    source.execute([
+        &format!("GRANT ALL ON *.* TO root IDENTIFIED BY '{}' WITH GRANT OPTION", site.password),
+        &format!("CREATE DATABASE {schema}"),
+        &format!("CREATE TABLE {schema}.t ({COLUMNS})"),
+        insert(1).as_str(),
+    ]);
+    let (address, password) = (source.address, site.path("private/password"));
+    site.run(&format!("db import --from root@{address} --password-file {password} --schema {schema} --yes"));
+    source.execute([insert(2).as_str()]);
+    site.run("db cutover --yes");
+    assert_on_all_members(site, &format!("SELECT HOUR(instant), HOUR(local) FROM {schema}.t"), "12\t12\n12\t12");
+}
+
+pub fn switch_over_and_rebuild(site: &mut Site) {
+    site.run(&format!("db switchover --to {}", site.member));
+    assert_eq!(site.demo.primary(), site.member);
+    site.run(&format!("db reinit {} --yes", site.writer));
+    site.demo.sh(site.writer, "test -d /var/lib/mysql/.quorate-old/platform");
+}
+
+/// The primary fails during a pause. Its synchronous replica has every write.
+pub fn force_a_failover(site: &mut Site) {
+    let lost = site.writer;
+    site.run("db pause");
+    site.demo.lab.kill(lost).unwrap();
+    eventually("the outage is reported", LIMIT, || site.demo.status().code == 4);
+    site.run(&format!("db failover --force --to {} --yes", site.member));
+    assert_eq!(site.find_writer(&others(lost)), site.member);
+    site.demo.lab.start(lost).unwrap();
+    site.await_health();
+}
