@@ -35,7 +35,7 @@ deps: ## What the lab and the tests need from Debian
 demo: deps build ## Three lab hosts, deployed, proved and broken in front of you
 	demo/run
 
-test: ## The core test set; SUITE=NAME runs one suite instead. Without a lab it runs the rest and lists what it omitted
+test: ## The core test set; SUITE=ci adds the rest of CI, SUITE=NAME runs one suite instead. Without a lab it runs the rest and lists what it omitted
 	@scripts/deps qemu-system-x86 qemu-system-arm qemu-user-static $(BROWSER_PACKAGES) || [ -z "$$CI" ]
 	@scripts/test
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Selects end-to-end tests by suite.
 
-Without an argument, prints the suite names. With a suite name or `core`, reads all test names from standard input and
-prints the selected ones.
+Without an argument, prints the suite names. With a suite name, `core` or `ci`, reads all test names from standard input
+and prints the selected ones.
 """
 
 import sys
@@ -24,22 +24,23 @@ def suite_of(test: str, suites: Groups) -> str:
     return owners[0]
 
 
-def select(name: str, tests: list[str], core: Groups, suites: Groups) -> list[str]:
+def select(name: str, tests: list[str], core: Groups, ci: Groups, suites: Groups) -> list[str]:
     # Both directions are checked on every run, so that renaming a test cannot drop it silently.
-    for prefixes in [*core.values(), *suites.values()]:
+    for prefixes in [*core.values(), *ci.values(), *suites.values()]:
         for prefix in prefixes:
             if not any(test.startswith(prefix) for test in tests):
                 sys.exit(f"test: no test name starts with {prefix}; correct {DEFINITION}")
     owners = {test: suite_of(test, suites) for test in tests}
-    if name == "core":
-        return [test for test in tests if any(test.startswith(tuple(prefixes)) for prefixes in core.values())]
+    if name in ("core", "ci"):
+        groups = [*core.values(), *(ci.values() if name == "ci" else [])]
+        return [test for test in tests if any(test.startswith(tuple(prefixes)) for prefixes in groups)]
     return [test for test in tests if owners[test] == name]
 
 
 def main(arguments: list[str]) -> None:
     definition = tomllib.loads(DEFINITION.read_text())
     if arguments:
-        print(*select(arguments[0], sys.stdin.read().split(), definition["core"], definition["suites"]), sep="\n")
+        print(*select(arguments[0], sys.stdin.read().split(), definition["core"], definition["ci"], definition["suites"]), sep="\n")
     else:
         print(*definition["suites"])
 
