@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use wire::{FactQuery, Facts, Note, query};
 
 use crate::engines::Source;
-use crate::fleet::{Fleet, comma_separated};
+use crate::fleet::{Fleet, ask_hosts, comma_separated, successes};
 use crate::link::Link;
 use crate::observe::{Answers, FACTS_LIMIT};
 use crate::options::ApplyOptions;
@@ -149,6 +149,17 @@ pub fn reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostNam
         added.into_iter().flatten().any(|host| fleet.absent.contains_key(&host.name))
     };
     crate::lock::obtainable(&options.cluster, fleet).or_else(|note| if adds_absent_host() { Ok(()) } else { Err(note) })
+}
+
+/// Warnings about faults that no step repairs. A run needs no round trip for them: its final probes report them.
+pub async fn fault_warnings(cluster: &Cluster, fleet: &Fleet) -> Vec<Note> {
+    let request = |host: &model::Host| {
+        let probes: Vec<_> =
+            components::on(cluster, host).flat_map(|c| c.monitoring().plan_probes(cluster, host)).collect();
+        (!probes.is_empty()).then(|| call::probe(probes))
+    };
+    let reports = successes(ask_hosts(cluster, &fleet.links, FACTS_LIMIT, request).await);
+    components::all().iter().filter_map(|c| c.monitoring().plan_warning(&reports)).collect()
 }
 
 /// Preflight warnings about the operator's own programs, on the hosts where the plan changes one.

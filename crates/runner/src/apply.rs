@@ -16,7 +16,7 @@ use wire::state::ClusterSecrets;
 use wire::{ClusterState, Facts, LockRequest, Note, code};
 
 pub use crate::admit::checked;
-use crate::admit::{ask_ahead, possible, reachable, ready, rollout_warnings};
+use crate::admit::{ask_ahead, fault_warnings, possible, reachable, ready, rollout_warnings};
 use crate::commit::{Intended, commit, intended};
 use crate::engines::{ahead_of, assign, at_hand, bring};
 use crate::execute::{Event, Run, StepOutcome};
@@ -95,6 +95,7 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     installable(options, &plan, &state, &fleet_facts)?;
     let mut plan = select(plan, &options.selection);
     plan.remarks.extend(notes);
+    plan.remarks.extend(fault_warnings(&options.cluster, fleet).await);
     announce(options, &mut plan, &fleet_facts);
     review(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;

@@ -63,6 +63,16 @@ pub trait Monitoring: markers::Monitoring {
         vec![]
     }
 
+    /// Probes that `plan` runs, for faults that no step repairs.
+    fn plan_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+
+    /// The warning of `plan`, from the reports of all components' [`Self::plan_probes`].
+    fn plan_warning(&self, reports: &Reports) -> Option<Note> {
+        None
+    }
+
     /// Groups in which one host is active, such as the holder of a virtual IP, with the addresses for probing each
     /// candidate. An unreachable candidate yields to a reachable one.
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {

@@ -1,7 +1,9 @@
 //! etcd's NOSPACE and CORRUPT alarms as metrics and alerts. During either, every member runs but fails its probe, so the
 //! member count alone would suggest lost hosts.
 
-use crate::component::{AlertRule, Metric};
+use wire::Note;
+
+use crate::component::{AlertRule, Metric, Reports};
 
 pub const FULL: Metric =
     Metric { name: "quorate_etcd_full", help: "etcd rejects writes because of its NOSPACE alarm.", reading: "full" };
@@ -19,4 +21,10 @@ pub(super) fn watches() -> [AlertRule; 2] {
         hold_s: 5,
         critical: true,
     })
+}
+
+/// The note of the first member that reports an alarm.
+pub(super) fn active(component: &str, reports: &Reports) -> Option<Note> {
+    let mut members = reports.values().flatten().filter(|report| report.component == component);
+    members.find(|report| [FULL, CORRUPT].iter().any(|alarm| report.readings.contains_key(alarm.reading)))?.note.clone()
 }

@@ -320,6 +320,14 @@ impl Monitoring for EtcdCluster {
         room::disk_watches(self.etcd.id()).into_iter().chain(alarms).collect()
     }
 
+    fn plan_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        self.probes(cluster, host).into_iter().filter(|probe| matches!(probe.kind, ProbeKind::Etcd { .. })).collect()
+    }
+
+    fn plan_warning(&self, reports: &Reports) -> Option<Note> {
+        alarms::active(self.etcd.id(), reports)
+    }
+
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let named = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::of_kube_etcd(&note) });
         apart::seen(self.etcd.id(), reports).map(named).into_iter().collect()

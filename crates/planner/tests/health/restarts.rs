@@ -173,3 +173,17 @@ fn a_full_etcd_leaves_a_replicated_database_without_failover() {
     assert!(copy.without("node3").guard("etcd", "node1").starts_with("guard-refused"));
     assert!(full.held("database", &[]).line().contains("database Lost"));
 }
+
+#[test]
+fn a_plan_warns_once_about_an_etcd_alarm_but_not_about_other_failures() {
+    for (reading, expected) in
+        [(components::ETCD_CORRUPT.reading, 1), (components::ETCD_FULL.reading, 1), ("version", 0)]
+    {
+        let mut probed = Probed::well(Preset::ThreeNode).failing("etcd", "node2").failing("etcd", "node3");
+        for report in probed.reports.values_mut().flatten().filter(|report| !report.ok) {
+            report.readings.insert(reading.to_owned(), "1".to_owned());
+        }
+        let warnings = components::all().iter().filter_map(|c| c.monitoring().plan_warning(&probed.reports));
+        assert_eq!(warnings.count(), expected, "{reading}");
+    }
+}

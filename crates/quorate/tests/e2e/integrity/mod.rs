@@ -170,6 +170,8 @@ fn etcd_alarms_and_a_rolled_back_primary_are_reported() {
         let primary = demo.primary();
         raise_alarm(&demo, alarm);
         wait_for_note(&demo, code);
+        let plan = demo.run(&["plan", "--json"]).json();
+        assert!(plan["remarks"].to_string().contains(code), "{plan:#}");
         let metric = format!("\nquorate_{}{{", code.replace('-', "_"));
         eventually("the agent exports the alarm", LIMIT, || crate::external::metrics(&demo).contains(&metric));
         let mut status = Value::Null;
