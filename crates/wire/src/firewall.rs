@@ -5,6 +5,9 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
+/// The reading of a firewall probe that is `no` if the rules could not be listed in time.
+pub const INSPECTED: &str = "inspected";
+
 /// Packets that a host must let in.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use model::{Cluster, Host};
-use wire::{Opening, Probe, ProbeKind, Resource, Traffic};
+use wire::firewall::INSPECTED;
+use wire::{Note, Opening, Probe, ProbeKind, ProbeReport, Resource, Traffic};
 
 use crate::component::*;
 use crate::link;
@@ -100,6 +101,13 @@ impl Monitoring for Firewall {
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // Where the operator keeps it, no step changes anything of it.
         vec![]
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        let is_skipped = |r: &ProbeReport| r.component == ID && r.readings.get(INSPECTED).is_some_and(|it| it == "no");
+        let skipped = reports.iter().filter(|(_, reports)| reports.iter().any(is_skipped));
+        let hosts: Vec<_> = skipped.map(|(host, _)| host.as_str()).collect();
+        Vec::from_iter((!hosts.is_empty()).then(|| Note::new("firewall-unchecked").with("hosts", hosts.join(", "))))
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {

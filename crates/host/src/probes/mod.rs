@@ -97,7 +97,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
 fn timed_out(kind: &ProbeKind) -> ProbeResult {
     match kind {
         // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
-        ProbeKind::Firewall { .. } => ProbeResult::good().reading("inspected", "no"),
+        ProbeKind::Firewall { .. } => ProbeResult::good().reading(wire::firewall::INSPECTED, "no"),
         // The probe of the server or the agent reports that it hangs.
         ProbeKind::Import | ProbeKind::NetworkQuality => ProbeResult::good(),
         ProbeKind::FailoverPause => pause::timed_out(),

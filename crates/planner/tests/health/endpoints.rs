@@ -157,3 +157,15 @@ fn a_firewall_is_blamed_only_without_another_explanation() {
         assert_eq!(state_of(&probed.health(), "database"), (state, code.to_owned()), "{answered:?} {impaired}");
     }
 }
+
+#[test]
+fn a_skipped_firewall_check_is_a_remark() {
+    let mut probed = Probed::well(Preset::ThreeNode);
+    assert!(probed.health().remarks.iter().all(|note| note.code != "firewall-unchecked"));
+    for report in probed.reports.values_mut().skip(1).flatten().filter(|report| report.component == "firewall") {
+        report.readings.insert(wire::firewall::INSPECTED.to_owned(), "no".to_owned());
+    }
+    let health = probed.health();
+    assert_eq!(health.state, State::Healthy);
+    assert!(health.remarks.contains(&Note::new("firewall-unchecked").with("hosts", "node2, node3")), "{health:?}");
+}
