@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use components::Capability;
 use serde::{Deserialize, Serialize};
+use wire::code;
 
 use crate::prediction::Prediction;
 use crate::verdict::{Difference, Observation};
@@ -111,11 +112,12 @@ pub struct Gaps {
     pub max_ms: f64,
 }
 
-/// Why a trial that was asked for is among what was not tested, and not among the trials.
-const CUT_SHORT: [&str; 2] = [wire::code::DRILL_STOPPED, wire::code::DRILL_ENDED_EARLY];
+/// The reasons for which a planned trial or client did not run.
+const CUT_SHORT: [&str; 4] =
+    [code::DRILL_STOPPED, code::DRILL_ENDED_EARLY, code::DRILL_UNREACHABLE, code::DRILL_NO_PODS];
 
 impl Report {
-    /// Whether every trial was made, and every observation equals its prediction.
+    /// Whether every trial ran with all its clients, and every observation equals its prediction.
     pub fn passed(&self) -> bool {
         let cut_short = self.not_tested.iter().any(|n| CUT_SHORT.contains(&n.why.code.as_str()));
         !self.trials.is_empty() && !cut_short && self.trials.iter().all(|t| t.outcome == Outcome::Passed)

@@ -80,7 +80,13 @@ fn a_drill_passes_only_when_every_trial_did() {
 
 #[test]
 fn a_drill_that_was_cut_short_has_not_passed() {
-    for (why, expected) in [("drill-stopped", false), ("drill-ended-early", false), ("drill-no-lab", true)] {
+    for (why, expected) in [
+        ("drill-stopped", false),
+        ("drill-ended-early", false),
+        ("drill-unreachable", false),
+        ("drill-no-pods", false),
+        ("drill-no-lab", true),
+    ] {
         let mut report = report(vec![passed(Outcome::Passed)]);
         report.not_tested.push(NotTested { what: "kill host node2".into(), why: Note::new(why) });
         assert_eq!(report.passed(), expected, "{why}");

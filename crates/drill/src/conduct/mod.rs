@@ -93,8 +93,6 @@ const SILENT: Duration = Duration::from_secs(1);
 const JUST_BEFORE_US: u64 = 3_000_000;
 /// The clients go on for so long when everything has recovered.
 const AFTERWARDS: Duration = Duration::from_secs(2);
-/// The reason why `workloads` is not tested.
-const NO_PODS: &str = "drill-no-pods";
 
 impl Conductor<'_> {
     /// Makes every trial in turn, as often as there are rounds.
@@ -217,7 +215,7 @@ impl Conductor<'_> {
             Targets::of(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
         unreachable::omit_clients(&mut targets, not_tested, unreachable::closed_ports);
         // Each further attempt would wait for the pods again.
-        if not_tested.iter().any(|it| it.why.code == NO_PODS) {
+        if not_tested.iter().any(|it| it.why.code == code::DRILL_NO_PODS) {
             targets.omit_pods();
         }
         let name = format!("d{}-{number}", OffsetDateTime::now_utc().unix_timestamp());
@@ -231,7 +229,7 @@ impl Conductor<'_> {
         };
         if let Some(error) = workload.pods_error() {
             let what = components::Capability::Workloads.id().to_owned();
-            not_tested.push(NotTested { what, why: Note::new(NO_PODS).with("error", error) });
+            not_tested.push(NotTested { what, why: Note::new(code::DRILL_NO_PODS).with("error", error) });
             targets.omit_pods();
         }
         let holders = Holders::start(&self.runtime, self.cluster, &fleet, workload.now());

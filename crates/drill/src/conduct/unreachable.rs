@@ -8,12 +8,11 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use components::Capability;
-use wire::Note;
+use wire::{Note, code};
 
 use crate::report::NotTested;
 use crate::workload::Targets;
 
-const UNREACHABLE: &str = "drill-unreachable";
 /// A busy host or a lost packet must not cost a client.
 const ATTEMPTS: usize = 3;
 const LIMIT: Duration = Duration::from_secs(2);
@@ -34,12 +33,12 @@ pub(super) fn omit_clients(
     find_closed: impl Fn(BTreeSet<SocketAddr>) -> BTreeSet<SocketAddr>,
 ) {
     let mut is_omitted = |capability: Capability, addresses: BTreeSet<SocketAddr>| {
-        if not_tested.iter().any(|it| it.why.code == UNREACHABLE && it.what == capability.id()) {
+        if not_tested.iter().any(|it| it.why.code == code::DRILL_UNREACHABLE && it.what == capability.id()) {
             return true;
         }
         let closed: Vec<String> = find_closed(addresses).iter().map(SocketAddr::to_string).collect();
         if !closed.is_empty() {
-            let why = Note::new(UNREACHABLE).with("addresses", closed.join(", "));
+            let why = Note::new(code::DRILL_UNREACHABLE).with("addresses", closed.join(", "));
             not_tested.push(NotTested { what: capability.id().to_owned(), why });
         }
         !closed.is_empty()

@@ -45,7 +45,8 @@ fn three_rocky_like_hosts_pass_a_drill() {
     let omits_etcd = |report: &serde_json::Value| {
         report["notTested"].as_array().unwrap().iter().any(|it| it["what"] == "coordination")
     };
-    let report = assert_as_predicted(&demo.drill_for("20", &["--fault", "kill host node3"]), 1);
+    let report = demo.drill_for("20", &["--fault", "kill host node3"]).expect(1).json();
+    assert_eq!(report["trials"][0]["outcome"], "passed", "{report:#}");
     assert!(omits_etcd(&report), "{:#}", report["notTested"]);
 
     // The documented rule includes it.
