@@ -10,6 +10,7 @@ use serde::Serialize;
 use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
 use wire::{AWAITED, BEHIND, COPY, HOLDS_UP, NOT_JOINED, Note, ProbeReport, code};
 
+use crate::outage::is_unconfirmed;
 use crate::reached::{Finding, findings};
 
 /// That a host in maintenance leaves something to others.
@@ -429,8 +430,9 @@ fn capability(
     }
     let mut most = if healing { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
     let impaired = seen.impaired_hosts();
-    if !impaired.is_empty() {
-        let is_reliable = |c: &str, h: &HostName| seen.up(c, h) && !impaired.contains(h.as_str());
+    if !impaired.is_empty() || leaves.iter().any(|(c, h)| is_unconfirmed(seen, c, h)) {
+        let is_reliable =
+            |c: &str, h: &HostName| seen.up(c, h) && !impaired.contains(h.as_str()) && !is_unconfirmed(seen, c, h);
         let reliable = survival::margin(&settled, &hosts, Losses::AtOnce, &is_reliable, MARGIN_LIMIT);
         most = most.min(if reliable.works { reliable.survives.unwrap_or(MARGIN_LIMIT) } else { 0 });
     }

@@ -128,7 +128,7 @@ fn is_replicated(requirement: &Requirement) -> bool {
 }
 
 /// Whether `component` is a link on which the host reaches no peer, and no third host shows whose link has failed.
-fn is_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
+pub(crate) fn is_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
     let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
     reports.filter_map(|r| r.note.as_ref()).any(|note| note.code == code::LINK_UNCONFIRMED)
 }

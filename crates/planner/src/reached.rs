@@ -9,6 +9,7 @@ use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::{HOSTS_ONLY, Note, ProbeReport, code};
 
 use crate::health::ClusterReports;
+use crate::outage::is_unconfirmed;
 
 /// What follows for whoever needs the endpoint.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -151,6 +152,7 @@ fn of_endpoint(
             Fate::NotFromHere => hosts_only(seen, place, &holders).map_or(Fate::NotFromHere, Fate::HostsOnly),
             Fate::Unreached(by) => explained(seen, place, &holders, &by).map_or(Fate::Unreached(by), Fate::LostBecause),
             Fate::Missed(by) => explained(seen, place, &holders, &by).map_or(Fate::Missed(by), Fate::MissedBecause),
+            Fate::Shut if may_be_cut_off(seen, place, &holders) => Fate::LostBecause((LINK_IN_DOUBT, String::new())),
             fate => fate,
         };
         ports.entry(fate).or_default().push(place.address.port.to_string());
@@ -236,6 +238,16 @@ fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
 /// The code of a note, and the affected hosts.
 type Cause = (&'static str, String);
 
+const LINK_IN_DOUBT: &str = "endpoint-link";
+
+/// Whether a holder reaches no peer on the service network of this address.
+fn may_be_cut_off(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]) -> bool {
+    holders.iter().map(|holder| HostName::from(holder.as_str())).any(|host| {
+        let link = place.address.literal().and_then(|address| link_to(seen.cluster, &host, address.ip()));
+        link.is_some_and(|link| is_unconfirmed(seen, &link, &host))
+    })
+}
+
 /// Why the `failed` hosts get no answer, if the evidence points away from a firewall.
 fn explained(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String], failed: &[String]) -> Option<Cause> {
     let report = |host: &String, name: &str| seen.reports.get(&host.as_str().into())?.iter().find(|r| r.name == name);
@@ -244,8 +256,10 @@ fn explained(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]
         |host| report(host, &place.probe.name).is_some_and(|r| r.readings.contains_key(wire::reach::CONNECTED));
     let code = if holders.iter().any(is_impaired) || failed.iter().all(is_impaired) {
         "endpoint-network"
+    } else if failed.iter().all(connected) {
+        "endpoint-rejects"
     } else {
-        failed.iter().all(connected).then_some("endpoint-rejects")?
+        may_be_cut_off(seen, place, holders).then_some(LINK_IN_DOUBT)?
     };
     Some((code, failed.join(", ")))
 }

@@ -14,6 +14,7 @@ note-held-up = { $host } is blocking all writes; its component shows the cause
 note-hosts-impaired = impaired on { $hosts }
 note-serves-as-before = still serving with the previous configuration, because a change is incomplete. If no run is in progress, run `quorate apply` again
 note-endpoint-rejects = { $hosts } can connect to { $endpoint } (port { $ports }) on { $holder }, but the database does not accept the session: it is out of connections, overloaded or failing over. See the database's component below
+note-endpoint-link = other hosts cannot reach { $endpoint } (port { $ports }) on { $holder }: links to its service network may have failed silently. Check the switch port and VLAN of each host
 note-endpoint-network = { $hosts } did not get a response from { $endpoint } (port { $ports }) on { $holder }, because the network between them is impaired: see below
 
 ## Network quality

@@ -14,6 +14,7 @@ note-held-up = 所有写入都在等待 { $host }；原因见其组件的信息
 note-hosts-impaired = 在 { $hosts } 上受损
 note-serves-as-before = 仍按变更前的方式提供服务，变更尚未完成；如果当前没有正在进行的变更，请再次运行 `quorate apply`
 note-endpoint-rejects = { $hosts } 能连接 { $holder } 上的 { $endpoint }（端口 { $ports }），但数据库不接受会话：连接已用尽、负载过高或正在故障切换。见下方的数据库组件
+note-endpoint-link = 其他主机无法访问 { $holder } 上的 { $endpoint }（端口 { $ports }）：其所在网络的链路可能已静默中断。请检查各主机的交换机端口和 VLAN
 note-endpoint-network = { $hosts } 未收到 { $holder } 上的 { $endpoint }（端口 { $ports }）的响应，因为它们之间的网络受损：见下文
 
 ## Network quality

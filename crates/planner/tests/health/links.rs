@@ -41,3 +41,16 @@ fn a_host_that_may_have_the_only_working_link_is_not_safe_to_stop() {
         assert_eq!(planner::guard::without(probed.seen(), &[host.into()]).is_ok(), is_safe, "{host}");
     }
 }
+
+#[test]
+fn two_silent_link_failures_leave_no_tolerance_and_are_not_blamed_on_a_firewall() {
+    let hosts = ["node1", "node2", "node3"];
+    let doubt = |probed: Probed, host: &str| probed.noted("link/service", host, wire::code::LINK_UNCONFIRMED);
+    let unlocated = || hosts.into_iter().fold(without_links(&[]), doubt);
+    // Hosts that miss each other's advertisements all hold the address.
+    let line = unlocated().held("platform", &hosts).line();
+    assert!(line.contains("ingress Degraded 0/") && line.contains("coordination Healthy 1/1"), "{line}");
+    for (probed, cause) in [(unlocated(), "endpoint-link"), (without_links(&[]), "endpoint-unreached")] {
+        assert_eq!(state_of(&probed.silent("database", &["node1"]).health(), "database").1, cause);
+    }
+}
