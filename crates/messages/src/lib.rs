@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock, OnceLock};
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 use wire::Note;
-use wire::note::FILE_KEY;
+use wire::note::{FILE_KEY, INSTEAD_OF_APPLY};
 
 /// The program's own texts of a language.
 macro_rules! catalogue {
@@ -262,7 +262,10 @@ impl Texts {
                 ["capability", "capabilities"].map(|name| (Cow::Borrowed(name), FluentValue::from(names.clone()))),
             );
         }
-        let text = self.look_up(&format!("note-{}", note.code), &values).unwrap_or_else(|| note.to_string());
+        let mut text = self.look_up(&format!("note-{}", note.code), &values).unwrap_or_else(|| note.to_string());
+        if let Some(command) = note.args.get(INSTEAD_OF_APPLY) {
+            text = text.replace(&self.revise("`quorate apply`"), &self.revise(&format!("`{command}`")));
+        }
         let key = note.args.get(FILE_KEY).map(|key| format!("{key}: "));
         let causes =
             note.causes().filter_map(|cause| Some(format!("\n  {}: {}", cause.args.get("host")?, self.note(&cause))));
@@ -419,6 +422,17 @@ mod tests {
         let note = Note::new("file-unreadable").with("path", "a").with("error", std::io::Error::from_raw_os_error(2));
         assert!(Texts::choose(Some("en")).note(&note).contains("No such file"));
         assert!(Texts::choose(Some("zh")).note(&note).contains("文件或目录不存在（os error 2）"));
+    }
+
+    #[test]
+    fn a_note_can_advise_another_command_than_apply() {
+        let note = Note::new("database-silent").with("error", "-").with(INSTEAD_OF_APPLY, "quorate node readdress");
+        for language in ["en", "zh"] {
+            let texts = Texts::choose(Some(language))
+                .revised(|text| text.replace("apply`", "apply a.yaml`").replace("readdress`", "readdress a.yaml`"));
+            let text = texts.note(&note);
+            assert!(text.contains("`quorate node readdress a.yaml`") && !text.contains("apply"), "{text}");
+        }
     }
 
     #[test]

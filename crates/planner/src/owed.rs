@@ -4,6 +4,8 @@
 use std::collections::BTreeMap;
 
 use model::HostName;
+use wire::note::INSTEAD_OF_APPLY;
+use wire::relocation::HostMove;
 use wire::{Begun, Note, Progress};
 
 use crate::health::{CapabilityHealth, Health, State};
@@ -37,6 +39,12 @@ pub fn owed(applied: u64, keepers: &[HostName], hosts: &BTreeMap<HostName, Progr
             .with("applied", applied)
     }));
     notes
+}
+
+/// The command that finishes these moves, if `apply` is refused until then. An unreachable or blank host does not block it.
+pub fn instead_of_apply(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>) -> Option<&'static str> {
+    let mut reached = moves.iter().filter_map(|moved| hosts.get(&HostName::from(moved.name.as_str())));
+    reached.any(|p| p.generation.is_some() || p.begun.is_some()).then_some("quorate node readdress")
 }
 
 /// What the latest run left undone.
@@ -73,6 +81,18 @@ impl Health {
         }
         self.owed = owed;
         self
+    }
+
+    /// Makes the findings advise `command` where they would advise `apply`.
+    pub fn advise(&mut self, command: &str) {
+        let of_capabilities = self.capabilities.iter_mut().flat_map(|CapabilityHealth { notes, parts, .. }| {
+            parts.iter_mut().flat_map(|part| &mut part.notes).chain(notes)
+        });
+        let of_components = self.components.iter_mut().flat_map(|c| &mut c.notes).map(|(_, note)| note);
+        let of_hosts = self.hosts.iter_mut().flat_map(|host| &mut host.notes);
+        for note in of_capabilities.chain(of_components).chain(of_hosts).chain(&mut self.remarks) {
+            note.args.insert(INSTEAD_OF_APPLY.to_owned(), command.to_owned());
+        }
     }
 
     /// While a change has not ended, clients may be served as the file before it says: `before` is the health by that file.

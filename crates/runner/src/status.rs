@@ -7,7 +7,7 @@ use model::{Cluster, Host, HostName};
 use planner::health::{ClusterReports, Health, State, health_from, probes};
 use planner::leave::not_ended;
 use planner::moving::{not_left, probes_of_former};
-use planner::owed::{UNDER_WAY, owed};
+use planner::owed::{UNDER_WAY, instead_of_apply, owed};
 use wire::engines::{Condition, Image, ImageSet};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
@@ -90,6 +90,7 @@ pub async fn status_with_reports(
     let before =
         state.as_ref().and_then(|state| not_left(state.previous.as_deref(), state.generation, progress.values()));
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(describe).unwrap_or_default();
+    let remedy = state.as_ref().and_then(|state| instead_of_apply(&state.moves, &progress));
     let rotating = state.as_ref().and_then(renew::owed);
     let leaving = state
         .as_ref()
@@ -136,6 +137,9 @@ pub async fn status_with_reports(
         let (mut answers, here) = probing.look(fleet, limit).await;
         answers.extend(holders);
         health = health.or_as_before(&probing.health(fleet, answers, &here));
+    }
+    if let Some(command) = remedy {
+        health.advise(command);
     }
     health.remarks.extend(engines);
     health.remarks.extend(of_images(Condition::Verified, Note::new("status-engines-verified")));

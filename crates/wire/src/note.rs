@@ -11,6 +11,8 @@ use crate::code;
 
 /// The argument of a note that names the key of the cluster file that it concerns.
 pub const FILE_KEY: &str = "file_key";
+/// The argument of a note with the command that its text advises in place of a plain `quorate apply`.
+pub const INSTEAD_OF_APPLY: &str = "instead_of_apply";
 
 /// A code and its arguments; the texts are in the program's message catalogue under `note-<code>`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

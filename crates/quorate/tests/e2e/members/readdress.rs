@@ -91,6 +91,8 @@ fn an_interrupted_move_to_another_subnet_is_finished_from_another_machine() {
         if index == 0 {
             let refused = demo.apply().expect(1);
             assert!(format!("{refused:?}").says(msg!("note-relocation-incomplete")), "{refused:?}");
+            let status = demo.status().stdout;
+            assert!(status.contains(wire::note::INSTEAD_OF_APPLY), "{status}");
         }
     }
     std::fs::remove_dir_all(demo.state()).unwrap();
