@@ -1,16 +1,61 @@
-//! Collects the facts that preflight judges, outside a run.
+//! Preflight outside a run.
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::time::Duration;
 
 use model::{Cluster, Host, HostName};
-use planner::preflight;
-use runner::Fleet;
+use planner::preflight::{self, Finding, Room, Severity};
+use runner::engines::{self, Source};
+use runner::{ApplyOptions, Fleet};
 use secret::Secret;
 use wire::{FactQuery, Facts};
 
+use crate::cluster_file::ClusterFile;
+use crate::failure::Failure;
+use crate::inputs;
+use crate::run::{Mode, RunOptions};
+use crate::session::Session;
+
 /// Queries that listen to the network take more than a second.
 pub const LIMIT: Duration = Duration::from_secs(20);
+
+/// The findings of preflight, worst first. `images` is the same as [`RunOptions::engines`].
+pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBuf]) -> Result<Vec<Finding>, Failure> {
+    let options = RunOptions { engines: images.to_vec(), ..RunOptions::default() };
+    let (loaded, mut fleet) = inputs::load(session, file, &options, &Mode::default()).await?;
+    let ApplyOptions { mut cluster, engines: source, passwords, .. } = loaded;
+    let files = engines::files(source.as_ref());
+    let rooms =
+        files.iter().map(|it| Room { digest: &it.image.digest, bytes: it.bytes, architecture: it.image.architecture });
+    let rooms: Vec<_> = rooms.collect();
+    if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
+    {
+        // The cluster remembers its image, so its hosts are not judged by their packages.
+        cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
+    }
+    let cluster = &cluster;
+    let besides = |_: &_| rooms.iter().copied().flat_map(Room::queries).collect();
+    let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, besides).await;
+    let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
+    for note in engines::missing(source.as_ref()) {
+        let held = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
+        let severity = if held { Severity::Info } else { Severity::Error };
+        findings.push(Finding { severity, host: None, note: note.clone() });
+    }
+    findings.extend(rooms.iter().flat_map(|room| room.findings(&facts)));
+    let state = runner::state::newest(&facts);
+    runner::remember_if_current(&file.directory, &file.text, state);
+    let remembered =
+        state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
+    let given: Vec<_> = files.iter().map(|it| &it.image).collect();
+    match preflight::select_images(cluster, &facts, remembered, &given) {
+        Ok(images) => findings.extend(images.iter().flat_map(|images| preflight::unsupplied(cluster, &facts, images))),
+        Err(note) => findings.push(Finding { severity: Severity::Error, host: None, note }),
+    }
+    findings.sort_by_key(|f| f.severity);
+    Ok(findings)
+}
 
 /// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.
 pub async fn ask_hosts(

@@ -4,12 +4,11 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use model::Cluster;
-use ops::preflight::{LIMIT, ask_hosts};
-use ops::secrets::{LocalSecrets, check_kubernetes_files, read_local};
+use ops::secrets::{check_kubernetes_files, read_local};
 use ops::sources::LocalSources;
 use ops::{ClusterFile, Failure, Session};
-use planner::preflight::{self, Room, Severity};
-use runner::engines::{self, Source};
+use planner::preflight::Severity;
+use runner::engines;
 
 use crate::args::CheckArgs;
 use crate::terminal::{self, View};
@@ -27,12 +26,12 @@ pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 
 fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, mut file) = terminal::open(&args.file, View::json(args.json), texts)?;
+    if args.hosts {
+        return terminal::block_on(check_hosts(args, &session, &file, texts));
+    }
     // An image that the file names is read as well; where it is somewhere else, hosts may have it all the same.
     let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
-    if args.hosts {
-        return terminal::block_on(check_hosts(args, &session, file, source, uploads, texts));
-    }
     for note in engines::missing(source.as_ref()) {
         render::warning(note, texts);
     }
@@ -63,49 +62,15 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 async fn check_hosts(
     args: &CheckArgs,
     session: &Session,
-    mut file: ClusterFile,
-    source: Option<Source>,
-    uploads: LocalSources,
+    file: &ClusterFile,
     texts: &Texts,
 ) -> Result<ExitCode, Failure> {
-    let files = engines::files(source.as_ref());
-    let rooms =
-        files.iter().map(|it| Room { digest: &it.image.digest, bytes: it.bytes, architecture: it.image.architecture });
-    let rooms: Vec<_> = rooms.collect();
-    let secrets = LocalSecrets::read(session, &file.cluster)?;
-    let mut fleet = session.connect(&file).await?;
-    let passwords = secrets.complete(&mut fleet).await?;
-    uploads.complete(session, &mut file.cluster, &mut fleet).await?;
-    if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
-    {
-        // The cluster remembers its image, so its hosts are not judged by their packages.
-        file.cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
-    }
-    let cluster = &file.cluster;
-    let besides = |_: &_| rooms.iter().copied().flat_map(Room::queries).collect();
-    let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, besides).await;
-    let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
-    for note in engines::missing(source.as_ref()) {
-        let held = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
-        let severity = if held { Severity::Info } else { Severity::Error };
-        findings.push(preflight::Finding { severity, host: None, note: note.clone() });
-    }
-    findings.extend(rooms.iter().flat_map(|room| room.findings(&facts)));
-    let state = runner::state::newest(&facts);
-    runner::remember_if_current(&file.directory, &file.text, state);
-    let remembered =
-        state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
-    let given: Vec<_> = files.iter().map(|it| &it.image).collect();
-    match preflight::select_images(cluster, &facts, remembered, &given) {
-        Ok(images) => findings.extend(images.iter().flat_map(|images| preflight::unsupplied(cluster, &facts, images))),
-        Err(note) => findings.push(preflight::Finding { severity: Severity::Error, host: None, note }),
-    }
-    findings.sort_by_key(|f| f.severity);
+    let findings = ops::preflight::check_hosts(session, file, &args.engines).await?;
     let worst = findings.iter().map(|f| f.severity).min();
     if args.json {
         render::findings_json(&findings, texts);
     } else {
-        render::findings(cluster, &findings, texts);
+        render::findings(&file.cluster, &findings, texts);
         if worst != Some(Severity::Error) {
             render::next::step("next-check-hosts", &args.file.file, texts);
         }
