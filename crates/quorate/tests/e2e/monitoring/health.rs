@@ -53,10 +53,15 @@ fn growth_is_not_reported_as_an_outage() {
     eventually("the missing members are reported", LIMIT, || events().len() > before);
     println!("{:#?}", hook.taken());
     writer.write(5, LIMIT);
-    // The conversion restarts the only server, which on a slow machine is a real outage.
-    let interrupted = writer.stop().longest_gap > Duration::from_secs(12);
+    let written = writer.stop();
     assert_eq!(events().last().unwrap()["state"], demo.status().expect(3).json()["state"]);
-    assert!(interrupted || events().iter().all(|event| event["state"] != "lost"));
+    // The conversion restarts the only server, which on a slow machine is a real outage. The notifier reports one after
+    // 15 s, and its metrics lag behind the client by a few seconds.
+    let (gap_s, ended_s) = (i64::try_from(written.longest_gap.as_secs()).unwrap(), written.gap_ended_s);
+    for event in events().iter().filter(|event| event["state"] == "lost") {
+        let is_in_gap = (ended_s - gap_s..=ended_s + 10).contains(&event["atS"].as_i64().unwrap());
+        assert!(gap_s >= 12 && is_in_gap, "writes paused for {gap_s} s until {ended_s}: {event}");
+    }
 }
 
 #[test]

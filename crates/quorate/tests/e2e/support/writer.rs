@@ -29,6 +29,8 @@ pub struct Written {
     pub failed: usize,
     /// The longest time without an acknowledgement, including an outage that lasts until the writer stops.
     pub longest_gap: Duration,
+    /// When that gap ended, in seconds since 1970.
+    pub gap_ended_s: i64,
 }
 
 /// A connection of the application's account through an address.
@@ -70,7 +72,7 @@ impl Writer {
                     Some(connection) => {
                         value += 1;
                         connection.exec_drop("INSERT INTO written VALUES (?)", (value,)).map(|()| {
-                            written.longest_gap = written.longest_gap.max(last.elapsed());
+                            written.record_gap(last.elapsed());
                             last = Instant::now();
                             written.acknowledged.push(value);
                             count.fetch_add(1, Ordering::Relaxed);
@@ -84,7 +86,7 @@ impl Writer {
                 }
                 std::thread::sleep(Duration::from_millis(10));
             }
-            written.longest_gap = written.longest_gap.max(last.elapsed());
+            written.record_gap(last.elapsed());
             written
         });
         Self { stop, progress, thread }
@@ -105,6 +107,12 @@ impl Writer {
 }
 
 impl Written {
+    fn record_gap(&mut self, gap: Duration) {
+        if gap > self.longest_gap {
+            (self.longest_gap, self.gap_ended_s) = (gap, time::OffsetDateTime::now_utc().unix_timestamp());
+        }
+    }
+
     /// A host's own server has every acknowledged value. Galera's members and replicas apply a write after its client was told.
     #[track_caller]
     pub fn assert_on(&self, demo: &Demo, host: &str) {
