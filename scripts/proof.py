@@ -3,7 +3,7 @@
 
 Results are kept per test in target/proof/results.jsonl. A run skips what has passed on this commit. Settings:
 
-  PARTS="A B"   only these parts: quick, a suite's name, bare, fuzz, soak, installed
+  PARTS="A B"   only these parts: quick, a suite's name, bare, downtime, fuzz, soak, installed
   MINUTES=N     start nothing that is expected to end later; 0 only prints the report
   SHARD=2/4     only the second of four disjoint shares
   HOURS=1       the duration of the soak
@@ -32,6 +32,9 @@ VERDICT = re.compile(r" +(PASS|LEAK|FAIL|FL\+LK|TIMEOUT|SIG(?!INT|TERM|HUP)[A-Z]
 """The test runner's line for a test that has ended by itself."""
 COMMANDS = {
     "quick": "make lint && CASES=all scripts/test -E 'not binary_id(quorate::e2e)'",
+    "downtime": """make deps build || exit; failed=0
+        for bench in failover.py replication.py "replication.py --timing fast"; do bench/$bench || failed=1; done
+        exit $failed""",
     "fuzz": "scripts/fuzz",
     "soak": "cargo build --release --locked --package quorate && scripts/soak",
     # Outside this tree, cargo does not read its settings for linking.
@@ -61,7 +64,7 @@ def number(name: str, default: float) -> float:
 def selected_checks() -> dict[Check, float]:
     """Each with its expected seconds before it has ever passed."""
     suites = tomllib.loads(DEFINITION.read_text())["suites"]
-    known = ["quick", *suites, "bare", "fuzz", "soak", "installed"]
+    known = ["quick", *suites, "bare", "downtime", "fuzz", "soak", "installed"]
     parts = os.environ.get("PARTS", "").split() or known
     if unknown := [part for part in parts if part not in known]:
         raise UsageError(f"there is no part '{unknown[0]}'; choose from: {' '.join(known)}")
@@ -76,6 +79,7 @@ def selected_checks() -> dict[Check, float]:
             checks[Check(suite_of(test, suites), test)] = UNKNOWN_SECONDS
             if ENGINE_TESTS.match(test):
                 checks[Check("bare", f"bare/{test}")] = UNKNOWN_SECONDS
+    checks[Check("downtime", "downtime")] = 3600.0
     checks[Check("fuzz", f"fuzz-{fuzz_seconds:g}s")] = 4 * fuzz_seconds
     checks[Check("soak", f"soak-{hours:g}h")] = 3600 * hours
     checks[Check("installed", "installed")] = 1800.0
