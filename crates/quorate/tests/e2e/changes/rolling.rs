@@ -1,8 +1,7 @@
 //! Changes that need restarts: one host after another while clients write, and not at all where a quorum would break.
 
 use std::net::{SocketAddr, TcpStream};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -10,7 +9,7 @@ use serde_json::Value;
 
 use crate::messages::{Says, msg};
 use crate::support::writer::Writer;
-use crate::support::{Demo, HOSTS, eventually};
+use crate::support::{Demo, HOSTS, StopSignal, eventually};
 
 /// The only evidence that clients are served throughout a rolling restart. It allows for Galera's 1 s failure detection
 /// and one 5 s read timeout of the writer. bench/failover.py holds the speed goal.
@@ -18,7 +17,7 @@ const ONE_FAILOVER: Duration = Duration::from_secs(6);
 
 /// Watches a port of every host and counts how many refuse at the same time.
 pub struct Watch {
-    stop: Arc<AtomicBool>,
+    stop: StopSignal,
     thread: JoinHandle<Vec<Vec<usize>>>,
 }
 
@@ -30,8 +29,8 @@ impl Watch {
     pub fn with_interval(demo: &Demo, port: u16, interval: Duration) -> Self {
         let at = |k: usize| -> SocketAddr { format!("{}{}:{port}", demo.prefix(), 11 + k).parse().unwrap() };
         let hosts: Vec<_> = (0..HOSTS.len()).map(at).collect();
-        let stop = Arc::new(AtomicBool::new(false));
-        let flag = Arc::clone(&stop);
+        let stop = StopSignal::default();
+        let flag = stop.flag();
         let down = move || -> Vec<usize> {
             let up = |a: &SocketAddr| TcpStream::connect_timeout(a, Duration::from_secs(1)).is_ok();
             (0..hosts.len()).filter(|k| !up(&hosts[*k])).collect()
@@ -53,7 +52,7 @@ impl Watch {
     /// Asserts that every host was down once and never two at a time. Says in which order.
     #[track_caller]
     pub fn one_at_a_time(self) -> Vec<usize> {
-        self.stop.store(true, Ordering::Relaxed);
+        drop(self.stop);
         let seen = self.thread.join().unwrap();
         assert!(seen.iter().all(|down| down.len() <= 1), "two at once: {seen:?}");
         let mut order: Vec<_> = seen.into_iter().flatten().collect();

@@ -7,18 +7,17 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::support::{Demo, HOSTS, eventually};
+use crate::support::{Demo, HOSTS, StopSignal, eventually};
 
 /// Reads the command line and environment of every process, again and again.
 pub struct Watch {
-    stop: Arc<AtomicBool>,
+    stop: StopSignal,
     thread: JoinHandle<Watched>,
 }
 
@@ -30,8 +29,8 @@ pub struct Watched {
 
 impl Watch {
     pub fn start() -> Self {
-        let stop = Arc::new(AtomicBool::new(false));
-        let flag = Arc::clone(&stop);
+        let stop = StopSignal::default();
+        let flag = stop.flag();
         let thread = std::thread::spawn(move || {
             let mut watched = Watched::default();
             let mut last: HashMap<String, Vec<u8>> = HashMap::new();
@@ -45,7 +44,7 @@ impl Watch {
     }
 
     pub fn stop(self) -> Watched {
-        self.stop.store(true, Ordering::Relaxed);
+        drop(self.stop);
         self.thread.join().unwrap()
     }
 }

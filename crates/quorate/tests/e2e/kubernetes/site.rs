@@ -5,7 +5,7 @@ use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::process::{Child, Command};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
@@ -15,7 +15,7 @@ use net::kubernetes::Api;
 use serde_json::{Value, json};
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, eventually, options, timed};
+use crate::support::{Demo, Ended, StopSignal, eventually, options, timed};
 
 pub const EXAMPLE: &str = include_str!("../../../../../examples/kubernetes.yaml");
 /// The same hosts with Kubernetes 1.29.4, and with etcd and containerd from the distribution.
@@ -226,12 +226,12 @@ pub fn web(address: SocketAddr) -> bool {
 }
 
 /// A client that begins a request five times a second, whatever became of the last one.
-pub struct Requests(Arc<AtomicBool>, thread::JoinHandle<Duration>);
+pub struct Requests(StopSignal, thread::JoinHandle<Duration>);
 
 impl Requests {
     pub fn start(request: impl Fn() -> bool + Send + Sync + 'static) -> Self {
-        let stop = Arc::new(AtomicBool::new(false));
-        let (stopped, request) = (Arc::clone(&stop), Arc::new(request));
+        let stop = StopSignal::default();
+        let (stopped, request) = (stop.flag(), Arc::new(request));
         let client = thread::spawn(move || {
             let (begun, mut sent) = (Instant::now(), vec![]);
             while !stopped.load(Ordering::Relaxed) {
@@ -249,7 +249,7 @@ impl Requests {
 
     /// The longest time without an answer.
     pub fn longest_gap(self) -> Duration {
-        self.0.store(true, Ordering::Relaxed);
+        drop(self.0);
         self.1.join().unwrap()
     }
 }

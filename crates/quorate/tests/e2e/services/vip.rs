@@ -1,14 +1,14 @@
 //! Virtual IPs: one holder at any time, whatever ends keepalived; and one that clients reach, whatever filters packets.
 
 use std::process::Command;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use mysql::prelude::Queryable;
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, HOSTS, eventually};
+use crate::support::{Demo, Ended, HOSTS, StopSignal, eventually};
 
 /// How often the holders are counted; each count asks three hosts and takes some tens of milliseconds.
 const SAMPLES: usize = 60;
@@ -237,7 +237,8 @@ fn moved_under_a_query(demo: &Demo) {
 /// A client that knows the old address alone, and comes again whenever it is sent away, is never left without an answer.
 pub fn moved_under_a_stubborn_client(demo: &Demo) {
     let (old, password) = (demo.database_vip(), demo.password("platform"));
-    let done = AtomicBool::new(false);
+    let stop = StopSignal::default();
+    let done = stop.flag();
     std::thread::scope(|scope| {
         let client = scope.spawn(|| {
             let mut longest = Duration::ZERO;
@@ -255,7 +256,8 @@ pub fn moved_under_a_stubborn_client(demo: &Demo) {
         });
         demo.edit(&old, &format!("{}111", demo.prefix()));
         let applied = demo.run(&["apply", "--yes"]);
-        done.store(true, Ordering::SeqCst);
+        // The closure owns the signal, so a panic also drops it before the scope joins the client.
+        drop(stop);
         applied.expect(0);
         assert_eq!(demo.holders(&HOSTS, &old), [""; 0]);
         let longest = client.join().unwrap();
