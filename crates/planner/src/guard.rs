@@ -14,9 +14,6 @@ pub(crate) const RELIES_ON_MAINTENANCE: &str = "guard-maintenance";
 /// The refusal while a restore writes into the server that the step would restart.
 const RESTORING: &str = "guard-restoring";
 
-/// A probe that failed after so many milliseconds may have run out of time.
-const SLOW_MS: u64 = 450;
-
 /// Whether what the guard waits for has an end of its own, however long that takes.
 pub fn will_end(refusal: &Note) -> bool {
     refusal.code == RESTORING
@@ -161,7 +158,7 @@ pub fn doubts(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Opt
             && part.holds(Losses::AtOnce, &at_best)
     };
     let lost = components::capabilities(seen.cluster).iter().flat_map(|(_, rule)| parts(rule)).any(|p| seems_lost(&p));
-    let slow = |r: &ProbeReport| r.component == component && !r.ok && r.took_ms >= SLOW_MS;
+    let slow = |r: &ProbeReport| r.component == component && crate::slow::timed_out(r);
     let unsure =
         seen.up(component, host) || !seen.reports.contains_key(host) || seen.reports.values().flatten().any(slow);
     (lost && unsure).then(|| Note::new("guard-doubts").with("component", component).with("host", host))

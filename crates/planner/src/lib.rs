@@ -26,6 +26,7 @@ pub mod relocation;
 mod remarks;
 pub mod restart;
 pub mod select;
+pub mod slow;
 pub mod steps;
 pub mod tolerance;
 

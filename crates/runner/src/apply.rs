@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use model::HostName;
 use planner::health::{Health, State};
 use planner::select::{Selection, select};
+use planner::slow::SlowHosts;
 use planner::{Plan, preflight, tolerance};
 use serde::Serialize;
 use time::OffsetDateTime;
@@ -371,6 +372,7 @@ async fn run_locked(
         commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
         tell(options, crate::history::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }
+    let slow_hosts = SlowHosts::new(SETTLE).after(&plan.steps);
     let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };
     if !unchanged && !declined {
         let run = Arc::new(Run {
@@ -416,7 +418,8 @@ async fn run_locked(
     let touched = part.then(|| outcomes.keys().filter_map(|id| id.split('/').next().map(str::to_owned)).collect());
     // Once all is done, nobody is served at a former address.
     let moving = between.filter(|_| !all_done);
-    let wanted = Settle { unchanged: outcomes.is_empty(), patience, touched, moving, untouched };
+    let slow_hosts = whole.then_some(slow_hosts);
+    let wanted = Settle { unchanged: outcomes.is_empty(), patience, slow_hosts, touched, moving, untouched };
     let (mut health, settling_retries) = settle(options, fleet, token, wanted).await;
     // One that is owed for a host is begun by the command that runs this.
     if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_of_authorities() {

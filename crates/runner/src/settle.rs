@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use model::{Cluster, Host, HostName};
-use planner::health::{Health, leads};
+use planner::health::{Health, State, leads};
+use planner::slow::{self, SlowHosts};
 use wire::{Note, ProbeReport, code};
 
-use crate::fleet::{Fleet, Replies, ask_hosts};
+use crate::fleet::{Fleet, Replies, ask_hosts, successes};
 use crate::lock::release;
 use crate::options::{ApplyOptions, tell};
 use crate::status::Probing;
@@ -26,6 +27,8 @@ const LOOKS: usize = 3;
 const EAGER: Duration = Duration::from_secs(5);
 /// So long a host may be too busy with what the run has started.
 const BUSY: Duration = Duration::from_secs(15);
+/// Between two rounds of probes on a slow host. Continuous probing would keep it slow.
+pub(crate) const SLOW_PAUSE: Duration = Duration::from_secs(1);
 /// Notes of probes that got no answer in time, which a busy host can cause.
 const TIMEOUTS: [&str; 2] = [code::PROBE_HANGS, code::UNIT_UNKNOWN];
 /// How long this machine may take to learn that a virtual IP has moved. It may also have no route to it at all.
@@ -36,6 +39,8 @@ pub struct Settle {
     /// Nothing was done, so one look is enough.
     pub unchanged: bool,
     pub patience: Duration,
+    /// Extends the patience. `None` unless the run has completed its steps on all hosts.
+    pub slow_hosts: Option<SlowHosts>,
     /// Only these components; `None` for everything.
     pub touched: Option<BTreeSet<String>>,
     /// The cluster with the former addresses too, where virtual IPs were to move.
@@ -57,7 +62,7 @@ pub async fn settle(
     token: u64,
     wanted: Settle,
 ) -> (Health, BTreeMap<HostName, u64>) {
-    let Settle { unchanged, patience, touched, moving, untouched } = wanted;
+    let Settle { unchanged, patience, mut slow_hosts, touched, moving, untouched } = wanted;
     let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
     let begun = Instant::now();
     let (mut deadline, mut copied, mut healed) = (begun + patience, false, None);
@@ -84,6 +89,7 @@ pub async fn settle(
     let mut calm = untouched.is_empty().then(Answers::new);
     // A round over many hosts is slow by itself, and overlapping rounds would make it slower.
     let most_looks = if allowance::for_round(links.len()).is_zero() { LOOKS } else { 1 };
+    let mut extended = false;
     let mut first_round_trips = BTreeMap::new();
     let mut progress = Reporter::new(None, |event| drop(options.events.send(event)));
     loop {
@@ -108,7 +114,14 @@ pub async fn settle(
         }
         fleet.miss(&answers);
         released |= unchanged && answers.values().flatten().any(|(_, released)| *released);
-        let answers = answers.into_iter().map(|(host, answer)| (host, answer.map(|(reports, _)| reports))).collect();
+        let answers: Replies<Vec<ProbeReport>> =
+            answers.into_iter().map(|(host, answer)| (host, answer.map(|(reports, _)| reports))).collect();
+        let (mut slow_host, mut has_relapse) = (None, false);
+        if let Some(slow_hosts) = slow_hosts.as_mut().filter(|_| fleet.absent.is_empty()) {
+            let reports = successes(answers.clone());
+            slow_host = slow_hosts.observe(begun.elapsed(), &reports);
+            has_relapse = slow_host.is_some() && slow_hosts.has_relapse(&reports);
+        }
         let seen = probing.health(fleet, answers, &here);
         let part_works = touched.as_ref().is_some_and(|t| {
             seen.components
@@ -121,6 +134,7 @@ pub async fn settle(
         // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
         let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
         let works = works && !(late && begun.elapsed() < BUSY);
+        let works = works && (!has_relapse || seen.state == State::Healthy);
         let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
         let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);
         // A new replica follows for a moment before it turns out to need a copy: no step waits for that.
@@ -136,7 +150,8 @@ pub async fn settle(
                 tell(options, vec![Note::new("settling-copy").with("host", host)]);
             }
         }
-        if works || Instant::now() >= deadline || options.stop.is_cancelled() {
+        let overdue = Instant::now() >= deadline;
+        if works || (overdue && slow_host.is_none()) || options.stop.is_cancelled() {
             if !released {
                 let mut rest = fleet.links.clone();
                 rest.retain(|host, _| !untouched.contains_key(host));
@@ -148,6 +163,11 @@ pub async fn settle(
             return (seen, retries.collect());
         }
         progress.update(transfers::of_health(&seen));
+        if let Some(host) = slow_host.filter(|_| overdue && !extended) {
+            extended = true;
+            let seconds = slow::LIMIT.saturating_sub(begun.elapsed()).as_secs();
+            tell(options, vec![Note::new("settling-slow").with("host", host).with("seconds", seconds)]);
+        }
         if !said && begun.elapsed() >= SETTLE_QUIETLY {
             said = true;
             let seconds = patience.as_secs();
@@ -159,7 +179,12 @@ pub async fn settle(
             tell(options, vec![note]);
         }
         if looks.is_empty() {
-            tokio::time::sleep(if begun.elapsed() < EAGER { SETTLE_PAUSE } else { NEXT_LOOK }).await;
+            let pause = match begun.elapsed() {
+                waited if waited < EAGER => SETTLE_PAUSE,
+                waited if waited < BUSY => NEXT_LOOK,
+                _ => SLOW_PAUSE,
+            };
+            tokio::time::sleep(pause).await;
             looks.push(look(unchanged && !released, false, known.clone()));
         }
     }

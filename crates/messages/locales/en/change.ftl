@@ -217,6 +217,7 @@ reboot-stopping = Stopping after the current host. Press Ctrl-C again to exit im
 note-reboot-stopped = interrupted between two hosts. Reboot the remaining hosts with `quorate node reboot { $hosts }`
 note-recover-host-answers = { $host } ({ $address }) is no longer in the cluster file but is still reachable: it would keep running with the same data (split-brain). Power it off permanently, or add it back to the file
 note-guard-maintenance = cannot restart { $component } on { $host }: { $capability } would go down if { $resting }, which is in maintenance, is stopped. Run `quorate maintenance exit { $resting }` first, or update only the host in maintenance with `--only HOST`
+note-settling-slow = health checks on { $host } are timing out; waiting up to { $seconds } s longer
 note-settling-copy = waiting for { $host } to copy the data; the copy continues if you press Ctrl-C
 note-maintenance-nobody = all hosts are unreachable: { $why }
 note-maintenance-unseen = the other hosts were updated, but { $host } is unreachable: { $why }. If it is running, it may still hold active roles: rerun this command before you stop it

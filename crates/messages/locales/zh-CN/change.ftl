@@ -214,6 +214,7 @@ reboot-stopping = 处理完这台主机后不再重启其他主机。再按一�
 note-reboot-stopped = 已在两次重启之间停止。其余主机请运行：`quorate node reboot { $hosts }`
 note-recover-host-answers = { $host }（{ $address }）已不在文件中，但仍可连接：它会使用相同的数据继续运行，造成脑裂。请将其永久关机，或加回集群文件
 note-guard-maintenance = { $host } 上的 { $component } 需要重启，而 { $resting } 处于维护模式，随时可能停机：届时{ $capability }会不可用。请先运行 `quorate maintenance exit { $resting }`，或用 `--only 主机` 只改动处于维护模式的主机
+note-settling-slow = { $host } 上的健康检查超时；最多再等待 { $seconds } 秒
 note-settling-copy = 正在等待 { $host } 完成数据复制；按 Ctrl-C 停止等待后复制仍会继续
 note-maintenance-nobody = 没有任何主机可以连接：{ $why }
 note-maintenance-unseen = 已通知其他主机，但无法连接 { $host }：{ $why }。如果它仍在运行，可能还担任着某些角色：停止它之前请再次运行本命令

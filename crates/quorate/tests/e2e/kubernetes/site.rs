@@ -116,11 +116,10 @@ impl Demo {
         demo
     }
 
-    /// Runs a command to its end. With several masters on two cores, its last look may find one of them slow.
+    /// Runs a command that must succeed. Then waits for the platform's checks, which only `status` runs.
     #[track_caller]
     pub fn settles(&self, words: &[&str]) -> Ended {
-        let ended = self.run(words);
-        assert!([0, 3].contains(&ended.code), "{}{}", ended.stdout, ended.stderr);
+        let ended = self.run(words).expect(0);
         ended
             .stdout
             .lines()

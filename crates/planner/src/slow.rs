@@ -1,0 +1,129 @@
+//! Distinguishes slow hosts from faults, so that a command waits longer only for slow hosts.
+//!
+//! On a slow host, probes time out, but each of them passes from time to time. A fault fails the same probe in every round.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use model::HostName;
+use wire::ProbeReport;
+
+use crate::Step;
+
+/// The longest wait.
+pub const LIMIT: Duration = Duration::from_secs(300);
+/// How long a probe that has passed may then fail.
+const RELAPSE: Duration = Duration::from_secs(120);
+/// How long a timeout explains other failures, such as those of the election that it has caused.
+const RECOVERY: Duration = Duration::from_secs(20);
+/// A probe that failed after this many milliseconds may have run out of time.
+const SLOW_MS: u64 = 450;
+
+type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
+/// The host, the component and the probe's name.
+type ProbeKey = (HostName, String, String);
+
+/// The probe results of one wait. All times count from its start.
+pub struct SlowHosts {
+    patience: Duration,
+    last_pass: BTreeMap<ProbeKey, Duration>,
+    last_timeout: Option<(HostName, Duration)>,
+}
+
+impl SlowHosts {
+    /// A probe that has not passed within `patience` is a fault.
+    pub fn new(patience: Duration) -> Self {
+        Self { patience, last_pass: BTreeMap::new(), last_timeout: None }
+    }
+
+    /// For a wait after these steps, which are complete only when their probes have passed.
+    #[must_use]
+    pub fn after(mut self, steps: &[Step]) -> Self {
+        for step in steps {
+            for probe in &step.awaits {
+                self.last_pass.insert((step.host.clone(), probe.component.clone(), probe.name.clone()), Duration::ZERO);
+            }
+        }
+        self
+    }
+
+    /// Records a round of probes. Returns a slow host if another round is worthwhile.
+    pub fn observe(&mut self, now: Duration, reports: &Reports) -> Option<HostName> {
+        let mut has_fault = false;
+        for (key, report) in keyed(reports) {
+            if timed_out(report) {
+                self.last_timeout = Some((key.0.clone(), now));
+            }
+            if report.ok {
+                self.last_pass.insert(key, now);
+            } else {
+                has_fault |= now >= self.last_pass.get(&key).map_or(self.patience, |at| *at + RELAPSE);
+            }
+        }
+        let (host, at) = self.last_timeout.as_ref()?;
+        (!has_fault && now < LIMIT.min(*at + RECOVERY)).then(|| host.clone())
+    }
+
+    /// Whether a probe that has passed earlier timed out in this round.
+    pub fn has_relapse(&self, reports: &Reports) -> bool {
+        keyed(reports).any(|(key, report)| timed_out(report) && self.last_pass.contains_key(&key))
+    }
+}
+
+pub(crate) fn timed_out(report: &ProbeReport) -> bool {
+    !report.ok && report.took_ms >= SLOW_MS
+}
+
+fn keyed(reports: &Reports) -> impl Iterator<Item = (ProbeKey, &ProbeReport)> {
+    reports.iter().flat_map(|(host, own)| {
+        own.iter().map(move |report| ((host.clone(), report.component.clone(), report.name.clone()), report))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// One character for each probe: `.` passes, `t` times out, `x` fails at once.
+    fn round(results: &str) -> Reports {
+        let report = |(number, result): (usize, char)| ProbeReport {
+            component: "cache".into(),
+            name: number.to_string(),
+            ok: result == '.',
+            note: None,
+            readings: BTreeMap::new(),
+            took_ms: if result == 't' { 1000 } else { 3 },
+        };
+        BTreeMap::from([(HostName::from("a"), results.chars().enumerate().map(report).collect())])
+    }
+
+    #[test]
+    fn only_intermittent_timeouts_extend_a_wait() {
+        for (case, rounds, expected) in [
+            ("a stopped service", vec![(0, "x.")], false),
+            ("a first timeout", vec![(1, "t.")], true),
+            ("a hung service", vec![(1, "t."), (45, "t.")], false),
+            ("alternating timeouts", vec![(1, "t."), (30, ".t"), (60, "t.")], true),
+            ("a fault on a slow host", vec![(1, "x."), (45, "xt")], false),
+            ("a failure just after a timeout", vec![(40, "t."), (50, ".x")], true),
+            ("a failure long after a timeout", vec![(40, "t."), (60, ".x")], false),
+            ("a service that hangs later", vec![(1, ".."), (121, "t.")], false),
+            ("a host that stays slow", vec![(290, ".t"), (300, "t.")], false),
+        ] {
+            let (mut slow, mut waits) = (SlowHosts::new(Duration::from_secs(45)), false);
+            for (seconds, results) in rounds {
+                waits = slow.observe(Duration::from_secs(seconds), &round(results)).is_some();
+            }
+            assert_eq!(waits, expected, "{case}");
+        }
+    }
+
+    #[test]
+    fn a_relapse_is_a_timeout_after_a_pass() {
+        let mut slow = SlowHosts::new(Duration::ZERO);
+        slow.observe(Duration::ZERO, &round(".t"));
+        for (results, expected) in [("t.", true), (".t", false), ("x.", false), ("..", false)] {
+            assert_eq!(slow.has_relapse(&round(results)), expected, "{results}");
+        }
+    }
+}
