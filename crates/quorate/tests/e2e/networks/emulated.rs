@@ -58,10 +58,8 @@ fn a_vlan_over_a_bond_and_lvs_lose_their_links() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-networks-emulated", 3) };
     let mut demo = Demo::with_networks(FILE, ["service", "tagged"], options);
     DIRECTORS.iter().for_each(|host| drop(demo.sh(host, BOND)));
-    // Not `change_emulated`, which connects to every virtual IP: this machine is not on the VLAN.
-    let applied = demo.run(&["apply", "--yes"]);
-    assert!([0, 3, 4].contains(&applied.code), "exit {}\n{}{}", applied.code, applied.stdout, applied.stderr);
-    eventually("the emulated hosts have settled", LIMIT * 4, || demo.reported().0 == Some(0));
+    // Not `Demo::apply`, which connects to every virtual IP: this machine is not on the VLAN.
+    demo.run(&["apply", "--yes"]).expect(0);
     let holder_and_standby = |demo: &Demo, vip: &str| match demo.holders(&DIRECTORS, vip)[..] {
         ["node1"] => ("node1", "node2"),
         ["node2"] => ("node2", "node1"),

@@ -265,15 +265,6 @@ impl Demo {
         ended
     }
 
-    /// Runs a change whose steps must all succeed, and waits until the cluster is healthy. An emulated host that has just
-    /// started its engines misses the probes' time limits for longer than the command waits.
-    #[track_caller]
-    pub fn change_emulated(&self, words: &[&str]) {
-        let ended = self.run(words);
-        assert!([0, 3, 4].contains(&ended.code), "exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
-        eventually("the cluster is healthy", Duration::from_secs(420), || self.status().code == 0);
-    }
-
     #[track_caller]
     pub fn status(&self) -> Ended {
         self.run(&["status", "--json"])

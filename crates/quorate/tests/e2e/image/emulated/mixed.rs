@@ -108,7 +108,7 @@ fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
 
     demo.sh(ARM, "mkdir /mnt/backup");
     demo.add_backups("schemas:", "backup: { to: { directory: { path: /mnt/backup, host: node4 } } }\n    schemas:");
-    demo.change_emulated(&["apply", "--yes"]);
+    demo.run(&["apply", "--yes"]).expect(0);
     let created = demo.run(&["db", "backup"]).expect(0).stdout;
     assert!(created.contains("Z-node4"), "{created}");
 
@@ -118,7 +118,7 @@ fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
     demo.lab.exec_with_stdin("node1", &unpack, archive.as_bytes()).unwrap();
     demo.edit("host: node4", "host: node1");
     wait_until_healthy(&demo);
-    demo.change_emulated(&["apply", "--yes"]);
+    demo.run(&["apply", "--yes"]).expect(0);
     demo.run(&["db", "restore", "latest", "--schema", "platform", "--as", "restored", "--yes"]).expect(0);
     assert_eq!(sql(&demo, "node1", "SELECT CONCAT(@@version_compile_machine, @@read_only + 0)"), "x86_640\n");
     wait_for_rows(&demo, "node1", "restored", 2);

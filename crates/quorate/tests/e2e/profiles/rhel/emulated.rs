@@ -43,7 +43,7 @@ fn an_enforcing_host_is_healthy_after_apply_a_relabel_and_a_reboot() {
     let hosts_label = "stat -c %C /etc/hosts";
     let (policy, label, baseline) = (demo.sh(HOST, POLICY), demo.sh(HOST, hosts_label), denials(&demo));
 
-    demo.change_emulated(&["apply", "--yes", "--engines", &image]);
+    demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
     assert_healthy(&demo, &baseline);
     assert_eq!(demo.sh(HOST, hosts_label), label);
 
