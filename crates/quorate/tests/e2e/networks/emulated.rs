@@ -44,13 +44,37 @@ fn missed_checks(demo: &Demo, host: &str) -> usize {
     demo.sh(host, "journalctl -u keepalived -o cat").matches("timed_out").count()
 }
 
-/// Restores a link, and asserts that the address does not move back for that reason.
-fn assert_stays(demo: &mut Demo, vip: &str, holder: &str, restore: impl FnOnce(&mut Demo)) {
-    let missed = missed_checks(demo, holder);
-    restore(demo);
-    demo.await_health();
-    let holders = demo.holders(&DIRECTORS, vip);
-    assert!(holders == [holder] || missed_checks(demo, holder) > missed, "{vip} is on {holders:?}");
+/// Cuts and restores the holder's link. The address must move to the standby and stay there. Returns the former holder.
+///
+/// A health check that times out also moves the address. Only such a trial is repeated, and one trial must pass.
+fn fails_over_and_stays(
+    demo: &mut Demo,
+    vip: &str,
+    cut: impl Fn(&mut Demo, &str),
+    check_and_restore: impl Fn(&mut Demo, &str),
+) -> &'static str {
+    for _ in 0..3 {
+        let (holder, standby) = holder_and_standby(demo, vip);
+        cut(demo, holder);
+        eventually("the address moves to the standby", LIMIT, || demo.holders(&DIRECTORS, vip) == [standby]);
+        let missed = missed_checks(demo, standby);
+        check_and_restore(demo, holder);
+        demo.await_health();
+        let holders = demo.holders(&DIRECTORS, vip);
+        if holders == [standby] {
+            return holder;
+        }
+        assert!(missed_checks(demo, standby) > missed, "{vip} moved back to {holders:?}");
+    }
+    panic!("{vip} moved back in every trial, each time with a health check that timed out");
+}
+
+fn holder_and_standby(demo: &Demo, vip: &str) -> (&'static str, &'static str) {
+    match demo.holders(&DIRECTORS, vip)[..] {
+        ["node1"] => ("node1", "node2"),
+        ["node2"] => ("node2", "node1"),
+        ref other => panic!("{vip} is on {other:?}"),
+    }
 }
 
 #[test]
@@ -60,29 +84,25 @@ fn a_vlan_over_a_bond_and_lvs_lose_their_links() {
     DIRECTORS.iter().for_each(|host| drop(demo.sh(host, BOND)));
     // Not `Demo::apply`, which connects to every virtual IP: this machine is not on the VLAN.
     demo.run(&["apply", "--yes"]).expect(0);
-    let holder_and_standby = |demo: &Demo, vip: &str| match demo.holders(&DIRECTORS, vip)[..] {
-        ["node1"] => ("node1", "node2"),
-        ["node2"] => ("node2", "node1"),
-        ref other => panic!("{vip} is on {other:?}"),
-    };
 
     let vip = demo.network_prefix(2) + "102";
     let connect = format!("timeout 5 bash -c 'exec 3<>/dev/tcp/{vip}/443'");
     let (holder, standby) = holder_and_standby(&demo, &vip);
     assert!(demo.sh(holder, "ip -4 -o address show dev uplink.7").contains(&vip));
     demo.sh(standby, &connect);
-    demo.sh(holder, "ip link set host2 down");
-    eventually("the address leaves the bond without a port", LIMIT, || demo.holders(&DIRECTORS, &vip) == [standby]);
-    eventually("status reports the link", LIMIT, || demo.reported().1.contains("link-no-carrier"));
-    assert_stays(&mut demo, &vip, standby, |demo| drop(demo.sh(holder, "ip link set host2 up")));
-    demo.sh(holder, &connect);
+    let cut = |demo: &mut Demo, holder: &str| drop(demo.sh(holder, "ip link set host2 down"));
+    let former = fails_over_and_stays(&mut demo, &vip, cut, |demo, holder| {
+        eventually("status reports the link", LIMIT, || demo.reported().1.contains("link-no-carrier"));
+        demo.sh(holder, "ip link set host2 up");
+    });
+    demo.sh(former, &connect);
 
     let vip = demo.platform_vip();
     let is_served = || ask(&format!("{vip}:80"), "GET /.quorate/healthz", HOST).0 == 200;
     eventually("clients are served through a director", LIMIT, is_served);
-    let (holder, standby) = holder_and_standby(&demo, &vip);
-    demo.cut_link(holder, "service", false);
-    eventually("the address leaves the silent director", LIMIT, || demo.holders(&DIRECTORS, &vip) == [standby]);
-    eventually("clients are served through the other director", LIMIT, is_served);
-    assert_stays(&mut demo, &vip, standby, |demo| demo.lab.heal().unwrap());
+    let cut = |demo: &mut Demo, holder: &str| demo.cut_link(holder, "service", false);
+    fails_over_and_stays(&mut demo, &vip, cut, |demo, _| {
+        eventually("clients are served through the other director", LIMIT, is_served);
+        demo.lab.heal().unwrap();
+    });
 }
