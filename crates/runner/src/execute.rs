@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use model::{Cluster, HostName};
 use planner::guard::{doubts, guard, while_waiting, will_end, witnesses};
 use planner::health::{ClusterReports, probes};
+use planner::slow::SlowHosts;
 use planner::{Plan, Step};
 use time::OffsetDateTime;
 use tokio::sync::{Mutex, mpsc, watch};
@@ -256,7 +257,7 @@ async fn after_needs(
 
 /// Asks the guard with fresh probes until it agrees or patience ends.
 async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result<(), Note> {
-    let deadline = Instant::now() + GUARD_PATIENCE;
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_PATIENCE));
     let (mut said, mut doubted) = (None, None);
     let disturbed = step.disturbed(&run.cluster);
     let mut asked = known.entry(disturbed.join(" ")).or_insert_with(|| witnesses(&run.cluster, &disturbed)).clone();
@@ -268,6 +269,8 @@ async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result
         }
         let (reports, absent) = probe(run, &asked).await;
         let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
+        let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && absent.is_empty();
+        let overdue = begun.elapsed() >= GUARD_PATIENCE && !is_slow;
         let doubt = doubts(seen, &step.component, &step.host);
         doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
         match step.disturbed_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
@@ -275,7 +278,7 @@ async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result
                 Some((note, since)) if since.elapsed() < GUARD_DOUBT => run.waits(step, note, &mut said),
                 _ => return Ok(()),
             },
-            Err(note) if !will_end(&note) && (Instant::now() >= deadline || lacks_absent(&note, &absent)) => {
+            Err(note) if !will_end(&note) && (overdue || lacks_absent(&note, &absent)) => {
                 return Err(note);
             }
             Err(note) => run.waits(step, while_waiting(note), &mut said),

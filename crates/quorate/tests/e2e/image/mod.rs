@@ -222,7 +222,7 @@ fn a_live_database_moves_to_newer_engines() {
     writer.write(20, Duration::from_secs(90));
     assert_ne!(under_way.wait_with_output().unwrap().status.code(), Some(0));
     demo.lab.start(lost).unwrap();
-    eventually("the next run does the rest", Duration::from_secs(300), || demo.apply().code == 0);
+    demo.apply().expect(0);
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
