@@ -81,7 +81,8 @@ async fn switch_primary(
     to: Option<&str>,
 ) -> Result<RoleChange, Failure> {
     session.checkpoint()?;
-    let (from, to) = order_switchover(cluster, fleet, to).await?;
+    let (from, to) = session.cancellable(runner::database::successor(cluster, fleet, to)).await??;
+    order(fleet, &from, Ask::Switchover { to: Some(to.0.clone()) }).await?;
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
     session.report(Level::Progress, note.with("seconds", SWITCHOVER_LIMIT.as_secs()));
     let change =

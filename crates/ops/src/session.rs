@@ -125,6 +125,12 @@ impl Session {
         if self.is_cancelled() { Err(Failure::cancelled(Note::new("workflow-stopped"))) } else { Ok(()) }
     }
 
+    /// Abandons `wait` after a cancellation, so it must not change anything.
+    pub(crate) fn cancellable<F: Future>(&self, wait: F) -> impl Future<Output = Result<F::Output, Failure>> {
+        let wait = self.cancellation.run_until_cancelled(Box::pin(wait));
+        async move { wait.await.ok_or_else(|| Failure::cancelled(Note::new("workflow-stopped"))) }
+    }
+
     /// For workflows that are part of a unit of work which must be completed.
     pub(crate) fn ignoring_cancellation(&self) -> Self {
         Self { cancellation: CancellationToken::new(), ..self.clone() }

@@ -24,6 +24,10 @@ const VERIFY: Duration = Duration::from_secs(24 * 3600);
 const CRASH_RECOVERY: Duration = Duration::from_secs(130);
 /// For replicas to turn to a new primary.
 const SETTLING: Duration = Duration::from_secs(10);
+/// A stopped agent refuses the connection at once. A query that fails after this long has timed out.
+const LATE: Duration = Duration::from_millis(850);
+/// For an agent whose queries time out.
+const SLOW_AGENT: Duration = Duration::from_secs(30);
 
 /// What the agents of the database hosts tell; a host that does not answer is missing, with the reason beside.
 pub async fn statuses(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, Status>, BTreeMap<HostName, Note>) {
@@ -111,10 +115,14 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
     let lost = lost_links(cluster, fleet).await;
     let begun = Instant::now();
     loop {
-        let (told, _) = statuses(cluster, fleet).await;
+        let asked = Instant::now();
+        let (told, silent) = statuses(cluster, fleet).await;
+        let late: Vec<&HostName> =
+            silent.keys().filter(|host| asked.elapsed() >= LATE && fleet.links.contains_key(*host)).collect();
         let replicas = Replicas::new(cluster, &told).with_maintenance(&maintained).with_lost_links(&lost);
         match replicas.switchover(to) {
             Err(refusal) if replicas.settles(&refusal) && begun.elapsed() < SETTLING => {}
+            Err(refusal) if replicas.awaits_agent(&refusal, &late) && begun.elapsed() < SLOW_AGENT => {}
             decided => return decided,
         }
         tokio::time::sleep(PAUSE).await;

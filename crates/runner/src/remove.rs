@@ -2,13 +2,14 @@
 //! made on them goes. The others are told to do without them by the run that follows.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use components::Replicas;
 use model::{Cluster, Host, HostName};
 use planner::guard;
 use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
+use planner::slow::SlowHosts;
 use tokio_util::sync::CancellationToken;
 use wire::database::replication::Ask;
 use wire::{Facts, Note, ProbeReport, Resource};
@@ -16,6 +17,7 @@ use wire::{Facts, Note, ProbeReport, Resource};
 use crate::fleet::{Fleet, comma_separated, successes};
 use crate::lock::Held;
 use crate::observe::FACTS_LIMIT;
+use crate::settle::SLOW_PAUSE;
 use crate::state::{keepers, newest};
 use crate::{Error, call, database, maintenance_list, observe, outside};
 
@@ -27,6 +29,8 @@ const MEMBER_REMOVAL: Duration = Duration::from_secs(90);
 pub(crate) const DRAIN: Duration = Duration::from_secs(1200);
 /// For a host to stop everything: a database writes back what it has in memory.
 const STOP: Duration = Duration::from_secs(600);
+/// For a slow successor to pass its probes.
+const SUCCESSOR: Duration = Duration::from_secs(45);
 const SECOND_LOOK: Duration = Duration::from_secs(1);
 const PROBES: Duration = Duration::from_secs(4);
 
@@ -90,7 +94,20 @@ pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Er
 pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
     let judge =
         |seen: ClusterReports<'_>| joined(seen, removal.hosts).and_then(|()| guard::shrinks(seen, removal.after));
-    Ok(allowed(removal.before, fleet, judge).await?)
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR));
+    // As in `allowed`, a refusal needs two rounds.
+    let mut is_first = true;
+    loop {
+        let seen = reports(removal.before, fleet).await;
+        let verdict =
+            judge(ClusterReports { cluster: removal.before, reports: &seen, absent: &fleet.absent, moving: None });
+        let is_slow = slow_hosts.observe(begun.elapsed(), &seen).is_some() && fleet.absent.is_empty();
+        match verdict {
+            Err(_) if is_first || is_slow => tokio::time::sleep(SLOW_PAUSE).await,
+            verdict => return Ok(verdict?),
+        }
+        is_first = false;
+    }
 }
 
 /// Refuses to leave one server of a database that has several: it would not serve by itself.

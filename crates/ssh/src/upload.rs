@@ -28,6 +28,9 @@ const NEAR: Duration = Duration::from_millis(20);
 /// How much is sent between two looks at the clock.
 const STRIDE: usize = 1024 * 1024;
 
+/// Unpacking and hashing the binary may take this many times the limit of a start. Keepalives detect a lost host meanwhile.
+const INSTALL_FACTOR: u32 = 6;
+
 /// Uploads share this machine's link. Hundreds at once would each be too slow to send a [`STRIDE`] within the time limit.
 static UPLOADS: Semaphore = Semaphore::const_new(16);
 
@@ -133,6 +136,7 @@ impl Starting<'_> {
             true
         };
         tokio::pin!(sending);
+        let install_limit = limit.saturating_mul(INSTALL_FACTOR);
         let mut sent = false;
         loop {
             if let Some((_, used)) = find_line(&self.output, "quorate-ok") {
@@ -151,7 +155,10 @@ impl Starting<'_> {
                     Some(chunk) => self.output.extend_from_slice(&chunk),
                     None => return Err(self.ended().await),
                 },
-                () = tokio::time::sleep(limit), if sent => return Err(self.session.timeout(Phase::Upload)),
+                () = tokio::time::sleep(install_limit), if sent => {
+                    let (host, address) = (self.target.host.clone(), self.target.endpoint());
+                    return Err(Error::Timeout { host, address, phase: Phase::Upload, after: install_limit });
+                }
             }
         }
     }

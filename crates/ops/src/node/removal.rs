@@ -94,7 +94,7 @@ async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead
     (removal.applied, removal.fleet) = removal.request.connect(transition).await?;
     let checked = removal.request.for_runner(&removal.applied, &removal.hosts);
     removal.facts = runner::remove::possible(&checked, &mut removal.fleet).await?;
-    runner::remove::succeeded(&checked, &mut removal.fleet).await?;
+    removal.request.session.cancellable(runner::remove::succeeded(&checked, &mut removal.fleet)).await??;
     if checked_ahead { Ok(()) } else { forecast::after_join(removal).await }
 }
 

@@ -217,6 +217,16 @@ impl<'a> Replicas<'a> {
             && self.told.iter().any(|(host, status)| named(host) && sound(status))
     }
 
+    /// Whether a switchover was refused only because it needs the status of one of the `late` agents.
+    pub fn awaits_agent(&self, refusal: &Note, late: &[&HostName]) -> bool {
+        let needed = match self.primary() {
+            None => self.unreachable_primary(),
+            Some(_) if refusal.code == code::DB_DOES_NOT_FOLLOW => refusal.args.get("host").map(String::as_str),
+            Some(_) => None,
+        };
+        late.iter().any(|host| Some(host.as_str()) == needed)
+    }
+
     /// Why a host is not what it was to become within so many seconds.
     pub fn not_done(&self, host: &HostName, seconds: u64) -> Note {
         let lag = self.told.get(host).and_then(|s| s.server.lag_ms).filter(|lag| *lag >= AT_ONCE_MS);

@@ -218,6 +218,21 @@ fn a_switchover_waits_for_a_replica_that_turns_to_the_primary() {
 }
 
 #[test]
+fn a_switchover_waits_only_for_a_late_agent_that_it_needs() {
+    for (case, answered, to, late, expected) in [
+        ("the successor is late", vec![A, B], "c", "c", true),
+        ("the primary is late", vec![B, C], "b", "a", true),
+        ("the successor is down", vec![A], "c", "b", false),
+        ("the primary is down", vec![B], "b", "c", false),
+        ("the successor is unknown", vec![A, B], "x", "c", false),
+    ] {
+        let told = told(&answered, &["b"]);
+        let refusal = replicas(&told).switchover(Some(to)).unwrap_err();
+        assert_eq!(replicas(&told).awaits_agent(&refusal, &[&HostName::from(late)]), expected, "{case}");
+    }
+}
+
+#[test]
 fn the_heir_of_a_primary_that_leaves_is_synchronous_if_that_one_stays() {
     let told = told(&[A, B, C], &["c"]);
     let heir = |leaving: &[&str]| {

@@ -45,12 +45,9 @@ fn wait_until_healthy(demo: &Demo) {
     eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
 }
 
-/// A switchover is refused while the emulated host's agent misses its time limits.
 fn make_primary(demo: &Demo, host: &str) {
-    eventually(&format!("{host} is the primary"), LIMIT, || {
-        demo.run(&["db", "switchover", "--to", host]);
-        demo.try_sh(host, "PATH=/opt/quorate/bin:$PATH mariadb -NBe 'SELECT @@read_only'").1 == "0\n"
-    });
+    demo.run(&["db", "switchover", "--to", host]).expect(0);
+    assert_eq!(sql(demo, host, "SELECT @@read_only"), "0\n", "{host}");
 }
 
 /// etcd needs an odd number of members, so the ARM host takes the place of a third x86-64 host.
@@ -63,8 +60,8 @@ fn join(demo: &Demo) {
     let successor = format!("{ARM}={}", demo.address(ARM));
     let replace = ["node", "replace", "node3", &successor, "--keep-authorities", "--yes"];
     let no_image = msg!("note-engines-no-architecture", hosts = ARM, architecture = "aarch64");
-    // The first contact uploads the host binary, whose checksum can take the emulator longer than a login may.
-    eventually("the missing image is reported", LIMIT, || demo.run(&replace).expect(1).stderr.says(&no_image));
+    let refused = demo.run(&replace).expect(1).stderr;
+    assert!(refused.says(&no_image), "{refused}");
     demo.sh("node3", "systemctl is-active etcd mariadb");
     demo.sh(ARM, "test $(uname -m) = aarch64 && test ! -e /etc/quorate && test ! -e /opt/quorate");
 
@@ -72,13 +69,7 @@ fn join(demo: &Demo) {
     demo.sh(ARM, "ln -s /dev/null /etc/systemd/system/quorate-engines@.service");
     let arm_image = arm_image();
     let replace = [&replace[..], &["--engines", arm_image.to_str().unwrap()]].concat();
-    // node3 stays while the emulated etcd member misses its health checks. The same command then resumes.
-    eventually("node3 is replaced", LIMIT * 3, || {
-        let ended = demo.run(&replace);
-        let is_joining = ended.stderr.says(msg!("note-node-not-joined"));
-        assert!(is_joining || [0, 3].contains(&ended.code), "exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
-        !is_joining
-    });
+    demo.run(&replace).expect(0);
     wait_until_healthy(demo);
     wait_for_rows(demo, ARM, "platform", 1);
     assert_eq!(sql(demo, ARM, "SELECT @@version_compile_machine"), "aarch64\n");
