@@ -381,7 +381,8 @@ impl Keeper {
                     }
                     // The other keeper may have made the same change in the same moment.
                     let point = || name::point(&service.name, to, server, (ttl_s, &key));
-                    let note = Note::new("bootstrap-unpointed").with("name", &service.name).with("server", server);
+                    let note =
+                        Note::new(wire::code::BOOTSTRAP_UNPOINTED).with("name", &service.name).with("server", server);
                     let unpointed = point().or_else(|_| point()).err().map(|error| note.with("error", error));
                     self.board().status.unpointed = unpointed;
                     last = Some((to, Instant::now()));

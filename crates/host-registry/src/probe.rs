@@ -31,7 +31,7 @@ pub fn probe(check: &Check) -> ProbeResult {
             seen => seen,
         },
         Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
-        Check::Whole => status().map_or_else(|| ProbeResult::bad(Note::new("bootstrap-no-keeper")), |s| whole(&s)),
+        Check::Whole => status().map_or_else(|| ProbeResult::bad(Note::new(code::BOOTSTRAP_NO_KEEPER)), |s| whole(&s)),
         Check::Stands => {
             let told = |here: &KeeperStatus| here.peer_serves && order().is_some_and(|host| host != here.host);
             let yields = status().is_some_and(|here| here.yields || told(&here));

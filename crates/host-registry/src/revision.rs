@@ -7,7 +7,7 @@ use wire::Note;
 use wire::registry::{KeeperStatus, Revision};
 
 /// The host lacks uploads, and copies them from its peer.
-pub(super) const UPLOADS_BEHIND: &str = "bootstrap-uploads-behind";
+pub(super) const UPLOADS_BEHIND: &str = wire::code::BOOTSTRAP_UPLOADS_BEHIND;
 /// The host lacks uploads, and its peer is offline or lacks them too.
 pub(super) const UPLOADS_MISSING: &str = "bootstrap-uploads-missing";
 

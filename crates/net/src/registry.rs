@@ -95,7 +95,7 @@ impl Client {
 
     pub fn look(&self) -> Result<PeerFacts, Note> {
         // In this order: what its keeper knows is then never newer than what it has just flipped to.
-        let status = self.json(STATUS)?.ok_or_else(|| Note::new("bootstrap-no-keeper"))?;
+        let status = self.json(STATUS)?.ok_or_else(|| Note::new(code::BOOTSTRAP_NO_KEEPER))?;
         Ok(PeerFacts { status, generation: self.json(GENERATION)? })
     }
 

@@ -1,9 +1,12 @@
 //! The input of the platform's own installer, once the cluster is healthy (R51-16).
 
+use std::time::{Duration, Instant};
+
 use components::{Handover, Site};
 use model::{Cluster, Platform};
-use planner::health::State;
+use planner::health::{Health, State};
 use planner::preflight::{Finding, Severity, preflight};
+use planner::slow::SlowHosts;
 use runner::Fleet;
 use runner::platform::Regions;
 use wire::Note;
@@ -15,6 +18,10 @@ use crate::preflight::ask_hosts;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 use crate::{secrets, status};
+
+/// For a probe that has timed out to pass.
+const PATIENCE: Duration = Duration::from_secs(5);
+const PAUSE: Duration = Duration::from_secs(1);
 
 /// Not serializable, because the files contain passwords.
 #[derive(Debug)]
@@ -74,11 +81,26 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
     require_platform(&file.cluster)?;
     session.require_applied(file).await?;
     let mut fleet = session.connect(file).await?;
-    let health = runner::status::status(&file.cluster, &mut fleet, status::PROBES).await;
+    let health = session.cancellable(steady_health(&file.cluster, &mut fleet)).await?;
     if health.state == State::Healthy {
         return Ok(fleet);
     }
     session.emit(Event::Unhealthy(&health));
     let kind = if health.state == State::Lost { Kind::Lost } else { Kind::Degraded };
     Err(Failure::new(kind, Note::new("handover-not-healthy")))
+}
+
+/// Probes again while a slow host explains why the cluster is not healthy.
+async fn steady_health(cluster: &Cluster, fleet: &mut Fleet) -> Health {
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(PATIENCE));
+    loop {
+        let kept = runner::status::all_kept(fleet, status::PROBES).await;
+        let (health, reports) =
+            runner::status::status_with_reports(cluster, fleet, kept, &mut None, status::PROBES).await;
+        let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && fleet.absent.is_empty();
+        if health.state == State::Healthy || !is_slow {
+            return health;
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
 }

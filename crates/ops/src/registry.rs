@@ -44,7 +44,7 @@ pub async fn switch(session: &Session, file: &ClusterFile, to_standby: bool) -> 
     let to = pair::pair(&cluster)?.get(usize::from(to_standby)).copied();
     let to = to.ok_or_else(|| Failure::input(Note::new("bootstrap-no-standby")))?;
     session.report(Level::Progress, Note::new("bootstrap-checking").with("host", &to.name));
-    Ok(pair::switch(&cluster, &mut fleet, to).await?)
+    Ok(pair::switch(&cluster, &mut fleet, to, &session.cancellation).await?)
 }
 
 /// Connects to the cluster as it was applied last. Fails unless the file has a bootstrap pair.

@@ -6,6 +6,7 @@ mod hosts;
 mod push;
 mod survey;
 mod switch;
+mod transient;
 
 pub use architectures::check_architectures;
 pub(crate) use architectures::served_gaps;

@@ -47,9 +47,15 @@ pub struct Survey {
     /// Each with the hosts that have seen it.
     pub faults: Vec<(Vec<HostName>, Note)>,
     pub remarks: Vec<Note>,
+    #[serde(skip)]
+    pub(super) reports: BTreeMap<HostName, Vec<ProbeReport>>,
 }
 
 impl Survey {
+    pub(super) fn is_ready(&self, host: &Host) -> bool {
+        self.hosts.iter().any(|member| member.host == host.name && member.ready)
+    }
+
     pub fn is_lost(&self) -> bool {
         self.served == 0
     }
@@ -111,6 +117,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
         served: by_name().filter(|report| report.ok).count(),
         faults: faults.into_iter().map(|(note, hosts)| (hosts, note)).collect(),
         remarks: remarks(cluster, &reports),
+        reports,
     })
 }
 

@@ -2,11 +2,13 @@
 
 use futures_util::future::join_all;
 use model::{Cluster, EndpointKind, Host};
-use wire::Note;
+use tokio_util::sync::CancellationToken;
 use wire::registry::some_of;
+use wire::{Note, code};
 
 use super::hosts::{LONG, LOOK, absent, ask, pair};
 use super::survey::{Survey, settled, survey};
+use super::transient::outlast;
 use crate::{Error, Fleet, call};
 
 /// Whether Quorate decides where the name leads.
@@ -30,8 +32,19 @@ pub async fn verify(fleet: &Fleet, host: &Host) -> Result<Vec<String>, Error> {
 
 /// # Errors
 /// Why the name is not to lead there, or that it has not come to.
-pub async fn switch(cluster: &Cluster, fleet: &mut Fleet, to: &Host) -> Result<Survey, Error> {
+pub async fn switch(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    to: &Host,
+    stop: &CancellationToken,
+) -> Result<Survey, Error> {
     let before = survey(cluster, fleet).await?;
+    let before = outlast(cluster, fleet, to, stop, before, |seen| seen.is_ready(to)).await?;
+    let after = move_endpoint(cluster, fleet, to, before).await?;
+    require_active(outlast(cluster, fleet, to, stop, after, |seen| seen.faults.is_empty()).await?, to)
+}
+
+async fn move_endpoint(cluster: &Cluster, fleet: &mut Fleet, to: &Host, before: Survey) -> Result<Survey, Error> {
     if leads_to(&before, to) {
         return Ok(before);
     }
@@ -47,9 +60,9 @@ pub async fn switch(cluster: &Cluster, fleet: &mut Fleet, to: &Host) -> Result<S
         .into());
     }
     // Its own fetches have tried its certificate for the name, and it does not serve a generation that is behind.
-    if !before.hosts.iter().any(|host| host.host == to.name && host.ready) {
+    if !before.is_ready(to) {
         let why = before.faults.iter().find(|(hosts, _)| hosts.contains(&to.name)).map(|(_, why)| why.clone());
-        return Err(refused(&why.unwrap_or_else(|| Note::new("bootstrap-no-keeper"))).into());
+        return Err(refused(&why.unwrap_or_else(|| Note::new(code::BOOTSTRAP_NO_KEEPER))).into());
     }
     if !is_ours(cluster) {
         let note =
@@ -89,8 +102,12 @@ pub(super) async fn order(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result
     };
     // A host that does not hear this forgets the order by itself.
     tell(None).await;
-    seen.and_then(|seen| match leads_to(&seen, to) {
+    require_active(seen?, to)
+}
+
+fn require_active(seen: Survey, to: &Host) -> Result<Survey, Error> {
+    match leads_to(&seen, to) {
         true => Ok(seen),
         false => Err(Note::new("bootstrap-switch-unseen").with("host", &to.name).into()),
-    })
+    }
 }

@@ -398,7 +398,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         // In the first moments of a primary that is back.
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
-        eventually("it goes back", LIMIT, || demo.run(&["bootstrap", "failback"]).code == 0);
+        demo.run(&["bootstrap", "failback"]).expect(0);
         std::thread::sleep(Duration::from_secs(3));
         assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
         demo.is_drilled("20");

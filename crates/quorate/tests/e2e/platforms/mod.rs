@@ -278,7 +278,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
     let before = sql("SELECT * FROM region_info");
     assert!(demo.run(&["handover", "--update-region"]).expect(2).stdout.contains("UPDATE console.region_info"));
     assert_eq!(sql("SELECT * FROM region_info"), before);
-    eventually("the foundation is healthy", LIMIT, || demo.run(&["handover", "--update-region", "--yes"]).code == 0);
+    demo.run(&["handover", "--update-region", "--yes"]).expect(0);
     let after = format!("it's\thttps://{vip}:8443\tws://{vip}:6060\t{vip}\nother\thttps://{first}1:8443\t\tNULL\n");
     assert_eq!(sql("SELECT * FROM region_info"), after);
     demo.sh("node3", &format!("sed -i s/{first}/{vip}/ /etc/kubernetes/kubelet.conf"));

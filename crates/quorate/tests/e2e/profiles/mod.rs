@@ -99,7 +99,7 @@ fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
     assert!(!checked.says(msg!("note-bootstrap-to-be-asked")), "{checked}");
     demo.run(&["apply", "--yes", "--from", &bundle]).expect(0);
     demo.wait_for_recovery("the new cluster is healthy");
-    eventually("the primary serves", LIMIT, || demo.run(&["bootstrap", "failback"]).code == 0);
+    demo.run(&["bootstrap", "failback"]).expect(0);
     demo.assert_converged();
 
     set_name_servers(&demo, "node3", &["node1"]);
@@ -110,7 +110,7 @@ fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
     demo.lab.kill("node1").unwrap();
     eventually("the standby serves under the name", LIMIT, || demo.text_at(NAME) == "200 this is first");
     demo.lab.start("node1").unwrap();
-    eventually("the primary takes over again", LIMIT, || demo.run(&["bootstrap", "failback"]).code == 0);
+    demo.run(&["bootstrap", "failback"]).expect(0);
     demo.wait_for_recovery("the restarted host has rejoined");
     let state =
         "ufw status | head -n 1; grep ^nameserver /etc/resolv.conf; networkctl list host0 | grep -ow configured";
