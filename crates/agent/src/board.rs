@@ -1,7 +1,6 @@
 //! The board: what the background threads last saw, for the server to answer from.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::AtomicBool;
 use std::sync::{PoisonError, RwLock};
 use std::time::Duration;
 
@@ -105,8 +104,6 @@ pub struct Board {
     /// Verdicts that were last answered with "yes".
     affirmed: RwLock<BTreeSet<String>>,
     galera: RwLock<GaleraState>,
-    /// This host is drained or in maintenance. Only maintained on a host with services.
-    pub(crate) drained: AtomicBool,
     pub(crate) links: Links,
     pub(crate) writes: WriteReports,
     pub(crate) network: Network,
@@ -129,7 +126,6 @@ impl Board {
             maintained: RwLock::default(),
             affirmed: RwLock::default(),
             galera: RwLock::default(),
-            drained: AtomicBool::default(),
             links: Links::default(),
             writes: WriteReports::default(),
             network: Network::default(),
@@ -252,9 +248,12 @@ impl Board {
         told.as_ref().filter(|(_, at)| clock::now().saturating_sub(*at) <= TOLD).map(|(told, _)| told.clone())
     }
 
-    /// Puts up who is in maintenance.
+    /// Adopts a list of the hosts in maintenance if it is newer. It is stored and passed on, so its source must be trusted.
     pub fn maintain(&self, list: Maintenance) {
-        *self.maintained.write().unwrap_or_else(PoisonError::into_inner) = list;
+        let mut known = self.maintained.write().unwrap_or_else(PoisonError::into_inner);
+        if list.changed_ms > known.changed_ms {
+            *known = list;
+        }
     }
 
     pub fn maintained(&self) -> Maintenance {

@@ -3,7 +3,7 @@
 //!
 //! Background threads look (`database`, `checks`) and put what they saw on the [`board`]; the [`server`] only reads
 //! the board, and an answer that has grown old is a "no". [`election`] decides, without I/O, which database may be
-//! written. [`ask`] is the other end, for keepalived's scripts. `history` records what happens, and nothing else depends on it.
+//! written. [`ask`] is the other end, for keepalived's scripts. `history` records what happens, and failover does not depend on it.
 
 mod ask;
 mod board;
@@ -12,11 +12,11 @@ mod choice;
 mod client;
 mod config;
 mod database;
-mod drain;
 pub mod election;
 mod grants;
 mod history;
 mod links;
+mod maintenance;
 mod metrics;
 mod network;
 mod port;
@@ -65,6 +65,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         host_database::mariadb::keep_reserve(reserve);
     }
     let repairs = host_system::history::queue_repairs();
+    maintenance::start(&board)?;
     database::start(&config, &board)?;
     for (name, probes) in &config.verdicts {
         // As long as the process: the thread that looks never ends.
@@ -74,7 +75,6 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     links::start(&config, &board)?;
     network::start(&config, &board)?;
     reach::start(&config, &board)?;
-    drain::start(&config, &board)?;
     witness::start(&config)?;
     let history = history::start(&config, &board, repairs);
     // Its answers come from memory: one thread is enough, and nothing that could hang runs on it.

@@ -4,7 +4,6 @@
 //! no port of their own. Without any, and without an answer, the server stays as it is: an agent that is down costs nothing.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use axum::extract::{Path, State};
@@ -25,7 +24,7 @@ pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) ->
         // that has ended before its own third check fails, and sends nothing there by then.
         report if is_expected(report) && host_service::has_ended(&name) => "drain",
         // It remains a last resort, so it serves if no other instance does.
-        report if serves(report) && board.drained.load(Ordering::Relaxed) => "up drain",
+        report if serves(report) && board.maintained().has(board.host()) => "up drain",
         report if serves(report) => "up ready",
         _ => "down",
     })

@@ -17,6 +17,9 @@ pub enum Request {
     Status {
         time_ms: Option<i64>,
         known: Option<u64>,
+        /// Both sides keep the newer list, so a host learns of the changes that it has missed.
+        #[serde(default)]
+        maintenance: Maintenance,
     },
     /// Answered with [`Digests`].
     Days,
@@ -50,6 +53,8 @@ pub struct Status {
     /// Whether its database is the writer. A starting agent knows this before it has a snapshot.
     #[serde(default)]
     pub writer: bool,
+    #[serde(default)]
+    pub maintenance: Maintenance,
 }
 
 /// What a console needs from one agent.

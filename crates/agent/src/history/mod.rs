@@ -1,7 +1,8 @@
 //! Records the history, and exchanges it with the other agents. The `history` crate decides what is recorded.
 //!
-//! Failover must never depend on this module. It only reads the board, runs on threads of its own, and is restarted after
-//! a panic, which would end the process in any other thread. All disk access for records is on the [`store`]'s thread.
+//! Failover must never depend on this module. It changes nothing on the board but an outdated maintenance list, runs on
+//! threads of its own, and is restarted after a panic, which would end the process in any other thread. All disk access
+//! for records is on the [`store`]'s thread.
 
 mod alerts;
 mod local;
@@ -91,7 +92,7 @@ async fn run(
     let shared = Shared::new(position.map(|position| position.correction_ms));
     let mut tracker = LocalTracker::new(saved.local.clone());
     let mut observer = Observer::new(saved.observer.clone(), position.and_then(|position| position.observed_until_ms));
-    let (mut recorder, mut alerts) = (Recorder::new(host, &shared, &store), Alerts::after(saved.last_alert));
+    let (mut recorder, mut alerts) = (Recorder::new(host, &shared, &store, board), Alerts::after(saved.last_alert));
     let (started_ms, boot) = (uptime_ms(), local::Boot::read());
     let mut heartbeats = HeartbeatTracker::default();
     let (rebooted, paused) = (tracker.is_new_boot(&boot.id), host_system::pause::current().is_some());

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_rustls::client::TlsStream;
@@ -12,6 +13,7 @@ use wire::Probe;
 
 use super::protocol::{Request, Status, call, handshake};
 use super::shared::{Connection, Shared, uptime_ms};
+use crate::board::Board;
 
 const LIMIT: Duration = Duration::from_secs(1);
 const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
@@ -23,8 +25,8 @@ const ATTENTION_MS: i64 = 10_000;
 const PROBE_INTERVAL: Duration = Duration::from_millis(400);
 const SLOW_PROBE_INTERVAL: Duration = Duration::from_secs(1);
 
-pub async fn poll_agent(shared: Shared, name: String, address: SocketAddr, interval: Duration) {
-    let mut poller = Poller { shared, name, address };
+pub async fn poll_agent(shared: Shared, board: Arc<Board>, name: String, address: SocketAddr, interval: Duration) {
+    let mut poller = Poller { shared, board, name, address };
     let mut stream = None;
     loop {
         let (next, begun_ms) = (Instant::now() + interval, uptime_ms());
@@ -36,6 +38,7 @@ pub async fn poll_agent(shared: Shared, name: String, address: SocketAddr, inter
 
 struct Poller {
     shared: Shared,
+    board: Arc<Board>,
     name: String,
     address: SocketAddr,
 }
@@ -76,14 +79,15 @@ impl Poller {
         }
     }
 
-    async fn exchange(&self, stream: &mut TlsStream<TcpStream>) -> io::Result<Connection> {
+    async fn exchange(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) -> io::Result<Connection> {
         let sent_ms = uptime_ms();
         let request = {
             let state = self.shared.lock();
             let known = state.peers.get(&self.name).and_then(|peer| Some(peer.snapshot.as_ref()?.0));
-            Request::Status { time_ms: state.time_at(sent_ms), known }
+            Request::Status { time_ms: state.time_at(sent_ms), known, maintenance: self.board.maintained() }
         };
         let status: Status = call(stream, &request).await?;
+        self.board.maintain(status.maintenance);
         let (mut state, received_ms) = (self.shared.lock(), uptime_ms());
         let (middle_ms, precise) = (sent_ms.midpoint(received_ms), received_ms - sent_ms <= MAX_ROUND_TRIP_MS);
         let peer = state.peers.entry(self.name.clone()).or_default();
@@ -133,5 +137,42 @@ pub async fn probe_endpoint(shared: Shared, probe: Probe) {
             shared.lock().as_client.extend(reports.into_iter().map(|report| (report.name.clone(), report)));
         }
         pause.await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::maintenance::Maintenance;
+
+    use super::super::server::{Client, Server};
+    use super::super::store::{Store, StoreHandle};
+    use super::*;
+
+    #[tokio::test]
+    async fn a_poll_leaves_both_agents_with_the_newer_maintenance_list() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().to_owned();
+        let store = StoreHandle::start(move || Store::open(&path, path.join("inbox"))).unwrap();
+        for (client, before, after) in
+            [(Client::Agent, [2, 1], [2, 2]), (Client::Agent, [1, 2], [2, 2]), (Client::Console, [2, 1], [2, 1])]
+        {
+            let boards = before.map(|changed_ms| {
+                let board = Arc::new(Board::new("a"));
+                board.maintain(Maintenance { changed_ms, hosts: vec![] });
+                board
+            });
+            let (mut near, far) = tokio::io::duplex(4096);
+            let server = Server::new(&Shared::new(None), &store, &boards[1]);
+            tokio::spawn(async move { server.serve(far, client).await });
+            let (board, address) = (Arc::clone(&boards[0]), SocketAddr::from(([127, 0, 0, 1], 0)));
+            let poller = Poller { shared: Shared::new(None), board, name: "b".to_owned(), address };
+            assert_eq!(poller.exchange(&mut near).await.is_ok(), client == Client::Agent);
+            assert_eq!(boards.map(|board| board.maintained().changed_ms), after);
+        }
+    }
+
+    #[test]
+    fn the_poll_of_an_earlier_release_is_understood() {
+        serde_json::from_str::<Request>(r#"{"status":{"timeMs":1,"known":null}}"#).unwrap();
     }
 }

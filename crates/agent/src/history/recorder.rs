@@ -17,6 +17,7 @@ use wire::history::{Event, HostState, RECORDER_CONFIGURATION};
 use super::shared::{Connection, Peer, Shared, uptime_ms};
 use super::store::StoreHandle;
 use super::{TICK, peers, sync};
+use crate::board::Board;
 
 /// For this long, the last snapshot stands in for an agent that is restarting.
 const RESTART_GRACE_MS: i64 = 10_000;
@@ -28,6 +29,7 @@ pub struct Recorder<'a> {
     host: &'a str,
     shared: &'a Shared,
     store: &'a StoreHandle,
+    board: &'a Arc<Board>,
     /// `None` on a host that is no recorder.
     config: Option<Config>,
     modified: Option<SystemTime>,
@@ -40,8 +42,8 @@ pub struct Recorder<'a> {
 type Inputs = (BTreeMap<String, u64>, BTreeSet<HostName>, Vec<bool>, bool);
 
 impl<'a> Recorder<'a> {
-    pub fn new(host: &'a str, shared: &'a Shared, store: &'a StoreHandle) -> Self {
-        Self { host, shared, store, config: None, modified: None, tasks: JoinSet::new(), assessed: None }
+    pub fn new(host: &'a str, shared: &'a Shared, store: &'a StoreHandle, board: &'a Arc<Board>) -> Self {
+        Self { host, shared, store, board, config: None, modified: None, tasks: JoinSet::new(), assessed: None }
     }
 
     /// Loads a new configuration, and moves the clock to the median.
@@ -75,7 +77,8 @@ impl<'a> Recorder<'a> {
         let mut before = std::mem::take(&mut state.peers);
         for (name, address) in &others {
             state.peers.insert(name.clone(), before.remove(name).unwrap_or_default());
-            self.tasks.spawn(peers::poll_agent(self.shared.clone(), name.clone(), *address, interval));
+            let board = Arc::clone(self.board);
+            self.tasks.spawn(peers::poll_agent(self.shared.clone(), board, name.clone(), *address, interval));
         }
         let probes = client_probes(cluster, self.host);
         state.as_client.retain(|name, _| probes.iter().any(|probe| probe.name == *name));

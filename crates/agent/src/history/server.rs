@@ -14,7 +14,6 @@ use tokio::time::timeout;
 use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::rustls::server::Acceptor;
 use tokio_rustls::server::TlsStream;
-use wire::maintenance::Maintenance;
 
 use super::protocol::{Overview, Request, Status, receive, send};
 use super::shared::{Shared, uptime_ms};
@@ -87,9 +86,12 @@ impl Server {
 
     async fn answer(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin), client: Client) -> io::Result<()> {
         match receive(stream).await? {
-            // This request can set the cluster time.
+            // This request can set the cluster time and the hosts in maintenance.
             Request::Status { .. } if client == Client::Console => Err(io::ErrorKind::PermissionDenied.into()),
-            Request::Status { time_ms, known } => send(stream, &self.status(time_ms, known)).await,
+            Request::Status { time_ms, known, maintenance } => {
+                self.board.maintain(maintenance);
+                send(stream, &self.status(time_ms, known)).await
+            }
             Request::Overview => send(stream, &self.overview()).await,
             Request::Metrics => send(stream, &metrics::render(&self.board)).await,
             Request::Days => send(stream, &self.store.run(|store| store.days()).await?).await,
@@ -101,7 +103,7 @@ impl Server {
     }
 
     fn overview(&self) -> Overview {
-        let maintenance = Maintenance::latest([host_system::maintenance::maintained(), self.board.maintained()]);
+        let maintenance = self.board.maintained();
         let state = self.shared.lock();
         Overview {
             time_ms: state.clock.at(uptime_ms()),
@@ -127,6 +129,7 @@ impl Server {
             log: self.store.digest(),
             fingerprint: state.own.as_ref().map(|(fingerprint, _)| *fingerprint),
             writer: self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok),
+            maintenance: self.board.maintained(),
             snapshot: changed.map(|(_, snapshot)| (**snapshot).clone()),
         }
     }

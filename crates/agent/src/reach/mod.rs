@@ -49,6 +49,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         doors: reach.doors(),
         reach,
         board: Arc::clone(board),
+        maintenance: Maintenance::default(),
         rested: false,
         handicaps: BTreeMap::new(),
         handover: Handover::default(),
@@ -83,6 +84,8 @@ struct Work {
     doors: BTreeSet<SocketAddr>,
     reach: Reach,
     board: Arc<Board>,
+    /// The list by which all candidates decide in this round. Reports are not authenticated, so it stays off the board.
+    maintenance: Maintenance,
     /// This host was in maintenance or impaired when it last looked.
     rested: bool,
     /// By choice, in the current round.
@@ -106,7 +109,7 @@ impl Work {
         // An earlier list is what this host has missed while it was away.
         let known = Maintenance::latest(told.iter().map(|t| t.maintenance.clone()));
         let resting: BTreeSet<String> = known.hosts.iter().map(|m| m.host.clone()).collect();
-        self.board.maintain(known);
+        self.maintenance = known;
         let rests = resting.contains(&self.me);
         let withdraws = rests || self.board.network.is_impaired();
         let returns = std::mem::replace(&mut self.rested, withdraws) && !withdraws;
@@ -139,7 +142,7 @@ impl Work {
         let places = self.places(&own, &told);
         let shut = places.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
         // What it leaves to others and why must be of one moment: a host that has just left maintenance would seem to be cut off.
-        let (yields, maintenance) = (self.yields().collect(), self.board.maintained());
+        let (yields, maintenance) = (self.yields().collect(), self.maintenance.clone());
         self.board.tell(ReachReport { shut, yields, maintenance, handicaps: self.handicaps.clone(), ..own });
         self.board.publish("reach", self.answer(&places));
     }
@@ -213,7 +216,11 @@ impl Work {
             generation,
             addresses,
             outdated,
-            maintenance: Maintenance::latest([host_system::maintenance::maintained(), self.board.maintained()]),
+            maintenance: Maintenance::latest([
+                host_system::maintenance::maintained(),
+                self.board.maintained(),
+                self.maintenance.clone(),
+            ]),
             leads: self.leads(),
             ..ReachReport::default()
         }
@@ -274,7 +281,7 @@ impl Work {
                     address: choice.address,
                     opinion,
                     outdated,
-                    maintenance: self.board.maintained().has(&self.me),
+                    maintenance: self.maintenance.has(&self.me),
                     handicap: self.handicaps.get(&choice.name).cloned(),
                     incumbent: resolve.incumbent,
                     successor: self.handover.successor(clock::now()).filter(|_| choice.name == WRITER),
@@ -304,7 +311,7 @@ impl Work {
         let newer = self.outdated.iter().flatten().next();
         let note = newer.map(|(choice, generation)| wire::reach::outdated(choice, *generation)).or_else(|| {
             self.yields().next().map(|(c, other)| {
-                wire::reach::yields(&c, &other, self.board.maintained().has(&self.me), self.handicaps.get(&c))
+                wire::reach::yields(&c, &other, self.maintenance.has(&self.me), self.handicaps.get(&c))
             })
         });
         Answer { ok: note.is_none(), note, reports, ..Answer::default() }

@@ -247,7 +247,6 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
         reach,
         links: link::monitored(at.cluster, at.host),
         network_peers: network::peers(catalog, at.cluster, at.host),
-        maintenance_sources: reach::maintenance_sources(catalog, at.cluster, at.host),
         reserve,
         bootstrap_witness: servers::witness_settings(at),
         verdicts: asked

@@ -3,7 +3,6 @@
 pub(crate) mod export;
 pub mod external_balancer;
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, Role};
@@ -15,7 +14,7 @@ use crate::component::Capability;
 use crate::gateway::{page, placement, proxy};
 use crate::shared::agent_config::{Place, Reach, Witness};
 use crate::shared::ids::ENDPOINT;
-use crate::shared::{Catalog, memo, services};
+use crate::shared::{Catalog, memo};
 
 /// So many agents tell each other what they reach, where there are no more candidates: a word each second to every host
 /// of a large cluster would cost more than it tells.
@@ -121,16 +120,6 @@ pub(crate) fn of_agent(catalog: Catalog, cluster: &Cluster, host: &Host) -> Opti
         .filter_map(|p| Some(Place { name: p.probe.name, address: p.address.literal()? }))
         .collect();
     Some(Reach { witnesses, choices, published })
-}
-
-/// The agents from which a host's published services learn of a change of maintenance that the host has missed.
-pub(crate) fn maintenance_sources(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeMap<String, SocketAddr> {
-    if services::published(cluster, host).next().is_none() {
-        return BTreeMap::new();
-    }
-    let witnesses = memo::get(cluster, "reach.witnesses", || witnesses(cluster, &choices(catalog, cluster)));
-    let agent = |name: &HostName| Some((name.to_string(), SocketAddr::new(cluster.host(name)?.address, AGENT_PORT)));
-    if witnesses.contains(&host.name) { BTreeMap::new() } else { witnesses.iter().filter_map(agent).collect() }
 }
 
 /// What agents repeat. Their knock would not do: a balancer accepts connections also without a server.

@@ -40,10 +40,6 @@ pub struct Config {
     /// The agents to which this one measures the network, by host.
     #[serde(default, rename = "networkPeers", skip_serializing_if = "BTreeMap::is_empty")]
     pub network_peers: BTreeMap<String, SocketAddr>,
-    /// The agents that know when this host's maintenance has ended, by host. Only for a host with published services
-    /// that does not exchange reports with them anyway.
-    #[serde(default, rename = "maintenanceSources", skip_serializing_if = "BTreeMap::is_empty")]
-    pub maintenance_sources: BTreeMap<String, SocketAddr>,
     /// By which the agent reaches its database when clients have taken all other connections.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Reserve>,

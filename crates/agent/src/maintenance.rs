@@ -1,0 +1,35 @@
+//! Keeps the list of hosts in maintenance the same on the board and on disk.
+//!
+//! The operator's changes arrive on disk. Those that this host has missed arrive on the board, with the recorders' polls.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use host_system::maintenance::{maintained, save_learned};
+
+use crate::board::Board;
+use crate::{Error, worker};
+
+/// Well within the time that a drain allows for the gateways to notice.
+const INTERVAL: Duration = Duration::from_millis(400);
+
+pub fn start(board: &Arc<Board>) -> Result<(), Error> {
+    let board = Arc::clone(board);
+    worker::start("maintenance", move || {
+        let mut has_warned = false;
+        loop {
+            let stored = maintained();
+            let stored_ms = stored.changed_ms;
+            board.maintain(stored);
+            let newest = board.maintained();
+            if newest.changed_ms == stored_ms {
+                has_warned = false;
+            } else if let Err(error) = save_learned(&newest)
+                && !std::mem::replace(&mut has_warned, true)
+            {
+                tracing::warn!(%error, "cannot save the list of hosts in maintenance; retrying");
+            }
+            std::thread::sleep(INTERVAL);
+        }
+    })
+}
