@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 
 use components::history::{Config, recorders};
 use history::protocol::{Revision, hosts_digest};
-use history::record::{Assessment, Contact, Evidence, Observer, Round, assess, client_probes};
+use history::record::{Assessment, Contact, Evidence, Observer, Round, assess_started, client_probes};
 use host_system::{clock, json_file, progress};
 use model::HostName;
 use tokio::task::JoinSet;
@@ -116,7 +116,8 @@ impl<'a> Recorder<'a> {
             let snapshots = current.iter().map(|(name, (_, snapshot))| (HostName::from(*name), Arc::clone(snapshot)));
             let as_client: Vec<_> = state.as_client.values().cloned().collect();
             let evidence = Evidence { snapshots: &snapshots.collect(), agentless: &agentless, as_client: &as_client };
-            (inputs, assess(&config.cluster, config.previous.as_ref().filter(|_| changing), evidence))
+            let previous = config.previous.as_ref().filter(|_| changing);
+            (inputs, assess_started(&config.cluster, previous, evidence, &observer.memory))
         });
         let age = self.modified.and_then(|modified| modified.elapsed().ok()).unwrap_or_default();
         let now_ms = state.clock.at(uptime_ms);

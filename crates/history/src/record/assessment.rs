@@ -6,10 +6,12 @@ use std::sync::Arc;
 use components::Capability;
 use model::{Cluster, HostName};
 use planner::health::{ClusterReports, Health, State, health_from, probes};
-use wire::{COPYING, HEALING, Note, Probe, ProbeReport};
+use wire::singleton::STANDBY;
+use wire::{AWAITED, COPYING, HEALING, Note, Probe, ProbeReport};
 
 use super::agentless;
 use super::local::Snapshot;
+use super::observer::ObserverMemory;
 use crate::{FAILOVER_PAUSED, WRITER};
 
 #[derive(Clone, Copy)]
@@ -44,6 +46,37 @@ pub fn assess(cluster: &Cluster, previous: Option<&Cluster>, evidence: Evidence<
     if let Some(previous) = previous.filter(|_| assessment.subjects.values().any(|works| !works)) {
         let before = assess_revision(previous, evidence).subjects;
         assessment.subjects.iter_mut().for_each(|(subject, works)| *works |= before.get(subject) == Some(&true));
+    }
+    assessment
+}
+
+/// Like [`assess`], but a service counts only from its first healthy check. Before that, it is neither assumed to work,
+/// nor an outage of its capability.
+pub fn assess_started(
+    cluster: &Cluster,
+    previous: Option<&Cluster>,
+    evidence: Evidence<'_>,
+    memory: &ObserverMemory,
+) -> Assessment {
+    let is_pending = |service: &&model::Service| {
+        let leaf = components::service_leaf(&service.name);
+        let is_idle = |report: &ProbeReport| [AWAITED, STANDBY].iter().any(|it| report.readings.contains_key(*it));
+        let mut reports = evidence.snapshots.values().flat_map(|snapshot| &snapshot.reports);
+        service.health.is_some()
+            && !memory.subjects.contains(&format!("{}/{}", service.capability.id(), service.name))
+            && !reports.any(|report| report.component == leaf && report.ok && !is_idle(report))
+    };
+    let pending: Vec<_> = components::named_services(cluster).filter(is_pending).map(|it| &it.name).collect();
+    let mut assessment = assess(cluster, previous, evidence);
+    if !pending.is_empty() {
+        let mut started = cluster.clone();
+        started.services.retain(|service| !pending.contains(&&service.name));
+        let without = assess(&started, previous, evidence).subjects;
+        assessment.subjects.retain(|subject, works| {
+            // To a new recorder, a failed service looks the same. It must not outvote those that know better.
+            *works |= without.get(subject) == Some(&true) && memory.subjects.contains(subject);
+            without.contains_key(subject)
+        });
     }
     assessment
 }
@@ -266,5 +299,40 @@ mod tests {
         let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + storage + job;
         assert_eq!(down_in(&file, &["node1", "node2", "node3"], "node1", true), [""; 0]);
         assert_eq!(down_in(&file, &["node2", "node3"], "node1", true), ["control", "control/job", "database"]);
+    }
+
+    #[test]
+    fn a_service_counts_from_its_first_healthy_check() {
+        let service = |name: &str| format!("    - {{ name: {name}, role: control, run: {{ command: [/bin/job] }} }}\n");
+        let file =
+            format!("{}  services:\n{}{}", model::preset(model::Preset::ThreeNode), service("old"), service("new"));
+        let cluster = model::parse(&file).unwrap();
+        // The check of the new service, the subjects that have ever worked, and the verdicts on it and its capability.
+        for (check, known, expected) in [
+            ("fails", "control", [None, Some(true)]),
+            (AWAITED, "control", [None, Some(true)]),
+            ("passes", "control", [Some(true), Some(true)]),
+            ("fails", "control control/new", [Some(false), Some(false)]),
+            ("fails", "", [None, Some(false)]),
+        ] {
+            let snapshot = |host: &model::Host| {
+                let writer = host.name.as_str() == "node1";
+                let mut reports: Vec<_> = probes(&cluster, host).into_iter().map(assume_passed).collect();
+                for report in &mut reports {
+                    report.readings.insert("holds".to_owned(), if writer { "yes" } else { "no" }.to_owned());
+                    if report.component == "service/new" {
+                        report.ok = check != "fails";
+                        report.readings.insert(check.to_owned(), "yes".to_owned());
+                    }
+                }
+                (host.name.clone(), Arc::new(Snapshot { reports, writer }))
+            };
+            let snapshots = cluster.hosts.iter().map(snapshot).collect();
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            let mut memory = ObserverMemory::default();
+            memory.subjects.extend(known.split_whitespace().map(str::to_owned));
+            let subjects = assess_started(&cluster, None, evidence, &memory).subjects;
+            assert_eq!(["control/new", "control"].map(|id| subjects.get(id).copied()), expected, "{check}; {known}");
+        }
     }
 }

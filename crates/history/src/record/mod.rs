@@ -8,7 +8,7 @@ mod heartbeat;
 mod local;
 mod observer;
 
-pub use assessment::{Assessment, Evidence, assess, client_probes, health};
+pub use assessment::{Assessment, Evidence, assess, assess_started, client_probes, health};
 pub use clock::ClusterClock;
 pub use heartbeat::{HeartbeatTracker, interrupted};
 pub use local::{LocalMemory, LocalTracker, Snapshot};

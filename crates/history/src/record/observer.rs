@@ -41,7 +41,7 @@ pub struct Round<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ObserverMemory {
-    subjects: BTreeSet<String>,
+    pub(super) subjects: BTreeSet<String>,
     hosts: BTreeSet<String>,
 }
 
