@@ -104,6 +104,9 @@ pub struct View {
     /// The members that are receiving data, as component and host.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub healing: BTreeSet<(String, String)>,
+    /// The hosts in maintenance, without those that are only drained.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub maintenance: BTreeSet<String>,
 }
 
 /// Why a view was recorded.

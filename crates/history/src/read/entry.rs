@@ -56,11 +56,24 @@ pub struct Entry {
     /// The index of its record, while the note still lacks its arguments.
     #[serde(skip)]
     pub(super) deferred: Option<usize>,
+    /// Whether its host was in maintenance.
+    #[serde(skip)]
+    pub(super) in_maintenance: bool,
 }
 
 impl Entry {
     pub(super) fn new(at_ms: i64, kind: Kind, note: Note) -> Self {
-        Self { at_ms, kind, host: None, component: None, duration_ms: None, incident: None, note, deferred: None }
+        Self {
+            at_ms,
+            kind,
+            host: None,
+            component: None,
+            duration_ms: None,
+            incident: None,
+            note,
+            deferred: None,
+            in_maintenance: false,
+        }
     }
 
     pub(super) fn on(self, host: &str) -> Self {

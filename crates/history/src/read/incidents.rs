@@ -31,6 +31,9 @@ pub struct Incident {
     pub cause: Entry,
     /// The operator's command that was running when it began.
     pub during: Option<Entry>,
+    /// It began on a host in maintenance, and no other host was lost. Its outages count like any others.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub planned: bool,
     pub outages: Vec<Outage>,
 }
 
@@ -254,14 +257,15 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
     let first = members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(rank)?;
     let mut during = group.during.map(|place| &entries[place]);
     // Without a failure to blame, the command has caused it.
-    let is_planned = first.note.code == "history-member-stopped" || first.kind > Kind::MemberFailed;
-    let cause = during.take_if(|_| is_planned).map_or_else(|| unplanned_cause(entries, first, &outages), Entry::clone);
+    let by_command = first.note.code == "history-member-stopped" || first.kind > Kind::MemberFailed;
+    let cause = during.take_if(|_| by_command).map_or_else(|| unplanned_cause(entries, first, &outages), Entry::clone);
     Some(Incident {
         id: started_ms,
         started_ms,
         ended_ms: (group.unresolved == 0).then_some(group.latest_ms.max(group.resolved_ms)),
         cause,
         during: during.cloned(),
+        planned: first.in_maintenance && members().all(|it| it.kind != Kind::HostUnreachable || it.in_maintenance),
         outages,
     })
 }

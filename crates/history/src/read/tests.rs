@@ -26,6 +26,7 @@ const HEALTHY: World = World { sides: [Some(0); 3], serving: Some(0) };
 struct Simulation {
     now_ms: i64,
     configured: Vec<&'static str>,
+    maintenance: Vec<&'static str>,
     observers: [Observer; 3],
     silent_since: BTreeMap<(usize, &'static str), i64>,
     records: Vec<(u64, Record)>,
@@ -34,7 +35,14 @@ struct Simulation {
 impl Simulation {
     fn at(now_ms: i64) -> Self {
         let observers = [(); 3].map(|()| Observer::new(ObserverMemory::default(), None));
-        Self { now_ms, configured: HOSTS.to_vec(), observers, silent_since: BTreeMap::new(), records: vec![] }
+        Self {
+            now_ms,
+            configured: HOSTS.to_vec(),
+            maintenance: vec![],
+            observers,
+            silent_since: BTreeMap::new(),
+            records: vec![],
+        }
     }
 
     fn record(&mut self, at_ms: i64, host: &str, event: Event) {
@@ -60,6 +68,7 @@ impl Simulation {
                     now_ms,
                     contacts: &contacts,
                     assessment: &assessment,
+                    maintenance: self.maintenance.iter().map(|host| (*host).to_owned()).collect(),
                     changing: false,
                     configured_ms: 299_000,
                 };
@@ -140,6 +149,27 @@ fn each_event_appears_once_and_in_causal_order() {
         [(expected[0].to_owned(), 1, Some(299)), (expected[5].to_owned(), 1, Some(220))]
     );
     assert_eq!(events[11].incident, events[0].incident);
+}
+
+#[test]
+fn the_loss_of_a_host_in_maintenance_is_planned_and_its_outage_counts() {
+    let (one, two) = ([None, Some(0), Some(0)], [None, None, Some(0)]);
+    for (host, sides, planned) in [("a", one, true), ("b", one, false), ("a", two, false)] {
+        let mut cluster = Simulation::at(0);
+        cluster.run(10, HEALTHY);
+        // The same failure again, after the maintenance has ended.
+        for maintenance in [vec![host], vec![]] {
+            cluster.maintenance = maintenance;
+            cluster.run(10, HEALTHY);
+            cluster.run(20, World { sides, serving: None });
+            cluster.run(100, HEALTHY);
+        }
+        let incidents = timeline(&cluster.read(&[0, 1, 2]), &Filter::default()).incidents;
+        let summary = Vec::from_iter(incidents.iter().map(|it| (it.planned, it.outages.len())));
+        assert_eq!(summary, [(planned, 1), (false, 1)], "{host} {sides:?}");
+        assert_eq!(serde_json::to_value(&incidents[0]).unwrap()["planned"].as_bool(), planned.then_some(true));
+        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], 40);
+    }
 }
 
 #[test]

@@ -45,6 +45,7 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     events.iter_mut().filter(|entry| causes::affects_primary(entry)).for_each(|entry| complete(entry, records));
     let commands = causes::running_commands(&events);
     causes::explain(&mut events, &commands);
+    mark_maintenance(&mut events, &spans);
     let mut incidents = incidents::group(&mut events, &commands, filter);
     events.retain(|entry| filter.matches(entry));
     let excess = filter.limit.map_or(0, |limit| events.len().saturating_sub(limit));
@@ -54,6 +55,16 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let causes = incidents.iter_mut().map(|incident| &mut incident.cause);
     events.iter_mut().chain(causes).for_each(|entry| complete(entry, records));
     Timeline { events, incidents, truncated: excess > 0 }
+}
+
+/// `events` is sorted by time.
+fn mark_maintenance(events: &mut [Entry], spans: &[Span<'_>]) {
+    for span in spans.iter().filter(|span| !span.view.maintenance.is_empty()) {
+        let first = events.partition_point(|entry| entry.at_ms < span.from_ms);
+        for entry in events[first..].iter_mut().take_while(|entry| entry.at_ms < span.until_ms) {
+            entry.in_maintenance |= entry.host.as_ref().is_some_and(|host| span.view.maintenance.contains(host));
+        }
+    }
 }
 
 /// A virtual IP moves faster than the recorders notice that its host is lost. `observed` is sorted by time.

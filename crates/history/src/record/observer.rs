@@ -31,6 +31,8 @@ pub struct Round<'a> {
     pub now_ms: i64,
     pub contacts: &'a BTreeMap<String, Contact>,
     pub assessment: &'a Assessment,
+    /// The hosts in maintenance.
+    pub maintenance: BTreeSet<String>,
     /// Whether a change is being applied.
     pub changing: bool,
     /// When the recorder received its configuration.
@@ -51,6 +53,7 @@ enum Change {
     /// `None`: it is no longer in the cluster file.
     Subject(String, Option<bool>),
     Healing((String, String), bool),
+    Maintenance(BTreeSet<String>),
 }
 
 pub struct Observer {
@@ -94,6 +97,9 @@ impl Observer {
         changes.extend(self.short_outages(round));
         changes.extend(self.subject_changes(round));
         changes.extend(self.healing_changes(round));
+        if self.recorded.as_ref().is_none_or(|(_, view)| view.maintenance != round.maintenance) {
+            changes.push((now_ms, Change::Maintenance(round.maintenance.clone())));
+        }
         changes.sort_by_key(|(at_ms, _)| *at_ms);
 
         let Some((mut last_ms, mut view)) = self.recorded.take() else {
@@ -251,5 +257,6 @@ fn apply(view: &mut View, change: Change) {
         }
         Change::Healing(member, true) => drop(view.healing.insert(member)),
         Change::Healing(member, false) => drop(view.healing.remove(&member)),
+        Change::Maintenance(hosts) => view.maintenance = hosts,
     }
 }

@@ -76,6 +76,7 @@ incident-resolved = resolved after { $duration }
 incident-open = not resolved
 incident-cause = Cause:  { $cause }
 incident-during = During: { $action }
+incident-planned = Planned: the host was in maintenance
 incident-outage = Outage: { $subject } for { $duration }
 incident-outage-open = Outage: { $subject }, not ended
 history-truncated = Showing the latest { $count } events. Use --since or --lines for earlier ones.

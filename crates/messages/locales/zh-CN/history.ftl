@@ -76,6 +76,7 @@ incident-resolved = { $duration } 后恢复
 incident-open = 尚未恢复
 incident-cause = 原因：{ $cause }
 incident-during = 期间：{ $action }
+incident-planned = 计划内：该主机当时处于维护模式
 incident-outage = 中断：{ $subject }，持续 { $duration }
 incident-outage-open = 中断：{ $subject }，尚未结束
 history-truncated = 仅显示最近 { $count } 条事件。使用 --since 或 --lines 查看更早的事件。

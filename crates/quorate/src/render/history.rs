@@ -89,6 +89,7 @@ impl<'a> Printer<'a> {
         let mut details = vec![texts.get("incident-cause", &[("cause", cause)])];
         details
             .extend(incident.during.as_ref().map(|it| texts.get("incident-during", &[("action", self.message(it))])));
+        details.extend(incident.planned.then(|| texts.plain("incident-planned")));
         details.extend(incident.outages.iter().map(|outage| {
             let subject = ("subject", printable(&texts.subject(&outage.component)).into_owned());
             match outage.duration_ms {

@@ -37,6 +37,8 @@ pub struct IncidentView {
     pub cause: String,
     /// The operator's command that was running.
     pub during: Option<String>,
+    /// It began on a host in maintenance.
+    pub planned: bool,
     pub outages: Vec<OutageView>,
 }
 

@@ -46,6 +46,7 @@ fn incident(incident: &Incident, texts: &Texts) -> IncidentView {
         ended_ms: incident.ended_ms,
         cause: timeline::cause(incident, texts),
         during: incident.during.as_ref().map(|command| timeline::entry(command, texts)),
+        planned: incident.planned,
         outages: incident.outages.iter().map(outage).collect(),
     }
 }

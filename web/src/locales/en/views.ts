@@ -198,6 +198,7 @@ export default {
     description: 'Failures, their impact, and the events that the hosts recorded.',
     ongoing: 'Ongoing',
     resolved: 'Resolved',
+    planned: 'Planned maintenance',
     during: 'During: {{command}}',
     noOutage: 'No outage was recorded.',
     outages: 'Outages',

@@ -196,6 +196,7 @@ export default {
     description: '各次故障及其影响，以及主机记录的事件。',
     ongoing: '尚未恢复',
     resolved: '已恢复',
+    planned: '计划内维护',
     during: '期间正在执行：{{command}}',
     noOutage: '未记录到功能中断。',
     outages: '功能中断',

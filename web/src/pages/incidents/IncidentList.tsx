@@ -38,7 +38,7 @@ export function IncidentList({ incidents, selected }: { incidents: IncidentView[
   return (
     <ul className={classes.incidents}>
       {incidents.map((incident) => {
-        const { id, startedMs, endedMs, cause, during } = incident;
+        const { id, startedMs, endedMs, cause, during, planned } = incident;
         const state = endedMs == null ? 'ongoing' : 'resolved';
         return (
           <li key={id} data-incident={id} data-state={state} aria-current={id === selected || undefined}>
@@ -50,6 +50,7 @@ export function IncidentList({ incidents, selected }: { incidents: IncidentView[
                 <RichText text={cause} />
               </Link>
               <ToneBadge tone={endedMs == null ? 'bad' : 'good'}>{t(`incidents.${state}`)}</ToneBadge>
+              {planned && <ToneBadge tone="info">{t('incidents.planned')}</ToneBadge>}
               <span className={classes.when}>
                 <Time ms={startedMs} /> ·{' '}
                 {endedMs == null ? <Elapsed sinceMs={startedMs} /> : <Duration ms={endedMs - startedMs} />}
