@@ -62,6 +62,16 @@ pub struct ClusterStatus {
     pub advice: Vec<Message>,
     /// Remarks and unapplied changes.
     pub remarks: Vec<Message>,
+    pub after_stop: Option<AfterStop>,
+}
+
+/// The outlook for hosts in maintenance that are still running.
+#[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AfterStop {
+    pub hosts: Vec<String>,
+    /// The lowest tolerance of any capability once they are stopped. Absent if stopping them causes an outage.
+    pub tolerance: Option<usize>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]

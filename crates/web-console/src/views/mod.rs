@@ -7,6 +7,7 @@ mod certificates;
 mod database;
 mod down_since;
 mod handlers;
+mod maintenance;
 mod moment;
 mod monitor;
 mod observer;

@@ -10,7 +10,7 @@ use report::advice::{Advice, advice, is_caveat};
 use wire::{Note, ProbeReport};
 
 use super::down_since::{self, DownSince};
-use super::{FILE_INVALID, database, selected};
+use super::{FILE_INVALID, database, maintenance, selected};
 use crate::api::{
     CapabilityStatus, ClusterStatus, ComponentStatus, Condition, EndpointStatus, HostStatus, MemberStatus, Message,
     Named, PlannedEndpoint, ProbeQuery, ProbeResult,
@@ -50,6 +50,7 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
         endpoints: cluster.endpoints.iter().map(|it| endpoint(planned_endpoint(cluster, it), it, health)).collect(),
         database: database::view(observation, &components, texts),
         components,
+        after_stop: maintenance::after_stop(cluster, health),
         advice: advice(cluster, health, texts).into_iter().map(message).collect(),
         remarks: mapping.messages(&remarks),
     }

@@ -35,6 +35,20 @@ async fn dead_hosts_show_with_their_impact_and_remedy() {
 }
 
 #[tokio::test]
+async fn maintenance_shows_the_tolerance_once_the_host_is_stopped() {
+    for (code, dead, expected) in [
+        (wire::code::HOST_MAINTENANCE, vec![], Some(Some(0))),
+        (wire::code::HOST_MAINTENANCE, vec!["node2"], Some(None)),
+        (wire::code::HOST_MAINTENANCE, vec!["node3"], None),
+        (wire::code::HOST_DRAINED, vec![], None),
+    ] {
+        let remarks = vec![Note::new(code).with("host", "node3").with("by", "ann").with("since", "noon")];
+        let status = status(Scene { remarks, ..Scene::new(GALERA, &dead) }, "en").await;
+        assert_eq!(status.after_stop.map(|it| it.tolerance), expected, "{code} {dead:?}");
+    }
+}
+
+#[tokio::test]
 async fn the_last_resort_names_the_survivor_in_both_languages() {
     for (language, is_chinese) in [("en", false), ("zh-CN", true)] {
         let status = status(Scene::new(GALERA, &["node1", "node2"]), language).await;

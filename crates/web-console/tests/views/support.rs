@@ -27,6 +27,7 @@ pub const NOW_MS: i64 = 1_800_000_000_000;
 pub struct Scene {
     pub file: String,
     pub dead: Vec<&'static str>,
+    pub remarks: Vec<Note>,
     /// Changes a probe's report on a host.
     pub adjust: Option<fn(&str, &mut ProbeReport)>,
     pub fails: bool,
@@ -70,7 +71,8 @@ impl Scene {
         let reports = live.iter().enumerate().map(of_host).collect();
         let unreachable = Note::new("host-unreachable").with("error", "timeout");
         let absent = self.dead.iter().map(|host| (HostName::from(*host), unreachable.clone())).collect();
-        let health = health(ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, moving: None });
+        let mut health = health(ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, moving: None });
+        health.remarks.extend(self.remarks.iter().cloned());
         Observation { cluster: Arc::new(cluster), health, reports, at_ms: NOW_MS }
     }
 }

@@ -17,7 +17,7 @@ import { Loaded, Warnings } from '../common/Loaded';
 import { WithCluster } from '../common/StageState';
 import { CapabilityCard } from './CapabilityCard';
 import classes from './overview.module.css';
-import { Summary } from './Summary';
+import { MaintenanceNotice, Summary } from './Summary';
 
 /** Larger clusters would push everything else off the screen. */
 const MAX_DRAWN_HOSTS = 100;
@@ -79,6 +79,7 @@ function Overview({ cluster }: { cluster: ClusterStatus }) {
       <PageHeader title={t('shell:nav.overview')} actions={actions} />
       <Stack>
         <Summary cluster={cluster} stale={stale} />
+        <MaintenanceNotice cluster={cluster} stale={stale} />
         <section aria-label={t('tolerance.title')}>
           <Title order={2} fz="sm" mb={8}>
             {t('tolerance.title')}

@@ -8,7 +8,8 @@ import { Command, Limited, MessageList, Notice, StateBadge, ToneIcon } from '../
 import { formatList } from '../../format';
 import { STATE_TONES } from '../../live/state';
 import { Since } from '../common/Since';
-import { listFailures, weakest, type Failure } from './failures';
+import { OperationButton } from '../operate/OperationButton';
+import { isOnlyMaintenance, listFailures, weakest, type Failure } from './failures';
 import classes from './overview.module.css';
 
 function FailureRow({ failure }: { failure: Failure }) {
@@ -33,19 +34,49 @@ function FailureRow({ failure }: { failure: Failure }) {
   );
 }
 
-export function Summary({ cluster, stale }: { cluster: ClusterStatus; stale: boolean }) {
+interface SummaryProps {
+  cluster: ClusterStatus;
+  stale: boolean;
+}
+
+/** One sentence on the failure tolerance. As in the quorum guard, hosts in maintenance count as stopped. */
+function useOutlook({ cluster: { capabilities, afterStop }, stale }: SummaryProps): string {
+  const { t } = useTranslation('views');
+  const lowest = weakest(capabilities);
+  if (!lowest || stale) return '';
+  if (afterStop) {
+    const hosts = formatList(afterStop.hosts);
+    if (afterStop.tolerance == null) return t('overview.outageAfterStop', { hosts });
+    return t('overview.toleranceAfterStop', { hosts, value: String(afterStop.tolerance) });
+  }
+  if (lowest.tolerance === 0) return t('overview.fragile', { capabilities: formatList(lowest.titles) });
+  return t('overview.tolerates', { count: lowest.tolerance });
+}
+
+export function MaintenanceNotice({ cluster, stale }: SummaryProps) {
+  const { t } = useTranslation('views');
+  const outlook = useOutlook({ cluster, stale });
+  const hosts = cluster.hosts.filter((host) => host.maintenance).map((host) => host.name);
+  if (hosts.length === 0) return null;
+  const exit = (
+    <OperationButton initial={{ type: 'exitMaintenance', hosts }} variant="default" size="xs">
+      {t('hosts.exitMaintenance')}
+    </OperationButton>
+  );
+  return (
+    <Notice tone="info" title={t('overview.maintenance', { hosts: formatList(hosts) })} actions={exit}>
+      {!stale && isOnlyMaintenance(cluster) && t('overview.stillWorking', { outlook })}
+    </Notice>
+  );
+}
+
+export function Summary({ cluster, stale }: SummaryProps) {
   const { t } = useTranslation('views');
   const { state, capabilities, advice } = cluster;
   const failures = listFailures(cluster);
-  const lowest = weakest(capabilities);
-  let outlook = '';
-  if (lowest && !stale) {
-    outlook =
-      lowest.tolerance === 0
-        ? t('overview.fragile', { capabilities: formatList(lowest.titles) })
-        : t('overview.tolerates', { count: lowest.tolerance });
-  }
+  const outlook = useOutlook({ cluster, stale });
 
+  if (isOnlyMaintenance(cluster)) return null;
   if (state === 'healthy' && failures.length === 0) {
     // The shell's banner already gives the last known state.
     if (stale) return null;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 
 import type { Condition } from '../../api/types';
 import { cluster, host } from '../../testing';
-import { listFailures, weakest } from './failures';
+import { isOnlyMaintenance, listFailures, weakest } from './failures';
 
 const capability = (id: string, state: Condition, tolerance: number | null) => ({
   id,
@@ -27,6 +27,21 @@ test('an unreachable host is listed once, and a failed member instead of its hos
     'host a: unreachable',
     'member etcd b: down',
   ]);
+});
+
+test.each([
+  ['maintenance-yields', true, [], true],
+  ['host-unreachable', false, ['host a'], true],
+  ['unit-inactive', true, ['member vip a'], false],
+])('a host in maintenance that reports %s', (code, reachable, keys, isPlanned) => {
+  const messages = [{ code, text: '', commands: [] }];
+  const members = [{ host: 'a', state: 'degraded' as const, messages }];
+  const status = cluster({
+    hosts: [host('a', { state: 'degraded', maintenance: true, reachable, messages })],
+    components: [{ id: 'vip', title: 'vip', state: 'degraded', healthy: 0, total: 1, members }],
+  });
+  expect(listFailures(status).map(({ key }) => key)).toEqual(keys);
+  expect(isOnlyMaintenance(status)).toBe(isPlanned);
 });
 
 test('the weakest capabilities exclude those without a tolerance', () => {

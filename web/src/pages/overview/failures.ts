@@ -18,12 +18,18 @@ export interface Failure {
 /** The state of such a member is unknown because of its host's agent, which the host reports. */
 const isUnobserved = (messages: Message[]) => messages.some(({ code }) => code === 'console-member-unknown');
 
+const MAINTENANCE_CODES = new Set(['host-maintenance', 'host-drained', 'maintenance-yields']);
+
 /** Capabilities that are down, then failed hosts, then failed members of the remaining hosts. */
 export function listFailures({ capabilities, hosts, components }: ClusterStatus): Failure[] {
-  const absent = new Set(hosts.filter((host) => !host.reachable || host.maintenance).map((host) => host.name));
+  const absent = new Set(hosts.filter((host) => !host.reachable).map((host) => host.name));
+  const resting = new Set(hosts.filter((host) => host.maintenance).map((host) => host.name));
+  const isPlanned = (host: string, messages: Message[]) =>
+    resting.has(host) && messages.every(({ code }) => MAINTENANCE_CODES.has(code));
   const members = components.flatMap(({ id, title, members }) =>
     members
       .filter(({ host, state, messages }) => state !== 'healthy' && !absent.has(host) && !isUnobserved(messages))
+      .filter(({ host, messages }) => !isPlanned(host, messages))
       .map(({ host, state, downSinceMs, messages }) => ({
         key: `member ${id} ${host}`,
         title,
@@ -47,6 +53,7 @@ export function listFailures({ capabilities, hosts, components }: ClusterStatus)
       })),
     ...hosts
       .filter(({ name, state }) => absent.has(name) || (state !== 'healthy' && !explained.has(name)))
+      .filter(({ name, messages }) => absent.has(name) || !isPlanned(name, messages))
       .toSorted(bySeverity)
       .map((host) => ({
         key: `host ${host.name}`,
@@ -58,6 +65,12 @@ export function listFailures({ capabilities, hosts, components }: ClusterStatus)
       })),
     ...members.toSorted(bySeverity),
   ];
+}
+
+/** Whether maintenance explains everything that is not healthy. */
+export function isOnlyMaintenance(cluster: ClusterStatus): boolean {
+  if (cluster.advice.length > 0 || !cluster.hosts.some((host) => host.maintenance)) return false;
+  return listFailures(cluster).every(({ state }) => state === 'maintenance');
 }
 
 /** The lowest tolerance of any working capability, and the capabilities that have it. */
