@@ -105,7 +105,7 @@ pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, req
 pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
 pub use shared::addresses::{HOSTS_FILE, address as endpoint_address, endpoint_name};
 pub use shared::credentials::agent_certificate;
-pub use shared::ids::{FENCE, LEFTOVERS, LINK, MOUNT, SERVICE, TIME, VIP, service_leaf};
+pub use shared::ids::{FENCE, GLUSTERFS, LEFTOVERS, LINK, MOUNT, SERVICE, TIME, VIP, service_leaf};
 pub use shared::links::link_to;
 pub use shared::memo::memoized;
 pub use shared::packages::version_numbers;

@@ -61,6 +61,8 @@ pub struct Alert {
 pub struct ReadingAlert {
     pub component: &'static str,
     pub watch: AlertRule,
+    /// The hosts whose absence fires it on the others.
+    members: Vec<HostName>,
 }
 
 impl ReadingAlert {
@@ -76,13 +78,19 @@ impl ReadingAlert {
 
     /// Whether it fires on the other hosts whenever a member is missing.
     pub fn is_symptom_of_missing_member(&self) -> bool {
-        ["size", "unwatched", "healing", "brick-unreached", "not-synchronous"].contains(&self.watch.name)
+        !self.members.is_empty()
     }
 
     /// The expression of the Prometheus rule.
     pub fn expression(&self) -> String {
         let condition = &self.watch.expression;
-        if self.is_symptom_of_missing_member() { outside_maintenance(condition) } else { condition.clone() }
+        if self.members.is_empty() {
+            return condition.clone();
+        }
+        // The console's evaluator has no regular expressions.
+        let series: Vec<_> =
+            self.members.iter().map(|host| format!("quorate_maintenance{{host=\"{host}\"}}")).collect();
+        format!("({condition}) unless on () ({})", series.join(" or "))
     }
 }
 
@@ -90,11 +98,22 @@ impl ReadingAlert {
 pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
     let all = components::all().iter();
     let rules = all.map(|c| (c.id(), c.monitoring().alert_rules(cluster)));
-    rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| ReadingAlert { component, watch })).collect()
+    let alert = move |component: &'static str, watch: AlertRule| ReadingAlert {
+        component,
+        members: missed_members(cluster, component, watch.name),
+        watch,
+    };
+    rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| alert(component, watch))).collect()
 }
 
-fn outside_maintenance(condition: &str) -> String {
-    format!("({condition}) unless on () quorate_maintenance")
+fn missed_members(cluster: &Cluster, component: &str, watch: &str) -> Vec<HostName> {
+    let hosts = match watch {
+        "unwatched" | "healing" | "not-synchronous" => components::hosts_of(cluster, component),
+        "size" => components::hosts_of(cluster, component).into_iter().chain(cluster.arbitrator()).collect(),
+        "brick-unreached" => components::hosts_of(cluster, components::GLUSTERFS),
+        _ => vec![],
+    };
+    hosts.into_iter().map(|host| host.name.clone()).collect()
 }
 
 fn prometheus_name(id: &str) -> String {
@@ -154,7 +173,7 @@ impl Alert {
         match self.level {
             // A loss wakes somebody in any case.
             Level::Lost => fewer,
-            Level::Reduced | Level::NoMargin => outside_maintenance(&fewer),
+            Level::Reduced | Level::NoMargin => format!("({fewer}) unless on () quorate_maintenance"),
         }
     }
 }
@@ -332,9 +351,31 @@ mod tests {
             let alerts = reading_alerts(&model::parse(file).unwrap());
             let is_silenced = |name: &str| {
                 let alert = alerts.iter().find(|alert| alert.watch.name == name).unwrap();
-                alert.expression().ends_with("unless on () quorate_maintenance")
+                alert.expression().contains("quorate_maintenance")
             };
             assert_eq!(["unwatched", "diverged"].map(is_silenced), [true, false]);
+        }
+    }
+
+    #[test]
+    fn only_the_maintenance_of_a_member_silences_its_symptoms() {
+        let spare = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [compute] }\n";
+        let storage = model::preset(model::Preset::ThreeNode)
+            .replace("database]", "database, storage]")
+            .replace("  hosts:\n", spare)
+            + "  storage: { glusterfs: { replicas: 3 }, mounts: [{ path: /shared }] }\n";
+        let arbitrated = include_str!("../../../examples/galera-arbitrator.yaml");
+        for (file, name, members) in [
+            (include_str!("../../../examples/replication-balanced.yaml"), "not-synchronous", 3),
+            (storage.as_str(), "healing", 3),
+            (storage.as_str(), "brick-unreached", 3),
+            (arbitrated, "size", 3),
+            (arbitrated, "unwatched", 2),
+        ] {
+            let alerts = reading_alerts(&model::parse(file).unwrap());
+            let expression = alerts.iter().find(|alert| alert.watch.name == name).unwrap().expression();
+            let series: Vec<_> = (1..=members).map(|n| format!("quorate_maintenance{{host=\"node{n}\"}}")).collect();
+            assert!(expression.ends_with(&format!("unless on () ({})", series.join(" or "))), "{expression}");
         }
     }
 
