@@ -1,10 +1,11 @@
 //! The run lock, for workflows that move roles or change settings without a plan.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use model::Cluster;
+use model::{Cluster, HostName};
 use runner::Fleet;
-use runner::lock::Held;
+use runner::lock::{Held, obtainable};
 use wire::{Note, code};
 
 use crate::failure::Failure;
@@ -14,7 +15,7 @@ use crate::session::{Session, boxed};
 /// A host that hangs must not delay the operation that moves its roles away.
 const FACTS_LIMIT: Duration = Duration::from_secs(3);
 
-/// The reaction to a lock that another run holds.
+/// The reaction to a lock that another run holds, or may hold.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum IfLocked {
     #[default]
@@ -28,8 +29,8 @@ pub enum IfLocked {
 impl Session {
     /// Runs `work` while no other run can start. `name` identifies the run on the hosts.
     ///
-    /// Without a majority of the control hosts, `work` runs unlocked: no other run can get the lock either, and the
-    /// operation may be part of the repair.
+    /// If no majority of the control hosts is online, `work` runs unlocked with a warning: no other run can get the lock
+    /// either, and the operation may be part of the repair.
     pub(crate) fn exclusively<T>(
         &self,
         cluster: &Cluster,
@@ -48,26 +49,86 @@ impl Session {
         }
     }
 
-    async fn take_lock(
-        &self,
-        cluster: &Cluster,
-        mut fleet: Fleet,
-        name: &'static str,
-    ) -> Result<Option<Held>, Failure> {
-        let facts = runner::observe::facts(cluster, &mut fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    async fn take_lock(&self, cluster: &Cluster, fleet: Fleet, name: &'static str) -> Result<Option<Held>, Failure> {
+        let mut answering = fleet.clone();
+        let mut facts = runner::observe::facts(cluster, &mut answering, FACTS_LIMIT, |_| vec![]).await.facts;
+        let needs_slow_hosts = obtainable(cluster, &answering).is_err() && obtainable(cluster, &fleet).is_ok();
+        if needs_slow_hosts && self.if_locked != IfLocked::Proceed {
+            self.checkpoint()?;
+            let limit = runner::observe::FACTS_LIMIT;
+            self.report(Level::Progress, Note::new("lock-waiting").with("seconds", limit.as_secs()));
+            answering = fleet;
+            facts = runner::observe::facts(cluster, &mut answering, limit, |_| vec![]).await.facts;
+        }
         self.checkpoint()?;
-        match Held::take(cluster, &fleet, &facts, self.settings.lock_holder(), runner::unique::name(name)).await {
+        match Held::take(cluster, &answering, &facts, self.settings.lock_holder(), runner::unique::name(name)).await {
             Ok(lock) => Ok(Some(lock)),
-            Err(refusal) if refusal.code != code::LOCK_HELD => Ok(None),
-            Err(refusal) => match self.if_locked {
-                IfLocked::Refuse => Err(refusal.into()),
-                IfLocked::SuggestOverride => Err(Failure::failed(Note::new("lock-override")).after(refusal.into())),
-                IfLocked::Proceed => {
-                    let holder = refusal.args.get("holder").map_or("-", String::as_str);
-                    self.report(Level::Warning, Note::new("lock-ignored").with("holder", holder));
-                    Ok(None)
-                }
-            },
+            Err(refusal) => {
+                self.report(Level::Warning, bypass(cluster, &answering.absent, refusal, self.if_locked)?);
+                Ok(None)
+            }
+        }
+    }
+}
+
+/// Returns a warning if the workflow may continue although it did not get the lock.
+fn bypass(
+    cluster: &Cluster,
+    absent: &BTreeMap<HostName, Note>,
+    refusal: Note,
+    if_locked: IfLocked,
+) -> Result<Note, Failure> {
+    let keepers = runner::state::keepers(cluster);
+    let online = keepers.iter().filter(|host| absent.get(*host).is_none_or(is_slow)).count();
+    let is_held = refusal.code == code::LOCK_HELD;
+    let argument = |name: &str| refusal.args.get(name).map_or("-", String::as_str);
+    let (warning, hint) = if is_held {
+        (Note::new("lock-ignored").with("holder", argument("holder")), Note::new("lock-override"))
+    } else {
+        (Note::new("lock-skipped").with("hosts", argument("missing")), Note::new("lock-override-slow"))
+    };
+    match if_locked {
+        _ if !is_held && 2 * online <= keepers.len() => Ok(warning),
+        IfLocked::Proceed => Ok(warning),
+        IfLocked::Refuse => Err(refusal.into()),
+        IfLocked::SuggestOverride => Err(Failure::failed(hint).after(refusal.into())),
+    }
+}
+
+/// Whether a host accepted the connection and then timed out. It may still grant the lock to another run.
+fn is_slow(why: &Note) -> bool {
+    why.code == code::HOST_SILENT
+        || (why.code == code::SSH_TIMEOUT && why.args.get("phase").is_some_and(|phase| phase != "connect"))
+        || why.inner("error").is_some_and(|inner| is_slow(&inner))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_offline_hosts_or_the_operator_bypass_the_lock_and_never_silently() {
+        use IfLocked::{Proceed, Refuse, SuggestOverride};
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let timeout = |phase: &str| {
+            Note::new(code::HOST_UNREACHABLE).with_note("error", &Note::new(code::SSH_TIMEOUT).with("phase", phase))
+        };
+        let (off, slow_login, slow) = (timeout("connect"), timeout("login"), Note::new(code::HOST_SILENT));
+        let (few, held) = ("lock-no-majority", code::LOCK_HELD);
+        for (reasons, refusal, if_locked, expected) in [
+            (vec![&off, &off], few, Refuse, Ok("lock-skipped")),
+            (vec![&off, &slow], few, Refuse, Err(few)),
+            (vec![&slow_login, &slow_login], few, SuggestOverride, Err("lock-override-slow")),
+            (vec![&slow, &slow], few, Proceed, Ok("lock-skipped")),
+            (vec![], few, Refuse, Err(few)),
+            (vec![&off, &off], held, SuggestOverride, Err("lock-override")),
+            (vec![], held, Proceed, Ok("lock-ignored")),
+        ] {
+            let absent: BTreeMap<_, _> =
+                cluster.hosts.iter().map(|host| host.name.clone()).zip(reasons.into_iter().cloned()).collect();
+            let outcome = bypass(&cluster, &absent, Note::new(refusal), if_locked);
+            let codes = outcome.as_ref().map(|it| it.code.as_str()).map_err(|it| it.note().unwrap().code.as_str());
+            assert_eq!(codes, expected, "{absent:?}");
         }
     }
 }
