@@ -79,8 +79,9 @@ pub(crate) async fn one_at_a_time(
 ) -> Result<Health, Failure> {
     let mut health = status::health(session, file).await?;
     for (done, host) in hosts.iter().enumerate() {
+        let halt = |failure| with_remaining(failure, hosts, done);
         if done > 0 {
-            pod_network::await_recovery(session, file, host).await?;
+            pod_network::await_recovery(session, file, host).await.map_err(halt)?;
         }
         if session.is_cancelled() {
             return Err(Failure::cancelled(
@@ -89,7 +90,7 @@ pub(crate) async fn one_at_a_time(
         }
         // A stop takes effect between hosts, so that none stays in maintenance.
         let whole = session.ignoring_cancellation();
-        maintenance::enter(&whole, file, std::slice::from_ref(host), Purpose::Stop).await?;
+        maintenance::enter(&whole, file, std::slice::from_ref(host), Purpose::Stop).await.map_err(halt)?;
         restart(session, file, host).await?;
         maintenance::exit(&whole, file, std::slice::from_ref(host)).await?;
         health = await_recovery(session, file, &health, host).await?;
@@ -98,6 +99,15 @@ pub(crate) async fn one_at_a_time(
         session.report(Level::Info, note.with("host", host));
     }
     Ok(health)
+}
+
+/// Repeating the original command would reboot the first `done` hosts again.
+fn with_remaining(failure: Failure, hosts: &[HostName], done: usize) -> Failure {
+    if done == 0 {
+        return failure;
+    }
+    let note = Note::new("reboot-remaining").with("hosts", as_argument(hosts.iter().skip(done)));
+    Failure::new(failure.kind, note).after(failure)
 }
 
 /// Orders the reboot, and waits until the host has a new boot ID.
@@ -158,5 +168,21 @@ async fn await_recovery(
         }
         progress.update(transfers::of_health(&now));
         sleep(PAUSE).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::code::LOCK_HELD;
+
+    use super::*;
+
+    #[test]
+    fn a_refusal_between_two_hosts_names_the_remaining_ones() {
+        let hosts = ["a", "b", "c"].map(HostName::from);
+        let [first, later] = [0, 1].map(|done| with_remaining(Note::new(LOCK_HELD).into(), &hosts, done));
+        assert_eq!(first.to_note().code, LOCK_HELD);
+        assert_eq!((later.kind, later.to_note()), (first.kind, Note::new("reboot-remaining").with("hosts", "b,c")));
+        assert_eq!(later.cause.unwrap().to_note().code, LOCK_HELD);
     }
 }

@@ -215,6 +215,7 @@ note-reboot-pod-network = { $why }. No other worker passes the pod network and D
 note-node-lost-then-rotate = the remaining hosts are not fully reconfigured, and the certificates of { $hosts } are still valid. Run `quorate apply`, then `quorate secret rotate --authorities`
 reboot-stopping = Stopping after the current host. Press Ctrl-C again to exit immediately, which leaves that host in maintenance.
 note-reboot-stopped = interrupted between two hosts. Reboot the remaining hosts with `quorate node reboot { $hosts }`
+note-reboot-remaining = the rolling reboot stopped between two hosts. When the cause is resolved, reboot the remaining hosts with `quorate node reboot { $hosts }`
 note-recover-host-answers = { $host } ({ $address }) is no longer in the cluster file but is still reachable: it would keep running with the same data (split-brain). Power it off permanently, or add it back to the file
 note-guard-maintenance = cannot restart { $component } on { $host }: { $capability } would go down if { $resting }, which is in maintenance, is stopped. Run `quorate maintenance exit { $resting }` first, or update only the host in maintenance with `--only HOST`
 note-settling-slow = health checks on { $host } are timing out; waiting up to { $seconds } s longer

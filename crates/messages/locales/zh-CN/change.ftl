@@ -212,6 +212,7 @@ note-reboot-pod-network = { $why }。没有其他工作节点通过 Pod 网络�
 note-node-lost-then-rotate = 其余主机尚未完全换用新文件，{ $hosts } 的证书仍被接受。请运行 `quorate apply`，再运行 `quorate secret rotate --authorities`
 reboot-stopping = 处理完这台主机后不再重启其他主机。再按一次 Ctrl-C 立即退出：该主机将停留在维护模式。
 note-reboot-stopped = 已在两次重启之间停止。其余主机请运行：`quorate node reboot { $hosts }`
+note-reboot-remaining = 滚动重启已在两台主机之间停止。排除原因后，请运行 `quorate node reboot { $hosts }` 重启其余主机
 note-recover-host-answers = { $host }（{ $address }）已不在文件中，但仍可连接：它会使用相同的数据继续运行，造成脑裂。请将其永久关机，或加回集群文件
 note-guard-maintenance = { $host } 上的 { $component } 需要重启，而 { $resting } 处于维护模式，随时可能停机：届时{ $capability }会不可用。请先运行 `quorate maintenance exit { $resting }`，或用 `--only 主机` 只改动处于维护模式的主机
 note-settling-slow = { $host } 上的健康检查超时；最多再等待 { $seconds } 秒
