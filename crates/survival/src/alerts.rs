@@ -359,10 +359,15 @@ mod tests {
 
     #[test]
     fn only_the_maintenance_of_a_member_silences_its_symptoms() {
-        let spare = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [compute] }\n";
+        let worker = |n: u8| {
+            format!(
+                "    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [compute], failureDomain: {{ rack: r{n} }} }}\n"
+            )
+        };
+        let hosts = format!("  hosts:\n{}{}", worker(4), worker(5));
         let storage = model::preset(model::Preset::ThreeNode)
             .replace("database]", "database, storage]")
-            .replace("  hosts:\n", spare)
+            .replace("  hosts:\n", &hosts)
             + "  storage: { glusterfs: { replicas: 3 }, mounts: [{ path: /shared }] }\n";
         let arbitrated = include_str!("../../../examples/galera-arbitrator.yaml");
         for (file, name, members) in [
