@@ -369,6 +369,12 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description The outlook for hosts in maintenance that are still running. */
+        AfterStop: {
+            hosts: string[];
+            /** @description The lowest tolerance of any capability once they are stopped. Absent if stopping them causes an outage. */
+            tolerance?: number | null;
+        };
         /** @enum {string} */
         AlertState: "firing" | "pending" | "inactive";
         AlertView: {
@@ -513,6 +519,7 @@ export interface components {
         ClusterStatus: {
             /** @description What to do, most urgent first. */
             advice: components["schemas"]["Message"][];
+            afterStop?: components["schemas"]["AfterStop"] | null;
             capabilities: components["schemas"]["CapabilityStatus"][];
             components: components["schemas"]["ComponentStatus"][];
             database?: components["schemas"]["DatabaseStatus"] | null;
@@ -642,6 +649,8 @@ export interface components {
             /** Format: int64 */
             id: number;
             outages: components["schemas"]["OutageView"][];
+            /** @description It began on a host in maintenance. */
+            planned: boolean;
             /** Format: int64 */
             startedMs: number;
         };

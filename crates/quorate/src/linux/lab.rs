@@ -240,7 +240,7 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         }
         Action::Supervise => lab::supervise(&site)?,
         Action::Status { json } => print_status(&open()?, *json)?,
-        Action::Down { all, unblock } => down(&site, (!all).then_some(args.name.as_str()), unblock)?,
+        Action::Down { all, unblock } => down(&site, (!all).then_some(args.name.as_str()), *unblock)?,
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -22,7 +22,7 @@ pub fn by_task(command: Command, texts: &Texts) -> Command {
     let literal = *command.get_styles().get_literal();
     let text = |id: &str, english: &str| if texts.is_english() { english.to_owned() } else { texts.plain(id) };
     let heading = |id: &str, english: &str| format!("{style}{}:{style:#}\n", text(id, english));
-    let row = |name: &str, about: String| format!("  {literal}{name:<14}{literal:#} {about}\n");
+    let row = |name: &str, about: String| format!("  {literal}{name:<15}{literal:#} {about}\n");
     let describe = |sub: &Command| row(sub.get_name(), sub.get_about().map(ToString::to_string).unwrap_or_default());
 
     let mut list = String::new();

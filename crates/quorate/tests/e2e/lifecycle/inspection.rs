@@ -27,5 +27,5 @@ pub fn inspect(site: &mut Site) {
 }
 
 pub fn drill(site: &mut Site) {
-    assert_as_predicted(&site.demo.drill_for("20", &["--fault", &format!("kill {}", site.writer)]), 1);
+    assert_as_predicted(&site.demo.drill_for("20", &["--fault", &format!("kill host {}", site.writer)]), 1);
 }

@@ -29,7 +29,6 @@ use tempfile::TempDir;
 pub use crate::ended::Ended;
 use crate::image::image;
 use crate::messages::{Says, msg};
-use crate::support::writer;
 
 /// The hosts of every lab here.
 pub const HOSTS: [&str; 3] = ["node1", "node2", "node3"];
