@@ -8,6 +8,8 @@ pub(crate) struct Emulator {
     pub(crate) package: &'static str,
     /// The options for the board and the processor.
     pub(crate) hardware: [&'static str; 4],
+    /// Whether each processor has its own thread: `multi` or `single`.
+    pub(crate) threads: &'static str,
     /// The kernel's name for the serial port.
     pub(crate) console: &'static str,
 }
@@ -21,12 +23,16 @@ impl Emulator {
                 program: "qemu-system-x86_64",
                 package: "qemu-system-x86",
                 hardware: ["-machine", "q35", "-cpu", "Westmere,+rdrand"],
+                // In QEMU 7.2, one thread can keep a translation of code that another has just changed. Linux patches
+                // its own x86 code through a temporary breakpoint, so that processor would trap forever.
+                threads: "single",
                 console: "ttyS0",
             },
             Architecture::Aarch64 => Self {
                 program: "qemu-system-aarch64",
                 package: "qemu-system-arm",
                 hardware: ["-machine", "virt", "-cpu", "cortex-a72"],
+                threads: "multi",
                 console: "ttyAMA0",
             },
         }

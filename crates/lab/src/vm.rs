@@ -113,11 +113,11 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     host.networks().try_for_each(|number| network::lay_cable(names, host.index, number))?;
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
-    let Emulator { program: emulator, hardware, console, .. } = Emulator::of(state.emulation.architecture);
+    let Emulator { program: emulator, hardware, threads, console, .. } = Emulator::of(state.emulation.architecture);
     let mut command = program("sh");
     command.args(["-c", LAUNCH, "launch"]).args(cgroup.create()?).args(["--", &niceness(state.hosts.len()), emulator]);
     command.args(["-name", &names.machine(host.index), "-no-user-config", "-nodefaults", "-display", "none"]);
-    command.args(hardware).args(["-accel", "tcg,thread=multi,tb-size=512"]);
+    command.args(hardware).args(["-accel", &format!("tcg,thread={threads},tb-size=512")]);
     command
         .args(["-smp", &host.size.processors.to_string(), "-m", &host.size.mib.to_string(), "-kernel"])
         .arg(&files.kernel);

@@ -75,6 +75,10 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
     // ARM hosts are bare, and have no nft.
     if vm_architecture == Architecture::X86_64 {
         assert!(sh(&lab, "node1", "nft add table inet kept && nft delete table inet kept").ok());
+        // The kernel patches its scheduler while the other processor runs it, as it does with other code at each boot.
+        let patch = "taskset -c 1 sh -c 'dd if=/dev/zero bs=1 | dd bs=1 of=/dev/null' 2>/dev/null & \
+                     for i in $(seq 200); do echo $((i % 2)) > /proc/sys/kernel/sched_schedstats || exit; done; pkill -x dd";
+        assert!(sh(&lab, "node1", patch).ok());
     }
 
     // The network's faults; there is no way in but the network.
