@@ -112,7 +112,8 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if !now.exists {
                 return Ok(false);
             }
-            if !active && now.active != "inactive" {
+            // Also an inactive unit, whose start may be queued on a host that is still booting.
+            if !active {
                 units::stop_without_peers(name)?;
             }
             // Pods outlive their kubelet.
