@@ -8,6 +8,7 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::path::Path;
+use std::time::Duration;
 
 use host_system::{Error, history, json_file, pause, store};
 use wire::database::pause::Pause;
@@ -18,6 +19,10 @@ use crate::probes::haproxy::{self, Server, UNCHECKED};
 /// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
 const MASTER: &str = "/run/haproxy-master.sock";
 const BACKEND: &str = "database";
+/// `db pause` writes the markers before the replication record. These are the ages from which a marker is obsolete
+/// without that record, if its writer is still the primary, and if it is not.
+const UNRECORDED: Duration = Duration::from_secs(60);
+const SUPERSEDED: Duration = Duration::from_secs(10);
 
 pub fn begin(pause: &Pause) -> Result<(), Error> {
     if pause::current().as_ref() != Some(pause) {
@@ -30,6 +35,21 @@ pub fn begin(pause: &Pause) -> Result<(), Error> {
 pub fn end() -> Result<(), Error> {
     let Some(_lock) = lock()? else { return Ok(()) };
     release(&haproxy::servers(BACKEND, &statistics()?))
+}
+
+/// Removes the marker of a replicated database's host that was unreachable when the pause ended.
+pub fn end_if_missed() -> Result<(), Error> {
+    let Some(Pause { writer }) = pause::current() else { return Ok(()) };
+    let age = pause::path().metadata().and_then(|file| file.modified()).ok().and_then(|time| time.elapsed().ok());
+    let record = host_database::agent::status().ok().filter(|it| it.coordinated).and_then(|it| it.record);
+    match record.zip(age) {
+        Some((record, age)) if is_obsolete(record.paused, record.primary == writer, age) => end(),
+        _ => Ok(()),
+    }
+}
+
+fn is_obsolete(is_recorded: bool, has_same_writer: bool, age: Duration) -> bool {
+    !is_recorded && age >= if has_same_writer { UNRECORDED } else { SUPERSEDED }
 }
 
 /// Pins HAProxy if there is a marker.
@@ -115,6 +135,19 @@ fn rejected(command: &str, message: &str) -> Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_marker_is_kept_while_its_pause_begins_or_lasts() {
+        for (is_recorded, has_same_writer, seconds, expected) in [
+            (true, true, 900, false),
+            (false, true, 30, false),
+            (false, true, 60, true),
+            (false, false, 1, false),
+            (false, false, 10, true),
+        ] {
+            assert_eq!(is_obsolete(is_recorded, has_same_writer, Duration::from_secs(seconds)), expected, "{seconds}");
+        }
+    }
 
     #[test]
     fn the_writer_is_pinned_only_while_no_other_server_can_be_the_writer() {

@@ -83,7 +83,10 @@ impl Watchdog {
             self.detectors.remove(name);
             outcome = outcome.and(restart(name));
         }
-        outcome.and(self.stalling.update(config.units.keys())).and(crate::pause::maintain())
+        outcome
+            .and(self.stalling.update(config.units.keys()))
+            .and(crate::pause::end_if_missed())
+            .and(crate::pause::maintain())
     }
 
     /// Until `apply` has reached a unit, it may run with a configuration that is not the cluster's.
