@@ -83,14 +83,7 @@ impl ReadingAlert {
 
     /// The expression of the Prometheus rule.
     pub fn expression(&self) -> String {
-        let condition = &self.watch.expression;
-        if self.members.is_empty() {
-            return condition.clone();
-        }
-        // The console's evaluator has no regular expressions.
-        let series: Vec<_> =
-            self.members.iter().map(|host| format!("quorate_maintenance{{host=\"{host}\"}}")).collect();
-        format!("({condition}) unless on () ({})", series.join(" or "))
+        unless_in_maintenance(&self.watch.expression, &self.members)
     }
 }
 
@@ -104,6 +97,15 @@ pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
         watch,
     };
     rules.flat_map(|(component, rules)| rules.into_iter().map(move |watch| alert(component, watch))).collect()
+}
+
+fn unless_in_maintenance(condition: &str, hosts: &[HostName]) -> String {
+    if hosts.is_empty() {
+        return condition.to_owned();
+    }
+    // The console's evaluator has no regular expressions.
+    let series: Vec<_> = hosts.iter().map(|host| format!("quorate_maintenance{{host=\"{host}\"}}")).collect();
+    format!("({condition}) unless on () ({})", series.join(" or "))
 }
 
 fn missed_members(cluster: &Cluster, component: &str, watch: &str) -> Vec<HostName> {
@@ -171,7 +173,8 @@ impl Alert {
     pub fn expression(&self) -> String {
         let fewer = self.condition();
         match self.level {
-            // A loss wakes somebody in any case.
+            // Maintenance may stop the only member if clients do not need it, such as the backup host.
+            Level::Lost if !self.outage && self.total == 1 => unless_in_maintenance(&fewer, &self.hosts),
             Level::Lost => fewer,
             Level::Reduced | Level::NoMargin => format!("({fewer}) unless on () quorate_maintenance"),
         }
@@ -266,7 +269,7 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
     let mut alerts = Vec::new();
     // An arbitrator that is lost takes nothing away by itself.
     if needed > 0 {
-        alerts.push(alert(Level::Lost, needed, 5));
+        alerts.push(alert(Level::Lost, needed, if for_clients.is_some() { 5 } else { 60 }));
     }
     if needed < total {
         // One more than needed still survives a loss; exactly as many as needed does not.
@@ -382,6 +385,17 @@ mod tests {
             let series: Vec<_> = (1..=members).map(|n| format!("quorate_maintenance{{host=\"node{n}\"}}")).collect();
             assert!(expression.ends_with(&format!("unless on () ({})", series.join(" or "))), "{expression}");
         }
+    }
+
+    #[test]
+    fn a_restart_or_maintenance_of_the_backup_host_pages_no_one() {
+        let backup = "backup: { to: { directory: { path: /srv/backup } } }\n    schemas:";
+        let cluster = model::parse(&model::preset(model::Preset::Single).replace("schemas:", backup)).unwrap();
+        let rule = |name: &str| {
+            let alert = alerts(&cluster).into_iter().find(|alert| alert.name() == name).unwrap();
+            (alert.hold_s, alert.expression().contains("quorate_maintenance"))
+        };
+        assert_eq!(["QuorateBackupLost", "QuorateMariadbLost"].map(rule), [(60, true), (5, false)]);
     }
 
     fn of(preset: model::Preset, component: &str) -> Vec<Alert> {
