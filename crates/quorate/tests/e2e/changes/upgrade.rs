@@ -34,7 +34,7 @@ for name in etcd-server haproxy; do
 done
 tar -c source";
 
-pub fn offer_newer_packages(demo: &Demo, hosts: [&str; 3]) {
+pub fn offer_newer_packages<'a>(demo: &Demo, hosts: impl IntoIterator<Item = &'a str>) {
     let source = Command::new("sh").args(["-c", SOURCE]).output().unwrap();
     assert!(source.status.success(), "{}", String::from_utf8_lossy(&source.stderr));
     for host in hosts {

@@ -192,7 +192,9 @@ impl Scene {
         self.print(&["db", "status"]);
         self.print_history();
         let since = self.since();
-        let journal = format!("journalctl -u 'quorate-*' {since} -o short-precise --no-hostname | cut -c 8-260");
+        let journal = format!(
+            "journalctl -u 'quorate-*' {since} -o short-precise --no-hostname | grep -v ' gluster' | cut -c 8-260"
+        );
         for host in HOSTS {
             println!("--- {host}\n{}", self.demo.try_sh(host, &format!("{journal} | head -n 80")).1);
         }

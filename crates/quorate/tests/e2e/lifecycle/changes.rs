@@ -85,7 +85,7 @@ pub fn upgrade(site: &mut Site) {
         site.run("upgrade --yes");
         return;
     }
-    offer_newer_packages(&site.demo, HOSTS);
+    offer_newer_packages(&site.demo, site.demo.lab.hosts().iter().map(|host| host.name.as_str()));
     site.run("upgrade --yes");
     for host in HOSTS {
         assert_eq!(site.demo.sh(host, "dpkg-query --show etcd-server haproxy").matches("+newer").count(), 2);

@@ -19,6 +19,7 @@
       publish: [{ port: 8080 }]
       run:
         command: [/bin/sh, /opt/web/run]
+        drainSeconds: 4
         secrets: [{ name: token }]
         env: { HOST: "{{ host.name }}", ODD: "{{ secret.token }}" }
         files: { /opt/web: { source: private/dist } }

@@ -57,6 +57,7 @@ pub fn import(site: &mut Site) {
     let schema = format!("legacy{}", site.next_serial());
     let mut source = SqlServer::initialize(Engine::MariaDb, site.demo.lab.operator());
     source.restart(&["--server-id=1", "--log-bin=log", "--binlog-format=ROW", "--default-time-zone=+08:00"]);
+    // This session is in UTC.
     let insert = |id: u8| format!("INSERT INTO {schema}.t VALUES ({id}, '2020-01-01 12:00', '2020-01-01 12:00')");
     source.execute([
         &format!("GRANT ALL ON *.* TO root IDENTIFIED BY '{}' WITH GRANT OPTION", site.password),
@@ -68,7 +69,7 @@ pub fn import(site: &mut Site) {
     site.run(&format!("db import --from root@{address} --password-file {password} --schema {schema} --yes"));
     source.execute([insert(2).as_str()]);
     site.run("db cutover --yes");
-    assert_on_all_members(site, &format!("SELECT HOUR(instant), HOUR(local) FROM {schema}.t"), "12\t12\n12\t12");
+    assert_on_all_members(site, &format!("SELECT HOUR(instant), HOUR(local) FROM {schema}.t"), "20\t12\n20\t12");
 }
 
 pub fn switch_over_and_rebuild(site: &mut Site) {
@@ -87,5 +88,8 @@ pub fn force_a_failover(site: &mut Site) {
     site.run(&format!("db failover --force --to {} --yes", site.member));
     assert_eq!(site.find_writer(&others(lost)), site.member);
     site.demo.lab.start(lost).unwrap();
+    // Otherwise the pause would return whenever this host's agent is stopped.
+    let marker = "test -e /var/lib/quorate/pause.json";
+    eventually("the host learns that the pause has ended", LIMIT, || site.demo.try_sh(lost, marker).0 == 1);
     site.await_health();
 }

@@ -15,7 +15,7 @@ pub fn add_and_remove(site: &mut Site) {
     let spare = site.spare;
     site.run(&format!("node add {} --roles gateway", site.new_host(spare)));
     site.demo.apply().expect(0);
-    told(&format!("{}:80", site.demo.address(spare)));
+    told(&format!("{}:80", site.address(spare)));
     site.run(&format!("node remove {spare} --yes --keep-authorities"));
     assert_uninstalled(site, spare);
 }
@@ -28,7 +28,7 @@ pub fn rename(site: &mut Site) {
 }
 
 pub fn readdress(site: &mut Site) {
-    let old = site.demo.lab.host("node3").unwrap().address;
+    let old = site.address("node3");
     let new = Ipv4Addr::from(old.to_bits() ^ 32);
     site.run("node drain node3");
     site.demo.lab.readdress("node3", new).unwrap();
@@ -48,7 +48,7 @@ pub fn replace_lost_and_running(site: &mut Site) {
     site.run("status");
 
     site.demo.lab.start("node2").unwrap();
-    site.run(&format!("node clean node2={} --delete-data --yes", site.demo.address("node2")));
+    site.run(&format!("node clean node2={} --delete-data --yes", site.address("node2")));
     assert_uninstalled(site, "node2");
     site.demo.sh("node2", WIPE);
     site.run(&format!("node replace {spare} {} --delete-data --yes --keep-authorities", site.new_host("node2")));

@@ -51,22 +51,28 @@ pub fn maintain_a_service_host(site: &mut Site) {
     site.demo.run(&["maintenance", "exit", host]).expect(0);
     site.demo.lab.start(host).unwrap();
     eventually("the instance serves again", LIMIT, || site.responses("HOST").len() == 2);
+    let saved = format!("cat {}/{}", wire::history::DIRECTORY, wire::maintenance::FILE);
+    eventually("its other daemons get the new list", LIMIT, || {
+        serde_json::from_str(&site.demo.try_sh(host, &saved).1)
+            .is_ok_and(|it: wire::maintenance::Maintenance| !it.has(host))
+    });
     load.assert_none_failed();
     site.await_health();
 }
 
+/// node1 also has the backup target and an instance of the published service.
 pub fn maintain_a_database_host(site: &mut Site) {
-    site.run("maintenance enter node3");
-    site.demo.lab.kill("node3").unwrap();
-    let missed = format!("up{{instance='{}:9346'}}==0", site.demo.address("node3"));
+    site.run("maintenance enter node1");
+    site.demo.lab.kill("node1").unwrap();
+    let missed = format!("up{{instance='{}:9346'}}==0", site.address("node1"));
     eventually("Prometheus misses the host", LIMIT, || site.prometheus.series(&missed).is_some_and(|it| it.len() == 1));
     // Longer than the failure detection.
     wait(12);
     site.await_no_alert();
     let history = site.history();
     assert_eq!(history["incidents"].as_array().unwrap().last().unwrap()["planned"], true, "{history}");
-    site.demo.lab.start("node3").unwrap();
-    site.run("maintenance exit node3");
+    site.demo.lab.start("node1").unwrap();
+    site.run("maintenance exit node1");
     site.await_health();
 }
 

@@ -1,6 +1,6 @@
 //! Runs every workflow as a named stage on clusters that combine all features, under client traffic.
 //!
-//! `STAGES=restore,lost-host` selects stages.
+//! `STAGES=restore,lost-host` selects stages. `LIFECYCLE_IMAGE` names an engine image, which saves building one.
 
 mod changes;
 mod coverage;
@@ -16,7 +16,6 @@ mod soak;
 use self::observe::Impact::{self, Handover, Outage, Seamless};
 use self::site::Operator::{self, First, Second};
 use self::site::Site;
-use crate::everyday::attempt;
 use crate::everyday::scene::Mode;
 
 /// The name, the operator, the allowed impact, the steps, and the commands that they must run.
@@ -80,7 +79,7 @@ fn run_stages(lab: &str, mode: Mode) {
         if !run_stage(cluster.get_or_insert_with(|| Site::deploy(lab, mode)), stage) {
             failed.push(stage.0);
             // A cluster that has not recovered would fail the later stages too.
-            cluster.take_if(|site| attempt(|| (site.run("status"), site.demo.nothing_to_do(), site.begin())).is_err());
+            cluster.take_if(|site| !site.is_intact());
         }
     }
     if names.contains(&DESTROY) {

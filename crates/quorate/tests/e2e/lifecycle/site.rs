@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::net::Ipv4Addr;
 use std::ops::{Deref, DerefMut};
 use std::path::PathBuf;
 
@@ -71,7 +72,8 @@ impl Site {
                 FIREWALL.replace("OPERATOR", &demo.lab.operator().to_string()) + "; systemctl enable nftables"
             }
             Mode::Galera => {
-                let image = crate::image::image_for("lifecycle", &[&fs::read_to_string(demo.file()).unwrap()]);
+                let build = || crate::image::image_for("lifecycle", &[&fs::read_to_string(demo.file()).unwrap()]);
+                let image = std::env::var_os("LIFECYCLE_IMAGE").map_or_else(build, PathBuf::from);
                 std::os::unix::fs::symlink(image, private(&demo, "engines.img")).unwrap();
                 CALLABLE.to_owned()
             }
@@ -91,6 +93,14 @@ impl Site {
     #[track_caller]
     pub fn try_run(&self, line: &str) -> Ended {
         self.demo.run(&Vec::from_iter(line.split_whitespace()))
+    }
+
+    /// Whether later stages can use the cluster after one has failed.
+    pub fn is_intact(&self) -> bool {
+        let cluster = self.demo.cluster();
+        let has = |name: &str| cluster.host(&name.into()).is_some();
+        let has_same_hosts = self.demo.lab.hosts().iter().all(|host| has(&host.name) != (host.name == self.spare));
+        has_same_hosts && attempt(|| (self.run("status"), self.demo.nothing_to_do())).is_ok()
     }
 
     /// For unique names, because the soak repeats stages.
@@ -117,6 +127,10 @@ impl Site {
 
     pub fn path(&self, name: &str) -> String {
         self.demo.directory().join(name).display().to_string()
+    }
+
+    pub fn address(&self, host: &str) -> Ipv4Addr {
+        self.demo.lab.host(host).unwrap().address
     }
 
     pub fn gateway(&self) -> String {

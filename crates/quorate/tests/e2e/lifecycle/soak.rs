@@ -64,7 +64,7 @@ fn soak(lab: &str, mode: Mode) {
         };
         if !passed {
             failed.push(format!("step {step}: {name}"));
-            if attempt(|| (site.remove_faults(), site.await_health())).is_err() {
+            if attempt(|| (site.remove_faults(), site.await_health())).is_err() || !site.is_intact() {
                 break;
             }
         }
