@@ -7,10 +7,10 @@
 use std::fs::File;
 use std::io::ErrorKind;
 use std::net::SocketAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use host_system::{Error, history, json_file, pause, store};
+use host_system::{Error, history, json_file, pause, processes, store};
 use wire::database::pause::Pause;
 use wire::{AGENT_PORT, Note};
 
@@ -18,6 +18,7 @@ use crate::probes::haproxy::{self, Server, UNCHECKED};
 
 /// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
 const MASTER: &str = "/run/haproxy-master.sock";
+const UNIT: &str = "haproxy.service";
 const BACKEND: &str = "database";
 /// `db pause` writes the markers before the replication record. These are the ages from which a marker is obsolete
 /// without that record, if its writer is still the primary, and if it is not.
@@ -124,8 +125,13 @@ fn execute(command: &str) -> Result<(), Error> {
 }
 
 fn ask(command: &str) -> Result<String, Error> {
-    haproxy::ask(Path::new(MASTER), &format!("@1 {command}; quit"))
-        .map_err(Error::file("cannot control HAProxy at", MASTER))
+    // With an engine image, the unit has its own `/run`.
+    let mut sockets = processes::ids(UNIT).into_iter().map(|pid| PathBuf::from(format!("/proc/{pid}/root{MASTER}")));
+    haproxy::ask(
+        &sockets.find(|socket| socket.exists()).unwrap_or_else(|| MASTER.into()),
+        &format!("@1 {command}; quit"),
+    )
+    .map_err(Error::file("cannot control HAProxy at", MASTER))
 }
 
 fn rejected(command: &str, message: &str) -> Error {
