@@ -93,6 +93,14 @@ impl<'a> Recorder<'a> {
         let Some(config) = &self.config else { return vec![] };
         let changing = progress::generation() < Some(config.generation) || progress::unfinished_run_age().is_some();
         let state = self.shared.lock();
+        // The other recorders alone cannot tell whether these hosts still serve.
+        let lacks_agent = |host: &model::Host| {
+            state.peers.get(host.name.as_str()).is_some_and(|peer| peer.connection == Some(Connection::NoAgent))
+        };
+        let control = config.cluster.hosts.iter().filter(|host| host.roles.contains(&model::Role::Control));
+        if control.map(lacks_agent).reduce(|a, b| a && b) == Some(true) {
+            return vec![];
+        }
         let own = Contact { state: HostState::Reachable, silent_since_ms: None };
         let mut contacts = BTreeMap::from([(self.host.to_owned(), own)]);
         let mut current: BTreeMap<&str, _> = state.own.iter().map(|own| (self.host, own)).collect();

@@ -171,7 +171,11 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let flapping = || seen_within(identity, RELATED_MS).filter(accepts_failures);
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
-            (_, Kind::HostReachable | Kind::HostRemoved) => (of_host(), false),
+            (_, Kind::HostReachable) => (of_host(), false),
+            // A host that is renamed, or removed while it runs, has failed members although it was never lost.
+            (_, Kind::HostRemoved) => {
+                (of_host().or_else(|| open.iter().find(|it| it.0.1 == host).map(|it| *it.1)), false)
+            }
             (Some((key, false)), _) => (open.get(&key).copied(), false),
             (Some(_), _) if open.contains_key(&identity) => (open.get(&identity).copied(), false),
             (_, Kind::HostUnreachable) => {

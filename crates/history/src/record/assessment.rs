@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use components::Capability;
 use model::{Cluster, HostName};
-use planner::health::{ClusterReports, Health, State, health_from, probes};
+use planner::health::{CapabilityHealth, ClusterReports, Health, State, health_from, probes};
 use wire::singleton::STANDBY;
 use wire::{AWAITED, COPYING, HEALING, Note, Probe, ProbeReport};
 
@@ -131,6 +131,15 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
         |service: &&model::Service| service.runs_once() && !roles.contains(&format!("service-{}", service.name));
     let inactive: Vec<_> = cluster.services.iter().filter(is_inactive).collect();
 
+    // Without etcd, an active singleton keeps serving until its lease ends.
+    let is_singleton = |name: &String| cluster.services.iter().any(|it| it.name == *name && it.runs_once());
+    let lost = health.capabilities.iter().filter(|it| it.state == State::Lost && it.parts.is_empty());
+    let mut lost = lost.map(|it| it.capability).filter(|it| ![Capability::Database, Capability::Reads].contains(it));
+    let lacks_only_etcd = lost.next() == Some(Capability::Coordination) && lost.next().is_none();
+    let serves = |it: &CapabilityHealth| {
+        it.state != State::Lost || (lacks_only_etcd && it.service.as_ref().is_some_and(is_singleton))
+    };
+
     let writable = accepts_writes(cluster, evidence, &health);
     let scopes = if writable == Some(false) { components::scopes(cluster) } else { vec![] };
     let writers = evidence.snapshots.iter().filter(|(_, snapshot)| snapshot.writer).map(|(host, _)| host.clone());
@@ -141,13 +150,16 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
         let works = match writable {
             Some(writable) if whole.capability == Capability::Database => writable,
             Some(false) if needs_writes(&components::foundation(cluster, whole.capability)) => false,
-            _ => whole.state != State::Lost && inactive.iter().all(|service| service.capability != whole.capability),
+            _ => {
+                (serves(whole) || (lacks_only_etcd && !whole.parts.is_empty() && whole.parts.iter().all(serves)))
+                    && inactive.iter().all(|service| service.capability != whole.capability)
+            }
         };
         assessment.subjects.insert(id.to_owned(), works);
         for (service, part) in whole.parts.iter().filter_map(|part| Some((part.service.as_ref()?, part))) {
             let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.foundation))
                 || inactive.iter().any(|inactive| inactive.name == *service);
-            assessment.subjects.insert(format!("{id}/{service}"), part.state != State::Lost && !blocked);
+            assessment.subjects.insert(format!("{id}/{service}"), serves(part) && !blocked);
         }
     }
     for component in &health.components {
@@ -299,6 +311,12 @@ mod tests {
         let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + storage + job;
         assert_eq!(down_in(&file, &["node1", "node2", "node3"], "node1", true), [""; 0]);
         assert_eq!(down_in(&file, &["node2", "node3"], "node1", true), ["control", "control/job", "database"]);
+
+        // Without etcd, it serves for as long as it is active.
+        let etcd = "    - { name: node4, address: 10.88.0.14, roles: [etcd], failureDomain: { rack: d } }\n";
+        let (file, hosts) = (file.replace("  hosts:\n", &format!("  hosts:\n{etcd}")), ["node1", "node2", "node3"]);
+        assert_eq!(down_in(&file, &hosts, "node1", true), ["coordination"]);
+        assert_eq!(down_in(&file, &hosts, "node4", true), ["control", "control/job", "coordination", "database"]);
     }
 
     #[test]

@@ -219,3 +219,9 @@ fn a_killed_command_does_not_hide_the_reason_for_a_failure() {
     causes::explain(&mut entries, &commands);
     assert_eq!(entries[1].note.code, "history-member-failed");
 }
+
+#[test]
+fn the_failures_of_a_running_host_end_when_it_is_renamed() {
+    let incidents = assert_grouped("rename", &[(0, MemberFailed, "a/web", 0), (10, Kind::HostRemoved, "a", 0)]);
+    assert_eq!(incidents[0].ended_ms, Some(10_000));
+}
