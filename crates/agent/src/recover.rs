@@ -38,6 +38,8 @@ const REPORT_LASTS: u64 = 15;
 const LOCK_LASTS: u64 = 120;
 /// For the server's answer.
 const LIMIT: Duration = Duration::from_secs(1);
+/// Between two checks of the binary log.
+const LOG_CHECK: Duration = Duration::from_millis(200);
 /// For a scan of all table definitions.
 const SCAN: Duration = Duration::from_secs(300);
 /// The pause after such a scan is this multiple of its duration.
@@ -75,6 +77,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     quarantine::start(recovery.config.host.clone())?;
     let host = recovery.config.host.clone();
     worker::start("upkeep", move || upkeep(&host))?;
+    worker::start("binlog", watch_binary_log)?;
     worker::start("hazards", scan_for_hazards)?;
     let (me, mut session) = (recovery.config.host.clone(), None);
     loop {
@@ -124,6 +127,22 @@ fn upkeep(host: &str) {
             kept = None;
         } else if let Some(error) = results.into_iter().find_map(Result::err) {
             tracing::warn!(%error, "cannot check or repair this member");
+        }
+    }
+}
+
+/// On its own thread, because the writer loses every commit until this notices.
+fn watch_binary_log() {
+    let mut kept = None;
+    loop {
+        std::thread::sleep(LOG_CHECK);
+        let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
+        let Err(error) = galera::failed_log::fence(session) else { continue };
+        if session.connection().ping().is_err() {
+            kept = None;
+        } else {
+            tracing::warn!(%error, "cannot check the binary log, or fence this member");
+            std::thread::sleep(EACH);
         }
     }
 }

@@ -7,7 +7,7 @@ use host_system::{Error, store};
 use net::probes::{LIMIT, ProbeResult, http};
 use wire::{AGENT_PORT, Note};
 
-use super::{Divergence, Status, safeguards, writer};
+use super::{Divergence, Status, failed_log, safeguards, writer};
 use crate::mariadb::{DATA, Session, blocker, takes_writes};
 
 /// The writer beats once a second. A member that is merely slow pauses the others too, and still gets the beats.
@@ -25,14 +25,18 @@ pub fn was_switched_off() -> bool {
     mark().exists()
 }
 
+fn has_bypassed_cluster() -> bool {
+    was_switched_off() || failed_log::marker().exists()
+}
+
 /// Whether other members are preferred as the writer and as donors.
 pub fn is_doubtful() -> bool {
-    was_switched_off() || Divergence::read().is_outvoted()
+    has_bypassed_cluster() || Divergence::read().is_outvoted()
 }
 
 /// Whether this member's rows may differ from another member's, whichever of them is correct.
 pub fn may_differ() -> bool {
-    was_switched_off() || !Divergence::read().is_empty()
+    has_bypassed_cluster() || !Divergence::read().is_empty()
 }
 
 /// Notes it if somebody has switched Galera off. Switched on again, the member calls itself synced, whatever was written
@@ -53,6 +57,12 @@ pub fn could_write() -> ProbeResult {
     let refuses =
         |name, value| ProbeResult::bad(Note::new("galera-refuses-writes").with("variable", name).with("value", value));
     match () {
+        () if rejects != "NONE" && failed_log::has_failed(&mut session) == Ok(true) => {
+            ProbeResult::bad(Note::new("galera-binlog-failed"))
+        }
+        () if failed_log::marker().exists() => {
+            ProbeResult::bad(Note::new("galera-binlog-bypassed").with("path", failed_log::marker().display()))
+        }
         () if was_switched_off() => {
             ProbeResult::bad(Note::new("galera-was-switched-off").with("path", mark().display()))
         }

@@ -7,6 +7,7 @@ mod blocker;
 mod bootstrap;
 mod divergence;
 mod donors;
+pub mod failed_log;
 mod hindrance;
 mod isolation;
 mod position_lock;

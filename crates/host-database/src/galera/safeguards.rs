@@ -58,10 +58,8 @@ fn changed_options(options: &str) -> impl Iterator<Item = (&str, &str, &str)> {
 /// Checks for writes that miss the other members or the backups. It reads every table definition, which is too slow for
 /// a probe.
 pub fn publish_hazard(session: &mut Session) -> Result<(), Error> {
-    // After an error, the server stops logging until its next start, but `log_bin` stays on.
-    let log_failed = has_binlog(session)? && session.named("SHOW MASTER STATUS")?.is_empty();
     let tables = components::GALERA_UNREPLICATED;
-    let note = if log_failed {
+    let note = if super::failed_log::has_failed(session)? {
         Some(Note::new("galera-binlog-failed"))
     } else {
         let names: Vec<String> = session.column(&tables.statement())?;

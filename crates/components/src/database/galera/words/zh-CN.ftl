@@ -47,7 +47,7 @@ note-galera-holds-all-up = 该成员已在一次写入上停留 { $seconds } 秒
 note-galera-refuses-writes = 该成员的服务器设置了 { $variable }，因此不能接受写入：请用 `SET GLOBAL { $variable } = { $value }` 撤销
 note-galera-switched-off = 该服务器以 wsrep_on = OFF 运行：其写入不会被复制。如果不是手工关闭的，请运行 `quorate apply`
 note-galera-was-switched-off = 该服务器的 wsrep_on 曾被关闭：即使重新打开，它也可能有其他成员没有的数据行。请先保存需要的行，再在其他成员运行时替换它的数据：停止 mariadb，删除 /var/lib/mysql/grastate.dat，再启动。如果期间没有任何写入，重新打开它并删除 { $path } 即可
-watch-galera-diverged = 有 Galera 成员的表与其他成员不一致，或曾在关闭 wsrep_on 的状态下运行：查询结果会因成员而异。请查看 `quorate status`
+watch-galera-diverged = 有 Galera 成员的表与其他成员不一致，或曾接受未被复制的写入：查询结果会因成员而异。请查看 `quorate status`
 note-galera-rows-differ = 以下表与多数成员不一致：{ $tables }。如果此成员仍是写节点，客户端读到的就是它的数据，请用 `quorate node drain HOST` 转移该角色；否则它不会创建备份。请先导出需要的行，再重新同步此成员：参见 docs/zh-CN/database.md 的“修复不一致的 Galera 成员”
 note-galera-writer-hands-over = 此成员的数据可能不一致，正在把写节点角色交给数据完好的成员（如 { $host }）
 note-galera-rows-disputed = 以下表在成员之间不一致：{ $tables }。没有任何版本占多数，或者多数成员与写节点不一致，而写节点的数据可能是唯一正确的副本。请让所有成员上线，再运行 `quorate db verify`。若仍不一致，见 docs/zh-CN/database.md 的“修复不一致的 Galera 成员”
@@ -91,7 +91,9 @@ note-galera-risk-partition = 运行中但没有多数派：{ $hosts }。请先�
 note-galera-risk-etcd-forced = 如果 etcd 也失去了多数派，该命令还会仅以 { $host } 的数据重建 etcd，并丢弃其他成员上更新的 etcd 写入。推荐 { $host } 的依据只是它的 Galera 位点。请用 `quorate status` 检查 etcd，并尽量先恢复其多数派
 note-galera-risk-etcd-elsewhere = { $host } 不是 etcd 成员，因此该命令无法恢复 etcd。请用 `quorate status` 检查 etcd。如果它也失去了多数派，需要让其多数成员（{ $members }）上线，或从其中一个成员单独恢复
 watch-galera-unsafe = 有 Galera 成员处于只读状态、含有不被复制的表，或已停止写 binlog：故障切换或恢复可能失败或缺少写入。请查看 `quorate status`
-note-galera-binlog-failed = 此成员因错误已停止写 binlog，时间点恢复可能缺少写入。请释放磁盘空间和 inode，在此主机上运行 `systemctl restart mariadb`，再运行 `quorate db backup`
+note-galera-binlog-bypassed = 此成员担任写节点时 binlog 失效，它最后确认的写入可能只存在于此成员上。请运行 `quorate db verify`。若没有不一致的表，删除 { $path }；否则请先导出缺失的行，再参阅 docs/zh-CN/database.md 中的“修复不一致的 Galera 成员”
+note-history-galera-log-failed = 已关闭所有客户端会话，因为 binlog 失效后该成员无法复制写入
+note-galera-binlog-failed = 此成员因错误已停止写 binlog。它无法复制客户端的写入，因此拒绝客户端；时间点恢复可能缺少写入。请释放磁盘空间和 inode，在此主机上运行 `systemctl restart mariadb`，再运行 `quorate db backup`
 note-galera-quarantined = 此成员已被隔离，以免拖慢写入；连续 { $seconds } 秒无故障后会自动重新加入。原因：{ $reason }
 note-galera-lost-contact = 它与其他成员失去了联系
 note-galera-applier-locked = 客户端持有的锁使它无法应用写入。请在此主机上用 `SHOW PROCESSLIST` 查找该会话
