@@ -23,7 +23,7 @@ pub type Situation = (&'static str, fn(&mut Scene), Option<&'static [Expect]>, O
 
 const BLOCKED: Expect = Cause("history-writes-blocked");
 const AGENT_DOWN: Expect = Cause("history-writer-agent-down");
-const HOST_DOWN: Expect = Cause("history-writer-host-down");
+pub const HOST_DOWN: Expect = Cause("history-writer-host-down");
 
 pub const SITUATIONS: &[Situation] = &[
     ("reset-master", statements::reset_binary_log, Some(&[Repair]), None),

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 use super::site::{Operator, Site};
-use crate::everyday::attempt;
 use crate::everyday::checks::{self, Expect, Servers, outages, overlap_ms};
 use crate::everyday::client::{Client, Recording};
+use crate::everyday::{HOST_DOWN, attempt};
 use crate::support::{HOSTS, eventually, timed};
 
 /// Services are measured by periodic checks, which are less precise than the database's heartbeat.
@@ -82,7 +82,9 @@ impl Site {
             println!("{name} client gaps: {}", self.describe(&recording.gaps(1000)));
             problems.extend(self.problem(&format!("the {name} client paused"), &recording.gaps(limit_ms)));
         }
-        problems.extend(checks::all(self, database, &servers, expected));
+        // These sites have recorders that outlive a power failure of the database hosts, and observe it.
+        let observed = |it: &Expect| if *it == HOST_DOWN { Expect::Cause("history-host-unreachable") } else { *it };
+        problems.extend(checks::all(self, database, &servers, &Vec::from_iter(expected.iter().map(observed))));
         problems.extend(self.lost_files(store));
         let history = self.history();
         problems.extend(self.disagreements(&history, web, &["ingress", "service/web"]));
