@@ -83,3 +83,22 @@ fn a_service_has_one_uid_on_all_hosts() {
         assert_eq!(agreed("service", &file, facts), expected, "{key} {users:?}");
     }
 }
+
+#[test]
+fn a_service_without_a_zone_needs_hosts_in_one_zone() {
+    for (key, third, warns) in [
+        ("", "UTC", true),
+        ("", SHANGHAI, false),
+        ("", "PRC", false),
+        ("timeZone: UTC", "UTC", false),
+        ("env: { TZ: UTC }", "UTC", false),
+    ] {
+        let service = format!("  services: [{{ name: web, role: control, run: {{ command: [/a], {key} }} }}]\n");
+        let file = model::preset(model::Preset::ThreeNode).to_owned() + &service;
+        let facts = [SHANGHAI, SHANGHAI, third].map(|zone| zoned((zone, None)));
+        assert_eq!(agreed("service", &file, facts).contains("service-zones-differ"), warns, "{key} {third}");
+        let cluster = model::parse(&file).unwrap();
+        let queries = components::by_id("service").unwrap().queries(&cluster, &cluster.hosts[0]);
+        assert_eq!(queries.contains(&FactQuery::TimeZone), key.is_empty(), "{key}");
+    }
+}

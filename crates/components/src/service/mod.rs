@@ -9,6 +9,7 @@ pub(crate) mod image;
 mod paths;
 mod prerequisites;
 mod server;
+mod time_zone;
 pub mod uploads;
 pub(crate) mod values;
 
@@ -149,6 +150,7 @@ impl Component for Services {
                     let own = std::iter::once(spec)
                         .chain(servers.map(|of| uploads::index_query(&of.name()).into()))
                         .chain(keeper::queries(service))
+                        .chain(time_zone::depends_on_host(service).then_some(FactQuery::TimeZone))
                         .chain(service.is_export().then(|| ganesha::GLUSTER.installed().into()));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
@@ -174,7 +176,9 @@ impl Component for Services {
     }
 
     fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
-        accounts::agreement(view)
+        let mut agreement = accounts::agreement(view);
+        agreement.warnings.extend(view.cluster.services.iter().filter_map(|service| time_zone::warning(view, service)));
+        agreement
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {

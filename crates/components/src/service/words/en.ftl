@@ -49,6 +49,7 @@ note-once-was-several = cannot enable `once` for { $service } while its servers 
 note-plan-once-ends = { $service } will no longer be a single-instance service: all its hosts will run it concurrently, with unrestricted access to the same files
 note-plan-once-leaves = if { $service } is running on { $hosts }, it will move to another host. A host that is unreachable now can still take it over until `quorate apply` has updated that host
 note-service-ids-differ = the account svc-{ $service } has different ids (uid:gid) on its hosts, so they cannot share files: { $ids }. Set `uid: { $free }` under the service's `run` and run `quorate apply`. Then run `chown -R { $free }:{ $free }` on the directories that you created for it
+note-service-zones-differ = the hosts of service { $service } are in different time zones, so its local time changes at a failover: { $zones }. Set `run.timeZone` for this service
 note-service-user-differs = service { $service } uses shared storage, but its account { $user } has different ids (uid:gid): { $ids }. On one host at a time, stop the service, align the ids with `usermod -u` and `groupmod -g`, and change the owner of its files
 note-preflight-uid-taken = service { $service } cannot use uid and gid { $uid }: { $other } has that number. Set `uid: { $free }`, which is free
 note-plan-once-address = { $service } will permanently release { $vip } when it restarts: update its clients first

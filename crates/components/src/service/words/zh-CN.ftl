@@ -49,6 +49,7 @@ note-once-was-several = { $service } 的服务进程仍在运行，不能直接�
 note-plan-once-ends = { $service } 不再是单实例：它的所有主机将同时运行它，且没有任何机制阻止它们写同一批文件
 note-plan-once-leaves = 若 { $service } 正运行在 { $hosts } 上，它会在那里停止并迁移。此刻不在线的主机在 `quorate apply` 更新其配置之前，仍可能接管该服务
 note-service-ids-differ = 账号 svc-{ $service } 在各主机上的编号（uid:gid）不同，无法共享文件：{ $ids }。请在该服务的 `run` 下设置 `uid: { $free }` 并运行 `quorate apply`，然后对您为它创建的目录执行 `chown -R { $free }:{ $free }`
+note-service-zones-differ = 服务 { $service } 的各主机时区不同，故障转移时其本地时间会跳变：{ $zones }。请为该服务设置 `run.timeZone`
 note-service-user-differs = 服务 { $service } 使用共享存储，但其账号 { $user } 的编号（uid:gid）不一致：{ $ids }。请逐台主机停止服务，用 `usermod -u` 和 `groupmod -g` 统一编号，并更改其文件的属主
 note-preflight-uid-taken = 服务 { $service } 不能使用 uid 和 gid { $uid }：该编号属于 { $other }。请改用空闲的 `uid: { $free }`
 note-plan-once-address = { $service } 重启时将永久释放 { $vip }：请先更新客户端配置
