@@ -32,9 +32,9 @@ impl ClusterFile {
         Ok(Self { path: path.to_owned(), text, cluster, directory, targets: Arc::default() })
     }
 
-    /// The path of the root CA's certificate. Only the machine that created or rotated the CA has it.
+    /// The path of the root certificate that clients must trust, as of this machine's last `apply`.
     pub fn root_certificate(&self) -> Option<PathBuf> {
-        Some(self.directory.join(runner::keyring::ROOT_CERTIFICATE)).filter(|path| path.exists())
+        runner::keyring::client_root_file(&self.directory)
     }
 
     /// Validates a text that is not saved yet. `path` names it in errors.

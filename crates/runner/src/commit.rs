@@ -181,5 +181,7 @@ pub async fn commit(
         // Backups outlive the hosts only with a key that does so too.
         tell(options, keyring::keep_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
     }
-    remember(&options.directory, state.generation)
+    remember(&options.directory, state.generation)?;
+    let outside_root = outside::issuer(&state.secrets).map(|outside| outside.root.as_str());
+    keyring::keep_client_root(&options.directory, outside_root.unwrap_or(pki::first(&state.secrets.root_certificate)))
 }

@@ -19,6 +19,8 @@ pub const BACKUP_KEY: &str = "backup.key";
 /// What clients trust.
 pub const ROOT_CERTIFICATE: &str = "root-ca.crt";
 const ROOT_KEY: &str = "root-ca.key";
+/// The root that clients need, if [`ROOT_CERTIFICATE`] lacks it. [`root_key_file`] would pair a `.crt` with a key.
+const CURRENT_ROOT: &str = "current-root-ca.pem";
 
 /// What a file holds; `None`: there is none.
 fn read(path: &Path) -> Result<Option<Vec<u8>>, Error> {
@@ -85,6 +87,25 @@ pub fn keep_root(
     write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;
     Ok([told("key-kept-root", &aside), vec![Note::new("key-made-root").with("path", key.display())]].concat())
+}
+
+/// Saves the root that clients must trust, unless [`ROOT_CERTIFICATE`] has it. That file stays paired with its key.
+pub(crate) fn keep_client_root(directory: &Path, certificate: &str) -> Result<(), Error> {
+    let has_it = |path: &Path| fs::read_to_string(path).is_ok_and(|text| text.contains(certificate.trim()));
+    let path = directory.join(CURRENT_ROOT);
+    if has_it(&directory.join(ROOT_CERTIFICATE)) {
+        if path.exists() {
+            fs::remove_file(&path).map_err(|source| Error::File { what: "cannot remove", path, source })?;
+        }
+    } else if !has_it(&path) {
+        write_private(&path, certificate.as_bytes())?;
+    }
+    Ok(())
+}
+
+/// The file with the root that clients must trust, as of this machine's last run.
+pub fn client_root_file(directory: &Path) -> Option<PathBuf> {
+    [CURRENT_ROOT, ROOT_CERTIFICATE].into_iter().map(|name| directory.join(name)).find(|path| path.exists())
 }
 
 /// The root authority with this certificate, where its key is here, also among those that made room.
@@ -258,5 +279,27 @@ mod tests {
         assert!(warns(&new.certificate));
         keep_root(directory.path(), &new, None, NOW).unwrap();
         assert!(!warns(&new.certificate));
+    }
+
+    #[test]
+    fn clients_get_the_current_root_and_the_local_pair_is_unchanged() {
+        let temporary = tempfile::tempdir().unwrap();
+        let directory = temporary.path();
+        let [old, new] = [(); 2].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
+        let text = |name: &str| fs::read_to_string(directory.join(name)).unwrap();
+        let check = |current: &pki::Root, name: &str| {
+            keep_client_root(directory, &current.certificate).unwrap();
+            assert_eq!(client_root_file(directory), Some(directory.join(name)));
+            assert_eq!(text(name), current.certificate);
+        };
+        check(&old, CURRENT_ROOT);
+        check(&new, CURRENT_ROOT);
+        keep_root(directory, &old, None, NOW).unwrap();
+        check(&old, ROOT_CERTIFICATE);
+        // Another operator has rotated the CAs.
+        check(&new, CURRENT_ROOT);
+        assert_eq!(text(ROOT_CERTIFICATE), old.certificate);
+        assert_eq!(text(ROOT_KEY), old.key.expose());
+        assert_eq!(root_key_file(directory, &new.certificate), directory.join("root-ca-outside.key"));
     }
 }
