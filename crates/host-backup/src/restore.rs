@@ -13,7 +13,7 @@ use super::change::Asked;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::Scratch;
-use super::{check, contents, leftovers, live, load, replay, safety, sealing, ship, whose};
+use super::{check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship, whose};
 
 /// A trial applies what was logged since the backup began, but no more than so many logs, of 128 MiB each: it is there
 /// to see that they fit, and a backup that is tried late may have a long tail.
@@ -62,7 +62,7 @@ pub(super) fn precheck(context: &Context, asked: &Asked, keys: &Secret, lead: bo
     if find_gap()?.is_some() {
         ship_current_log(context);
         if let Some(gap) = find_gap()? {
-            return Err(unreachable(&listed.record, gap));
+            return Err(unreachable(&listed.record, &asked.until, gap));
         }
     }
     Scratch::check_space(listed.record.raw_bytes).map(drop)
@@ -108,7 +108,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
         // Where nothing is logged there is nothing to try.
         Err(_) if trial => vec![],
         Ok(logs) if trial => logs.into_iter().take(LOGS_OF_A_TRIAL).collect(),
-        logs => logs.map_err(|gap| unreachable(&listed.record, gap))?,
+        logs => logs.map_err(|gap| unreachable(&listed.record, until, gap))?,
     };
 
     let scratch = Scratch::new(listed.record.raw_bytes)?;
@@ -162,7 +162,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
 }
 
 /// Why the moment cannot be reached, in the operator's catalogue.
-fn unreachable(record: &BackupRecord, gap: Gap) -> Error {
+fn unreachable(record: &BackupRecord, until: &Until, gap: Gap) -> Error {
     let note = Note::new(match gap {
         Gap::Before => "backup-before",
         Gap::None => "backup-no-binlogs",
@@ -170,7 +170,19 @@ fn unreachable(record: &BackupRecord, gap: Gap) -> Error {
     });
     let end = if let Gap::Ends(at_s) = gap { backup::written(at_s) } else { String::new() };
     let note = note.with("backup", &record.name).with("ended", backup::written(record.ended_s)).with("end", end);
-    Error::Noted(note)
+    Error::Noted(mark_future_target(note, until, now_s()))
+}
+
+/// A future target is probably a local time. Advising the end of the logs would then replay the accident too.
+fn mark_future_target(note: Note, until: &Until, now_s: i64) -> Note {
+    match until {
+        Until::Time(at_s) if *at_s > now_s => {
+            let target = backup::written(*at_s);
+            let example = format!("{}+08:00", target.replace(' ', "T"));
+            note.with("when", "future").with("target", target).with("example", example)
+        }
+        _ => note,
+    }
 }
 
 /// Opens and reads the logs between the backup before this one and this one, without a server: what is damaged, missing
@@ -187,4 +199,21 @@ pub(super) fn read_logs_before(context: &Context, name: &BackupName, keys: &Secr
     logs.retain(|log| log.from_s <= begun_s);
     progress::stage("logs");
     replay::read(context, &logs, keys)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_future_target_gets_an_example_with_an_offset() {
+        let gap = || Note::new("backup-gap");
+        let note = mark_future_target(gap(), &Until::Time(86_400), 60_000);
+        assert_eq!([&note.code, &note.args["when"]], ["backup-gap", "future"]);
+        assert_eq!(note.args["target"], "1970-01-02 00:00:00");
+        assert_eq!(backup::parse_until(&note.args["example"]), Some(Until::Time(86_400 - 8 * 3600)));
+        for until in [Until::Time(59_999), Until::Time(60_000), Until::Latest] {
+            assert_eq!(mark_future_target(gap(), &until, 60_000), gap());
+        }
+    }
 }

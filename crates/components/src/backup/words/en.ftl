@@ -22,7 +22,10 @@ note-backup-canary-missing = { $backup } is missing the marker row written just 
 note-backup-table-damaged = table { $table } is corrupt in the restored backup: { $error }. The live database was not changed. Restore an older backup, and create a new one with `quorate db backup`
 note-backup-before = { $backup } finished at { $ended } UTC, after the recovery target. Use `latest` to select the last backup before the target
 note-backup-no-binlogs = no binary logs follow { $backup }, so point-in-time recovery is not possible. Restore it without --until, or check each backup's recovery window with `quorate db backup --list`
-note-backup-gap = the binary logs that follow { $backup } end at { $end } UTC, before the recovery target. Use --until '{ $end }', or find a backup that covers the target with `quorate db backup --list`
+note-backup-gap = { $when ->
+        [future] the recovery target { $target } UTC is in the future. A time without an offset is read as UTC. For a local time, add your offset, as in --until { $example }
+       *[past] the binary logs that follow { $backup } end at { $end } UTC, before the recovery target. Use --until '{ $end }', or find a backup that covers the target with `quorate db backup --list`
+    }
 note-backup-no-binlog = { $path } is not a binary log
 note-backup-load-not-writable = the database server on this host is not accepting writes, so nothing was loaded. The live database was not changed. Check `quorate status`, and retry when the database is healthy
 note-backup-load-occupied = schema { $schema } already has tables in the live database. Omit it, load it separately under another name with --as, or overwrite it with --replace

@@ -22,7 +22,10 @@ note-backup-canary-missing = { $backup } 缺少备份前写入的标记行，数
 note-backup-table-damaged = 恢复出的备份中 { $table } 已损坏：{ $error }。线上数据库未受影响。请恢复更早的备份，并用 `quorate db backup` 创建新备份
 note-backup-before = { $backup } 完成于 { $ended } UTC，晚于目标时间点。请用 `latest` 选择该时间点之前的最新备份
 note-backup-no-binlogs = 缺少 { $backup } 之后的二进制日志，无法按时间点恢复。请去掉 --until，或用 `quorate db backup --list` 查看各备份的可恢复时间范围
-note-backup-gap = { $backup } 之后的二进制日志截止于 { $end } UTC，早于目标时间点。请使用 --until '{ $end }'，或用 `quorate db backup --list` 查找覆盖该时间点的备份
+note-backup-gap = { $when ->
+        [future] 目标时间点 { $target } UTC 晚于当前时间。不带时区偏移的时间按 UTC 解析。如需使用本地时间，请加上您的时区偏移，例如 --until { $example }
+       *[past] { $backup } 之后的二进制日志截止于 { $end } UTC，早于目标时间点。请使用 --until '{ $end }'，或用 `quorate db backup --list` 查找覆盖该时间点的备份
+    }
 note-backup-no-binlog = { $path } 不是二进制日志
 note-backup-load-not-writable = 此主机上的服务器目前不接受写入，因此没有导入任何内容，线上数据库未受影响。请查看 `quorate status`，待数据库正常后重新运行此命令
 note-backup-load-occupied = 线上数据库的 { $schema } 中已有表：请去掉该库，或单独用 --as 以另一名称导入，或用 --replace 替换它
