@@ -17,6 +17,8 @@ const ROLE_HOLD_MS: i64 = 1000;
 /// this time, before its recovery is recorded. Otherwise it would push everything else out of the history.
 const FLAPPING_MS: i64 = 600_000;
 const TOLERATED_FLAPS: u32 = 8;
+/// A restarted agent discards an unconfirmed recovery of this age: the member may have failed again unobserved.
+const RECOVERY_EXPIRY_MS: i64 = 15_000;
 
 /// The readings whose values the rules of capabilities use. Of the others, only their presence counts.
 const DECISIVE_READINGS: [&str; 5] = ["holds", wire::LEADS, wire::BEHIND, wire::EMPTY, wire::singleton::STANDBY];
@@ -85,6 +87,8 @@ pub struct LocalMemory {
     boot: String,
     /// The members that have ever worked, and since when each is failing.
     members: BTreeMap<String, Option<i64>>,
+    /// When each unconfirmed recovery began. A rolling change often restarts the agent right after a member.
+    recovering: BTreeMap<String, i64>,
     roles: BTreeSet<String>,
     day: i64,
 }
@@ -124,6 +128,7 @@ impl LocalTracker {
         let is_new = self.is_new_boot(boot);
         if std::mem::replace(&mut self.memory.boot, boot.to_owned()) != boot {
             self.memory.roles.clear();
+            self.memory.recovering.clear();
         }
         is_new
     }
@@ -158,6 +163,8 @@ impl LocalTracker {
         let (current, mut events) = (snapshot.members(), Vec::new());
         self.memory.members.retain(|component, _| current.contains_key(component.as_str()));
         self.members.retain(|component, _| current.contains_key(component.as_str()));
+        let mut recovering = std::mem::take(&mut self.memory.recovering);
+        recovering.retain(|_, began_ms| (0..RECOVERY_EXPIRY_MS).contains(&(now_ms - *began_ms)));
         for (name, failed) in current {
             let works = failed.is_empty();
             // One that has never worked is still being deployed.
@@ -174,7 +181,13 @@ impl LocalTracker {
             let earlier = member.reason.take().filter(|_| member.works.is_pending());
             member.reason = earlier.or_else(|| failed.into_iter().find_map(reason));
             let hold_ms = if works { member.recovery_hold_ms() } else { MEMBER_HOLD_MS };
-            let Some(at_ms) = member.works.update(works, now_ms, now_ms, hold_ms) else { continue };
+            let began_ms = recovering.remove(name).unwrap_or(now_ms);
+            let Some(at_ms) = member.works.update(works, began_ms, now_ms, hold_ms) else {
+                if works && member.works.is_pending() {
+                    self.memory.recovering.insert(name.to_owned(), began_ms);
+                }
+                continue;
+            };
             let component = name.to_owned();
             events.push(match failed_ms.take() {
                 Some(since_ms) => {
@@ -274,5 +287,27 @@ mod tests {
         let mut tracker = LocalTracker::new(tracker.memory);
         assert!(!tracker.note_boot("one") && tracker.note_boot("two"));
         assert_eq!(run(&mut tracker, 86_500..86_505, &writer), [(86_500_000, Event::RoleAcquired(role()))]);
+    }
+
+    #[test]
+    fn a_restart_of_the_agent_does_not_postpone_a_recovery() {
+        let (up, down) = (snapshot("galera", true, false), snapshot("galera", false, false));
+        for (case, boot, resumed, first, at_ms) in [
+            ("restart", "one", 26, &up, 20_000),
+            ("failed again", "one", 26, &down, 27_000),
+            ("reboot", "two", 26, &up, 26_000),
+            ("long absence", "one", 60, &up, 60_000),
+        ] {
+            let mut tracker = LocalTracker::new(LocalMemory::default());
+            tracker.note_boot("one");
+            run(&mut tracker, 0..10, &up);
+            run(&mut tracker, 10..20, &down);
+            assert_eq!(run(&mut tracker, 20..23, &up), [], "{case}");
+            let mut tracker = LocalTracker::new(tracker.memory);
+            tracker.note_boot(boot);
+            assert_eq!(tracker.observe(first, resumed * 1000), [], "{case}");
+            let recovered = Event::MemberRecovered { component: "galera".into(), down_ms: at_ms - 10_000 };
+            assert_eq!(run(&mut tracker, resumed + 1..70, &up), [(at_ms, recovered)], "{case}");
+        }
     }
 }
