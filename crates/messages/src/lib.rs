@@ -556,4 +556,19 @@ mod tests {
         let chinese = Texts::choose(Some("zh")).note(&note);
         assert!(chinese.contains("经跳板机 10.0.0.9：连接被拒绝") && !chinese.contains("refused"), "{chinese}");
     }
+
+    #[test]
+    fn an_outdated_file_is_referred_to_config_show() {
+        for language in ["en", "zh"] {
+            for (code, base, expected) in [
+                ("file-stale", "known", true),
+                ("file-differs", "older", true),
+                ("file-differs", "unknown", true),
+                ("file-differs", "current", false),
+            ] {
+                let text = Texts::choose(Some(language)).note(&Note::new(code).with("base", base));
+                assert_eq!(text.contains("`quorate config show`"), expected, "{text}");
+            }
+        }
+    }
 }

@@ -146,7 +146,8 @@ impl Session {
         let Some((cluster, state)) = differing_version(file, &mut fleet).await else {
             return Ok((file.clone(), fleet));
         };
-        if report_difference && let Some(note) = difference(&file.text, &state.file, state.generation) {
+        let base = runner::base_generation(&file.directory);
+        if report_difference && let Some(note) = difference(&file.text, base, &state.file, state.generation) {
             self.report(Level::Notice, note);
         }
         if report_difference
@@ -183,9 +184,15 @@ impl Session {
     }
 }
 
-/// The SSH settings are each operator's own, so they are not a difference.
-pub(crate) fn difference(text: &str, applied: &str, generation: u64) -> Option<Note> {
-    (!runner::state::is_equivalent(text, applied)).then(|| Note::new("file-differs").with("generation", generation))
+/// The SSH settings are each operator's own, so they are not a difference. `base` is the revision of `text`.
+pub(crate) fn difference(text: &str, base: Option<u64>, applied: &str, generation: u64) -> Option<Note> {
+    let base = match base {
+        Some(base) if base == generation => "current",
+        Some(base) if base < generation => "older",
+        _ => "unknown",
+    };
+    let note = Note::new("file-differs").with("generation", generation).with("base", base);
+    (!runner::state::is_equivalent(text, applied)).then_some(note)
 }
 
 /// Hosts that respond at a new address would otherwise be reported only as unreachable at the applied one.
@@ -268,7 +275,14 @@ mod tests {
             document.to_string()
         };
         assert_ne!(model::parse(&with_login("li")).unwrap(), model::parse(&with_login("wang")).unwrap());
-        assert_eq!(difference(&with_login("li"), &with_login("wang"), 1), None);
-        assert!(difference(model::preset(model::Preset::Single), preset, 1).is_some());
+        assert_eq!(difference(&with_login("li"), None, &with_login("wang"), 1), None);
+        assert!(difference(model::preset(model::Preset::Single), None, preset, 1).is_some());
+    }
+
+    #[test]
+    fn only_a_file_based_on_the_current_revision_has_pending_changes() {
+        for (base, expected) in [(Some(1), "older"), (Some(2), "current"), (Some(3), "unknown"), (None, "unknown")] {
+            assert_eq!(difference("mine", base, "theirs", 2).unwrap().args["base"], expected);
+        }
     }
 }

@@ -34,6 +34,11 @@ fn memory(directory: &Path) -> Option<Memory> {
     serde_json::from_slice(&std::fs::read(directory.join("memory.json")).ok()?).ok()
 }
 
+/// The revision on which this machine's file is based, if it is known.
+pub fn base_generation(directory: &Path) -> Option<u64> {
+    memory(directory).map(|memory| memory.generation)
+}
+
 fn remember(directory: &Path, generation: u64) -> Result<(), Error> {
     let current = Memory { generation };
     if memory(directory).as_ref() == Some(&current) {

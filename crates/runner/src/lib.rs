@@ -62,7 +62,7 @@ pub mod validate;
 
 pub use admit::keeps_out;
 pub use apply::{ApplyOptions, Report};
-pub use commit::{based_on, remember_if_current};
+pub use commit::{base_generation, based_on, remember_if_current};
 pub use execute::{Event, StepOutcome};
 pub use fleet::Fleet;
 pub use maintenance_list::remarks as maintenance_remarks;

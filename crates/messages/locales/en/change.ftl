@@ -15,7 +15,11 @@ note-preflight-data-unwanted = { $unit } holds data on this host, but the cluste
        *[other] roles
     }
 note-preflight-data-of-former = this host was removed from the cluster but still has its old { $unit }. Clean it first: `quorate node clean { $host }={ $address }`
-note-file-differs = This file differs from the last applied configuration (revision { $generation }). Health is reported for the applied configuration; run `quorate plan` to see the pending changes.
+note-file-differs = This file differs from the last applied configuration (revision { $generation }). Health is reported for the applied configuration. { $base ->
+        [older] This file is based on an older revision; `quorate config show` prints the current file.
+        [unknown] This file may be outdated; `quorate config show` prints the current file.
+       *[current] Run `quorate plan` to see the pending changes.
+    }
 note-file-not-applied = this file differs from the last applied configuration (revision { $generation }), so it does not describe the running cluster. Run `quorate apply` first, or use the applied file
 
 ## What hosts still lack of the file that was applied last

@@ -104,7 +104,7 @@ note-file-stale = this file differs from the cluster's configuration revision { 
     }, and { $base ->
         [unknown] this machine has no record of the revision that it is based on
        *[known] is based on revision { $known }
-    }. Make sure that the diff above contains only your own changes, then retry with --from-generation { $generation }
+    }. If you have not edited it, get the current file with `quorate config show`. Otherwise make sure that the diff above contains only your own changes, then retry with --from-generation { $generation }
 diff-deployed = deployed on the cluster
 diff-local = your file
 note-host-of-other-cluster = { $host } belongs to cluster { $cluster }. If you renamed the cluster, set `metadata.name` back to { $cluster }. Otherwise check the address, or destroy that cluster first

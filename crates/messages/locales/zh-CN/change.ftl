@@ -15,7 +15,11 @@ note-preflight-data-unwanted = { $unit } 在此主机上存有数据，但集群
        *[other] 重新加入
     }
 note-preflight-data-of-former = 此主机已从集群移除，但仍残留旧的 { $unit }。请先清理：`quorate node clean { $host }={ $address }`
-note-file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断；`quorate plan` 可查看该文件会带来的改动。
+note-file-differs = 该文件不是最近部署的文件（配置版本 { $generation }）。以下按已部署的文件判断。{ $base ->
+        [older] 该文件基于较早的配置版本；`quorate config show` 可输出当前文件。
+        [unknown] 该文件可能已过时；`quorate config show` 可输出当前文件。
+       *[current] `quorate plan` 可查看该文件会带来的改动。
+    }
 note-file-not-applied = 该文件不是最近部署的文件（配置版本 { $generation }），与运行中的集群不符：请先运行 `quorate apply`，或改用已部署的文件
 
 ## 主机尚缺少最近应用的文件中的哪些内容

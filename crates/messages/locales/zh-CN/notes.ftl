@@ -104,7 +104,7 @@ note-file-stale = 此文件与集群的配置版本 { $generation }{ $by ->
     }不同，{ $base ->
         [unknown] 且本机没有记录它基于哪个版本
        *[known] 它基于配置版本 { $known }
-    }。请确认上面的差异只包含您自己的改动，再用 --from-generation { $generation } 运行
+    }。如果您没有编辑过它，请用 `quorate config show` 获取当前文件。否则请确认上面的差异只包含您自己的改动，再用 --from-generation { $generation } 运行
 diff-deployed = 集群上已部署的文件
 diff-local = 您的文件
 note-host-of-other-cluster = { $host } 属于集群 { $cluster }：如果您改了集群名称，请把 `metadata.name` 改回 { $cluster }；否则请更正这里的地址，或先卸载那个集群

@@ -171,10 +171,11 @@ impl Watcher {
             Ok(cluster) => self.file.version(with_logins_of(cluster, &self.file.cluster), state.file.clone()),
             Err(_) => self.file.clone(),
         };
+        let base = runner::base_generation(&self.file.directory);
         Applied {
             text: state.file.clone(),
             file,
-            difference: difference(&self.file.text, &state.file, state.generation),
+            difference: difference(&self.file.text, base, &state.file, state.generation),
         }
     }
 }
