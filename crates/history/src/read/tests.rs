@@ -348,6 +348,23 @@ fn a_follower_gets_each_entry_once_although_times_shift() {
     assert_eq!(seen, ["10 outage-started database", "20 outage-ended database 10s", "30 host-unreachable a"]);
 }
 
+#[test]
+fn a_switchover_is_not_blamed_on_a_power_off_after_its_command() {
+    let command = "maintenance enter a".to_owned();
+    let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command };
+    for (end_ms, expected) in [(9700, "8 switchover b"), (15_000, "10 failover b")] {
+        let mut cluster = Simulation::at(0);
+        cluster.record(0, "a", Event::RoleHeld("writer".into()));
+        cluster.record(4000, "b", Event::ActionStarted(action.clone()));
+        cluster.record(8800, "b", Event::RoleAcquired("writer".into()));
+        cluster.record(end_ms, "b", Event::ActionEnded { action: action.clone(), outcome: Outcome::Succeeded });
+        cluster.run(10, HEALTHY);
+        cluster.run(10, World { sides: [None, Some(0), Some(0)], ..HEALTHY });
+        let lines = cluster.lines(&[1, 2]);
+        assert!(lines.contains(&expected.to_owned()), "{lines:?}");
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 

@@ -35,11 +35,12 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let spans = spans(records);
     let stalls = stalls(records, &spans);
     let mut events = from_views(&spans, &stalls);
-    let in_order = |role| before_its_effect(after_its_cause(role, &events), &events);
+    let actions = from_actions(records);
+    let in_order = |role| before_its_effect(after_its_cause(role, &events, &actions), &events);
     let roles: Vec<_> = from_roles(records).into_iter().map(in_order).collect();
     events.extend(roles);
     events.extend(stalls.iter().map(Stall::entry));
-    events.extend(from_actions(records));
+    events.extend(actions);
     events.extend(records.sorted.iter().enumerate().filter_map(|(place, record)| from_record(place, record)));
     events.sort_by_key(|entry| (entry.at_ms, entry.kind));
     events.iter_mut().filter(|entry| causes::affects_primary(entry)).for_each(|entry| complete(entry, records));
@@ -68,10 +69,13 @@ fn mark_maintenance(events: &mut [Entry], spans: &[Span<'_>]) {
 }
 
 /// A virtual IP moves faster than the recorders notice that its host is lost. `observed` is sorted by time.
-fn after_its_cause(role: Entry, observed: &[Entry]) -> Entry {
+fn after_its_cause(role: Entry, observed: &[Entry], actions: &[Entry]) -> Entry {
     let later = &observed[observed.partition_point(|entry| entry.at_ms <= role.at_ms)..];
     let mut soon = later.iter().take_while(|entry| entry.at_ms - role.at_ms <= POLLING_MS);
     let loss = soon.find(|entry| entry.kind == Kind::HostUnreachable && entry.host.as_deref() == role.argument("from"));
+    // If a command succeeded in between, it moved the role, and the host was stopped afterwards.
+    let mut successes = actions.iter().filter(|action| action.note.code == "history-action-succeeded");
+    let loss = loss.filter(|loss| !successes.any(|success| (role.at_ms..=loss.at_ms).contains(&success.at_ms)));
     Entry { at_ms: loss.map_or(role.at_ms, |loss| loss.at_ms), ..role }
 }
 
