@@ -123,8 +123,26 @@ fn alerts_for_another(probe: &Probe, of_status: &[Probe]) -> bool {
     components::by_id(&probe.component).is_some() && of_status.iter().all(|own| own.component != probe.component)
 }
 
+/// The probe of an etcd member commits a write, so one that passes proves a quorum. Counting the failed ones would
+/// show a rolling restart as an outage, because the snapshots differ in age. Hosts without a snapshot still count as
+/// failed: the passing result may be the outdated one.
+fn with_proven_quorum(snapshots: &BTreeMap<HostName, Arc<Snapshot>>) -> BTreeMap<HostName, Arc<Snapshot>> {
+    let is_member = |report: &ProbeReport| report.component == "etcd" && report.name == "member";
+    let has_result = |snapshot: &Snapshot, ok: bool| snapshot.reports.iter().any(|it| is_member(it) && it.ok == ok);
+    let mut snapshots = snapshots.clone();
+    if snapshots.values().any(|snapshot| has_result(snapshot, true)) {
+        for snapshot in snapshots.values_mut().filter(|snapshot| has_result(snapshot, false)) {
+            for report in Arc::make_mut(snapshot).reports.iter_mut().filter(|report| is_member(report)) {
+                (report.ok, report.note) = (true, None);
+            }
+        }
+    }
+    snapshots
+}
+
 fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
-    let health = health(cluster, evidence, &BTreeMap::new());
+    let snapshots = with_proven_quorum(evidence.snapshots);
+    let health = health(cluster, Evidence { snapshots: &snapshots, ..evidence }, &BTreeMap::new());
     // Standbys name the holder of a singleton service until its lease expires, even if it is dead.
     let roles: BTreeSet<String> = health.hosts.iter().flat_map(|host| &host.leads).cloned().collect();
     let is_inactive =
@@ -270,6 +288,25 @@ mod tests {
             let evidence =
                 Evidence { snapshots: &snapshots, agentless: &["node1".into()].into(), as_client: &as_client };
             assert_eq!(assess(&cluster, None, evidence).subjects["database"], works, "{paused} {answers}");
+        }
+    }
+
+    #[test]
+    fn a_passing_etcd_member_proves_a_quorum() {
+        let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
+        // The member probes of the hosts that have a snapshot.
+        for (results, works) in [(vec![false, false, true], true), (vec![false; 3], false), (vec![true], false)] {
+            let snapshot = |(host, passes): (&model::Host, &bool)| {
+                let report = |probe: Probe| ProbeReport {
+                    ok: *passes || probe.component != "etcd" || probe.name != "member",
+                    ..assume_passed(probe)
+                };
+                let reports = probes(&cluster, host).into_iter().map(report).collect();
+                (host.name.clone(), Arc::new(Snapshot { reports, writer: false }))
+            };
+            let snapshots = cluster.hosts.iter().zip(&results).map(snapshot).collect();
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            assert_eq!(assess(&cluster, None, evidence).subjects["coordination"], works, "{results:?}");
         }
     }
 
