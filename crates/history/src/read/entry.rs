@@ -56,7 +56,7 @@ pub struct Entry {
     /// The index of its record, while the note still lacks its arguments.
     #[serde(skip)]
     pub(super) deferred: Option<usize>,
-    /// Whether its host was in maintenance.
+    /// Whether its host was in maintenance; for the loss of a host, until its return.
     #[serde(skip)]
     pub(super) in_maintenance: bool,
 }

@@ -8,6 +8,7 @@ use wire::Note;
 
 use super::causes::{DETECTION_MS, is_unexplained_stall, of_stopped_writes, reworded};
 use super::entry::{Entry, Filter, Kind};
+use super::planned::has_unplanned_failure;
 
 /// An unresolved incident is active for this long after its latest entry.
 const RELATED_MS: i64 = 60_000;
@@ -31,7 +32,7 @@ pub struct Incident {
     pub cause: Entry,
     /// The operator's command that was running when it began.
     pub during: Option<Entry>,
-    /// It began on a host in maintenance, and no other host was lost. Its outages count like any others.
+    /// It began on a host in maintenance, and includes no unplanned failure. Its outages count like any others.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub planned: bool,
     pub outages: Vec<Outage>,
@@ -269,7 +270,7 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
         ended_ms: (group.unresolved == 0).then_some(group.latest_ms.max(group.resolved_ms)),
         cause,
         during: during.cloned(),
-        planned: first.in_maintenance && members().all(|it| it.kind != Kind::HostUnreachable || it.in_maintenance),
+        planned: first.in_maintenance && !has_unplanned_failure(&Vec::from_iter(members())),
         outages,
     })
 }

@@ -6,6 +6,7 @@ mod consensus;
 mod entry;
 mod follow;
 mod incidents;
+mod planned;
 mod stalls;
 #[cfg(test)]
 mod tests;

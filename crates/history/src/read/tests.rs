@@ -365,6 +365,23 @@ fn a_switchover_is_not_blamed_on_a_power_off_after_its_command() {
     }
 }
 
+#[test]
+fn a_host_that_stays_off_after_its_maintenance_is_not_planned() {
+    let off = World { sides: [None, Some(0), Some(0)], ..HEALTHY };
+    for (seconds, planned) in [(5, true), (23, false)] {
+        let mut cluster = Simulation::at(0);
+        cluster.maintenance = vec!["a"];
+        cluster.run(10, HEALTHY);
+        cluster.run(30, off);
+        cluster.maintenance.clear();
+        for world in [off, HEALTHY] {
+            cluster.run(seconds, world);
+            let incidents = timeline(&cluster.read(&[0, 1, 2]), &Filter::default()).incidents;
+            assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.planned)), [planned], "{seconds} {world:?}");
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 

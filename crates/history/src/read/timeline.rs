@@ -9,6 +9,7 @@ use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
 use super::consensus::{MERGE_MS, Span, Views, spans, sweep};
 use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
+use super::planned::mark_maintenance;
 use super::stalls::{Stall, stalls};
 use super::{Records, causes};
 use crate::WRITER;
@@ -56,16 +57,6 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let causes = incidents.iter_mut().map(|incident| &mut incident.cause);
     events.iter_mut().chain(causes).for_each(|entry| complete(entry, records));
     Timeline { events, incidents, truncated: excess > 0 }
-}
-
-/// `events` is sorted by time.
-fn mark_maintenance(events: &mut [Entry], spans: &[Span<'_>]) {
-    for span in spans.iter().filter(|span| !span.view.maintenance.is_empty()) {
-        let first = events.partition_point(|entry| entry.at_ms < span.from_ms);
-        for entry in events[first..].iter_mut().take_while(|entry| entry.at_ms < span.until_ms) {
-            entry.in_maintenance |= entry.host.as_ref().is_some_and(|host| span.view.maintenance.contains(host));
-        }
-    }
 }
 
 /// A virtual IP moves faster than the recorders notice that its host is lost. `observed` is sorted by time.

@@ -225,3 +225,28 @@ fn the_failures_of_a_running_host_end_when_it_is_renamed() {
     let incidents = assert_grouped("rename", &[(0, MemberFailed, "a/web", 0), (10, Kind::HostRemoved, "a", 0)]);
     assert_eq!(incidents[0].ended_ms, Some(10_000));
 }
+
+#[test]
+fn only_an_independent_service_outage_ends_the_planned_label() {
+    let web =
+        |second: i64| vec![(second, MemberFailed, "b/service/web", 0), (second + 1, OutageStarted, "/service/web", 0)];
+    let outage = |subject: &'static str, end: i64| vec![(0, OutageStarted, subject, 0), (end, OutageEnded, subject, 0)];
+    let cases: [(&str, Vec<Row>, Vec<Row>, bool); 8] = [
+        ("the last instance fails", vec![], web(6), false),
+        ("it fails long after a pause", outage("/database", 4), web(20), false),
+        ("it fails with the host", vec![], web(2), true),
+        ("Galera pauses", outage("/database", 4), web(5), true),
+        ("the storage stalls", outage("/storage", 7), web(6), true),
+        ("its mount stalls", vec![(2, MemberFailed, "b/mount", 0)], web(6), true),
+        ("a replica is missing", vec![(6, MemberFailed, "b/replication", 0)], outage("/database", 8), true),
+        ("another instance serves", vec![(6, MemberFailed, "b/service/web", 0)], vec![], true),
+    ];
+    for (name, some, others, planned) in cases {
+        let mut entries = vec![Entry { in_maintenance: true, ..entry(&(0, HostUnreachable, "a", 0)) }];
+        entries.extend(some.iter().chain(&others).map(entry));
+        entries.sort_by_key(|entry| entry.at_ms);
+        let commands = causes::running_commands(&entries);
+        let incidents = group(&mut entries, &commands, &Filter::default());
+        assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.planned)), [planned], "{name}");
+    }
+}
