@@ -17,3 +17,5 @@ pub const FAILOVER_PAUSED: &str = "failover-paused";
 const NETWORK: &str = "network";
 /// A heartbeat per second cannot distinguish a shorter interruption of writes from a late heartbeat.
 const MIN_STALL_MS: i64 = 2000;
+/// A recorder confirms a stopped agent within this time. It first waits ten seconds for a restart.
+const AGENT_DETECTION_MS: i64 = 15_000;

@@ -21,7 +21,7 @@ pub use follow::Follower;
 pub use incidents::{Incident, Outage};
 pub use timeline::{Timeline, timeline};
 pub use unresolved::{Failed, unresolved};
-use wire::history::{Line, Record};
+use wire::history::{Event, Line, Record};
 
 /// The union of the hosts' records.
 #[derive(Clone, Debug, Default)]
@@ -35,7 +35,11 @@ pub struct Records<'a> {
 impl<'a> Records<'a> {
     pub fn new(all: impl IntoIterator<Item = &'a (u64, Record)>, observed_until_ms: BTreeMap<String, i64>) -> Self {
         let mut all: Vec<_> = all.into_iter().collect();
-        all.sort_by_key(|(id, record)| (record.at_ms, *id));
+        // An amended view has the time of the original and lists more hosts. It comes later, and so replaces it.
+        let listed = |record: &Record| if let Event::View(view) = &record.event { view.hosts.len() } else { 0 };
+        all.sort_by(|(a_id, a), (b_id, b)| {
+            a.at_ms.cmp(&b.at_ms).then_with(|| (listed(a), a_id).cmp(&(listed(b), b_id)))
+        });
         all.dedup_by_key(|(id, _)| *id);
         Self { sorted: all.into_iter().map(|(_, record)| record).collect(), observed_until_ms }
     }

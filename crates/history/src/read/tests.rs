@@ -382,6 +382,47 @@ fn a_host_that_stays_off_after_its_maintenance_is_not_planned() {
     }
 }
 
+#[test]
+fn a_stopped_agent_is_dated_to_its_first_missed_poll_although_a_recorder_is_lost() {
+    // The agent on `a` stops at 10 s, which `c` never confirms. `b` confirms it after or before the loss of `c`.
+    for loss_ms in [18_000, 20_500] {
+        let (mut cluster, assessment) = (Simulation::at(0), Assessment::default());
+        for now_ms in (0..80).map(|tick: i64| tick * 500) {
+            let contact = |since_ms: i64, grace_ms: i64, state: HostState| Contact {
+                state: if now_ms >= since_ms + grace_ms { state } else { HostState::Reachable },
+                silent_since_ms: (now_ms >= since_ms).then_some(since_ms),
+            };
+            let contacts = BTreeMap::from([
+                ("a".to_owned(), contact(10_000, 10_000, HostState::Unresponsive)),
+                ("c".to_owned(), contact(loss_ms, 1000, HostState::Unreachable)),
+            ]);
+            let round = Round {
+                now_ms,
+                contacts: &contacts,
+                assessment: &assessment,
+                maintenance: [].into(),
+                changing: false,
+                configured_ms: 0,
+            };
+            for me in [1_usize, 2].into_iter().filter(|me| *me == 1 || now_ms <= loss_ms) {
+                for (at_ms, view) in cluster.observers[me].observe(&round) {
+                    cluster.record(at_ms, HOSTS[me], Event::View(Box::new(view)));
+                }
+            }
+        }
+        cluster.record(16_000, "b", Event::MemberFailed { component: "replication".into(), reason: None });
+        let expected = [
+            (10_000, Kind::AgentUnresponsive, Some(10_000)),
+            (16_000, Kind::MemberFailed, Some(10_000)),
+            (loss_ms, Kind::HostUnreachable, Some(loss_ms)),
+        ];
+        for hosts in [vec![1], vec![1, 2]] {
+            let events = timeline(&cluster.read(&hosts), &Filter::default()).events;
+            assert_eq!(Vec::from_iter(events.iter().map(|it| (it.at_ms, it.kind, it.incident))), expected, "{hosts:?}");
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 

@@ -12,7 +12,7 @@ use super::incidents::{self, Incident};
 use super::planned::mark_maintenance;
 use super::stalls::{Stall, stalls};
 use super::{Records, causes};
-use crate::WRITER;
+use crate::{AGENT_DETECTION_MS, WRITER};
 
 /// A shorter gap in the observation, such as a restart of the only agent, gets no entry.
 const NOTABLE_GAP_MS: i64 = 30_000;
@@ -298,7 +298,9 @@ impl<'a> Conditions<'_, 'a> {
                     self.hosts.remove(host);
                 }
                 (HostState::Reachable, HostState::Unresponsive) => {
-                    let since_ms = self.begin(entry(Kind::AgentUnresponsive, Note::new("history-agent-unresponsive")));
+                    let at_ms = self.first_missed_poll_ms(views, host).unwrap_or(now_ms);
+                    let unresponsive = entry(Kind::AgentUnresponsive, Note::new("history-agent-unresponsive"));
+                    let since_ms = self.begin(Entry { at_ms, ..unresponsive }).and(Some(at_ms));
                     self.hosts.insert(host, (state, since_ms));
                 }
                 (HostState::Reachable | HostState::Unresponsive, HostState::Unreachable) => {
@@ -313,6 +315,20 @@ impl<'a> Conditions<'_, 'a> {
                 _ => {}
             }
         }
+    }
+
+    /// A recorder that is lost before it confirms a stopped agent votes against the others until its last view ends.
+    /// Returns since when the remaining recorders have agreed, if that is recent.
+    fn first_missed_poll_ms(&self, views: &Views<'a>, host: &str) -> Option<i64> {
+        let earlier = &self.spans[..self.spans.partition_point(|span| span.from_ms <= self.now_ms)];
+        let starts = views.spans.keys().filter_map(|recorder| {
+            let own = earlier.iter().rev().filter(|span| span.recorder == *recorder);
+            let missed = own.take_while(|span| span.view.hosts.get(host) == Some(&HostState::Unresponsive));
+            missed.map(|span| span.from_ms).min()
+        });
+        let previous =
+            self.entries.iter().rfind(|it| it.kind == Kind::HostReachable && it.host.as_deref() == Some(host));
+        starts.max().filter(|ms| self.now_ms - ms <= AGENT_DETECTION_MS && previous.is_none_or(|it| it.at_ms < *ms))
     }
 
     fn kept_recording(&self, views: &Views<'a>, host: &str) -> bool {

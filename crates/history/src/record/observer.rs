@@ -8,6 +8,7 @@ use wire::history::{HostState, Origin, View, day_of};
 
 use super::assessment::Assessment;
 use super::debounce::Debounced;
+use crate::AGENT_DETECTION_MS;
 
 /// A shorter change is not recorded.
 const HOLD_MS: i64 = 1000;
@@ -62,6 +63,8 @@ pub struct Observer {
     pub until_ms: Option<i64>,
     /// The latest view with its time; `None` while not observing.
     recorded: Option<(i64, View)>,
+    /// The views that may still be amended, by time.
+    recent: BTreeMap<i64, View>,
     hosts: BTreeMap<String, Debounced<HostState>>,
     subjects: BTreeMap<String, Debounced<bool>>,
     healing: BTreeMap<(String, String), Debounced<bool>>,
@@ -74,8 +77,8 @@ pub struct Observer {
 
 impl Observer {
     pub fn new(memory: ObserverMemory, until_ms: Option<i64>) -> Self {
-        let (hosts, subjects, healing, blips, writers) = Default::default();
-        Self { memory, until_ms, recorded: None, hosts, subjects, healing, loss_ms: None, blips, writers }
+        let (recent, hosts, subjects, healing, blips, writers) = Default::default();
+        Self { memory, until_ms, recorded: None, recent, hosts, subjects, healing, loss_ms: None, blips, writers }
     }
 
     /// Tells a new recorder the hosts of the previous revision. Without that, it would not report their removal, and its
@@ -106,9 +109,18 @@ impl Observer {
             let mut view = View { origin: Origin::Resumed { previous_until_ms }, ..View::default() };
             changes.into_iter().for_each(|(_, change)| apply(&mut view, change));
             self.recorded = Some((now_ms, without_removals(view.clone())));
+            self.recent.insert(now_ms, view.clone());
             return vec![(now_ms, view)];
         };
         let mut views = Vec::new();
+        for (at_ms, change) in changes.iter().filter(|(at_ms, _)| *at_ms < last_ms) {
+            if let Change::Host(host, HostState::Unresponsive) = change
+                && let Some(amended) = self.amend(host, *at_ms)
+            {
+                views.extend(amended);
+                view.hosts.insert(host.clone(), HostState::Unresponsive);
+            }
+        }
         if day_of(now_ms) > day_of(last_ms) {
             last_ms = now_ms;
             views.push((now_ms, View { origin: Origin::Daily, ..view.clone() }));
@@ -124,7 +136,26 @@ impl Observer {
             }
         }
         self.recorded = Some((last_ms, view));
+        self.recent.extend(views.iter().cloned());
+        while self.recent.keys().nth(1).is_some_and(|next_ms| now_ms - next_ms > AGENT_DETECTION_MS) {
+            self.recent.pop_first();
+        }
         views
+    }
+
+    /// Later changes can be recorded before a stopped agent is confirmed. Returns the views since its first missed
+    /// poll with that agent added, unless they already list its host.
+    fn amend(&mut self, host: &str, since_ms: i64) -> Option<BTreeMap<i64, View>> {
+        let (_, before) = self.recent.range(..=since_ms).next_back()?;
+        let mut views = BTreeMap::from([(since_ms, View { origin: Origin::Change, ..before.clone() })]);
+        views.extend(self.recent.range(since_ms..).map(|(at_ms, view)| (*at_ms, view.clone())));
+        for view in views.values_mut() {
+            if view.hosts.insert(host.to_owned(), HostState::Unresponsive).is_some() {
+                return None;
+            }
+        }
+        self.recent.extend(views.clone());
+        Some(views)
     }
 
     fn host_changes(&mut self, round: &Round<'_>) -> Vec<(i64, Change)> {
