@@ -86,6 +86,15 @@ impl Group {
         self.unresolved == 0 && self.resolved_ms != 0 && command > self.during
     }
 
+    /// Whether a command started after it began, and it has had no fault, lost host or new outage since.
+    fn is_unrelated_to(&self, entries: &[Entry], command: Option<usize>) -> bool {
+        command.filter(|start| *start > self.members[0]).is_some_and(|start| {
+            let mut since = self.members.iter().rev().take_while(|place| **place > start);
+            !since
+                .any(|place| matches!(entries[*place].kind, Kind::Fault | Kind::HostUnreachable | Kind::OutageStarted))
+        })
+    }
+
     /// Once it is resolved, it explains only relapses of its components, and late symptoms on the host where it began.
     /// A host that returns from a boot or a drill can also disturb the members that it rejoins, but not their links.
     fn explains_failure(&self, entries: &[Entry], failure: &Entry) -> bool {
@@ -170,6 +179,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let seen_within = |key, limit_ms: i64| seen.get(&key).filter(|it| at_ms - it.1 <= limit_ms).map(|it| it.0);
         let of_boot = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
         let flapping = || seen_within(identity, RELATED_MS).filter(accepts_failures);
+        let is_related = |group: &usize| !groups[*group].is_unrelated_to(entries, commands[place]);
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
             (_, Kind::HostReachable) => (of_host(), false),
@@ -192,7 +202,7 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             }
             (_, Kind::HealingStarted) => (of_boot().or(active), true),
             (Some(_), _) => (of_boot().or(spreading).or_else(flapping), true),
-            (None, Kind::HostBooted) => (of_host().or(spreading), true),
+            (None, Kind::HostBooted) => (of_host().or(spreading.filter(is_related)), true),
             (None, Kind::Fault) => (spreading.filter(|group| groups[*group].unresolved > 0), true),
             // The last heartbeat can precede the last view.
             (None, Kind::NotRecorded) => {
@@ -201,7 +211,10 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             (None, Kind::WritesStopped | Kind::WritesBlocked) => (active, false),
             (None, Kind::Alert) => (recent.iter().copied().max_by_key(|group| groups[*group].latest_ms), false),
             (None, Kind::Failover | Kind::RoleAcquired | Kind::RoleReleased | Kind::Repair) => {
-                (lost(entry.argument("from")).or(active), false)
+                let is_reaction = entry.kind == Kind::Repair
+                    || entry.note.code == "history-failover"
+                    || open.contains_key(&(Kind::OutageStarted, None, entry.component.as_deref()));
+                (lost(entry.argument("from")).or(active.filter(|group| is_reaction || is_related(group))), false)
             }
             (None, _) => continue,
         };

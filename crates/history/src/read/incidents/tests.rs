@@ -250,3 +250,28 @@ fn only_an_independent_service_outage_ends_the_planned_label() {
         assert_eq!(Vec::from_iter(incidents.iter().map(|it| it.planned)), [planned], "{name}");
     }
 }
+
+#[test]
+fn an_open_incident_does_not_collect_the_effects_of_a_later_command() {
+    let (web, moved) = ((0, MemberFailed, "a/service/web", 0), (13, Failover, "a/database", 0));
+    // A command starts at second 10. The flag says whether the last entry joins the incident of the first.
+    let cases: [(&str, &[Row], bool); 8] = [
+        ("a switchover", &[web, moved], false),
+        ("a virtual IP", &[web, (13, RoleAcquired, "a/vip", 0)], false),
+        ("a reboot", &[web, (13, HostBooted, "a", 0)], false),
+        ("another host is lost", &[(0, HostUnreachable, "c", 0), moved], false),
+        ("the primary is lost", &[(0, HostUnreachable, "a", 0), moved], true),
+        ("the primary has failed", &[(0, MemberFailed, "a/replication", 0), moved], true),
+        ("the command ends an outage", &[(0, OutageStarted, "/database", 0), moved], true),
+        ("a drill", &[web, (11, Fault, "a", 0), moved], true),
+    ];
+    for (name, rows, joins) in cases {
+        let mut entries: Vec<_> = rows.iter().map(entry).collect();
+        let note = Note::new("history-action-started").with("command", "apply");
+        entries.insert(1, Entry::new(10_000, ActionStarted, note));
+        let commands = causes::running_commands(&entries);
+        causes::explain(&mut entries, &commands);
+        assert_eq!(group(&mut entries, &commands, &Filter::default()).len(), 1, "{name}");
+        assert_eq!(entries.last().unwrap().incident.is_some(), joins, "{name}");
+    }
+}
