@@ -243,6 +243,7 @@ note-relocation-rename-needed = the cluster file renames { $former } to { $host 
 note-relocation-incomplete = the change of name or address is incomplete on { $hosts }. To finish either change, run `quorate node readdress`
 note-relocation-interrupted = the change of names or addresses is incomplete, and the moved hosts may be stopped. No data was removed. To finish it, run the same command again
 note-relocation-not-started = the hosts have their new names and addresses, but their services were not started. Run the same command again
+note-relocation-renamed-unfinished = the rename has taken effect: the host is named { $name } in the cluster and in the cluster file. Steps remain on { $hosts }. Fix any errors above, then run `quorate apply`
 note-relocation-other-file = an earlier change of name or address is incomplete on { $hosts }, and this file is not the one that the cluster has. Finish that change with the stored file (`quorate config show`), or remove these hosts
 note-relocation-other-change = the cluster file also differs from the applied one in `{ $key }`. A move can change only names and addresses, and not both of one host. Revert the other edits (`quorate config diff`), and apply them afterwards
 note-relocation-no-moves = the cluster file changes no host's name or address. For other changes, such as a virtual IP, run `quorate apply`

@@ -240,6 +240,7 @@ note-relocation-rename-needed = 集群文件将 { $former } 重命名为 { $host
 note-relocation-incomplete = { $hosts } 的名称或地址变更尚未完成。这两种变更都可以通过运行 `quorate node readdress` 完成
 note-relocation-interrupted = 名称或地址变更尚未完成，被迁移的主机可能处于停止状态。没有删除任何数据。要完成变更，请再次运行同一命令
 note-relocation-not-started = 主机已使用新的名称和地址，但其服务尚未启动。请再次运行同一命令
+note-relocation-renamed-unfinished = 重命名已生效：该主机在集群和集群文件中的名称均为 { $name }。{ $hosts } 上仍有步骤未完成。如上方有错误，请先修复，然后运行 `quorate apply`
 note-relocation-other-file = { $hosts } 先前的名称或地址变更尚未完成，而此文件与集群保存的文件不同。请用已保存的文件（`quorate config show`）完成该变更，或移除这些主机
 note-relocation-other-change = 集群文件与已应用的文件在 `{ $key }` 上也有差异。迁移只能更改名称和地址，且不能同时更改同一台主机的两者。请撤销其他修改（`quorate config diff`），迁移后再应用
 note-relocation-no-moves = 集群文件没有更改任何主机的名称或地址。其他变更（例如虚拟 IP）请运行 `quorate apply`

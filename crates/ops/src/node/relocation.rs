@@ -1,5 +1,6 @@
 //! Gives deployed hosts other names or addresses. The operator configures the machines' interfaces.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -58,7 +59,18 @@ pub async fn rename(
     if let Some(target) = next.targets.get().into_iter().flatten().find(|target| target.host == name.as_str()) {
         pins(&next)?.follow(target, host.as_str()).map_err(runner::Error::from)?;
     }
+    if let Some(note) = unfinished_rename(name, &report.outcomes) {
+        session.report(Level::Notice, note);
+    }
     Ok(report)
+}
+
+/// The new name is stored before the final run, whose steps can fail for unrelated reasons.
+fn unfinished_rename(name: &HostName, outcomes: &BTreeMap<String, StepOutcome>) -> Option<Note> {
+    let unfinished = outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. }));
+    let hosts: BTreeSet<_> = unfinished.filter_map(|(step, _)| step.split('/').nth(1)).collect();
+    let hosts = Vec::from_iter(hosts).join(", ");
+    (!hosts.is_empty()).then(|| Note::new("relocation-renamed-unfinished").with("name", name).with("hosts", hosts))
 }
 
 async fn relocate(
@@ -179,4 +191,19 @@ fn update_pins(file: &ClusterFile, moves: &[HostMove]) -> Result<(), Failure> {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rename_whose_run_fails_says_that_it_has_taken_effect() {
+        let (name, done) = (HostName::from("db3"), StepOutcome::Done { changed: vec![], took_ms: 0 });
+        let mut outcomes = BTreeMap::from([("service/db3/run".to_owned(), done)]);
+        assert_eq!(unfinished_rename(&name, &outcomes), None);
+        outcomes.insert("service/node1/run".to_owned(), StepOutcome::Failed(Note::new(code::RUN_STOPPED)));
+        let expected = Note::new("relocation-renamed-unfinished").with("name", "db3").with("hosts", "node1");
+        assert_eq!(unfinished_rename(&name, &outcomes), Some(expected));
+    }
 }
