@@ -193,6 +193,11 @@ async fn hand_over(
         let note = Note::new("maintenance-unseen").with("host", host).with_note("why", &cause(why));
         return Err(Failure::new(Kind::Degraded, note));
     }
+    if purpose == Purpose::Drain {
+        for note in maintenance::still_serving(cluster, hosts, fleet).await {
+            session.report(Level::Notice, note);
+        }
+    }
     for vip in maintenance::of_platform(cluster) {
         session.report(Level::Progress, Note::new("maintenance-platform").with("vip", vip));
     }

@@ -103,6 +103,29 @@ pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
     Ok(())
 }
 
+/// A note for each published service that these drained hosts keep serving as the gateways' last resort.
+pub async fn still_serving(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Vec<Note> {
+    if cluster.services.iter().all(|service| service.routes.is_empty()) {
+        return vec![];
+    }
+    let drained: Vec<_> = listed(fleet).await.into_iter().map(|entry| HostName(entry.host)).collect();
+    let reports = remove::reports(cluster, fleet).await;
+    last_instances(ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None }, hosts, &drained)
+}
+
+/// `drained` has all hosts that are drained or in maintenance, including `hosts`.
+fn last_instances(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostName]) -> Vec<Note> {
+    let published = seen.cluster.services.iter().filter(|service| !service.routes.is_empty() && !service.runs_once());
+    let notes = published.filter_map(|service| {
+        let leaf = components::service_leaf(&service.name);
+        let healthy: Vec<_> = service.hosts().iter().filter(|host| seen.up(&leaf, host)).collect();
+        let serving = comma_separated(hosts.iter().filter(|host| healthy.contains(host)));
+        let is_last = !serving.is_empty() && healthy.into_iter().all(|host| drained.contains(host));
+        is_last.then(|| Note::new("drain-keeps-serving").with("hosts", serving).with("service", &service.name))
+    });
+    notes.collect()
+}
+
 /// What each host leads.
 pub type Led = BTreeMap<HostName, BTreeSet<String>>;
 
@@ -178,4 +201,33 @@ pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> Led {
     let answers = fleet.ask_all(ANSWER, asked).await;
     let told = successes(answers).into_iter().map(|(host, reports)| (host, leads(&reports)));
     told.filter(|(_, led)| !led.is_empty()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_drained_host_keeps_serving_the_last_healthy_instance() {
+        let web = "{ name: web, role: control, run: { command: [/bin/web] }, health: { http: / }, publish: [{ port: 8080 }] }";
+        let cluster =
+            model::parse(&format!("{}  services:\n    - {web}\n", model::preset(model::Preset::ThreeNode))).unwrap();
+        let drained = ["node1", "node2"].map(HostName::from);
+        for (healthy, serves) in [("node1", true), ("node1 node2", true), ("node1 node3", false), ("node2", false)] {
+            let report = |host: &model::Host| {
+                let (component, name) = (components::service_leaf("web"), "web".to_owned());
+                let ok = healthy.contains(host.name.as_str());
+                let report = wire::ProbeReport { component, name, ok, note: None, readings: [].into(), took_ms: 0 };
+                (host.name.clone(), vec![report])
+            };
+            let reports = cluster.hosts.iter().map(report).collect();
+            let seen = ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
+            let expected = Note::new("drain-keeps-serving").with("hosts", "node1").with("service", "web");
+            assert_eq!(
+                last_instances(seen, &drained[..1], &drained),
+                Vec::from_iter(serves.then_some(expected)),
+                "{healthy}"
+            );
+        }
+    }
 }

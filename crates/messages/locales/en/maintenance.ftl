@@ -16,6 +16,7 @@ note-pause-begun = Automatic failover is paused. { $host } stays the writer, eve
 note-pause-ended = Automatic failover is active.
 note-pause-superseded = ended the failover pause on this host, because { $host } has become the writer
 note-pause-unsupported = Quorate does not control the failover of this database. A pause needs replication or Galera, without MaxScale
+note-pause-needs-hosts = cannot pause failover: { $hosts } cannot be reached. Bring { $hosts } back, then run `quorate db pause` again
 note-pause-needs-agents = cannot pause failover: the agent on { $hosts } is unreachable, stopped or too old. To start and update it, run `quorate apply`
 note-pause-unconfirmed = failover is already paused, but the agent on { $hosts } cannot confirm it. Check the database with `quorate db status`
 note-pause-no-writer = cannot pause failover: the database has no writer. See `quorate db status`

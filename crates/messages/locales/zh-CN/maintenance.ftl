@@ -16,6 +16,7 @@ note-pause-begun = 自动故障切换已暂停。即使 { $host } 发生故障�
 note-pause-ended = 自动故障切换已启用。
 note-pause-superseded = { $host } 已成为写入节点，因此在本主机上结束了故障切换暂停
 note-pause-unsupported = 此数据库的故障切换不由 Quorate 控制。暂停仅适用于主从复制或 Galera，且不能使用 MaxScale
+note-pause-needs-hosts = 无法暂停故障切换：{ $hosts } 不可达。请先恢复 { $hosts }，然后再次运行 `quorate db pause`
 note-pause-needs-agents = 无法暂停故障切换：{ $hosts } 上的 agent 不可达、已停止或版本过旧。请运行 `quorate apply` 启动并更新它
 note-pause-unconfirmed = 故障切换已暂停，但 { $hosts } 上的 agent 无法确认。请用 `quorate db status` 检查数据库
 note-pause-no-writer = 无法暂停故障切换：数据库没有写入节点。参见 `quorate db status`

@@ -37,6 +37,9 @@ pub async fn pause(session: &Session, file: &ClusterFile) -> Result<HostName, Fa
 
 async fn begin(cluster: &Cluster, fleet: &Fleet) -> Result<HostName, Note> {
     let was_paused = runner::pause::is_paused(cluster, fleet).await;
+    if !was_paused {
+        require_participants(cluster, &fleet.absent)?;
+    }
     let agents = Agents::when(cluster, fleet, |it| it.unsupported(cluster).is_empty() && it.writer().is_some()).await;
     let unsupported = agents.unsupported(cluster);
     if !unsupported.is_empty() {
@@ -140,6 +143,12 @@ fn participants(cluster: &Cluster) -> BTreeSet<HostName> {
     cluster.database_members().into_iter().chain(cluster.balancers()).map(|host| host.name.clone()).collect()
 }
 
+/// Every participant must store the marker, so waiting for the agents would not help.
+fn require_participants(cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> Result<(), Note> {
+    let hosts: Vec<_> = participants(cluster).into_iter().filter(|host| absent.contains_key(host)).collect();
+    if hosts.is_empty() { Ok(()) } else { Err(Note::new("pause-needs-hosts").with("hosts", comma_separated(&hosts))) }
+}
+
 fn is_replicated(cluster: &Cluster) -> bool {
     cluster.database.as_ref().is_some_and(|database| matches!(database.mode, DatabaseMode::Replication(_)))
 }
@@ -191,5 +200,19 @@ impl Agents {
     fn unsupported(&self, cluster: &Cluster) -> Vec<HostName> {
         let members = cluster.database_members().into_iter().map(|host| host.name.clone());
         members.filter(|host| self.value(host, METRIC).is_none()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pause_is_refused_while_a_participant_is_unreachable() {
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let absent = |host: &str| BTreeMap::from([(HostName::from(host), Note::new("no-host-reached"))]);
+        let refusal = Note::new("pause-needs-hosts").with("hosts", "node1");
+        assert_eq!(require_participants(&cluster, &absent("node1")), Err(refusal));
+        assert_eq!(require_participants(&cluster, &absent("worker")), Ok(()));
     }
 }
