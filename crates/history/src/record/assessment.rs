@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use components::Capability;
+use components::{Capability, MOUNT};
 use model::{Cluster, HostName};
 use planner::health::{CapabilityHealth, ClusterReports, Health, State, health_from, probes};
 use wire::singleton::STANDBY;
@@ -144,9 +144,13 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     let snapshots = with_proven_quorum(evidence.snapshots);
     let health = health(cluster, Evidence { snapshots: &snapshots, ..evidence }, &BTreeMap::new());
     // Standbys name the holder of a singleton service until its lease expires, even if it is dead.
-    let roles: BTreeSet<String> = health.hosts.iter().flat_map(|host| &host.leads).cloned().collect();
-    let is_inactive =
-        |service: &&model::Service| service.runs_once() && !roles.contains(&format!("service-{}", service.name));
+    let is_inactive = |service: &&model::Service| {
+        let role = format!("service-{}", service.name);
+        // The standbys' mounts do not help the active instance.
+        let lacks_mount = |host| health.components.iter().any(|it| it.component == MOUNT && it.failed.contains(host));
+        let mut active = health.hosts.iter().filter(|host| host.leads.contains(&role));
+        service.runs_once() && active.all(|host| service.uses_storage() && lacks_mount(&host.host))
+    };
     let inactive: Vec<_> = cluster.services.iter().filter(is_inactive).collect();
 
     // Without etcd, an active singleton keeps serving until its lease ends.
@@ -354,6 +358,28 @@ mod tests {
         let (file, hosts) = (file.replace("  hosts:\n", &format!("  hosts:\n{etcd}")), ["node1", "node2", "node3"]);
         assert_eq!(down_in(&file, &hosts, "node1", true), ["coordination"]);
         assert_eq!(down_in(&file, &hosts, "node4", true), ["control", "control/job", "coordination", "database"]);
+    }
+
+    #[test]
+    fn a_singleton_is_down_while_its_own_mount_hangs() {
+        let rest = "  storage: { glusterfs: {} }\n  services: [{ name: job, role: control, run: { command: [/a], once: true } }]";
+        let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + rest;
+        let cluster = model::parse(&file).unwrap();
+        for (hung, works) in [("node1", false), ("node2", true)] {
+            let snapshot = |host: &model::Host| {
+                let mut reports: Vec<_> = probes(&cluster, host).into_iter().map(assume_passed).collect();
+                for report in &mut reports {
+                    report.ok = report.component != MOUNT || host.name.as_str() != hung;
+                    let role =
+                        if host.name.as_str() == "node1" { (wire::LEADS, "service-job") } else { (STANDBY, "node1") };
+                    report.readings.extend((report.component == "service/job").then(|| (role.0.into(), role.1.into())));
+                }
+                (host.name.clone(), Arc::new(Snapshot { reports, writer: false }))
+            };
+            let snapshots = cluster.hosts.iter().map(snapshot).collect();
+            let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
+            assert_eq!(assess(&cluster, None, evidence).subjects["control/job"], works, "{hung}");
+        }
     }
 
     #[test]
