@@ -172,6 +172,13 @@ fn has_just_started() -> bool {
     noted.is_ok_and(|since| since.elapsed().is_ok_and(|age| age < CONNECTING))
 }
 
+/// A brick's `trusted.*` attributes look absent without this capability. The agent of a replicated database is root, but
+/// lacks it.
+fn can_read_attributes() -> bool {
+    rustix::thread::capabilities(None)
+        .is_ok_and(|sets| sets.effective.contains(rustix::thread::CapabilitySet::SYS_ADMIN))
+}
+
 pub fn probe() -> ProbeResult {
     let told = match brick::configuration() {
         Ok(told) => told,
@@ -180,13 +187,13 @@ pub fn probe() -> ProbeResult {
     let (watched, report, scrub) = (watched(), peers::local().unwrap_or_default(), scrub::summary());
     let split = watched.as_ref().map_or(0, |seen| seen.split);
     // The guard is told what is, and not what was a second ago.
-    let seen = rustix::process::geteuid().is_root().then(|| look(&told)).or(watched).unwrap_or_default();
+    let seen = can_read_attributes().then(|| look(&told)).or(watched).unwrap_or_default();
     let directory = &told.directory;
     let runs = unit::active(BRICK_UNIT);
     let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
     let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
     let result = if !runs.ok {
-        let lost = rustix::process::geteuid().is_root().then(|| brick::starting(directory).err()).flatten();
+        let lost = can_read_attributes().then(|| brick::starting(directory).err()).flatten();
         lost.map(|error| error.note()).or_else(withdrawal::reason).or(report.obstacle).map_or(runs, ProbeResult::bad)
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))

@@ -87,6 +87,8 @@ impl Site {
         problems.extend(checks::all(self, database, &servers, &Vec::from_iter(expected.iter().map(observed))));
         problems.extend(self.lost_files(store));
         let history = self.history();
+        problems
+            .extend(history.to_string().contains("brick-not-prepared").then(|| "a brick is reported as lost".into()));
         problems.extend(self.disagreements(&history, web, &["ingress", "service/web"]));
         problems.extend(self.disagreements(&history, store, &["storage", "service/store"]));
 
