@@ -29,6 +29,11 @@ fn a_member_without_its_log_is_fenced_and_a_writer_keeps_its_last_commits() {
     let mut scene = Scene::new(demo, Mode::Galera);
     scene.begin();
 
+    // A rotation must never look like a failure.
+    let rotate = "yes 'FLUSH LOCAL BINARY LOGS;' | head -n 300 | mariadb & \
+                  yes 'SHOW MASTER STATUS;' | head -n 20000 | mariadb -N | wc -l; wait $!";
+    assert_eq!(scene.demo.sh(scene.writer, rotate).trim(), "20000");
+
     let client = Client::start(&scene);
     break_log(&scene, scene.member);
     // Longer than the writer's lease, which must not depend on the fenced member.
