@@ -106,11 +106,13 @@ pub struct Session {
     connection: Conn,
     /// How often it was used, where it is kept.
     uses: u32,
+    /// The late response to a query that timed out would be read as the result of the next one.
+    has_timed_out: bool,
 }
 
 impl From<Conn> for Session {
     fn from(connection: Conn) -> Self {
-        Self { connection, uses: 0 }
+        Self { connection, uses: 0, has_timed_out: false }
     }
 }
 
@@ -161,6 +163,7 @@ impl Session {
     /// The session that is kept for one thing after the other, none of which leaves anything in it: opened when there is
     /// none, and now and then exchanged.
     pub fn kept(place: &mut Option<Self>, limit: Duration) -> Result<&mut Self, Trouble> {
+        place.take_if(|session| session.has_timed_out);
         let session = match place {
             Some(session) => session,
             none => none.insert(Self::open(limit)?),
@@ -191,17 +194,26 @@ impl Session {
 
     /// Every row of a query's answer.
     pub fn rows<R: FromRow>(&mut self, query: &str) -> Result<Vec<R>, Trouble> {
-        Ok(rows(&mut self.connection, query)?)
+        self.run(|connection| rows(connection, query))
     }
 
     pub fn first<R: FromRow>(&mut self, query: &str) -> Result<Option<R>, Trouble> {
-        Ok(first(&mut self.connection, query)?)
+        self.run(|connection| first(connection, query))
     }
 
     /// Runs a statement; how many rows it changed.
     pub fn change(&mut self, statement: &str) -> Result<u64, Trouble> {
-        self.connection.query_drop(statement)?;
+        self.run(|connection| connection.query_drop(statement))?;
         Ok(self.connection.affected_rows())
+    }
+
+    fn run<T>(&mut self, query: impl FnOnce(&mut Conn) -> mysql::Result<T>) -> Result<T, Trouble> {
+        if self.has_timed_out {
+            return Err(Trouble::Silent(TIMED_OUT.to_owned()));
+        }
+        let result = query(&mut self.connection);
+        self.has_timed_out = result.as_ref().is_err_and(is_timeout);
+        Ok(result?)
     }
 
     /// Rows with named columns, names in lower case; NULL is left out.
@@ -257,7 +269,7 @@ impl Session {
             .read_timeout(Some(limit))
             .write_timeout(Some(limit))
             .max_allowed_packet(Some(1 << 20));
-        Ok(Self { connection: Conn::new(options)?, uses: 0 })
+        Ok(Conn::new(options)?.into())
     }
 }
 
