@@ -93,12 +93,7 @@ impl<'a> Recorder<'a> {
         let Some(config) = &self.config else { return vec![] };
         let changing = progress::generation() < Some(config.generation) || progress::unfinished_run_age().is_some();
         let state = self.shared.lock();
-        // The other recorders alone cannot tell whether these hosts still serve.
-        let lacks_agent = |host: &model::Host| {
-            state.peers.get(host.name.as_str()).is_some_and(|peer| peer.connection == Some(Connection::NoAgent))
-        };
-        let control = config.cluster.hosts.iter().filter(|host| host.roles.contains(&model::Role::Control));
-        if control.map(lacks_agent).reduce(|a, b| a && b) == Some(true) {
+        if are_control_agents_stopped(&config.cluster, &state.peers) {
             return vec![];
         }
         let own = Contact { state: HostState::Reachable, silent_since_ms: None };
@@ -137,6 +132,13 @@ impl<'a> Recorder<'a> {
     }
 }
 
+/// The other recorders alone cannot tell whether such hosts still serve.
+fn are_control_agents_stopped(cluster: &model::Cluster, peers: &BTreeMap<String, Peer>) -> bool {
+    let control = cluster.hosts.iter().filter(|host| host.roles.contains(&model::Role::Control));
+    let connections = control.map(|host| peers.get(host.name.as_str()).and_then(|peer| peer.connection));
+    connections.map(|connection| connection == Some(Connection::NoAgent)).reduce(|a, b| a && b) == Some(true)
+}
+
 /// `None` if the host may well be working, but there is no snapshot of it.
 fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
     let restarting = peer.silent_since_ms.is_some_and(|since_ms| uptime_ms - since_ms < RESTART_GRACE_MS);
@@ -146,5 +148,27 @@ fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
         Connection::Incompatible if changing => None,
         _ if restarting => peer.snapshot.as_ref().map(|_| HostState::Reachable),
         _ => Some(HostState::Unresponsive),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Connection::{Established, NoAgent, Unreachable};
+    use super::*;
+
+    #[test]
+    fn only_the_stop_of_every_control_agent_suspends_the_recording() {
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        for (case, connections, expected) in [
+            ("all are stopped", &[NoAgent, NoAgent, NoAgent][..], true),
+            ("one runs", &[NoAgent, NoAgent, Established], false),
+            ("one host is lost", &[NoAgent, NoAgent, Unreachable], false),
+            ("a power failure", &[Unreachable, Unreachable, Unreachable], false),
+            ("the recorder is the third control host", &[NoAgent, NoAgent], false),
+        ] {
+            let peers = connections.iter().map(|it| Peer { connection: Some(*it), ..Peer::default() });
+            let peers = cluster.hosts.iter().map(|host| host.name.to_string()).zip(peers).collect();
+            assert_eq!(are_control_agents_stopped(&cluster, &peers), expected, "{case}");
+        }
     }
 }

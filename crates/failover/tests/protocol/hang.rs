@@ -95,3 +95,15 @@ fn a_replica_is_not_killed_during_a_long_audit() {
         }
     }
 }
+
+#[test]
+fn an_agent_that_restarts_before_etcd_expires_its_lease_keeps_the_server() {
+    // The restart takes a random time. It must fall between the gate's deadline and the end of the lease.
+    let outcomes = clusters(DEFAULT).map(|mut cluster| {
+        let served = cluster.stage(&[StopAgent(0)], 3500);
+        cluster.stage(&[CrashAgent { host: 0, server: false }], 10_000);
+        (served, cluster.settle(), cluster.world.kills())
+    });
+    let outcomes = Vec::from_iter(outcomes);
+    assert!(outcomes.contains(&(false, 0, 0)), "{outcomes:?}");
+}

@@ -386,6 +386,29 @@ fn each_thing_that_can_be_wrong() {
 }
 
 #[test]
+fn a_mariadb_release_with_a_known_bug_is_warned_of() {
+    let galera = model::preset(Preset::ThreeNode);
+    let backups =
+        galera.replace("    schemas:", "    backup: { to: { directory: { path: /srv/backup } } }\n    schemas:");
+    let replication = include_str!("../../../../examples/replication.yaml");
+    for (file, version, expected) in [
+        (galera, "1:10.11.18-0+deb12u1", None),
+        (backups.as_str(), "1:10.11.18-0+deb12u1", Some("preflight-mariadb-joiner-bug")),
+        (backups.as_str(), "1:10.11.19-0+deb12u1", None),
+        (replication, "1:10.11.6-0+deb12u1", Some("preflight-mariadb-recovery-bug")),
+        (replication, "1:10.11.9-0+deb12u1", None),
+    ] {
+        let cluster = model::parse(file).unwrap();
+        let mut facts = sound(&cluster);
+        facts.values_mut().for_each(|host| offer(host, "mariadb-server", Some(version)));
+        let clocks = facts.keys().map(|host| (host.clone(), 0)).collect();
+        let mut codes =
+            preflight(&cluster, &facts, &BTreeMap::new(), &clocks).into_iter().map(|finding| finding.note.code);
+        assert_eq!(codes.find(|code| code.starts_with("preflight-mariadb")).as_deref(), expected, "{version}");
+    }
+}
+
+#[test]
 fn a_firewall_that_quorate_may_open_is_no_obstacle() {
     let mut cluster = cluster();
     cluster.firewall = model::Firewall::Managed;
