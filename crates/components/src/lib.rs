@@ -110,7 +110,9 @@ pub use shared::links::link_to;
 pub use shared::memo::memoized;
 pub use shared::packages::version_numbers;
 pub use shared::services::runs as service_runs;
-pub use shared::units::{AGENT as AGENT_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT};
+pub use shared::units::{
+    AGENT as AGENT_UNIT, BALANCER as BALANCER_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT,
+};
 pub use shared::{agent_config, directory, plain_file, render};
 pub use singleton::keeper::served_by;
 pub use singleton::site::Site as OnceSite;

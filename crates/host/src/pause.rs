@@ -18,7 +18,6 @@ use crate::probes::haproxy::{self, Server, UNCHECKED};
 
 /// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
 const MASTER: &str = "/run/haproxy-master.sock";
-const UNIT: &str = "haproxy.service";
 const BACKEND: &str = "database";
 /// `db pause` writes the markers before the replication record. These are the ages from which a marker is obsolete
 /// without that record, if its writer is still the primary, and if it is not.
@@ -126,7 +125,8 @@ fn execute(command: &str) -> Result<(), Error> {
 
 fn ask(command: &str) -> Result<String, Error> {
     // With an engine image, the unit has its own `/run`.
-    let mut sockets = processes::ids(UNIT).into_iter().map(|pid| PathBuf::from(format!("/proc/{pid}/root{MASTER}")));
+    let pids = processes::ids(components::BALANCER_UNIT);
+    let mut sockets = pids.into_iter().map(|pid| PathBuf::from(format!("/proc/{pid}/root{MASTER}")));
     haproxy::ask(
         &sockets.find(|socket| socket.exists()).unwrap_or_else(|| MASTER.into()),
         &format!("@1 {command}; quit"),
