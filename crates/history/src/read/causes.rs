@@ -28,7 +28,9 @@ pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
     let ends: HashMap<_, _> = results.map(|entry| (entry.argument("action"), entry.at_ms)).collect();
     let mut running: Vec<(usize, i64)> = Vec::new();
     let command = |(place, entry): (usize, &Entry)| {
-        if entry.kind == Kind::ActionStarted {
+        // A verification reveals failures, but causes none.
+        let verifies = entry.argument("command").is_some_and(|command| command.starts_with("db verify"));
+        if entry.kind == Kind::ActionStarted && !verifies {
             let end_ms = ends.get(&entry.argument("action")).copied();
             // A command that was killed has certainly ended when the next one starts.
             running.retain(|(earlier, _)| ends.contains_key(&entries[*earlier].argument("action")));

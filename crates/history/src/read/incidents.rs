@@ -180,6 +180,11 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
         let of_boot = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
         let flapping = || seen_within(identity, RELATED_MS).filter(accepts_failures);
         let is_related = |group: &usize| !groups[*group].is_unrelated_to(entries, commands[place]);
+        let precedes_unexplained_loss = || {
+            let mut soon = entries[place..].iter().take_while(|it| it.at_ms - at_ms <= DETECTION_MS);
+            let loss = soon.find(|it| it.note.code == "history-host-unreachable" && lost(it.host.as_deref()).is_none());
+            loss.zip(spreading).is_some_and(|(loss, group)| !groups[group].explains_loss(entries, loss))
+        };
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
             (_, Kind::HostReachable) => (of_host(), false),
@@ -201,6 +206,8 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
                 (of_boot().or(explaining).or_else(flapping), true)
             }
             (_, Kind::HealingStarted) => (of_boot().or(active), true),
+            // An outage dates from the last heartbeat, so it can precede the loss that causes it.
+            (_, Kind::OutageStarted) if precedes_unexplained_loss() => (None, true),
             (Some(_), _) => (of_boot().or(spreading).or_else(flapping), true),
             (None, Kind::HostBooted) => (of_host().or(spreading.filter(is_related)), true),
             (None, Kind::Fault) => (spreading.filter(|group| groups[*group].unresolved > 0), true),

@@ -210,6 +210,24 @@ fn a_failure_after_a_command_is_an_incident_of_its_own() {
 }
 
 #[test]
+fn neither_a_verification_nor_its_finding_is_blamed_for_a_later_outage() {
+    let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "db verify".into() };
+    let mut cluster = Simulation::at(0);
+    cluster.record(1000, "a", Event::ActionStarted(action.clone()));
+    cluster.record(2000, "c", Event::MemberFailed { component: "replication".into(), reason: None });
+    cluster.record(3000, "a", Event::ActionEnded { action, outcome: Outcome::Succeeded });
+    let down = View { down: ["database".into()].into(), ..View::default() };
+    let lost = View { hosts: [("b".into(), HostState::Unreachable)].into(), ..down.clone() };
+    for (at_ms, view) in [(0, View::default()), (20_000, down), (22_500, lost)] {
+        cluster.record(at_ms, "a", Event::View(Box::new(view)));
+    }
+    cluster.observers[0].until_ms = Some(30_000);
+    let incidents = timeline(&cluster.read(&[0]), &Filter::default()).incidents;
+    let found = Vec::from_iter(incidents.iter().map(|it| (it.cause.kind, it.outages.len())));
+    assert_eq!(found, [(Kind::MemberFailed, 0), (Kind::HostUnreachable, 1)]);
+}
+
+#[test]
 fn a_loss_precedes_its_outage_although_it_is_dated_later() {
     let mut cluster = Simulation::at(0);
     let down = View { down: ["database".into()].into(), ..View::default() };
