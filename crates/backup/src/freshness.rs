@@ -27,10 +27,10 @@ pub fn freshness(status: &BackupStatus, interval_s: u64, now_s: i64) -> Freshnes
 const PATIENCE_S: i64 = 600;
 
 /// Since when no binary logs have come, where that is twice the time between two of them or longer: what was written since
-/// is lost with the database hosts.
+/// is lost with the database hosts. Logs after a gap do not count.
 pub fn binlogs_late(status: &BackupStatus, every_s: u64, now_s: i64) -> Option<i64> {
     let limit = i64::try_from(every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(PATIENCE_S);
-    let last_s = status.binlogs_s.unwrap_or(status.since_s).max(status.since_s);
+    let last_s = status.gap_s.or(status.binlogs_s).unwrap_or(status.since_s).max(status.since_s);
     (now_s - last_s > limit).then_some(last_s)
 }
 

@@ -18,7 +18,7 @@ pub use freshness::{Freshness, binlogs_late, freshness};
 pub use keep::{Kept, retention};
 pub use moment::{parse_until, written};
 pub use names::{BackupName, Binlog, stamp, unstamp};
-pub use replay::{Gap, holes, reach, replay};
+pub use replay::{Gap, gap_after, holes, reach, replay};
 pub use turn::{Maker, choose, is_due, patience};
 pub use whose::{Own, identity, latest};
 pub use window::{Position, Sieve, Window};

@@ -65,7 +65,7 @@ pub struct Binlog {
     pub from_s: i64,
     /// The number in the server's name of it.
     pub sequence: u32,
-    /// When the server began the next.
+    /// When the server began the next, or when it stopped logging after an error.
     pub to_s: i64,
     /// The cluster that it is of, among those that had its name; of older ones it is not known.
     pub cluster: Option<String>,

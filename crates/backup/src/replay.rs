@@ -33,6 +33,11 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
         Until::Time(at_s) => Some(*at_s),
         Until::Latest | Until::Gtid(_) => None,
     };
+    if *until == Until::Latest
+        && let Some(at_s) = gap_after(record, all)
+    {
+        return Err(if at_s > record.ended_s { Gap::Ends(at_s) } else { Gap::None });
+    }
     let mut chains: Vec<Vec<Binlog>> = of_hosts(all).into_values().filter_map(|logs| from(record, logs)).collect();
     let of_another = |c: &Vec<Binlog>| c.first().is_none_or(|b| b.host != record.host);
     // Where everything is wanted, the furthest: another host's logs go on while the one with the backup is down.
@@ -51,6 +56,17 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
 pub fn reach(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
     let ends = of_hosts(all).into_values().filter_map(|logs| from(record, logs)).map(|chain| end(&chain));
     ends.max().filter(|at_s| *at_s > record.ended_s)
+}
+
+/// Where recovery from a backup ends, if later logs exist but no host's logs lead to them.
+pub fn gap_after(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
+    // Hosts archive at different times, so an unbroken chain may end before another host's latest log.
+    let is_unbroken = |logs: Vec<Binlog>| {
+        let last = logs.last().cloned();
+        from(record, logs).is_some_and(|mut chain| chain.pop() == last)
+    };
+    let end_s = reach(record, all).unwrap_or(record.ended_s);
+    (all.iter().any(|log| log.to_s > end_s) && !of_hosts(all).into_values().any(is_unbroken)).then_some(end_s)
 }
 
 /// From when to when nothing can be restored between this cluster's backups, oldest first. What follows the last log that is
@@ -163,6 +179,23 @@ mod tests {
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 200, 300, 1)],
         ] {
             assert_eq!(replay(&record(50), &Until::Time(250), &all), Err(Gap::Ends(200)));
+            assert_eq!(replay(&record(50), &Until::Latest, &all), Err(Gap::Ends(200)));
+        }
+    }
+
+    #[test]
+    fn a_gap_counts_only_if_no_host_bridges_it() {
+        let broken = [log("a", 0, 100, 1), log("a", 130, 200, 2)];
+        for (case, other, begun_s, expected) in [
+            ("the log failed", None, 50, Some(100)),
+            ("the backup began in the gap", None, 110, Some(115)),
+            ("a later backup", None, 150, None),
+            ("its log is not archived yet", None, 250, None),
+            ("another host archives later", Some(log("b", 0, 190, 7)), 50, None),
+            ("another host began after the backup", Some(log("b", 60, 190, 7)), 50, Some(100)),
+        ] {
+            let all = Vec::from_iter(broken.iter().cloned().chain(other));
+            assert_eq!(gap_after(&record(begun_s), &all), expected, "{case}");
         }
     }
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use failover::Position;
 use host_database::agent;
-use host_database::galera::{Divergence, writer};
+use host_database::galera::{Divergence, failed_log, writer};
 use host_database::mariadb::{DATA, Session};
 use host_database::replication::{divergence, source_login};
 use host_system::Error;
@@ -42,6 +42,9 @@ pub(super) fn catch_up() -> Result<Has, Error> {
     }
     let mut session = live::session()?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? == Some(1) {
+        if failed_log::has_failed(&mut session)? {
+            return Err(Error::Noted(failed_log::note()));
+        }
         // The canary row would wait for Galera's queue too, but a read-only member writes none.
         session.change("SET SESSION wsrep_sync_wait = 1")?;
         session.first::<u8>("SELECT 1")?;

@@ -122,6 +122,9 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
     let mut seen = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
         _ if status.database_history == BackupHistory::Lost => ProbeResult::bad(Note::new("backups-lost")),
+        Freshness::Fresh if late.is_some() && status.gap_s.is_some() => {
+            ProbeResult::bad(Note::new("backup-binlogs-gap").with("at", stamp(late.unwrap_or_default())))
+        }
         Freshness::Fresh if late.is_some() => {
             let at_s = late.unwrap_or_default();
             let note = Note::new("backup-binlogs-late").with("at", stamp(at_s)).with("minutes", (now_s - at_s) / 60);
@@ -198,6 +201,7 @@ mod tests {
         let fresh = BackupStatus { verified_s: Some(900), ..base.clone() };
         assert_eq!(code(&BackupStatus { binlogs_s: Some(399), ..fresh.clone() }), "backup-binlogs-late");
         assert_eq!(code(&BackupStatus { binlogs_s: Some(400), ..fresh.clone() }), "");
+        assert_eq!(code(&BackupStatus { gap_s: Some(399), ..fresh.clone() }), "backup-binlogs-gap");
         assert_eq!(code(&BackupStatus { gone: Some(Note::new("gone")), ..fresh.clone() }), "gone");
         assert_eq!(code(&BackupStatus { etcd_s: Some(1000 - 3 * 3600), ..fresh.clone() }), "");
         assert_eq!(code(&BackupStatus { etcd_s: Some(999 - 3 * 3600), ..fresh.clone() }), "snapshots-late");

@@ -65,6 +65,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     } else {
         shared_files.recall(status.files_history)
     };
+    let mut latest = None;
     match context.backups() {
         Ok(mut backups) => {
             // Of before backups were asked for here, another cluster's: they say nothing of this one's.
@@ -76,12 +77,14 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
             let begun_s = backups.iter().map(|b| b.record.begun_s).max();
             status.failed.take_if(|failed| begun_s.max(verified_s) > Some(failed.at_s));
             status.verified_s = backups.iter().filter(|b| b.verified.is_some()).map(|b| b.record.ended_s).max();
+            latest = backups.into_iter().map(|b| b.record).max_by_key(|record| record.ended_s);
         }
         Err(error) => status.trouble = status.trouble.or_else(|| Some(error.note())),
     }
     if let Ok(logs) = context.binlogs() {
         let spans = context.own(false).spans(&logs);
         status.binlogs_s = spans.iter().filter(|s| !s.of_another).map(|s| s.to_s).max().or(status.binlogs_s);
+        status.gap_s = latest.and_then(|it| backup::gap_after(&it, &context.own(false).logs_for(&it, logs)));
     }
     status.kubernetes_s.take_if(|_| context.config.masters.is_empty() || context.config.shared_etcd);
     if context.config.files.is_empty() {

@@ -71,7 +71,7 @@ pub fn ship_here() -> ExitCode {
             status::noted_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
         }
         Ok(shipped.map_or_else(
-            || "binary logging is disabled".to_owned(),
+            || "the server has no closed binary log to archive".to_owned(),
             |at_s| format!("binary logs are archived up to {}", backup::stamp(at_s)),
         ))
     })

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::Read;
+use std::io::{self, Read};
+use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use host_system::Error;
@@ -15,6 +16,11 @@ use crate::mariadb::{Session, Trouble};
 const BEHIND_S: u64 = 60;
 /// Magic number of a binary log; behind it the first event begins with its time.
 const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
+/// The offset of the field in the first event that is set only after a server's start.
+const CREATED: usize = 75;
+/// The type of the event that names the next log, and the offset of that name in it.
+const ROTATE: u8 = 4;
+const ROTATE_NAME: usize = 27;
 
 /// Whether the server has what is written now, or will in a moment.
 pub fn is_current(session: &mut Session) -> Result<bool, Trouble> {
@@ -46,7 +52,7 @@ fn flush_binlogs(session: &mut Session) -> Result<(), Error> {
     Ok(())
 }
 
-/// When a log was begun, its number, when the next one was begun, and its file.
+/// When a log was begun, its number, until when it has every write, and its file.
 pub type Closed = (i64, u32, i64, PathBuf);
 
 /// Closes the present log; all that are closed. `None` where the server writes none.
@@ -58,22 +64,55 @@ pub fn closed(session: &mut Session) -> Result<Option<Vec<Closed>>, Error> {
     let logs = binlogs(session)?.unwrap_or_default();
     let pair = |pair: &[PathBuf]| {
         let [log, next] = pair else { return None };
-        // Let go by the server in the meantime: it was brought over before, or is lost.
-        let (Ok((from_s, sequence)), Ok((to_s, _))) = (head(log), head(next)) else { return None };
-        Some((from_s, sequence, to_s, log.clone()))
+        // Purged by the server in the meantime: it was archived before, or is lost.
+        let (Ok(own), Ok(following)) = (head(log), head(next)) else { return None };
+        Some((own.begun_s, own.sequence, complete_until(log, next, &following).ok()?, log.clone()))
     };
     Ok(Some(logs.windows(2).filter_map(pair).collect()))
 }
 
-/// When a log was begun, and its number.
-fn head(path: &Path) -> Result<(i64, u32), Error> {
-    let mut bytes = [0; 8];
+struct Head {
+    begun_s: i64,
+    sequence: u32,
+    /// It is the first log of a server process.
+    follows_start: bool,
+}
+
+fn head(path: &Path) -> Result<Head, Error> {
+    let mut bytes = [0; CREATED + 4];
     let mut file = fs::File::open(path).map_err(Error::file("cannot open", path))?;
     file.read_exact(&mut bytes).map_err(Error::file("cannot read", path))?;
-    let [a, b, c, d, time @ ..] = bytes;
     let sequence = path.extension().and_then(|e| e.to_str()?.parse().ok());
     match sequence {
-        Some(sequence) if [a, b, c, d] == MAGIC => Ok((i64::from(u32::from_le_bytes(time)), sequence)),
+        Some(sequence) if bytes.starts_with(&MAGIC) => {
+            let (begun_s, follows_start) = (number(&bytes, MAGIC.len()).into(), number(&bytes, CREATED) != 0);
+            Ok(Head { begun_s, sequence, follows_start })
+        }
         _ => Err(Error::Noted(Note::new("backup-no-binlog").with("path", path.display()))),
     }
+}
+
+/// A server that cannot open the next log in a rotation keeps committing without one, until it is restarted. The log
+/// then ends before the next one begins, which is a gap in the archive.
+fn complete_until(log: &Path, next: &Path, following: &Head) -> io::Result<i64> {
+    let failed_s = if following.follows_start { rotated_at(log, next)? } else { None };
+    Ok(failed_s.map_or(following.begun_s, |at_s| at_s.min(following.begun_s - 1)))
+}
+
+/// The time of the log's last event, if that announces the next log.
+fn rotated_at(log: &Path, next: &Path) -> io::Result<Option<i64>> {
+    let (file, name) = (fs::File::open(log)?, next.file_name().unwrap_or_default().as_encoded_bytes());
+    for checksum in [4, 0] {
+        let mut event = vec![0; ROTATE_NAME + name.len() + checksum];
+        let Some(offset) = file.metadata()?.len().checked_sub(event.len() as u64) else { continue };
+        file.read_exact_at(&mut event, offset)?;
+        if event[4] == ROTATE && number(&event, 9) as usize == event.len() && event[ROTATE_NAME..].starts_with(name) {
+            return Ok(Some(number(&event, 0).into()));
+        }
+    }
+    Ok(None)
+}
+
+fn number(bytes: &[u8], offset: usize) -> u32 {
+    bytes.get(offset..).and_then(<[u8]>::first_chunk).map_or(0, |bytes| u32::from_le_bytes(*bytes))
 }

@@ -198,6 +198,9 @@ pub struct BackupStatus {
     /// Until when binary logs are at the target.
     #[serde(default)]
     pub binlogs_s: Option<i64>,
+    /// Where recovery from the latest backup ends, if the logs at the target continue after a gap.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gap_s: Option<i64>,
     /// When the latest snapshot of etcd was taken, or the first one was asked for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub etcd_s: Option<i64>,

@@ -39,6 +39,7 @@ note-backup-directory-gone = the backup directory { $directory } does not exist:
 note-backup-not-mounted = { $mount } is listed in fstab or a mount unit but is not mounted: no backups are written to { $directory }. Run `mount { $mount }`
 note-backup-directory-other = { $root } is missing from the backup directory { $directory }. If its filesystem is not mounted, mount it. If the backups were deleted on purpose, recreate { $root } to resume backups
 note-backup-binlogs-late = no binary logs have been archived for { $minutes } min (archived up to { $at }): later writes cannot be recovered if the database hosts are lost. Last error: { $error }. Check `journalctl -u quorate-binlogs`
+note-backup-binlogs-gap = the archived binary logs have a gap, so point-in-time recovery ends at { $at }, and later writes cannot be recovered. Run `quorate db backup`
 note-backup-server-behind = the database server on this host is lagging, so its binary logs are missing the latest writes
 note-backup-replay-failed = cannot replay binary log { $log } on the restored data: { $error }. The live database was not changed. Choose an earlier recovery target, or restore the backup without --until
 note-backup-no-such-transaction = the transaction is not in the binary logs, which were replayed up to { $reached }. The live database was not changed. Check the GTID, or specify a time instead

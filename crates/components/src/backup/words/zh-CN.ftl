@@ -39,6 +39,7 @@ note-backup-directory-gone = 备份目录 { $directory } 不存在：无法备�
 note-backup-not-mounted = { $mount } 已在 fstab 或挂载单元中配置，但尚未挂载，备份不会写入 { $directory }。请运行 `mount { $mount }`
 note-backup-directory-other = 备份目录 { $directory } 中缺少 { $root }。如果其文件系统没有挂载，请挂载；如果备份是有意删除的，请重新创建 { $root }，之后的备份会写入那里
 note-backup-binlogs-late = 已有 { $minutes } 分钟未归档二进制日志（最后的日志截止于 { $at }）：若数据库主机全部丢失，此后的写入也会丢失。最近的错误：{ $error }。请查看 `journalctl -u quorate-binlogs`
+note-backup-binlogs-gap = 已归档的二进制日志存在缺口，时间点恢复只能到 { $at }，此后的写入无法恢复。请运行 `quorate db backup`
 note-backup-server-behind = 此主机的数据库存在复制延迟，二进制日志缺少最新写入
 note-backup-replay-failed = 无法将二进制日志 { $log } 应用到恢复出的数据：{ $error }。线上数据库未受影响。请选择更早的时间点，或不带 --until 恢复备份本身
 note-backup-no-such-transaction = 二进制日志中没有该事务：已应用到 { $reached }。线上数据库未受影响。请改用时间，或核对 GTID
