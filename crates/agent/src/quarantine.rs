@@ -42,6 +42,7 @@ pub fn start(host: String) -> Result<(), Error> {
         applied: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
         recorded: false,
         flush: None,
+        waits_for_space: false,
         view: vec![],
         reported_impairment: None,
     };
@@ -69,6 +70,8 @@ struct Monitor {
     recorded: bool,
     /// The test of the disk that is still in progress.
     flush: Option<mpsc::Receiver<()>>,
+    /// The applier is blocked by a full disk.
+    waits_for_space: bool,
     view: Vec<String>,
     /// The peers' last verdict on this host's link, and its time. Requests over a faulty link often fail.
     reported_impairment: Option<(Impairment, Duration)>,
@@ -115,6 +118,15 @@ impl Monitor {
         let idle = now.saturating_sub(self.last_commit.1);
         let may_block = self.quarantine.is_isolated() || status.as_ref().is_some_and(Status::pauses_others);
         let is_locked = idle >= MAX_LOCK_WAIT && may_block && self.line.with(galera::is_applier_locked) == Ok(true);
+        // The binary log retries a write only once a minute, so the applier stays blocked after space is freed.
+        let has_backlog = status.as_ref().and_then(|status| status.number("wsrep_local_recv_queue")) > Some(0);
+        self.waits_for_space =
+            may_block && idle >= BEAT && ((self.waits_for_space && has_backlog) || disk::full(Path::new(DATA)));
+        let blocked = if self.waits_for_space {
+            Some(Note::new("galera-waits-for-space").with("path", DATA))
+        } else {
+            is_locked.then(|| Note::new("galera-applier-locked"))
+        };
         // The writer's disk may be busy with the very transaction that the others wait for.
         let tests_disk = may_block && (self.quarantine.is_isolated() || self.is_standby());
         let delay = if tests_disk { delay.max(self.flush_delay()) } else { delay };
@@ -122,7 +134,7 @@ impl Monitor {
             now,
             standing: status.map_or(Standing::Unknown, |status| status.standing()),
             delay,
-            fault: link.or_else(|| is_locked.then(|| Note::new("galera-applier-locked"))),
+            fault: link.or(blocked),
             // One short outage of the writer's link costs less than a failover.
             disconnected: idle >= BEAT && self.is_standby() && galera::is_disconnected(),
             paused: pause::current().is_some_and(|pause| pause.writer == self.host),

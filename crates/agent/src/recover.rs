@@ -15,7 +15,7 @@ use components::agent_config::Recovery as Config;
 use failover::galera::{Act, Position, Report, Shutdown, Since, SplitDetector, State, can_rejoin, decide};
 use host_database::galera::{self, Blocker, Doing, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
-use host_database::mariadb::{Session, orphans, root_login};
+use host_database::mariadb::{Session, log_files, orphans, root_login};
 use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
 use host_system::history::notice_repair;
 use host_system::pause;
@@ -38,8 +38,8 @@ const REPORT_LASTS: u64 = 15;
 const LOCK_LASTS: u64 = 120;
 /// For the server's answer.
 const LIMIT: Duration = Duration::from_secs(1);
-/// Between two checks of the binary log.
-const LOG_CHECK: Duration = Duration::from_millis(200);
+/// Between two checks that the member replicates its writes.
+const BYPASS_CHECK: Duration = Duration::from_millis(200);
 /// For a scan of all table definitions.
 const SCAN: Duration = Duration::from_secs(300);
 /// The pause after such a scan is this multiple of its duration.
@@ -77,7 +77,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     quarantine::start(recovery.config.host.clone())?;
     let host = recovery.config.host.clone();
     worker::start("upkeep", move || upkeep(&host))?;
-    worker::start("binlog", watch_binary_log)?;
+    worker::start("bypass", watch_for_bypass)?;
     worker::start("hazards", scan_for_hazards)?;
     let (me, mut session) = (recovery.config.host.clone(), None);
     loop {
@@ -113,11 +113,11 @@ fn upkeep(host: &str) {
             tracing::warn!(%error, "cannot add an event to the history");
         }
         let results = [
-            galera::note_switched_off(session),
             preserve::note_eviction(session),
             preserve::after_start(session),
             orphans::close(session, "galera").map_err(Into::into),
             if is_paused { Ok(()) } else { safeguards::restore_settings(session).map_err(Into::into) },
+            if is_paused { Ok(()) } else { repair_log_files(session) },
             last_epoch.filter(|_| is_lost).map_or(Ok(()), |epoch| Ok(galera::writer::recreate(session, epoch)?)),
             if is_writer && !is_paused { root_login::restore(session, "galera").map_err(Into::into) } else { Ok(()) },
             split_brain::check(&mut split, session),
@@ -131,17 +131,26 @@ fn upkeep(host: &str) {
     }
 }
 
-/// On its own thread, because the writer loses every commit until this notices.
-fn watch_binary_log() {
-    let mut kept = None;
+fn repair_log_files(session: &mut Session) -> Result<(), host_system::Error> {
+    let data = Path::new(mariadb::DATA);
+    if log_files::need_repair(data) { Ok(log_files::repair(session, data, "galera")?) } else { Ok(()) }
+}
+
+/// Notices a failed binary log or a disabled provider. On its own thread, because no commit is replicated meanwhile.
+fn watch_for_bypass() {
+    let (mut kept, mut guard) = (None, galera::failed_log::LogGuard::default());
     loop {
-        std::thread::sleep(LOG_CHECK);
+        std::thread::sleep(BYPASS_CHECK);
+        if let Err(error) = guard.write_marker() {
+            tracing::warn!(%error, "cannot record that this member may have unreplicated writes");
+        }
         let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
-        let Err(error) = galera::failed_log::fence(session) else { continue };
+        let checked = guard.check(session).map_err(Into::into).and(galera::note_switched_off(session));
+        let Err(error) = checked else { continue };
         if session.connection().ping().is_err() {
             kept = None;
         } else {
-            tracing::warn!(%error, "cannot check the binary log, or fence this member");
+            tracing::warn!(%error, "cannot check that this member replicates its writes, or fence it");
             std::thread::sleep(EACH);
         }
     }

@@ -6,7 +6,8 @@ pub mod verify;
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::time::Duration;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
@@ -34,6 +35,8 @@ const FAILOVER_LIMIT: Duration = Duration::from_secs(60);
 const DETECTION_LIMIT: Duration = Duration::from_secs(15);
 /// For a copy of all data.
 const REINIT_LIMIT: Duration = Duration::from_secs(24 * 3600);
+/// An agent starts no attempt after its order has expired, which takes a minute.
+const CLONE_RETRIES: Duration = Duration::from_secs(65);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 type Statuses = BTreeMap<HostName, Status>;
@@ -145,11 +148,25 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     order(&fleet, &host, Ask::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
     let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
+    let (ordered, is_abandoned) = (Instant::now(), AtomicBool::new(false));
+    let has_ended = |now: &Statuses| {
+        let is_idle = now.get(&host).is_some_and(|status| status.server.up && !is_being_cloned(status));
+        let has_given_up = is_idle && instance(now) == instance(&before) && ordered.elapsed() > CLONE_RETRIES;
+        is_abandoned.store(has_given_up, Ordering::Relaxed);
+        has_given_up || copied(now)
+    };
     let change = tokio::select! {
-        change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, copied) => change?,
+        change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, has_ended) => change?,
         never = report_transfers(session, &cluster, &fleet, &host) => match never {},
     };
+    if is_abandoned.into_inner() {
+        return Err(Note::new("db-reinit-abandoned").with("host", &host).into());
+    }
     Ok(change.reported(session, Note::new("db-reinitialised")))
+}
+
+fn is_being_cloned(status: &wire::database::replication::Status) -> bool {
+    status.why.as_deref() == Some("rebuild") || status.trouble.as_ref().is_some_and(|note| note.code == wire::COPYING)
 }
 
 /// Reports the progress of a host's transfers until it is dropped.

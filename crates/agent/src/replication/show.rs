@@ -336,13 +336,16 @@ fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
     if matches!(node.state(), NodeState::Primary { .. }) {
         return None;
     }
+    // An operator's order for a clone expires. The reason for it must then be visible again.
+    let retries_copy = matches!(node.state(), NodeState::Following { waits: Some("rebuild") });
     // A start that failed is what the copy repairs. The other failures speak of the copy themselves.
-    if let (Some(source), None | Some((Tried::Start, _))) = (node.copies_from(), &aside.failed) {
+    let explains_copy = retries_copy && matches!(aside.failed, Some((Tried::Copy | Tried::Recovery, _)));
+    if let Some(source) = node.copies_from().filter(|_| !explains_copy) {
         return Some(Note::new(wire::COPYING).with("leader", source));
     }
     let Some((tried, error)) = &aside.failed else { return aside.hindrance(node) };
     let up = matches!(node.local().map(|s| &s.server), Some(Server::Up(_)));
-    if follows(node) || (up && *tried != Tried::Copy) {
+    if follows(node) || (up && !(*tried == Tried::Copy && retries_copy)) {
         return aside.hindrance(node);
     }
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str()).filter(|host| *host != me);
@@ -370,6 +373,7 @@ fn server(node: &Node, aside: &Aside) -> wire_db::Server {
         position: up.written.to_string(),
         received: source.map(|s| s.received.to_string()).unwrap_or_default(),
         lag_ms: aside.behind().and_then(|lag| u64::try_from(lag.as_millis()).ok()),
+        out_of_space: up.out_of_space,
     }
 }
 

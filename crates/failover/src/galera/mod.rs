@@ -11,6 +11,7 @@
 //! it nothing begins.
 
 mod decide;
+mod failed_log;
 mod lasting;
 pub mod quarantine;
 mod shutdown;
@@ -22,6 +23,7 @@ use serde::{Deserialize, Serialize};
 use wire::{Note, code};
 
 pub use decide::{Act, can_rejoin, decide};
+pub use failed_log::{BypassDetector, LogState};
 pub use lasting::{CatchUp, Since};
 pub use shutdown::Shutdown;
 pub use split::{Split, SplitDetector, SplitResponse, rival_size};

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::unsteady::MAX_LOSSES;
 use super::{At, Lead, Lost, Node, Phase, Trail};
 use crate::{Action, Amendment, EtcdFacts, Member, OnReplicaLoss, Position, Record, Report, Task, Up};
 
@@ -42,6 +43,11 @@ impl Node {
 
     fn remember(&mut self, now: Duration, up: &Up) {
         let Phase::Lead(lead) = &mut self.phase else { return };
+        // Also while another host is synchronous, or the lost one could never relieve it.
+        let unmarked = |lost: &&mut Lost| lost.mark.is_none() && now.saturating_sub(lost.since) >= PROGRESS;
+        for lost in lead.lost.values_mut().filter(unmarked) {
+            lost.mark = Some(up.written.clone());
+        }
         let trail = lead.trail.get_or_insert_with(|| Trail {
             older: up.written.clone(),
             newer: up.written.clone(),
@@ -70,12 +76,6 @@ impl Node {
 
     /// Nobody is synchronous.
     fn add(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
-        if let Phase::Lead(lead) = &mut self.phase {
-            let unmarked = |lost: &&mut Lost| lost.mark.is_none() && now.saturating_sub(lost.since) >= PROGRESS;
-            for lost in lead.lost.values_mut().filter(unmarked) {
-                lost.mark = Some(up.written.clone());
-            }
-        }
         let candidate = self.candidate(now, record, view);
         let Phase::Lead(lead) = &mut self.phase else { return None };
         lead.asked = record.wanted.clone().map(|wanted| match lead.asked.take() {
@@ -193,6 +193,7 @@ impl Node {
         let Some(stays) = stays else { return Some(Record { sync: vec![], wanted: None, ..record.clone() }.into()) };
         if self.lost(&stays, up, view) {
             if let Phase::Lead(lead) = &mut self.phase {
+                lead.losses.add(now, &stays.host);
                 lead.lost.insert(stays.host, Lost { since: now, mark: None });
             }
             return Some(Record { sync: vec![], wanted: None, handover: None, ..record.clone() }.into());
@@ -253,8 +254,8 @@ impl Node {
         };
         // Each return would pause writes again. With `block`, a bad replica is better than none.
         let keeps_failing = |host: &String| {
-            let sick =
-                lead.losses.count(now, host) >= 3 || (self.impaired.contains(host) && lead.lost.contains_key(host));
+            let sick = lead.losses.count(now, host) >= MAX_LOSSES
+                || (self.impaired.contains(host) && lead.lost.contains_key(host));
             sick && self.settings.on_replica_loss == OnReplicaLoss::Degrade
         };
         let fit = |host: &&String| {

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::unsteady::STALL;
+use super::unsteady::{MAX_LOSSES, STALL};
 use super::{At, Handover, Lead, Node, Phase};
 use crate::{Action, EtcdFacts, OnReplicaLoss, Record, Server, Task, Up};
 
@@ -186,7 +186,7 @@ impl Node {
 
     /// One step of a handover; whether it has got so far that nothing else is to be done.
     fn hand_over(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) -> bool {
-        let Phase::Lead(Lead { handover: Some(handover), lease, .. }) = &self.phase else {
+        let Phase::Lead(Lead { handover: Some(handover), lease, losses, .. }) = &self.phase else {
             // One that was taken back leaves its name in the record.
             return false;
         };
@@ -195,7 +195,11 @@ impl Node {
             Some(shut) => now.saturating_sub(shut) > HANDOVER,
             None => now.saturating_sub(handover.ordered) > PREPARE,
         };
-        if late {
+        // Each attempt to make such a host synchronous pauses writes, and costs the replica that works.
+        let is_sick = record.member(&handover.to).is_none()
+            && (losses.count(now, &handover.to) >= MAX_LOSSES
+                || view.report(&handover.to).is_some_and(|report| report.out_of_space));
+        if late || is_sick {
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.handover = None;
             }

@@ -5,6 +5,8 @@ use std::time::Duration;
 
 /// A wait for an acknowledgement that clients notice.
 pub(super) const STALL: Duration = Duration::from_millis(500);
+/// A replica that was dropped this often in a row is not tried again.
+pub(super) const MAX_LOSSES: u32 = 3;
 /// Events that are further apart are unrelated. A host is also avoided for this long after its last one.
 const MEMORY: Duration = Duration::from_secs(20);
 

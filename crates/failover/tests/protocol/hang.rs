@@ -107,3 +107,25 @@ fn an_agent_that_restarts_before_etcd_expires_its_lease_keeps_the_server() {
     let outcomes = Vec::from_iter(outcomes);
     assert!(outcomes.contains(&(false, 0, 0)), "{outcomes:?}");
 }
+
+#[test]
+fn a_replica_that_was_dropped_can_later_relieve_its_successor() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[Cut(1, 0), Cut(0, 1)], 6000);
+        cluster.stage(&[Join(1, 0), Join(0, 1)], 10_000);
+        assert!(cluster.world.record().member("c").is_some());
+        cluster.world.hosts[2].process.as_mut().unwrap().rows_differ = true;
+        cluster.stage(&[], 10_000);
+        assert_eq!(Vec::from_iter(cluster.world.record().sync.iter().map(|member| member.host.as_str())), ["b"]);
+    }
+}
+
+#[test]
+fn a_switchover_to_a_replica_without_space_leaves_the_synchronous_one_alone() {
+    for mut cluster in clusters(DEFAULT) {
+        cluster.stage(&[OutOfSpace(2, true)], 3000);
+        let before = cluster.world.record().clone();
+        assert!(cluster.stage(&[Order(0, failover::Order::Switchover { to: Some("c".into()) })], 20_000));
+        assert_eq!(*cluster.world.record(), before);
+    }
+}

@@ -94,6 +94,11 @@ impl Divergence {
         self.tables.is_empty()
     }
 
+    /// Whether clients have seen rows that only this member has.
+    pub(super) fn was_served(&self) -> bool {
+        !self.served.is_empty()
+    }
+
     pub fn is_outvoted(&self) -> bool {
         self.tables.values().any(|outcome| *outcome == Outcome::Outvoted)
     }

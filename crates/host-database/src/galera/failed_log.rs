@@ -4,46 +4,82 @@
 //! The member stays synced and keeps committing, but replicates none of its writes. No setting makes it fail instead.
 
 use std::fs::{self, File};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use failover::galera::{BypassDetector, LogState};
 use host_system::Error;
 use host_system::history::notice_repair;
 use wire::Note;
 
+use super::safeguards::has_binlog;
 use super::writer;
 use crate::agent;
 use crate::mariadb::{DATA, Session, Trouble};
 
+const SERVES: &str = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_queries = 'NONE'";
+
 /// Marks a member that may have acknowledged such writes. A full state transfer deletes it.
+pub(super) const MARKER: &str = "quorate-log-failed";
+
 pub(super) fn marker() -> PathBuf {
-    Path::new(DATA).join("quorate-log-failed")
+    Path::new(DATA).join(MARKER)
+}
+
+/// Describes a member whose log has failed.
+pub fn note() -> Note {
+    Note::new(if marker().exists() { "galera-binlog-failed-as-writer" } else { "galera-binlog-failed" })
 }
 
 /// `log_bin` stays on after the error. Root only.
-pub(super) fn has_failed(session: &mut Session) -> Result<bool, Trouble> {
-    Ok(session.first("SELECT @@GLOBAL.log_bin")? == Some(true) && session.named("SHOW MASTER STATUS")?.is_empty())
+pub fn has_failed(session: &mut Session) -> Result<bool, Trouble> {
+    Ok(has_binlog(session)? && session.named("SHOW MASTER STATUS")?.is_empty())
 }
 
-/// Closes all sessions and rejects queries until the server restarts, which also repairs its log. Root only.
-pub fn fence(session: &mut Session) -> Result<(), Error> {
-    let serves = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_queries = 'NONE'";
-    if !has_failed(session)? || session.first(serves)? != Some(true) {
-        return Ok(());
-    }
-    let is_writer = writer::read(session).ok().flatten().is_none_or(|row| Some(row.host) == agent::host_name());
-    let fenced = session.change("SET GLOBAL wsrep_reject_queries = ALL_KILL");
-    let marked = if is_writer { mark() } else { Ok(()) };
-    notice_repair(Some("galera"), Note::new("history-galera-log-failed"));
-    fenced?;
-    marked
+/// Root only.
+#[derive(Debug, Default)]
+pub struct LogGuard {
+    detector: BypassDetector,
+    /// Stays set until the marker is on disk, even if the server is restarted meanwhile.
+    is_marker_due: bool,
 }
 
-/// A hard link needs neither a block nor an inode, and the disk probably lacks one of them.
-fn mark() -> Result<(), Error> {
-    if marker().exists() {
-        return Ok(());
+impl LogGuard {
+    /// If the log has failed, closes all sessions and rejects queries until the server restarts, which repairs its log.
+    pub fn check(&mut self, session: &mut Session) -> Result<(), Trouble> {
+        if !has_binlog(session)? {
+            return Ok(());
+        }
+        // A lock on the table must not delay the fence.
+        session.change("SET SESSION lock_wait_timeout = 0, wsrep_sync_wait = 0")?;
+        let row = writer::read(session).ok().flatten();
+        let standby_epoch = row.zip(agent::host_name()).filter(|(row, me)| row.host != *me).map(|(row, _)| row.epoch);
+        let state = match has_failed(session)? {
+            false => LogState::Working,
+            true if session.first(SERVES)? == Some(true) => LogState::Failed,
+            true => LogState::Fenced,
+        };
+        self.is_marker_due |= self.detector.observe(state, standby_epoch);
+        if state == LogState::Failed {
+            let fenced = session.change("SET GLOBAL wsrep_reject_queries = ALL_KILL");
+            // The marker matters more than the history. The caller repeats it, and reports its error.
+            let _ = self.write_marker();
+            notice_repair(Some("galera"), Note::new("history-galera-log-failed"));
+            fenced?;
+        }
+        Ok(())
     }
-    fs::hard_link(Path::new(DATA).join("grastate.dat"), marker())
-        .and_then(|()| File::open(DATA)?.sync_all())
-        .map_err(Error::file("cannot create", marker()))
+
+    /// Creates the marker if it is due. A hard link needs neither a block nor an inode, and the disk probably lacks one.
+    pub fn write_marker(&mut self) -> Result<(), Error> {
+        if self.is_marker_due {
+            let linked = match fs::hard_link(Path::new(DATA).join("grastate.dat"), marker()) {
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
+                linked => linked,
+            };
+            linked.and_then(|()| File::open(DATA)?.sync_all()).map_err(Error::file("cannot create", marker()))?;
+            self.is_marker_due = false;
+        }
+        Ok(())
+    }
 }

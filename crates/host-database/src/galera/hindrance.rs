@@ -29,6 +29,11 @@ fn has_bypassed_cluster() -> bool {
     was_switched_off() || failed_log::marker().exists()
 }
 
+/// Whether this member may have the only copy of acknowledged writes.
+pub(super) fn may_have_only_copy() -> bool {
+    has_bypassed_cluster() || Divergence::read().was_served()
+}
+
 /// Whether other members are preferred as the writer and as donors.
 pub fn is_doubtful() -> bool {
     has_bypassed_cluster() || Divergence::read().is_outvoted()
@@ -58,7 +63,7 @@ pub fn could_write() -> ProbeResult {
         |name, value| ProbeResult::bad(Note::new("galera-refuses-writes").with("variable", name).with("value", value));
     match () {
         () if rejects != "NONE" && failed_log::has_failed(&mut session) == Ok(true) => {
-            ProbeResult::bad(Note::new("galera-binlog-failed"))
+            ProbeResult::bad(failed_log::note())
         }
         () if failed_log::marker().exists() => {
             ProbeResult::bad(Note::new("galera-binlog-bypassed").with("path", failed_log::marker().display()))

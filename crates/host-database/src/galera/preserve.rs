@@ -7,14 +7,16 @@ use std::fs;
 use std::io;
 use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use components::{GALERA_EVICTED as EVICTED, GALERA_PENDING as PENDING, GALERA_PRESERVED};
 use host_system::history::notice_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
 
-use super::{Status, may_differ, writer};
+use super::hindrance::may_have_only_copy;
+use super::status::saved;
+use super::{Status, failed_log, may_differ, writer};
 use crate::agent;
 use crate::mariadb::{DATA, Session};
 
@@ -23,6 +25,8 @@ pub(super) const ONLY_COPY: &str = "galera-only-copy";
 const FORKED: &str = "quorate-forked";
 /// Every server has this file, and only an SST replaces it.
 const TABLESPACE: &str = "ibdata1";
+/// Identifies the tablespace from before a start, until the server has joined.
+const STARTED: &str = "/run/quorate/galera-started.json";
 /// The SST keeps these, and the server then overwrites them.
 const REUSED: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat", "lost+found"];
 /// The share of the disk that must remain free after the SST.
@@ -39,7 +43,7 @@ pub fn note_eviction(session: &mut Session) -> Result<(), Error> {
         writer::read(&mut session)
     });
     let was_writer = row.ok().flatten().is_none_or(|row| Some(row.host) == agent::host_name());
-    json_file::publish(marker, &was_writer)?;
+    json_file::publish(marker, &(was_writer || may_have_only_copy()))?;
     let code = if was_writer { "history-galera-writer-evicted" } else { "history-galera-evicted" };
     notice_repair(Some("galera"), Note::new(code));
     Ok(())
@@ -73,25 +77,56 @@ pub(super) fn before_start() -> Result<(), Error> {
         return Ok(());
     }
     settle(data).map_err(Error::file("cannot preserve the data in", data))?;
-    if (data.join(EVICTED).exists() || may_differ()) && has_room(data) {
+    // A member without a saved position is new, evicted, or being resynced by an operator.
+    let has_position = saved().uuid.is_some();
+    // Without room, a failed SST is better than the loss of those writes.
+    let is_needed = has_position && may_have_only_copy();
+    if is_needed || ((data.join(EVICTED).exists() || may_differ()) && has_room(data)) {
         // The unit takes the directory as proof of a complete copy.
         let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING)));
         link(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;
     }
-    Ok(())
+    match tablespace_id(data) {
+        Some(id) if (has_position || data.join(EVICTED).exists()) && !Path::new(STARTED).exists() => {
+            json_file::publish(STARTED, &id)
+        }
+        _ => Ok(()),
+    }
 }
 
-/// Settles the links once the server is in the primary component.
+/// Settles the links, and records an SST, once the server is in the primary component.
 pub fn after_start(session: &mut Session) -> Result<(), Error> {
     let data = Path::new(DATA);
-    let is_due = data.join(GALERA_PRESERVED).join(PENDING).exists() || data.join(EVICTED).exists();
+    let started: Option<FileId> = json_file::read(STARTED);
+    let is_due = started.is_some() || data.join(GALERA_PRESERVED).join(PENDING).exists() || data.join(EVICTED).exists();
     if !is_due || !Status::read(session)?.primary {
         return Ok(());
     }
     if let Some(path) = settle(data).map_err(Error::file("cannot preserve the data in", data))? {
         notice_repair(Some("galera"), Note::new("history-galera-preserved").with("path", path.display()));
+        if started.is_none() {
+            // An operator has requested this SST.
+            store::remove_if_present(&path.join(failed_log::MARKER))?;
+        }
+    } else if started.is_some() && started != tablespace_id(data) {
+        notice_repair(Some("galera"), Note::new("history-galera-copied"));
     }
+    store::remove_if_present(Path::new(STARTED))?;
     store::remove_if_present(&data.join(EVICTED))
+}
+
+/// The warning about a failed binary log outlasts an automatic SST, until an operator deletes the replaced data.
+pub(super) fn unexamined() -> Option<Note> {
+    let copies = fs::read_dir(Path::new(DATA).join(GALERA_PRESERVED)).ok()?.flatten().map(|entry| entry.path());
+    let path = copies.filter(|path| !path.ends_with(PENDING) && path.join(failed_log::MARKER).exists()).min()?;
+    Some(Note::new("galera-only-copy-kept").with("path", path.display()))
+}
+
+/// The inode and its creation time, because the number of a deleted file is reused.
+type FileId = (u64, Option<SystemTime>);
+
+fn tablespace_id(data: &Path) -> Option<FileId> {
+    fs::metadata(data.join(TABLESPACE)).ok().map(|metadata| (metadata.ino(), metadata.created().ok()))
 }
 
 fn has_room(data: &Path) -> bool {

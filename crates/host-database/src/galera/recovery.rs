@@ -17,7 +17,7 @@ use super::position_lock::PositionLock;
 use super::status::{self, Status, is_uuid};
 use super::{GROUP_PORT, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
-use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas};
+use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas, log_files};
 
 /// The member was stopped for a recovery, and where it stood then. Any start of the unit removes it.
 const HELD: &str = "/run/quorate/galera-held.json";
@@ -158,7 +158,8 @@ pub fn join() -> Result<(), Error> {
 pub fn starting() -> Result<(), Error> {
     chroot::leave();
     PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
-    backoff::wait().and(preserve::before_start()).and(donors::choose_donors())
+    let index = log_files::repair_index(Path::new(DATA)).map_err(Error::file("cannot repair the log index in", DATA));
+    backoff::wait().and(index).and(preserve::before_start()).and(donors::choose_donors())
 }
 
 /// Ends a server that is in no group, and starts it again.

@@ -6,6 +6,7 @@ use std::path::Path;
 use host_system::{Error, json_file, store};
 use wire::Note;
 
+use super::{failed_log, preserve};
 use crate::mariadb::guarded::{self, Guarded};
 use crate::mariadb::{Session, Trouble};
 
@@ -42,7 +43,7 @@ pub fn restore_settings(session: &mut Session) -> Result<(), Trouble> {
     Ok(())
 }
 
-fn has_binlog(session: &mut Session) -> Result<bool, Trouble> {
+pub(super) fn has_binlog(session: &mut Session) -> Result<bool, Trouble> {
     Ok(session.first("SELECT @@GLOBAL.log_bin")? == Some(true))
 }
 
@@ -59,8 +60,10 @@ fn changed_options(options: &str) -> impl Iterator<Item = (&str, &str, &str)> {
 /// a probe.
 pub fn publish_hazard(session: &mut Session) -> Result<(), Error> {
     let tables = components::GALERA_UNREPLICATED;
-    let note = if super::failed_log::has_failed(session)? {
-        Some(Note::new("galera-binlog-failed"))
+    let note = if failed_log::has_failed(session)? {
+        Some(failed_log::note())
+    } else if let Some(filter) = find_filter(session)? {
+        Some(Note::new("galera-filtered").with("filter", net::tame(&filter)))
     } else {
         let names: Vec<String> = session.column(&tables.statement())?;
         tables.report(names.iter().map(|name| net::tame(name)).collect())
@@ -68,14 +71,27 @@ pub fn publish_hazard(session: &mut Session) -> Result<(), Error> {
     json_file::publish(HAZARD, &note)
 }
 
+/// Galera obeys the filters of ordinary replication, both when it sends a write and when it applies one.
+fn find_filter(session: &mut Session) -> Result<Option<String>, Trouble> {
+    let mut values: Vec<(String, String)> = session.rows("SHOW GLOBAL VARIABLES LIKE 'replicate%'")?;
+    values.extend(session.named("SHOW MASTER STATUS")?.into_iter().flatten());
+    let is_filter = |name: &str| name.contains("_do_") || name.contains("_ignore_");
+    let filter = values.into_iter().find(|(name, value)| is_filter(name) && !value.is_empty());
+    Ok(filter.map(|(name, value)| format!("{name}={value}")))
+}
+
 /// Publishes whether this member is in one of two primary components.
 pub fn publish_split(is_split: bool) -> Result<(), Error> {
     if is_split { json_file::publish(SPLIT, &true) } else { store::remove_if_present(Path::new(SPLIT)) }
 }
 
-/// The last results of [`publish_split`] and [`publish_hazard`].
+/// The last results of [`publish_split`] and [`publish_hazard`], or replaced data that an operator must examine.
 pub fn hazard() -> Option<Note> {
-    Path::new(SPLIT).exists().then(|| Note::new("galera-split")).or_else(|| json_file::read(HAZARD))
+    Path::new(SPLIT)
+        .exists()
+        .then(|| Note::new("galera-split"))
+        .or_else(|| json_file::read(HAZARD))
+        .or_else(preserve::unexamined)
 }
 
 #[cfg(test)]

@@ -13,6 +13,7 @@ pub mod guarded;
 pub mod inherited;
 mod initialize;
 pub mod keys;
+pub mod log_files;
 mod login;
 pub mod neighbours;
 mod option_files;

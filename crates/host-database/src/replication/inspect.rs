@@ -12,8 +12,8 @@ use wire::database::replication::{FILTERED, WAS_FILTERED};
 
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
-use super::{Site, accounts, binary_log, divergence, filter, instance, log_files, place};
-use crate::mariadb::{Session, Trouble, blocker, takes_writes};
+use super::{Site, accounts, binary_log, divergence, filter, instance, place};
+use crate::mariadb::{Session, Trouble, blocker, log_files, takes_writes};
 
 /// For each answer of the server.
 const LIMIT: Duration = Duration::from_millis(500);

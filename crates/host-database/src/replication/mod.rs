@@ -15,7 +15,6 @@ mod gate;
 mod heartbeat;
 mod inspect;
 mod instance;
-mod log_files;
 pub mod piloted;
 mod place;
 mod probe;

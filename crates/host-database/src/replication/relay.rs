@@ -9,9 +9,11 @@ use std::time::Duration;
 use std::{fs, io};
 
 use failover::Position;
-use host_system::{Error, store};
+use host_system::history::notice_repair;
+use host_system::{Error, clock, store};
+use wire::Note;
 
-use super::{binary_log, filter};
+use super::{COMPONENT, binary_log, copy, filter};
 use crate::mariadb::{Session, Trouble, literal};
 
 /// In the data directory, so that it survives a power loss and disappears when the data is replaced.
@@ -45,6 +47,12 @@ pub(super) fn has_unfinished_replay(session: &mut Session, data: &Path) -> Resul
     Ok(is_marked(data) && replica_status(session)?.get("master_host").is_none_or(is_replay) && !session.writable()?)
 }
 
+/// Whether an error stopped ordinary replication while the relay log could hold acknowledged writes.
+pub(super) fn has_failed_applier(session: &mut Session, data: &Path) -> Result<bool, Trouble> {
+    let has_error = is_marked(data) && replica_status(session)?.get("last_sql_errno").is_some_and(|errno| errno != "0");
+    Ok(has_error && !has_unfinished_replay(session, data)?)
+}
+
 /// Whether the relay log can hold acknowledged writes.
 pub(super) fn is_marked(data: &Path) -> bool {
     data.join(MARKER).exists()
@@ -70,6 +78,19 @@ pub(super) fn unmark(data: &Path) -> Result<(), Error> {
     }
     store::remove_if_present(&data.join(MARKER))?;
     fs::File::open(data).and_then(|directory| directory.sync_all()).map_err(Error::file("flushing", data))
+}
+
+/// Preserves the files of a relay log that could not be applied. A failure must not prevent a failover, so it is only logged.
+pub(super) fn keep(session: &mut Session, data: &Path) {
+    let kept = data.join(copy::OLD).join(format!("relay-{}", clock::now_ms()));
+    let link = |index: PathBuf| {
+        fs::create_dir_all(&kept)?;
+        log_names(&index)?.iter().try_for_each(|name| fs::hard_link(index.with_file_name(name), kept.join(name)))
+    };
+    match index_path(session).and_then(|index| link(index).map_err(Error::file("linking files in", &kept))) {
+        Ok(()) => notice_repair(Some(COMPONENT), Note::new("history-relay-log-kept").with("path", kept.display())),
+        Err(error) => tracing::error!(%error, "cannot keep the relay log that was not applied"),
+    }
 }
 
 /// Prepares the stopped server for [`replay`].

@@ -11,9 +11,9 @@ use host_system::{Error, clock, processes};
 
 use super::{
     COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, divergence, events, filter, inspect,
-    instance, log_files, place, relay, server, upgrade,
+    instance, place, relay, server, upgrade,
 };
-use crate::mariadb::{Session, Trouble, guarded, literal, quote};
+use crate::mariadb::{Session, Trouble, guarded, literal, log_files, quote};
 
 /// For statements that wait for threads to end.
 const LIMIT: Duration = Duration::from_secs(20);
@@ -55,7 +55,7 @@ impl Tasks {
                 let mut session = open()?;
                 let role = inspect::role(&mut session)?;
                 self.settings.restore(&mut session, role)?;
-                Ok(log_files::repair(&mut session, &self.site.data_dir)?)
+                Ok(log_files::repair(&mut session, &self.site.data_dir, COMPONENT)?)
             }
             Task::RestoreReadOnly(on) => restore_read_only(*on),
             Task::RestartLog { after } => restart_log(*after),
@@ -111,6 +111,7 @@ impl Tasks {
         // The primary normally has the same transactions, so a failure must not keep this host from following it.
         if let Err(error) = relay::replay(&self.site.data_dir) {
             tracing::error!(%error, "cannot apply the relay log; a forced failover to this host may lose acknowledged writes");
+            relay::keep(&mut open()?, &self.site.data_dir);
         }
         sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.server_id))
     }
@@ -245,6 +246,9 @@ impl Tasks {
     fn detach(&self) -> Result<(), Error> {
         let mut session = open()?;
         // The last chance before the relay log is deleted.
+        if relay::has_failed_applier(&mut session, &self.site.data_dir)? {
+            relay::keep(&mut session, &self.site.data_dir);
+        }
         self.resume_replay(&mut session)?;
         self.block_failed_source(&mut session);
         let stopped = sql(&mut session, "STOP ALL SLAVES");

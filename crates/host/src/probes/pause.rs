@@ -35,5 +35,6 @@ fn can_commit() -> Result<bool, Trouble> {
     let is = |name: &str, value: &str| status.iter().any(|(key, it)| key.eq_ignore_ascii_case(name) && it == value);
     // Only the agent replaces a lost synchronous replica.
     let lacks_replica = is("Rpl_semi_sync_master_status", "ON") && is("Rpl_semi_sync_master_clients", "0");
-    Ok(session.writable()? && !lacks_replica)
+    let rejecting = "SHOW GLOBAL VARIABLES WHERE Variable_name = 'wsrep_reject_queries' AND Value <> 'NONE'";
+    Ok(session.writable()? && !lacks_replica && session.named(rejecting)?.is_empty())
 }

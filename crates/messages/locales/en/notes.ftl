@@ -232,9 +232,11 @@ note-db-does-not-follow = { $cause ->
     [fault] { $host } cannot become the primary: { $why }
    *[other] { $host } is lagging behind { $primary } or is not replicating. Find the cause with `quorate db status`, or reinitialize it with `quorate db reinit { $host }`
 }
+note-db-successor-out-of-space = { $host } cannot become the primary: its data disk is full or out of inodes. Free space on it, or choose another replica with --to
 note-db-has-primary = no failover is needed: the primary { $host } is healthy. To change the primary without data loss, run `quorate db switchover`
 note-db-host-silent = cannot promote { $host }: its agent is not responding. Start the agent, or check `journalctl -u quorate-agent` there
 note-db-force-no-etcd = cannot promote { $host }: its agent cannot read etcd, which every promotion requires. Bring a majority of etcd members online; if they are permanently lost, replace them first
+note-db-reinit-abandoned = cannot reinitialize { $host }: the clone failed, and the host has kept its data. Find the cause with `journalctl -u quorate-agent` on it, then run this command again
 note-db-reinit-primary = cannot reinitialize { $host }: it is the primary and holds the authoritative data. Run `quorate db switchover` first
 note-db-no-such-host = { $host } is not a database host. Database hosts: { $hosts }
 note-db-failover-needs-force = a manual failover can lose acknowledged writes; safe failovers happen automatically. Add --force to accept data loss, or change the primary safely with `quorate db switchover`

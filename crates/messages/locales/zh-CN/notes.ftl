@@ -232,9 +232,11 @@ note-db-does-not-follow = { $cause ->
     [fault] { $host } 不能成为主库：{ $why }
    *[other] { $host } 落后于 { $primary } 或没有在复制：请先恢复它（`quorate db status` 会说明它在等待什么），或用 `quorate db reinit { $host }` 重新复制数据
 }
+note-db-successor-out-of-space = { $host } 不能成为主库：其数据盘的空间或 inode 已耗尽。请释放空间，或用 --to 选择另一个从库
 note-db-has-primary = { $host } 是健康的主库，无需强制切换：`quorate db switchover` 可以不丢数据地完成主从切换
 note-db-host-silent = { $host } 的 agent 无响应，无法将其提升为主库：请启动该主机，或在该主机查看 `journalctl -u quorate-agent`
 note-db-force-no-etcd = { $host } 的 agent 无法读取 etcd，而没有 etcd 就无法提升任何主机为主库。请启动 etcd 所在的主机，直到超过半数在线；若 etcd 已永久丢失，须先更换其成员
+note-db-reinit-abandoned = 无法重建 { $host }：克隆失败，该主机的数据保持不变。请在该主机上用 `journalctl -u quorate-agent` 查明原因，再重新运行此命令
 note-db-reinit-primary = { $host } 是主库，以它的数据为准。请先用 `quorate db switchover` 做主从切换
 note-db-no-such-host = { $host } 不是数据库主机；现有：{ $hosts }
 note-db-failover-needs-force = 手动故障切换可能丢失已确认的写入；只要不会丢失数据，agent 会自动切换。若接受丢失，请加 --force；若要不丢数据地切换主库，请用 `quorate db switchover`

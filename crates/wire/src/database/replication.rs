@@ -231,4 +231,7 @@ pub struct Server {
     pub received: String,
     /// Milliseconds by which it is behind, where that is known.
     pub lag_ms: Option<u64>,
+    /// Its disk has no free blocks or inodes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub out_of_space: bool,
 }

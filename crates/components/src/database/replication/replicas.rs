@@ -191,6 +191,9 @@ impl<'a> Replicas<'a> {
         if let Some(why) = unfit.and_then(|status| status.trouble.as_ref()) {
             return Err(refusal.with("cause", "fault").with_note("why", why));
         }
+        if self.told.get(&to).is_some_and(|status| status.server.out_of_space) {
+            return Err(Note::new("db-successor-out-of-space").with("host", &to));
+        }
         if !self.follows(&to) {
             return Err(refusal.with("cause", "other"));
         }

@@ -201,6 +201,14 @@ fn a_switchover_that_waits_in_vain_names_the_lag() {
 }
 
 #[test]
+fn a_replica_without_space_is_no_successor() {
+    let mut told = told(&[A, B, C], &["b"]);
+    told.get_mut(&"c".into()).unwrap().server.out_of_space = true;
+    assert_eq!(replicas(&told).switchover(Some("c")).unwrap_err().code, "db-successor-out-of-space");
+    assert!(replicas(&told).switchover(Some("b")).is_ok());
+}
+
+#[test]
 fn the_primarys_own_record_counts() {
     let mut told = told(&[A, B, C], &["b"]);
     told.get_mut(&"c".into()).unwrap().record.as_mut().unwrap().sync.clear();

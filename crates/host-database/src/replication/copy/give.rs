@@ -169,7 +169,7 @@ fn end(child: &mut Child) {
 }
 
 /// About how much a copy will be: everything but what other copies left.
-fn size(directory: &Path) -> u64 {
+pub(super) fn size(directory: &Path) -> u64 {
     let Ok(entries) = std::fs::read_dir(directory) else { return 0 };
     let one = |entry: std::fs::DirEntry| {
         let name = entry.file_name();

@@ -23,7 +23,7 @@ pub use swap::{repair, replace};
 /// Where a copy is received, inside the data directory, which may be a mount point.
 const NEW: &str = ".quorate-new";
 /// Where the data lie that the last copy replaced.
-const OLD: &str = ".quorate-old";
+pub(super) const OLD: &str = ".quorate-old";
 /// How far a copy's data go; there until a source is followed from there on.
 const POSITION: &str = "quorate-copied";
 

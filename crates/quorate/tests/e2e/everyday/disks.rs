@@ -4,14 +4,17 @@ use std::process::Command;
 
 use super::scene::{FAULT_SECONDS, Mode, Scene, others, wait};
 
+pub const USE_ALL_INODES: &str = "mkdir /var/lib/mysql/.filler && cd /var/lib/mysql/.filler && \
+    { seq $(df --output=iavail . | tail -n 1) | xargs touch; touch a b c d; ! touch e; }";
+
 /// The binary log fails at its next rotation. A failover must not lose the writes that follow.
 pub fn exhaust_inodes(scene: &mut Scene) {
-    let fill = "mkdir /var/lib/mysql/.filler && cd /var/lib/mysql/.filler && \
-                { seq $(df --output=iavail . | tail -n 1) | xargs touch; touch a b c d; ! touch e; }";
-    scene.demo.sh(scene.writer, fill);
+    scene.demo.sh(scene.writer, USE_ALL_INODES);
     // Galera has a log only with backups. `galera::failed_log` covers its failure before the writer has resigned.
     if scene.mode == Mode::Galera && scene.sql(scene.member, "SELECT @@log_bin") == "1" {
         scene.find_writer(&others(scene.writer));
+        // The next check of the log must find that it still worked after the handover.
+        wait(1);
     }
     scene.try_sql(scene.writer, "FLUSH BINARY LOGS");
     wait(2);

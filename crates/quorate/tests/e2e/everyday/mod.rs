@@ -4,10 +4,11 @@
 
 pub mod checks;
 pub mod client;
-mod disks;
+pub mod disks;
 mod hosts;
 mod network;
 pub mod scene;
+mod sessions;
 mod statements;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -73,6 +74,7 @@ pub const SITUATIONS: &[Situation] = &[
     ("root-password", statements::set_root_password, Some(&[NoGap, NoKill, Repair]), Some(&[NoGap, NoKill, Repair])),
     ("stop-slave", statements::stop_replica, Some(&[OnePause, NoClone]), None),
     ("deleted-relay-log", statements::delete_relay_log, Some(&[OnePause, NoKill, NoClone]), None),
+    ("filter", statements::set_filter, None, Some(&[NoGap, NoKill])),
     ("wsrep-off", statements::disable_wsrep, None, Some(&[])),
     ("snapshot", hosts::restore_writer_from_snapshot, Some(&[]), Some(&[])),
     // Last, because its logs would slow down every later clone and snapshot.
@@ -81,24 +83,31 @@ pub const SITUATIONS: &[Situation] = &[
 
 #[test]
 fn replication() {
-    run_table(Mode::Replication);
+    run_table(Mode::Replication, None, || Scene::deploy(Mode::Replication));
 }
 
 #[test]
 fn galera() {
-    run_table(Mode::Galera);
+    run_table(Mode::Galera, None, || Scene::deploy(Mode::Galera));
 }
 
-fn run_table(mode: Mode) {
+/// Backups enable the binary log, which reacts to a faulty disk differently from InnoDB.
+#[test]
+fn galera_with_backups() {
+    let rows = "inodes,slow-disk-member,hung-disk-member,hung-disk-writer,full-disk-member,full-disk-writer";
+    run_table(Mode::Galera, Some(rows), || Scene::deploy_galera_with_backups("e2e-everyday-log", 4096));
+}
+
+fn run_table(mode: Mode, selection: Option<&str>, deploy: fn() -> Scene) {
     let find = |name: &str| SITUATIONS.iter().find(|row| row.0 == name).unwrap_or_else(|| panic!("no row {name}"));
-    let rows: Vec<_> = match std::env::var("SITUATIONS") {
-        Ok(names) => names.split(',').map(find).collect(),
-        Err(_) => SITUATIONS.iter().collect(),
+    let rows: Vec<_> = match std::env::var("SITUATIONS").ok().as_deref().or(selection) {
+        Some(names) => names.split(',').map(find).collect(),
+        None => SITUATIONS.iter().collect(),
     };
     let (mut cluster, mut failed) = (None, vec![]);
     for &(name, fault, replication, galera) in rows {
         let Some(expected) = (if mode == Mode::Galera { galera } else { replication }) else { continue };
-        let scene = cluster.get_or_insert_with(|| Scene::deploy(mode));
+        let scene = cluster.get_or_insert_with(deploy);
         println!("=== {name}");
         let problems = timed(name, || attempt(|| run(scene, fault, expected))).unwrap_or_else(|panic| vec![panic]);
         if problems.is_empty() {

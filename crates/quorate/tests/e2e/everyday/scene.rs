@@ -14,6 +14,7 @@ pub const LIMIT: Duration = Duration::from_secs(120);
 /// Longer than writes may pause, so that waiting for the repair does not pass.
 pub const FAULT_SECONDS: u64 = 20;
 
+const GALERA: &str = include_str!("../../../../../examples/three-node.yaml");
 const TABLES: &str = "CREATE TABLE written (v BIGINT UNSIGNED PRIMARY KEY, payload TEXT);
     CREATE TABLE items (id INT PRIMARY KEY, n INT, payload TEXT);
     INSERT INTO items SELECT seq, 0, REPEAT(MD5(seq), 64) FROM seq_1_to_2000";
@@ -45,16 +46,28 @@ pub fn others(host: &str) -> Vec<&'static str> {
     HOSTS.into_iter().filter(|other| *other != host).collect()
 }
 
+fn with_data_disk(name: &str, file: &str, disk_mib: u32) -> Demo {
+    let filesystems = vec![format!("/var/lib/mysql={disk_mib}M").parse().unwrap()];
+    Demo::of_options(file, Options { filesystems, ..options(name, HOSTS.len()) })
+}
+
 impl Scene {
     pub fn deploy(mode: Mode) -> Self {
         let (name, file) = match mode {
             Mode::Replication => ("e2e-everyday-repl", include_str!("../../../../../examples/replication.yaml")),
-            Mode::Galera => ("e2e-everyday-galera", include_str!("../../../../../examples/three-node.yaml")),
+            Mode::Galera => ("e2e-everyday-galera", GALERA),
         };
-        let filesystems = vec!["/var/lib/mysql=4096M".parse().unwrap()];
-        let demo = Demo::of_options(file, Options { filesystems, ..options(name, HOSTS.len()) });
+        let demo = with_data_disk(name, file, 4096);
         demo.apply().expect(0);
         Self::new(demo, mode)
+    }
+
+    pub fn deploy_galera_with_backups(name: &str, disk_mib: u32) -> Self {
+        let demo = with_data_disk(name, GALERA, disk_mib);
+        demo.add_backups("schemas:", "backup: { to: { directory: { path: /srv/backup } } }\n    schemas:");
+        demo.sh("node3", "mkdir /srv/backup");
+        demo.apply().expect(0);
+        Self::new(demo, Mode::Galera)
     }
 
     /// The first three hosts of the deployed cluster must be the database's members.

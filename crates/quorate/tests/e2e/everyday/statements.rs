@@ -127,6 +127,8 @@ pub fn exhaust_connections(scene: &mut Scene) {
     assert!(sessions.iter().any(|it| it.as_ref().is_err_and(|error| error.to_string().contains("1040"))));
     wait(7);
     assert_eq!(scene.find_writer(&HOSTS), scene.writer);
+    let status = scene.demo.to_its_end(&["status"]).stdout;
+    assert!(!status.contains("firewall"), "{status}");
 }
 
 pub fn verify_unusual_tables(scene: &mut Scene) {
@@ -216,6 +218,12 @@ pub fn delete_relay_log(scene: &mut Scene) {
         scene.demo.try_sh(scene.member, "cd /var/lib/mysql && test -s $(tail -n 1 mariadb-relay.index || echo none)").0
             == 0
     });
+}
+
+pub fn set_filter(scene: &mut Scene) {
+    scene.sql(scene.member, "SET GLOBAL replicate_ignore_db = 'unused'");
+    eventually("status names the filter", LIMIT, || scene.demo.status().stdout.contains("replicate_ignore_db=unused"));
+    scene.sql(scene.member, "SET GLOBAL replicate_ignore_db = ''");
 }
 
 pub fn disable_wsrep(scene: &mut Scene) {

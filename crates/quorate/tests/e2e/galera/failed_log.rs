@@ -3,30 +3,40 @@
 use std::time::Duration;
 
 use crate::everyday::client::Client;
-use crate::everyday::scene::{LIMIT, Mode, Scene, others};
+use crate::everyday::disks::USE_ALL_INODES;
+use crate::everyday::scene::{LIMIT, Scene, others};
+use crate::messages::{Says, msg};
 use crate::support::writer::{Written, connect};
-use crate::support::{Demo, HOSTS, eventually};
+use crate::support::{HOSTS, eventually};
 
 /// The cause is gone at once, so only the log's own state shows the failure.
-fn break_log(scene: &Scene, host: &str) {
+fn fail_rotation(scene: &Scene, host: &str) {
     let obstacle = "'/var/lib/mysql/mariadb-bin.~rec~'";
     scene.demo.sh(host, &format!("mkdir {obstacle} && ! mariadb -e 'FLUSH LOCAL BINARY LOGS' && rmdir {obstacle}"));
+}
+
+fn break_log(scene: &Scene, host: &str) {
+    fail_rotation(scene, host);
+    await_fence(scene, host);
+}
+
+fn await_rejection(scene: &Scene, host: &str) {
     let address = scene.demo.address(host);
     eventually("the member rejects clients", Duration::from_secs(5), || {
         let query = |mut session| mysql::prelude::Queryable::query_drop(&mut session, "SELECT 1 FROM items LIMIT 1");
         connect(&address, &scene.password).and_then(query).is_err()
     });
+}
+
+fn await_fence(scene: &Scene, host: &str) {
+    await_rejection(scene, host);
     scene.find_writer(&others(host));
     eventually("status names the log", LIMIT, || scene.demo.status().stdout.contains("galera-binlog-failed"));
 }
 
 #[test]
 fn a_member_without_its_log_is_fenced_and_a_writer_keeps_its_last_commits() {
-    let demo = Demo::fresh("e2e-galera-log");
-    demo.add_backups("schemas:", "backup: { to: { directory: { path: /srv/backup } } }\n    schemas:");
-    demo.sh("node3", "mkdir /srv/backup");
-    demo.apply().expect(0);
-    let mut scene = Scene::new(demo, Mode::Galera);
+    let mut scene = Scene::deploy_galera_with_backups("e2e-galera-log", 4096);
     scene.begin();
 
     // A rotation must never look like a failure.
@@ -57,4 +67,91 @@ fn a_member_without_its_log_is_fenced_and_a_writer_keeps_its_last_commits() {
     scene.demo.sh(scene.writer, &format!("{resync} && ls .quorate-old.sst/*/platform/written.ibd"));
     eventually("the tables are identical", LIMIT, || scene.demo.run(&["db", "verify"]).code == 0);
     scene.await_health();
+}
+
+#[test]
+fn a_former_writer_is_marked_without_inodes_and_after_a_failed_attempt() {
+    let mut scene = Scene::deploy_galera_with_backups("e2e-galera-mark", 2048);
+    scene.begin();
+    let host = scene.writer;
+
+    // When the daemon returns, the table names another writer, and the marker's link has no source.
+    scene.demo.sh(host, &format!("systemctl stop quorate-galera-recover && {USE_ALL_INODES}"));
+    scene.find_writer(&others(host));
+    assert!(!scene.try_sql(host, "FLUSH LOCAL BINARY LOGS"));
+    scene.sql(host, "INSERT INTO written VALUES (1, 'the only copy')");
+    scene.demo.sh(host, "cd /var/lib/mysql && mv grastate.dat hidden && systemctl start quorate-galera-recover");
+    await_fence(&scene, host);
+    scene.demo.sh(host, "cd /var/lib/mysql && test ! -e quorate-log-failed && mv hidden grastate.dat && ! touch new");
+    eventually("the marker is written", LIMIT, || {
+        scene.demo.try_sh(host, "test -e /var/lib/mysql/quorate-log-failed").0 == 0
+    });
+
+    scene.remove_faults();
+    scene.cycle_power(&[host]);
+    eventually("the member has rejoined", LIMIT, || scene.try_sql(host, "SELECT 1 FROM items LIMIT 1"));
+    assert!(scene.demo.status().expect(3).stdout.contains("galera-binlog-bypassed"));
+    assert_eq!([host, scene.member].map(|host| scene.sql(host, "SELECT COUNT(*) FROM written")), ["1", "0"]);
+
+    // The former writer's own row gets it evicted, and there is no room to keep its data beside a new copy.
+    scene.demo.sh(host, "cd /var/lib/mysql && fallocate -l $(($(df -m --output=avail . | tail -n 1) - 150))M .filler");
+    scene.sql(scene.find_writer(&others(host)), "INSERT INTO written VALUES (1, 'a conflict')");
+    eventually("it is not resynced", LIMIT, || scene.demo.status().stdout.contains("galera-only-copy"));
+
+    // With room, the copy is automatic. The warning lasts until the operator has dealt with the replaced data.
+    scene.demo.sh(host, "rm /var/lib/mysql/.filler");
+    eventually("the kept data is named", LIMIT, || {
+        scene.demo.status().expect(3).stdout.contains("galera-only-copy-kept")
+    });
+    scene
+        .demo
+        .sh(host, "cd /var/lib/mysql/.quorate-old.sst && grep -q 'the only copy' */platform/written.ibd */ib_logfile0");
+    scene.demo.sh(host, "rm -r /var/lib/mysql/.quorate-old.sst");
+    scene.await_health();
+}
+
+#[test]
+fn recovery_crosses_a_restart_or_a_crash_but_not_a_failed_log() {
+    const ARCHIVER: &str = "node3";
+    let scene = Scene::deploy_galera_with_backups("e2e-galera-gap", 1024);
+    let restore = |name| {
+        scene.demo.run(&["db", "restore", "latest", "--until", "latest", "--schema", "platform", "--as", name, "--yes"])
+    };
+    let insert = |value: u8| scene.sql(scene.find_writer(&HOSTS), &format!("INSERT INTO written VALUES ({value}, '')"));
+    scene.demo.run(&["node", "drain", ARCHIVER]).expect(0);
+    scene.demo.run(&["node", "undrain", ARCHIVER]).expect(0);
+    scene.demo.run(&["db", "backup"]).expect(0);
+    for (value, verb) in [(1, "restart"), (2, "kill --kill-whom=main -s KILL")] {
+        scene.demo.sh(ARCHIVER, &format!("systemctl {verb} mariadb"));
+        insert(value);
+        scene.await_health();
+    }
+    restore("whole").expect(0);
+    assert_eq!(scene.sql(scene.find_writer(&HOSTS), "SELECT COUNT(*) FROM whole.written"), "2");
+
+    break_log(&scene, ARCHIVER);
+    assert!(scene.demo.run(&["db", "backup"]).expect(1).stderr.says(msg!("note-galera-binlog-failed")));
+    insert(3);
+    scene.demo.sh(ARCHIVER, "systemctl restart mariadb");
+    scene.await_health();
+    assert!(restore("incomplete").expect(1).stderr.says(msg!("note-backup-gap")));
+    scene.demo.run(&["db", "backup"]).expect(0);
+    restore("later").expect(0);
+    assert_eq!(scene.sql(scene.find_writer(&HOSTS), "SELECT COUNT(*) FROM later.written"), "3");
+}
+
+#[test]
+fn deleted_logs_prevent_no_start_and_a_fenced_writer_ends_writes_during_a_pause() {
+    const DELETE: &str = "rm /var/lib/mysql/mariadb-bin.0*";
+    let mut scene = Scene::deploy_galera_with_backups("e2e-galera-deleted", 1024);
+    scene.begin();
+    scene.demo.sh(scene.member, DELETE);
+    eventually("a new log is begun", LIMIT, || scene.history().to_string().contains("history-log-file-deleted"));
+    scene.demo.sh(scene.member, &format!("systemctl stop mariadb && {DELETE} && systemctl start mariadb"));
+    scene.await_health();
+
+    scene.demo.run(&["db", "pause"]).expect(0);
+    fail_rotation(&scene, scene.writer);
+    await_rejection(&scene, scene.writer);
+    assert!(scene.demo.status().expect(4).stdout.contains("galera-binlog-failed-as-writer"));
 }

@@ -233,3 +233,20 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     let restored = demo.run(&["db", "restore", "latest"]).expect(0).stderr;
     assert!(restored.says(msg!("note-restore-may-lack")), "{restored}");
 }
+
+#[test]
+fn an_abandoned_clone_does_not_hide_its_reason() {
+    let demo = Demo::deployed_as("e2e-abandoned", REPLICATION, HOSTS.len());
+    let (primary, replica) = demo.pair();
+    sql(&demo, &primary, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)");
+    eventually("the replica has the row", LIMIT, || {
+        demo.try_sh(&replica, "mariadb -NBe 'SELECT id FROM platform.t'").1 == "1\n"
+    });
+    sql(&demo, &replica, "SET sql_log_bin = 0; DELETE FROM t");
+    assert_ne!(demo.run(&["db", "verify"]).code, 0);
+
+    demo.sh(&replica, "mv /usr/bin/mbstream /root");
+    assert!(demo.run(&["db", "reinit", &replica, "--yes"]).expect(1).stderr.says(msg!("note-db-reinit-abandoned")));
+    status_says(&demo, 3, &[msg!("note-replication-rows-differ")]);
+    assert_ne!(demo.pair().1, replica);
+}

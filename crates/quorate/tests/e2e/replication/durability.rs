@@ -100,3 +100,30 @@ fn the_setting_changes_online_and_a_crashed_replica_applies_its_relay_log() {
     assert_eq!(demo.select(&replica, "@@slave_parallel_mode"), "conservative");
     demo.run(&["db", "verify"]).expect(0);
 }
+
+#[test]
+fn a_relay_log_that_cannot_be_applied_outlasts_a_forced_failover() {
+    let two_members =
+        EXAMPLE.replace("10.88.0.13, roles: [control, gateway, database]", "10.88.0.13, roles: [control, gateway]");
+    let mut demo = Demo::with("e2e-relay-kept", &two_members, HOSTS.len());
+    demo.apply().expect(0);
+    let (primary, replica) = demo.pair();
+    demo.hold_writes_in_relay_log(&primary, &replica, 1);
+    demo.lab.kill(&primary).unwrap();
+    // Without its table, the first held write fails in every attempt.
+    demo.sh(
+        &replica,
+        "kill -9 $(pidof mariadbd); while pidof mariadbd; do sleep 0.1; done
+         mv /var/lib/mysql/platform/relayed.frm /root && systemctl start quorate-agent",
+    );
+    eventually("the replica waits for an operator", LIMIT, || {
+        demo.db_status()["hosts"][&replica]["status"]["why"] == "not-eligible"
+    });
+    demo.run(&["db", "failover", "--force", "--yes", "--to", &replica]).expect(0);
+    let kept =
+        "mariadb-binlog -v /var/lib/mysql/.quorate-old/relay-*/* | grep -c '### INSERT INTO `platform`.`relayed`'";
+    assert!(demo.sh(&replica, kept).trim().parse::<usize>().unwrap() >= UNAPPLIED);
+    eventually("the history names the log", LIMIT, || {
+        demo.run(&["history", "--json"]).stdout.contains("history-relay-log-kept")
+    });
+}

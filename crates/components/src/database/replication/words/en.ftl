@@ -42,7 +42,7 @@ note-replication-lease-overdue = the primary's lease renewal in etcd is overdue:
 note-replication-copying = this server is copying the data of { $leader } and cannot be promoted yet; replication starts automatically afterwards
 note-replication-apply-fails = this replica cannot apply the primary's writes, so it cannot be promoted: { $error }. If its data has diverged, replace it with `quorate db reinit { $host }`. A MEMORY table causes this after every restart: convert it to InnoDB first
 watch-replication-diverged = a replica's data differs from the primary's, so it serves no reads and cannot be promoted. See `quorate db status`
-note-replication-rows-differ = these tables differ from the primary's: { $tables }. This replica serves no reads and cannot be promoted. If the primary is correct, run `quorate db reinit { $host }`; otherwise see “Repair stale and diverged copies” in docs/database.md
+note-replication-rows-differ = these tables differ from the primary's: { $tables }. This replica serves no reads and cannot be promoted. If the primary is correct, run `quorate db reinit { $host }` while it is running; otherwise see “Repair stale and diverged copies” in docs/database.md
 note-replication-errant = this replica has an errant transaction ({ $gtid }), so it serves no reads and cannot be promoted. If that changed data, the agent clones the primary, and keeps the old data in .quorate-old in the data directory
 note-replication-rolled-back = this host was the primary, but lacks transactions that { $ahead } has received: its data was rolled back, for example to a disk snapshot. Restore its latest disk, or promote the replica: `quorate db failover --force --to { $ahead }`
 note-replication-awaiting-replica = commits are waiting for a replica to acknowledge them
@@ -73,6 +73,7 @@ note-replication-skipped = this replica skipped a transaction, so it serves no r
 note-replication-unrepaired = this server is stopped or is not replicating, and is not repaired while failover is paused. Run `quorate db resume` when your work is done
 note-history-errant-discarded = removed statements that changed no data ({ $gtid }) from this replica's binary log. Run them on the primary, or use their LOCAL form, as in `FLUSH LOCAL PRIVILEGES`
 note-history-replaced-data-deleted = deleted the replaced data in { $path } to make room for a clone
+note-history-relay-log-kept = discarded a relay log that could not be applied. It can hold acknowledged writes, so its files are kept in { $path }; read them with `mariadb-binlog`
 note-history-log-restarted = started a new binary log, because the old one failed or was reset. Point-in-time recovery cannot cross this point: take a new backup
 note-history-server-killed = { $trigger ->
      [server-silent] killed MariaDB, because it was unresponsive

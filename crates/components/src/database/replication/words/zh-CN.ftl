@@ -42,7 +42,7 @@ note-replication-lease-overdue = etcd 没有按时续期主库的租约：若不
 note-replication-copying = 该服务器正在从 { $leader } 复制全部数据，完成后自动开始复制；在此之前它无法接管
 note-replication-apply-fails = 该从库无法应用主库的写入，因此无法接管：{ $error }。如果它的数据与主库不一致，可用 `quorate db reinit { $host }` 重新复制。MEMORY 表在每次重启后都会导致此问题：请先改为 InnoDB
 watch-replication-diverged = 有从库的数据与主库不一致，它不再提供读取，也不能被提升为主库。请查看 `quorate db status`
-note-replication-rows-differ = 以下表与主库不一致：{ $tables }。此从库不再提供读取，也不能被提升为主库。若主库的数据正确，请运行 `quorate db reinit { $host }`；否则参见 docs/zh-CN/database.md 的“修复过期与不一致的副本”
+note-replication-rows-differ = 以下表与主库不一致：{ $tables }。此从库不再提供读取，也不能被提升为主库。若主库的数据正确，请在主库运行时执行 `quorate db reinit { $host }`；否则参见 docs/zh-CN/database.md 的“修复过期与不一致的副本”
 note-replication-errant = 该从库存在游离事务（{ $gtid }），因此不提供读取，也不能被提升。如果该事务修改了数据，agent 会从主库重新克隆，旧数据保留在数据目录的 .quorate-old 中
 note-replication-rolled-back = 此主机曾是主库，但缺少 { $ahead } 已收到的事务：它的数据被回滚过，例如恢复了磁盘快照。请恢复它最新的磁盘，或提升从库：`quorate db failover --force --to { $ahead }`
 note-replication-awaiting-replica = 提交正在等待从库确认
@@ -73,6 +73,7 @@ note-replication-skipped = 该从库跳过了事务，因此不提供读取，�
 note-replication-unrepaired = 该服务器已停止或未在复制；故障切换暂停期间不会自动修复。工作完成后请运行 `quorate db resume`
 note-history-errant-discarded = 已从该从库的二进制日志中移除未修改数据的语句（{ $gtid }）。在从库上请使用 LOCAL 形式，例如 `FLUSH LOCAL PRIVILEGES`
 note-history-replaced-data-deleted = 为给克隆腾出空间，已删除 { $path } 中被替换的数据
+note-history-relay-log-kept = 已丢弃无法应用的中继日志。其中可能含有已确认的写入，因此其文件保留在 { $path }；可用 `mariadb-binlog` 读取
 note-history-log-restarted = 旧的二进制日志已失效或被重置，已启用新日志。时间点恢复无法跨越此刻：请重新备份
 note-history-server-killed = { $trigger ->
      [server-silent] MariaDB 无响应，已将其强制终止

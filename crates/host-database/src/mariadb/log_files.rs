@@ -1,16 +1,15 @@
 //! Detects log files that were deleted with `rm`, and repairs the binary log's index.
 //!
 //! The server keeps writing to a deleted file. A replica that needs a listed but missing file reconnects indefinitely,
-//! instead of getting the error that leads to a clone.
+//! instead of getting the error that leads to a clone. A server whose last listed file is missing does not start.
 
-use std::fs;
 use std::path::Path;
+use std::{fs, io};
 
 use host_system::history::notice_repair;
 use wire::Note;
 
-use super::COMPONENT;
-use crate::mariadb::{Session, Trouble, literal};
+use super::{Session, Trouble, literal};
 
 const INDEX: &str = "mariadb-bin.index";
 const RELAY_INDEX: &str = "mariadb-relay.index";
@@ -30,18 +29,18 @@ fn is_missing(data: &Path, file: &str) -> bool {
 }
 
 /// Only a restart recreates it.
-pub(super) fn lacks_index(data: &Path) -> bool {
+pub fn lacks_index(data: &Path) -> bool {
     is_missing(data, INDEX)
 }
 
 /// Whether the oldest or the current file is missing.
-pub(super) fn need_repair(data: &Path) -> bool {
+pub fn need_repair(data: &Path) -> bool {
     let files = listed(data);
     files.first().into_iter().chain(files.last()).any(|file| is_missing(data, file))
 }
 
 /// Whether a replica may have acknowledged writes that it can no longer apply. Its threads notice that only later.
-pub(super) fn lacks_relay_log(data: &Path) -> bool {
+pub fn lacks_relay_log(data: &Path) -> bool {
     let lacks_file =
         || is_missing(data, RELAY_INDEX) || listed_in(data, RELAY_INDEX).iter().any(|file| is_missing(data, file));
     // The server may purge a file just after the index was read.
@@ -49,13 +48,13 @@ pub(super) fn lacks_relay_log(data: &Path) -> bool {
 }
 
 /// Purges no file that still exists, because a backup may need it.
-pub(super) fn repair(session: &mut Session, data: &Path) -> Result<(), Trouble> {
+pub fn repair(session: &mut Session, data: &Path, component: &'static str) -> Result<(), Trouble> {
     let lacks_current = || listed(data).last().is_some_and(|current| is_missing(data, current));
     if lacks_current() {
-        session.change("FLUSH BINARY LOGS")?;
+        session.change("FLUSH LOCAL BINARY LOGS")?;
         // A log that has failed ignores the statement.
         if !lacks_current() {
-            notice_repair(Some(COMPONENT), Note::new("history-log-file-deleted"));
+            notice_repair(Some(component), Note::new("history-log-file-deleted"));
         }
     }
     let files = listed(data);
@@ -63,6 +62,16 @@ pub(super) fn repair(session: &mut Session, data: &Path) -> Result<(), Trouble> 
         Some(first @ 1..) => session.change(&format!("PURGE BINARY LOGS TO {}", literal(&files[first]))).map(drop),
         _ => Ok(()),
     }
+}
+
+/// Removes missing files from the index of a stopped server.
+pub fn repair_index(data: &Path) -> io::Result<()> {
+    if !need_repair(data) {
+        return Ok(());
+    }
+    let present = listed(data).into_iter().filter(|file| !is_missing(data, file));
+    // In place, so that the file keeps its owner.
+    fs::write(data.join(INDEX), present.map(|file| format!("./{file}\n")).collect::<Vec<_>>().concat())
 }
 
 #[cfg(test)]
