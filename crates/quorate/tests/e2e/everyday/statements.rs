@@ -127,8 +127,9 @@ pub fn exhaust_connections(scene: &mut Scene) {
     assert!(sessions.iter().any(|it| it.as_ref().is_err_and(|error| error.to_string().contains("1040"))));
     wait(7);
     assert_eq!(scene.find_writer(&HOSTS), scene.writer);
-    let status = scene.demo.to_its_end(&["status"]).stdout;
-    assert!(!status.contains("firewall"), "{status}");
+    // The second code would blame a firewall.
+    let status = scene.demo.status().stdout;
+    assert!(status.contains("database-connections-used-up") && !status.contains("endpoint-unreached"), "{status}");
 }
 
 pub fn verify_unusual_tables(scene: &mut Scene) {
