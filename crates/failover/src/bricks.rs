@@ -232,6 +232,17 @@ impl SetView {
         }
     }
 
+    /// The other data brick, if it has missed no acknowledged write although this brick blames it.
+    ///
+    /// GlusterFS acknowledges a write that one data brick missed only after the arbiter has recorded that too. `witness`
+    /// is the arbiter's incarnation from before the blame, because a replaced or restored arbiter has lost its records.
+    pub fn wrongly_blamed(&self, witness: Incarnation) -> Option<usize> {
+        let is_current = |peer: &&Brick| peer.serving && peer.is_included() && !peer.lags(&self.own);
+        let arbiter = self.tracked().filter(is_current).find(|peer| peer.arbiter)?;
+        let other = self.tracked().filter(is_current).find(|peer| !peer.arbiter)?;
+        (arbiter.ledger.incarnation == witness && !arbiter.blames.contains(&other.place)).then_some(other.place)
+    }
+
     /// The ledger that makes this brick authoritative. The time keeps the epoch above those of unreachable peers.
     pub fn adopted(&self, now_ms: u64) -> Ledger {
         let epoch = self.all().map(|brick| brick.ledger.epoch.saturating_add(1)).fold(now_ms, u64::max);

@@ -179,3 +179,22 @@ fn a_snapshot_from_a_release_without_ledgers_is_detected() {
     set.bricks[0].ledger = Ledger::default();
     assert_eq!(set.view(0).exclusion(), Some(Exclusion::RolledBack));
 }
+
+#[test]
+fn blame_is_wrong_only_on_the_word_of_an_intact_arbiter() {
+    let mut healthy = Set::new(3, true);
+    let (witness, snapshot) = (healthy.bricks[2].ledger.incarnation, healthy.bricks[2].ledger.clone());
+    healthy.run();
+    let verdict = |change: &dyn Fn(&mut Set)| {
+        let mut set = healthy.clone();
+        change(&mut set);
+        set.view(0).wrongly_blamed(witness)
+    };
+    assert_eq!(verdict(&|set| set.bricks[2].blames = [0].into()), Some(1));
+    assert_eq!(verdict(&|set| set.bricks[2].blames = [0, 1].into()), None, "the write was acknowledged");
+    assert_eq!(verdict(&|set| set.offline = vec![2]), None, "the arbiter is unreachable");
+    assert_eq!(verdict(&|set| set.bricks[1].serving = false), None, "the other copy is stopped");
+    assert_eq!(verdict(&|set| set.bricks[2].ledger = snapshot.clone()), None, "the arbiter was rolled back");
+    assert_eq!(verdict(&|set| set.bricks[2].ledger.incarnation.generation = 1), None, "the arbiter was replaced");
+    assert_eq!(Set::new(3, false).view(0).wrongly_blamed(witness), None, "the set has no arbiter");
+}

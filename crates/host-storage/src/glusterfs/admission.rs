@@ -16,7 +16,7 @@ use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, Watch};
 
 use super::ledger::LedgerFile;
 use super::peers::{self, Report};
-use super::{brick, healing, refill, withdrawal};
+use super::{brick, healing, isolation, refill, withdrawal};
 use crate::told;
 
 /// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
@@ -70,7 +70,12 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
     publish(PENDING, &grace_since)?;
     let deadline = clock::now() + ATTEMPT;
     loop {
-        let (file, mut view) = load(&watch, peers::query_all(&watch)).inspect_err(|_| clear())?;
+        let mut peers = peers::query_all(&watch);
+        // A partition can end during the queries, and `isolation::rejoin` needs both responses.
+        if isolation::has_stopped_brick() && peers.values().any(Peer::is_unknown) {
+            peers = peers::query_all(&watch);
+        }
+        let (file, mut view) = load(&watch, peers).inspect_err(|_| clear())?;
         let (before, admission) = (view.own.ledger.clone(), view.admission());
         view.own.ledger.excluded = view.exclusion();
         grace_since = (admission == Admission::StartAfterGrace).then(|| grace_since.unwrap_or_else(clock::now));
@@ -84,7 +89,10 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
         }
         drop(file);
         match refusal {
-            None => return fs::remove_file(PENDING).map_err(Error::file("cannot remove", PENDING)),
+            None => {
+                isolation::rejoin(&watch, &view).unwrap_or_else(|error| tracing::warn!(%error, "the blame remains"));
+                return fs::remove_file(PENDING).map_err(Error::file("cannot remove", PENDING));
+            }
             Some(note) if clock::now() >= deadline => {
                 return publish(PENDING, &grace_since).and(Err(Error::Noted(note)));
             }

@@ -13,20 +13,18 @@ use host_system::processes::superseded;
 use host_system::shared_mount::ROUND;
 use host_system::{Error, clock, command};
 use net::probes::ProbeResult;
-use rustix::fs::lgetxattr;
 use serde::{Deserialize, Serialize};
 use wire::storage::{
     BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, DIVERGENT, HEAL_UNIT, ROLLED_BACK, SAVED, UNCHECKED, VOLUME,
-    Watch, subvolume,
+    Watch,
 };
 use wire::{BEHIND, COPY, Note};
 
-use super::{admission, brick, handles, peers, program, refill, removals, scrub, withdrawal};
+use super::{admission, brick, changelog, handles, isolation, peers, program, refill, removals, scrub, withdrawal};
 use crate::told;
 
 /// The note of a brick that serves, but is suspended repeatedly.
 pub const STALLING: &str = "brick-stalling";
-pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
 const SEEN: &str = "/run/quorate-brick/seen.json";
 /// Files are counted up to here each second, and of so many it is read who lacks them.
 const COUNTED: usize = 20_000;
@@ -55,31 +53,15 @@ struct HealingFacts {
     split: usize,
 }
 
-/// The identifiers of the files that wait for healing.
-pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
-    let entries = fs::read_dir(data.join(INDEX)).into_iter().flatten().flatten();
-    // The others are links to this one.
-    entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"))
-}
-
 fn look(watch: &Watch) -> HealingFacts {
-    let own = watch.directory.join(DATA).join(super::OWN);
-    let files: Vec<_> = waiting(&watch.directory.join(DATA)).take(COUNTED).collect();
+    let data = watch.directory.join(DATA);
+    let files = changelog::waiting(&data).take(COUNTED).count();
     let mut behind = BTreeSet::new();
-    for id in files.iter().take(SAMPLE) {
-        let (Some(first), Some(second)) = (id.get(..2), id.get(2..4)) else { continue };
-        let file = own.join(first).join(second).join(id);
-        // A directory is a link there, and a link is itself.
-        let link =
-            fs::symlink_metadata(&file).is_ok_and(|m| std::os::unix::fs::MetadataExt::nlink(&m) == 1 && m.is_symlink());
-        let file = if link { file.join(".") } else { file };
-        let lacks = |place: &usize| {
-            let mut changes = [0; 12];
-            lgetxattr(&file, format!("trusted.afr.{}", subvolume(*place)), &mut changes).is_ok() && changes != [0; 12]
-        };
-        behind.extend((0..watch.bricks.len()).filter(lacks).map(|place| watch.bricks[place].clone()));
+    for file in changelog::pending_files(&data).take(SAMPLE.min(files)) {
+        let blamed = (0..watch.bricks.len()).filter(|place| changelog::blames(&file, *place));
+        behind.extend(blamed.map(|place| watch.bricks[place].clone()));
     }
-    HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files.len() }, behind, split: 0 }
+    HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files }, behind, split: 0 }
 }
 
 /// The places of the bricks that lack changes which this brick has.
@@ -142,6 +124,7 @@ pub fn watch() -> Result<(), Error> {
     admission::monitor(&told(BRICK_DIR)?);
     std::thread::spawn(refill::watch);
     std::thread::spawn(withdrawal::watch);
+    std::thread::spawn(isolation::watch);
     scrub::start();
     let (repaired, compared) = (data.clone(), data.clone());
     std::thread::spawn(move || removals::watch(&compared));
@@ -249,7 +232,7 @@ mod tests {
             addresses: vec![],
             arbiters: vec![],
         };
-        let index = data.join(INDEX);
+        let index = data.join(changelog::INDEX);
         for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
             fs::create_dir_all(made).unwrap();
         }
@@ -261,8 +244,7 @@ mod tests {
         }
         let note = |name: &str, place: usize, changes: u8| {
             let counters = [0, 0, 0, changes, 0, 0, 0, 0, 0, 0, 0, 0];
-            setxattr(data.join(name), format!("trusted.afr.{}", subvolume(place)), &counters, XattrFlags::empty())
-                .unwrap();
+            setxattr(data.join(name), changelog::blame_attribute(place), &counters, XattrFlags::empty()).unwrap();
             let seen = look(&watch);
             (seen.unhealed, seen.behind.into_iter().collect::<String>())
         };

@@ -3,10 +3,12 @@
 pub mod admission;
 mod aside;
 pub mod brick;
+mod changelog;
 pub mod client;
 pub mod growth;
 mod handles;
 pub mod healing;
+mod isolation;
 mod ledger;
 pub mod names;
 pub mod peers;

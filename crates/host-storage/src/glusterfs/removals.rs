@@ -18,7 +18,7 @@ use wire::storage::{BRICK_DIR, DATA, subvolume};
 
 use super::OWN;
 use super::aside::Aside;
-use super::healing::{INDEX, waiting};
+use super::changelog::{INDEX, waiting};
 use crate::told;
 
 const POINTS: &str = "/run/quorate-brick/compared";

@@ -25,6 +25,7 @@ note-brick-not-configured = this host has no brick configuration. If it is a sto
 note-brick-withdrawn = this brick is stopped so that it does not delay writes: its host's network is impaired by { $fault }. It starts and heals automatically when the network is stable
 note-brick-stalling = the brick process is being suspended repeatedly, which delays writes on all hosts. Find the process that sends it SIGSTOP, such as a CPU limiter
 note-brick-withdrawn-stalling = this brick is stopped so that it does not delay writes: its process was suspended repeatedly. It starts again after a minute. Find the process that sends it SIGSTOP, such as a CPU limiter
+note-brick-isolated = this brick was stopped because a network partition interrupted a write on its host. It starts and heals automatically when the partition ends
 note-brick-unconfirmed = this brick waits for { $hosts } to confirm that its data is current. Start those hosts, and check their `quorate-agent` (port { $port }) and `quorate-brick-watch`. A majority of the replica set starts after 30 s. If a host has an outdated release or CA, run `quorate apply`
 note-brick-stale = this brick is stale, for example after a snapshot restore. It is out of service and is refilled automatically from the other bricks
 note-brick-stale-serving = this brick was rolled back and may be serving old files. Run `systemctl stop quorate-brick` on this host now, then `quorate apply`

@@ -25,6 +25,7 @@ note-brick-not-configured = 本机没有 brick 配置。如果它是存储主机
 note-brick-withdrawn = 为避免拖慢写入，此 brick 已停止。其主机网络受损：{ $fault }。网络稳定后它会自动启动并修复
 note-brick-stalling = brick 进程被反复挂起，拖慢了所有主机的写入。请找出向它发送 SIGSTOP 的进程，例如 CPU 限制工具
 note-brick-withdrawn-stalling = 为避免拖慢写入，此 brick 已停止：其进程被反复挂起。它会在一分钟后重新启动。请找出向它发送 SIGSTOP 的进程，例如 CPU 限制工具
+note-brick-isolated = 网络分区中断了此主机上的一次写入，因此该 brick 已停止。分区结束后它会自动启动并修复
 note-brick-unconfirmed = 此 brick 正在等待 { $hosts } 确认其数据是最新的。请启动这些主机，并检查其 `quorate-agent`（端口 { $port }）和 `quorate-brick-watch`。副本组的多数成员会在 30 秒后启动。如果某台主机的版本或 CA 已过时，请运行 `quorate apply`
 note-brick-stale = 此 brick 已过时（例如从快照恢复）。它已停止服务，将自动从其他 brick 重新填充
 note-brick-stale-serving = 此 brick 已被回滚，可能正在提供旧文件。请立即在本机运行 `systemctl stop quorate-brick`，然后运行 `quorate apply`

@@ -13,7 +13,7 @@ use wire::storage::{DATA, Watch, subvolume};
 use super::compare::{MountedSet, has_pending, own_handle};
 use crate::glusterfs::OWN;
 use crate::glusterfs::aside::Aside;
-use crate::glusterfs::healing::{INDEX, waiting};
+use crate::glusterfs::changelog::{INDEX, waiting};
 use crate::glusterfs::refill::KEPT;
 
 /// GlusterFS's own index entries are empty.

@@ -4,6 +4,7 @@
 pub mod export;
 mod nfs;
 pub mod once;
+mod partition;
 
 use std::time::Duration;
 
