@@ -8,6 +8,7 @@ use planner::health::{ClusterReports, Health, State, health_from, probes};
 use planner::leave::not_ended;
 use planner::moving::{not_left, probes_of_former};
 use planner::owed::{UNDER_WAY, instead_of_apply, owed};
+use planner::slow::SlowHosts;
 use wire::engines::{Condition, Image, ImageSet};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
@@ -25,6 +26,8 @@ use crate::{Error, call, here, renew};
 pub const NOT_DEPLOYED: &str = "not-deployed";
 /// A probe that took so long ran out of its second.
 const LATE_MS: u64 = 900;
+/// How often the probes are repeated for a slow host.
+const MAX_REPETITIONS: usize = 3;
 
 type Probed = Replies<Vec<ProbeReport>>;
 
@@ -124,7 +127,14 @@ pub async fn status_with_reports(
     };
     let probing = Probing { cluster, moving: moving.as_ref() };
     let (mut answers, mut here) = probing.look_again(fleet, latest, limit).await;
-    if !late(&answers).is_empty() {
+    // The same timeouts twice show a fault. A timeout of a probe that has just passed shows a slow host.
+    let mut slow = SlowHosts::new(Duration::ZERO);
+    for repetition in 0..MAX_REPETITIONS {
+        let reports = successes(answers.clone());
+        if late(&answers).is_empty() || (repetition > 0 && !slow.has_relapse(&reports)) {
+            break;
+        }
+        slow.observe(Duration::ZERO, &reports);
         // Everybody, since what the others said is a second old by now: two halves that were well at different moments do
         // not make a healthy cluster.
         (answers, here) = probing.look(fleet, limit).await;
