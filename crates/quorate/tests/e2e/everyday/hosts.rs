@@ -110,12 +110,12 @@ pub fn lose_address_holder(scene: &mut Scene) {
 
 pub fn restore_writer_from_snapshot(scene: &mut Scene) {
     let host = scene.member;
-    with_disks(&mut scene.demo, host, "mkdir snapshot; cp -a upper fs0.img snapshot");
+    with_disks(&mut scene.demo, host, "mkdir snapshot; cp -a upper fs?.img snapshot");
     scene.demo.lab.start(host).unwrap();
     scene.await_health();
     scene.switch_to_member();
     wait(2);
-    with_disks(&mut scene.demo, host, "rm -r upper fs0.img; mv snapshot/* .; rmdir snapshot");
+    with_disks(&mut scene.demo, host, "rm -r upper fs?.img; mv snapshot/* .; rmdir snapshot");
     scene.find_writer(&others(host));
     scene.demo.lab.start(host).unwrap();
     // etcd stops if it notices that its log was rolled back, and `apply` then replaces its data.

@@ -84,7 +84,7 @@ pub fn with_disks(demo: &mut Demo, host: &str, script: &str) {
     let disks: PathBuf = demo.lab.journal(host).unwrap().ancestors().nth(4).unwrap().into();
     let run = |script: &str| Command::new("sh").args(["-ec", script]).current_dir(&disks).status().unwrap().success();
     demo.lab.kill(host).unwrap();
-    eventually("the disk is detached", LIMIT, || run("test -z \"$(losetup -j fs0.img)\""));
+    eventually("the disks are detached", LIMIT, || run("test -z \"$(ls fs?.img | xargs -n 1 losetup -j)\""));
     assert!(run(script));
 }
 

@@ -18,6 +18,8 @@ const TOLERANCE_MS: i64 = 6000;
 const ALERTED_MS: i64 = 25_000;
 /// The longest interruption of any client when a role moves. It includes the start of the singleton.
 const HANDOVER_MS: i64 = 15_000;
+/// The members that Galera's flow control is pausing now.
+const FLOW_CONTROL: &str = "irate(quorate_galera_flow_control_paused_nanoseconds_total[1m]) > 1e8";
 
 /// What clients may notice.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,6 +52,7 @@ impl Site {
     fn find_problems(&mut self, operator: Operator, impact: Impact, step: impl FnOnce(&mut Self)) -> Vec<String> {
         self.await_no_alert();
         if matches!(impact, Impact::Fault(_)) {
+            self.has_had_fault = true;
             self.await_quiet();
         }
         self.begin();
@@ -146,7 +149,11 @@ impl Site {
     pub fn await_no_alert(&self) {
         let mut last = BTreeSet::new();
         eventually("no alert is pending or firing", Duration::from_secs(60), || {
-            let alerts = self.alerts("ALERTS");
+            let mut alerts = self.alerts("ALERTS");
+            // This alert averages five minutes, so it outlasts a fault by design.
+            if self.has_had_fault && self.prometheus.series(FLOW_CONTROL).unwrap().is_empty() {
+                alerts.remove("QuorateGaleraPaused");
+            }
             if alerts != last {
                 println!("alerts: {alerts:?}");
                 last = alerts;

@@ -33,6 +33,7 @@ pub struct Site {
     pub service_host: &'static str,
     /// A lab host that is not in the cluster file.
     pub spare: &'static str,
+    pub has_had_fault: bool,
     serial: u32,
 }
 
@@ -81,7 +82,15 @@ impl Site {
         demo.lab.hosts().iter().for_each(|host| drop(demo.sh(&host.name, &preparation)));
         demo.apply().expect(0);
         let prometheus = Prometheus::with_discovery(&demo);
-        Self { prometheus, notifications, scene: Scene::new(demo, mode), service_host, spare, serial: 0 }
+        Self {
+            prometheus,
+            notifications,
+            scene: Scene::new(demo, mode),
+            service_host,
+            spare,
+            has_had_fault: false,
+            serial: 0,
+        }
     }
 
     /// Runs a command that must succeed at the first attempt.

@@ -52,7 +52,9 @@ fn soak(lab: &str, mode: Mode) {
             }
             2 | 3 => {
                 let (name, fault, expected) = faults.next().unwrap();
-                (name.to_owned(), site.observe(name, Operator::First, Impact::Fault(expected), |site| fault(site)))
+                let passed = site.observe(name, Operator::First, Impact::Fault(expected), |site| fault(site));
+                // A fault can leave a gap in the binary logs, which `status` reports ten minutes later.
+                (name.to_owned(), passed && attempt(|| site.run("db backup")).is_ok())
             }
             _ => {
                 let (command, host) = (operations.next().unwrap(), *HOSTS.choose(&mut random).unwrap());
