@@ -157,12 +157,17 @@ fn watch_for_bypass() {
 }
 
 fn scan_for_hazards() {
+    let mut has_log_failed = false;
     loop {
         let started = Instant::now();
-        if let Ok(Err(error)) = Session::open(SCAN).map(|mut session| safeguards::publish_hazard(&mut session)) {
-            tracing::warn!(%error, "cannot check the binary log and the tables' engines");
+        match Session::open(SCAN).map(|mut session| safeguards::publish_hazard(&mut session)) {
+            Ok(Ok(has_failed)) => has_log_failed = has_failed,
+            Ok(Err(error)) => tracing::warn!(%error, "cannot check the binary log and the tables' engines"),
+            Err(_) => {}
         }
-        std::thread::sleep((started.elapsed() * SCAN_PAUSE_FACTOR).clamp(5 * EACH, SCAN));
+        // The advice to restart the server must not outlast that restart.
+        let pause = (started.elapsed() * SCAN_PAUSE_FACTOR).clamp(5 * EACH, SCAN);
+        std::thread::sleep(if has_log_failed { EACH / 4 } else { pause });
     }
 }
 

@@ -44,6 +44,16 @@ pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
     entries.iter().enumerate().map(command).collect()
 }
 
+/// Rewords the start of a command that has no result, if it may have been killed long before `at_ms`.
+pub(super) fn qualify_unfinished(start: &mut Entry, at_ms: i64, entries: &[Entry]) {
+    let is_result =
+        |entry: &Entry| entry.kind == Kind::ActionEnded && entry.argument("action") == start.argument("action");
+    let later = &entries[entries.partition_point(|entry| entry.at_ms < start.at_ms)..];
+    if start.kind == Kind::ActionStarted && at_ms - start.at_ms > UNFINISHED_MS && !later.iter().any(is_result) {
+        start.note = reworded(start, Note::new("history-action-unfinished"));
+    }
+}
+
 /// Rewrites the notes of the entries that it can explain. `commands` is the result of [`running_commands`].
 pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
     // The latest failure of each host and of its database's components, and when that ended.

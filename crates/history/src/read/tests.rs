@@ -336,6 +336,22 @@ fn a_restart_is_not_blamed_for_the_loss_of_a_host() {
 }
 
 #[test]
+fn a_command_without_a_result_is_not_shown_as_certainly_running() {
+    for (has_result, expected) in [(true, "history-action-started"), (false, "history-action-unfinished")] {
+        let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
+        let mut cluster = Simulation::at(0);
+        cluster.record(1000, "b", Event::ActionStarted(action.clone()));
+        cluster.run(60, HEALTHY);
+        cluster.run(20, World { sides: [None, Some(0), Some(0)], serving: None });
+        if has_result {
+            cluster.record(79_000, "b", Event::ActionEnded { action, outcome: Outcome::Succeeded });
+        }
+        let incidents = timeline(&cluster.read(&[1, 2]), &Filter::default()).incidents;
+        assert_eq!(incidents[0].during.as_ref().unwrap().note.code, expected);
+    }
+}
+
+#[test]
 fn filters_select_by_time_host_and_component() {
     let cluster = lost_primary_then_partition();
     let seconds = |filter: Filter| {

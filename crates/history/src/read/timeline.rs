@@ -49,6 +49,9 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     causes::explain(&mut events, &commands);
     mark_maintenance(&mut events, &spans);
     let mut incidents = incidents::group(&mut events, &commands, filter);
+    for Incident { during, cause, started_ms, .. } in &mut incidents {
+        during.iter_mut().chain([cause]).for_each(|start| causes::qualify_unfinished(start, *started_ms, &events));
+    }
     events.retain(|entry| filter.matches(entry));
     let excess = filter.limit.map_or(0, |limit| events.len().saturating_sub(limit));
     events.drain(..excess);

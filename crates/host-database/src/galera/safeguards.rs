@@ -57,10 +57,10 @@ fn changed_options(options: &str) -> impl Iterator<Item = (&str, &str, &str)> {
 }
 
 /// Checks for writes that miss the other members or the backups. It reads every table definition, which is too slow for
-/// a probe.
-pub fn publish_hazard(session: &mut Session) -> Result<(), Error> {
-    let tables = components::GALERA_UNREPLICATED;
-    let note = if failed_log::has_failed(session)? {
+/// a probe. Returns whether the binary log has failed, in which case it reads none.
+pub fn publish_hazard(session: &mut Session) -> Result<bool, Error> {
+    let (tables, has_log_failed) = (components::GALERA_UNREPLICATED, failed_log::has_failed(session)?);
+    let note = if has_log_failed {
         Some(failed_log::note())
     } else if let Some(filter) = find_filter(session)? {
         Some(Note::new("galera-filtered").with("filter", net::tame(&filter)))
@@ -68,7 +68,7 @@ pub fn publish_hazard(session: &mut Session) -> Result<(), Error> {
         let names: Vec<String> = session.column(&tables.statement())?;
         tables.report(names.iter().map(|name| net::tame(name)).collect())
     };
-    json_file::publish(HAZARD, &note)
+    json_file::publish(HAZARD, &note).map(|()| has_log_failed)
 }
 
 /// Galera obeys the filters of ordinary replication, both when it sends a write and when it applies one.

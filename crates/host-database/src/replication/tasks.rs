@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use failover::{Position, Task};
+use host_system::history::notice_repair;
 use host_system::tls::Trust;
 use host_system::{Error, clock, processes};
 
@@ -13,7 +14,7 @@ use super::{
     COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, divergence, events, filter, inspect,
     instance, place, relay, server, upgrade,
 };
-use crate::mariadb::{Session, Trouble, guarded, literal, log_files, quote};
+use crate::mariadb::{Session, Trouble, blocker, guarded, literal, log_files, quote};
 
 /// For statements that wait for threads to end.
 const LIMIT: Duration = Duration::from_secs(20);
@@ -434,7 +435,10 @@ fn end_sessions(session: &mut Session) -> Result<(), Error> {
     let others = "ID <> CONNECTION_ID() \
         AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump', 'Slave_IO', \
         'Slave_SQL', 'Slave_worker')";
-    kill_sessions(session, others)
+    let holder = blocker::lock_holder(session, "history-lock-holder-closed").ok().flatten();
+    kill_sessions(session, others)?;
+    holder.into_iter().for_each(|note| notice_repair(Some(COMPONENT), note));
+    Ok(())
 }
 
 fn kill_sessions(session: &mut Session, condition: &str) -> Result<(), Error> {

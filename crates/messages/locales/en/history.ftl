@@ -1,6 +1,7 @@
 ## The events of the timeline. Each is one line.
 
 note-history-action-started = { $operator } ({ $address }) started `{ $command }`
+note-history-action-unfinished = { $operator } ({ $address }) had started `{ $command }`, which has no result and may have been killed earlier
 note-history-action-succeeded = `{ $command }` succeeded
 note-history-action-degraded = `{ $command }` completed, and the cluster is degraded
 note-history-action-down = `{ $command }` completed, and a capability is down
@@ -25,8 +26,9 @@ note-history-writer-agent-down = the agent on the database primary { $host } was
 note-history-writer-host-down = the database primary { $host } lost power, crashed or was shut down
 note-history-writes-blocked = writes are blocked: { $reason }
 note-history-cause-unknown = unknown; no host or member failure was recorded when the outage began
+note-history-lock-holder-closed = closed session { $id } ({ $user } from { $client }), whose lock blocked writes
 note-history-healing-started = { $component } is receiving data from another copy
-note-history-healing-ended = { $component } has caught up
+note-history-healing-ended = { $component } is no longer receiving data
 note-history-role-acquired = { $type ->
         [writer] { $to } is the database primary
         [address] { $to } holds the virtual IP of { $name }

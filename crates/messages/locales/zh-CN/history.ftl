@@ -1,6 +1,7 @@
 ## 时间线中的事件，每条一行。
 
 note-history-action-started = { $operator }（{ $address }）开始执行 `{ $command }`
+note-history-action-unfinished = { $operator }（{ $address }）此前开始执行 `{ $command }`，它没有结果记录，可能早已被终止
 note-history-action-succeeded = `{ $command }` 执行成功
 note-history-action-degraded = `{ $command }` 已完成，集群处于降级状态
 note-history-action-down = `{ $command }` 已完成，但有功能不可用
@@ -25,8 +26,9 @@ note-history-writer-agent-down = 数据库主库 { $host } 上的 agent 未运�
 note-history-writer-host-down = 数据库主库 { $host } 断电、崩溃或被关机
 note-history-writes-blocked = 写入被阻塞：{ $reason }
 note-history-cause-unknown = 未知；中断开始时没有记录到主机或成员故障
+note-history-lock-holder-closed = 已关闭会话 { $id }（{ $user }，来自 { $client }），它持有的锁阻塞了写入
 note-history-healing-started = 正在从其他副本同步数据：{ $component }
-note-history-healing-ended = 同步完成：{ $component }
+note-history-healing-ended = 不再同步数据：{ $component }
 note-history-role-acquired = { $type ->
         [writer] { $to } 成为数据库主库
         [address] { $to } 持有 { $name } 的虚拟 IP

@@ -29,13 +29,13 @@ const STARTUP: Duration = Duration::from_secs(10);
 pub async fn pause(session: &Session, file: &ClusterFile) -> Result<HostName, Failure> {
     let (cluster, fleet) = connect(session, file).await?;
     // A running `apply` or drill relies on failover.
-    let work = async { Ok(begin(&cluster, &fleet).await?) };
+    let work = async { Ok(begin(session, &cluster, &fleet).await?) };
     let writer = session.exclusively(&cluster, fleet.clone(), "pause", work).await?;
     session.report(Level::Info, Note::new("pause-begun").with("host", &writer));
     Ok(writer)
 }
 
-async fn begin(cluster: &Cluster, fleet: &Fleet) -> Result<HostName, Note> {
+async fn begin(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<HostName, Note> {
     let was_paused = runner::pause::is_paused(cluster, fleet).await;
     if !was_paused {
         require_participants(cluster, &fleet.absent)?;
@@ -52,7 +52,7 @@ async fn begin(cluster: &Cluster, fleet: &Fleet) -> Result<HostName, Note> {
     }
     let outcome = pin(cluster, fleet, writer).await;
     // If the rollback fails too, `status` keeps showing the pause.
-    if outcome.is_err() && !was_paused && resume_agents(cluster, fleet).await.is_ok() {
+    if outcome.is_err() && !was_paused && resume_agents(session, cluster, fleet).await.is_ok() {
         mark(cluster, fleet, None).await;
     }
     outcome.map(|()| writer.clone())
@@ -94,7 +94,7 @@ pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Resul
         }
     }
     session.checkpoint()?;
-    resume_agents(&cluster, &fleet).await?;
+    resume_agents(session, &cluster, &fleet).await?;
     Ok(finish_resume(session, &cluster, &fleet).await)
 }
 
@@ -108,7 +108,7 @@ pub(super) async fn finish_resume(session: &Session, cluster: &Cluster, fleet: &
     missed.into_keys().collect()
 }
 
-async fn resume_agents(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
+async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     if !is_replicated(cluster) {
         return Ok(());
     }
@@ -125,7 +125,10 @@ async fn resume_agents(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
         let mut current = all.values().filter(|status| status.coordinated).peekable();
         current.peek().is_some() && current.all(|it| !it.pinned && it.record.as_ref().is_none_or(|it| !it.paused))
     };
-    // A stopped primary is started first.
+    if record.paused && members.get(&primary).is_none_or(|status| !status.server.up) {
+        let waiting = Note::new("resume-waiting").with("host", &primary).with("seconds", FAILOVER_LIMIT.as_secs());
+        session.report(Level::Progress, waiting);
+    }
     let took = until(cluster, fleet, FAILOVER_LIMIT, resumed).await;
     took.map(drop).ok_or_else(|| failed(Replicas::new(cluster, &members).not_done(&primary, FAILOVER_LIMIT.as_secs())))
 }

@@ -52,6 +52,7 @@ pub const SITUATIONS: &[Situation] = &[
     ("agents-stopped", hosts::stop_agents, Some(&[Outage, AGENT_DOWN]), Some(&[Outage, AGENT_DOWN])),
     ("agents-paused", hosts::pause_and_stop_agents, Some(&[NoGap, NoKill]), Some(&[NoGap, NoKill])),
     ("table-lock", statements::lock_table_on_member, Some(&[OnePause]), Some(&[OnePause])),
+    ("locked-successor", statements::promote_locked_replica, Some(&[Repair]), None),
     ("long-alter", statements::alter_slowly, Some(&[NoGap, NoKill]), Some(&[Outage, NoKill, BLOCKED])),
     ("rolling-alter", statements::alter_on_member, None, Some(&[NoGap, NoKill])),
     ("flapping-writer", network::flap_writer, Some(&[]), Some(&[])),

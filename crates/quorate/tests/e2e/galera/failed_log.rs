@@ -49,6 +49,9 @@ fn a_member_without_its_log_is_fenced_and_a_writer_keeps_its_last_commits() {
     // Longer than the writer's lease, which must not depend on the fenced member.
     (0..16).for_each(|_| client.await_writes());
     scene.demo.sh(scene.member, "systemctl restart mariadb");
+    eventually("the advice to restart ends", Duration::from_secs(5), || {
+        !scene.demo.status().stdout.contains("galera-binlog-failed")
+    });
     scene.await_health();
     let written = Written { acknowledged: client.stop().acknowledged, ..Written::default() };
     HOSTS.iter().for_each(|host| written.assert_on(&scene.demo, host));
@@ -108,6 +111,34 @@ fn a_former_writer_is_marked_without_inodes_and_after_a_failed_attempt() {
         .sh(host, "cd /var/lib/mysql/.quorate-old.sst && grep -q 'the only copy' */platform/written.ibd */ib_logfile0");
     scene.demo.sh(host, "rm -r /var/lib/mysql/.quorate-old.sst");
     scene.await_health();
+}
+
+#[test]
+fn a_former_writer_that_has_fallen_behind_keeps_its_data_without_room() {
+    let mut scene = Scene::deploy_galera_with_backups("e2e-galera-behind", 2048);
+    scene.begin();
+    let host = scene.writer;
+    let only_copy = "mariadb platform -e \"SET wsrep_on = 0; INSERT INTO written VALUES (1, 'the only copy')\"";
+    scene.demo.sh(host, only_copy);
+    break_log(&scene, host);
+    scene.demo.sh(host, "systemctl stop mariadb");
+
+    // More than Galera's cache holds for an incremental transfer.
+    let inserts = "INSERT INTO large (payload) VALUES (REPEAT('x', 1000000));".repeat(200);
+    let table = "CREATE TABLE large (id SERIAL PRIMARY KEY, payload LONGBLOB)";
+    scene.sql(scene.find_writer(&others(host)), &format!("{table}; {inserts}"));
+    // A state transfer deletes files with other names.
+    scene
+        .demo
+        .sh(host, "cd /var/lib/mysql && fallocate -l $(($(df -m --output=avail . | tail -n 1) - 90))M .filler.sst");
+    scene.demo.sh(host, "systemctl start --no-block mariadb");
+    eventually("status explains the failed transfer", LIMIT, || {
+        scene.demo.status().stdout.contains("galera-transfer-no-room")
+    });
+
+    scene.demo.sh(host, "rm /var/lib/mysql/.filler.sst");
+    eventually("the kept data is named", LIMIT, || scene.demo.status().stdout.contains("galera-only-copy-kept"));
+    scene.demo.sh(host, "grep -q 'the only copy' /var/lib/mysql/.quorate-old.sst/*/platform/written.ibd");
 }
 
 #[test]

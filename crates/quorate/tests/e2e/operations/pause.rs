@@ -117,6 +117,12 @@ fn with_replication() {
     demo.lab.start(primary).unwrap();
     demo.run(&["db", "resume"]).expect(0);
     demo.wait_for_recovery("the primary is back");
+
+    demo.run(&["db", "pause"]).expect(0);
+    demo.sh(demo.primary(), "systemctl stop mariadb; sleep 2");
+    let resumed = demo.run(&["db", "resume"]).expect(0);
+    assert!(format!("{}{}", resumed.stdout, resumed.stderr).says(msg!("note-resume-waiting")), "{resumed:?}");
+    demo.wait_for_recovery("the server has started");
     a_lost_writer_waits_for_the_operator(&mut demo, (&force, 0));
 }
 
