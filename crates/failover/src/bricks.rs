@@ -234,8 +234,8 @@ impl SetView {
 
     /// The other data brick, if it has missed no acknowledged write although this brick blames it.
     ///
-    /// GlusterFS acknowledges a write that one data brick missed only after the arbiter has recorded that too. `witness`
-    /// is the arbiter's incarnation from before the blame, because a replaced or restored arbiter has lost its records.
+    /// GlusterFS acknowledges a write that failed on a connected data brick only after the arbiter has recorded that.
+    /// `witness` is the arbiter's incarnation from before the blame, because a replaced arbiter has lost its records.
     pub fn wrongly_blamed(&self, witness: Incarnation) -> Option<usize> {
         let is_current = |peer: &&Brick| peer.serving && peer.is_included() && !peer.lags(&self.own);
         let arbiter = self.tracked().filter(is_current).find(|peer| peer.arbiter)?;

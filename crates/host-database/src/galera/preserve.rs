@@ -59,22 +59,7 @@ pub fn mark_forked() -> Result<(), Error> {
 pub fn restart_refusal() -> Option<Note> {
     let data = Path::new(DATA);
     let was_writer = json_file::read(data.join(EVICTED)) == Some(true);
-    let pending = data.join(GALERA_PRESERVED).join(PENDING);
-    if lacks_room_beside(data, &pending) {
-        return Some(Note::new("galera-transfer-no-room").with("path", pending.display()));
-    }
     (was_writer && !has_room(data)).then(|| Note::new(ONLY_COPY).with("path", DATA))
-}
-
-/// Whether an SST has deleted the data and failed, and the next one would not fit beside the kept copy either.
-fn lacks_room_beside(data: &Path, kept: &Path) -> bool {
-    let size = |directory: &Path| entries(directory).map_or(0, |found| total_size(&found));
-    let is_replaced = kept.exists() && !data.join(TABLESPACE).exists();
-    is_replaced && disk::room(data).is_some_and(|disk| disk.free + size(&data.join(".sst")) < size(kept))
-}
-
-fn total_size(entries: &[(PathBuf, fs::Metadata)]) -> u64 {
-    entries.iter().map(|(_, metadata)| metadata.len()).sum()
 }
 
 /// Runs before each start of the server.
@@ -146,7 +131,8 @@ fn tablespace_id(data: &Path) -> Option<FileId> {
 
 fn has_room(data: &Path) -> bool {
     let Some((disk, entries)) = disk::room(data).zip(entries(data).ok()) else { return false };
-    disk.free > total_size(&entries) + disk.size / 100 * RESERVE_PERCENT
+    let size: u64 = entries.iter().map(|(_, metadata)| metadata.len()).sum();
+    disk.free > size + disk.size / 100 * RESERVE_PERCENT
 }
 
 /// The data's files and directories by relative path, parents first.

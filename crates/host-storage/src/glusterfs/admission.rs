@@ -16,7 +16,7 @@ use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, Watch};
 
 use super::ledger::LedgerFile;
 use super::peers::{self, Report};
-use super::{brick, healing, isolation, refill, withdrawal};
+use super::{brick, changelog, healing, isolation, refill, withdrawal};
 use crate::told;
 
 /// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
@@ -68,19 +68,21 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
     let _ = Path::new(PENDING).parent().map(fs::create_dir_all);
     let mut grace_since = read::<Duration>(Path::new(PENDING));
     publish(PENDING, &grace_since)?;
-    let deadline = clock::now() + ATTEMPT;
+    let (deadline, mut admitted_at) = (clock::now() + ATTEMPT, None);
     loop {
-        let mut peers = peers::query_all(&watch);
-        // A partition can end during the queries, and `isolation::rejoin` needs both responses.
-        if isolation::has_stopped_brick() && peers.values().any(Peer::is_unknown) {
-            peers = peers::query_all(&watch);
-        }
-        let (file, mut view) = load(&watch, peers).inspect_err(|_| clear())?;
+        let (file, mut view) = load(&watch, peers::query_all(&watch)).inspect_err(|_| clear())?;
         let (before, admission) = (view.own.ledger.clone(), view.admission());
         view.own.ledger.excluded = view.exclusion();
         grace_since = (admission == Admission::StartAfterGrace).then(|| grace_since.unwrap_or_else(clock::now));
         let refusal = obstacle(&watch, &view).filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE));
         let refusal = withdrawal::reason().or(refusal);
+        // A partition can end for one peer first, but `isolation::rejoin` needs both.
+        let lacks_witness = refusal.is_none() && isolation::has_stopped_brick() && !view.unreachable().is_empty();
+        if lacks_witness && clock::now() < *admitted_at.get_or_insert_with(clock::now) + ATTEMPT {
+            drop(file);
+            thread::sleep(INTERVAL);
+            continue;
+        }
         for place in view.unreachable().into_iter().filter(|_| refusal.is_none()) {
             view.own.record_absence(place, Contact::Unconfirmed);
         }
@@ -164,6 +166,10 @@ fn update(watch: &Watch, latest: &PeerStates, place: usize) -> Result<(), Error>
         rolled_back: view.rolled_back(),
         unreachable: latest.lost.iter().copied().collect(),
         in_sync: view.is_in_sync(),
+        changed_directories: match view.own.arbiter {
+            true => changelog::changed_directories(&watch.directory.join(DATA)),
+            false => vec![],
+        },
         brick: Some(view.own),
         ..Report::default()
     }

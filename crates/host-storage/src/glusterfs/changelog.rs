@@ -8,12 +8,15 @@ use rustix::fs::lgetxattr;
 use wire::storage::subvolume;
 
 pub(super) const INDEX: &str = ".glusterfs/indices/xattrop";
+const ENTRY_INDEX: &str = ".glusterfs/indices/entry-changes";
+const MAX_DIRECTORIES: usize = 200;
 /// Counts the operations that began on a file and whose result is unknown.
 pub(super) const DIRTY: &str = "trusted.afr.dirty";
 
 /// Three big-endian counters: changes of data, of metadata and of directory entries.
 type Counters = [u8; 12];
-pub(super) const NONE: Counters = [0; 12];
+const NONE: Counters = [0; 12];
+pub(super) const ENTRIES_OFFSET: usize = 8;
 
 /// The identifiers of the files that wait for healing.
 pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
@@ -22,7 +25,14 @@ pub(super) fn waiting(data: &Path) -> impl Iterator<Item = String> + use<> {
     entries.filter_map(|entry| entry.file_name().into_string().ok()).filter(|name| !name.starts_with("xattrop-"))
 }
 
-/// The paths at which the attributes of those files are found.
+/// The identifiers of some directories in which another brick has missed a name.
+pub(super) fn changed_directories(data: &Path) -> Vec<String> {
+    let entries = fs::read_dir(data.join(ENTRY_INDEX)).into_iter().flatten().flatten().take(MAX_DIRECTORIES);
+    let ids = entries.filter_map(|entry| entry.file_name().into_string().ok());
+    ids.filter(|id| !id.starts_with("xattrop-") && data.join(INDEX).join(id).exists()).collect()
+}
+
+/// The paths at which the attributes of the waiting files are found. Each ends in the file's identifier.
 pub(super) fn pending_files(data: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     let own = data.join(super::OWN);
     waiting(data).filter_map(move |id| {

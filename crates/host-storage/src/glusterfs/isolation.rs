@@ -4,16 +4,18 @@
 //! local brick alone, and reports an error. The majority continues and blames the isolated brick, so after the partition
 //! each data brick blames the other and clients can read neither. The brick therefore stops before it can rejoin.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
 use std::net::{SocketAddr, TcpStream};
+use std::ops::Range;
 use std::path::Path;
 use std::thread;
 use std::time::Duration;
 
 use failover::bricks::{Incarnation, SetView};
 use host_system::json_file::{publish, read};
-use host_system::{Error, history, processes};
+use host_system::{Error, clock, history, processes};
 use rustix::fs::{XattrFlags, lsetxattr};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, PORT, Watch};
@@ -25,25 +27,57 @@ use crate::told;
 const MARKER: &str = "/var/lib/quorate/brick-isolated.json";
 const INTERVAL: Duration = Duration::from_millis(200);
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
+/// Longer than the pauses of a working exchange, and shorter than the clients' ping timeout.
+const SILENCE: Range<Duration> = Duration::from_secs(1)..Duration::from_millis(4500);
 /// Only operations in flight are recorded, so a longer index has another cause.
 const MAX_FILES: usize = 200;
 
 pub(super) fn watch() {
-    // Blame that is older than the watcher may belong to acknowledged writes.
-    let mut was_clean = false;
+    let mut detector = IsolationDetector::default();
     loop {
         if let Ok(watch) = told(BRICK_DIR)
             && let Some((arbiter, other)) = roles(&watch)
         {
-            let data = watch.directory.join(DATA);
-            let files = Vec::from_iter(changelog::pending_files(&data).take(MAX_FILES + 1));
-            let is_blamed = files.iter().any(|file| changelog::blames(file, other));
-            if was_clean && is_blamed && admission::has_process() && is_isolated(&watch) {
-                stop(arbiter).unwrap_or_else(|error| tracing::warn!(%error, "cannot stop the isolated brick"));
+            let files = Vec::from_iter(changelog::pending_files(&watch.directory.join(DATA)).take(MAX_FILES + 1));
+            let is_blamed = files.len() > MAX_FILES || files.iter().any(|file| changelog::blames(file, other));
+            let links = peers::local().and_then(|report| report.brick).map(|own| own.ledger.links).unwrap_or_default();
+            let count = links.get(&other).map(|link| link.count);
+            if detector.must_stop(count, is_blamed, clock::now, || is_isolated(&watch)) && admission::has_process() {
+                stop(&watch, arbiter).unwrap_or_else(|error| tracing::warn!(%error, "cannot stop the isolated brick"));
             }
-            was_clean = !is_blamed && files.len() <= MAX_FILES;
         }
         thread::sleep(INTERVAL);
+    }
+}
+
+/// Accepts only blame that appears after the host was proven isolated while its clients were still connected. A client
+/// that has already lost the other data brick acknowledges writes before it records them.
+#[derive(Default)]
+struct IsolationDetector {
+    /// The ledger's count with the other data brick, which advances while both serve.
+    count: Option<u64>,
+    advanced_at: Option<Duration>,
+    is_armed: bool,
+}
+
+impl IsolationDetector {
+    fn must_stop(
+        &mut self,
+        count: Option<u64>,
+        is_blamed: bool,
+        now: impl Fn() -> Duration,
+        is_isolated: impl Fn() -> bool,
+    ) -> bool {
+        if count.is_some() && count != self.count {
+            *self = Self { count, advanced_at: self.count.map(|_| now()), is_armed: false };
+        }
+        if is_blamed {
+            self.advanced_at = None;
+            return std::mem::take(&mut self.is_armed) && is_isolated();
+        }
+        let is_recent = || self.advanced_at.is_some_and(|at| SILENCE.contains(&now().saturating_sub(at)));
+        self.is_armed = self.is_armed || (is_recent() && is_isolated() && is_recent());
+        false
     }
 }
 
@@ -66,9 +100,9 @@ fn is_isolated(watch: &Watch) -> bool {
     })
 }
 
-fn stop(arbiter: usize) -> Result<(), Error> {
-    let own = peers::local().and_then(|report| report.brick);
-    let Some(link) = own.and_then(|brick| brick.ledger.links.get(&arbiter).copied()) else { return Ok(()) };
+fn stop(watch: &Watch, arbiter: usize) -> Result<(), Error> {
+    let view = admission::load(watch, BTreeMap::new())?.1;
+    let Some(link) = view.own.ledger.links.get(&arbiter) else { return Ok(()) };
     publish(MARKER, &link.peer)?;
     processes::kill(BRICK_UNIT);
     tracing::warn!("stopped the brick, because a partition interrupted a write");
@@ -84,21 +118,58 @@ pub(super) fn has_stopped_brick() -> bool {
 pub(super) fn rejoin(watch: &Watch, view: &SetView) -> Result<(), Error> {
     let Some(arbiter) = read::<Incarnation>(MARKER) else { return Ok(()) };
     fs::remove_file(MARKER).map_err(Error::file("cannot remove", MARKER))?;
-    if let Some(other) = view.wrongly_blamed(arbiter) {
-        let data = watch.directory.join(DATA);
-        for file in changelog::pending_files(&data).filter(|file| changelog::blames(file, other)) {
-            clear_blame(&file, other).map_err(|e| Error::file("cannot set an attribute of", &file)(e.into()))?;
-            tracing::info!(?file, "removed the blame for a write that was not acknowledged");
-        }
+    let Some((other, (witness, _))) = view.wrongly_blamed(arbiter).zip(roles(watch)) else { return Ok(()) };
+    let changed = peers::fetch(watch, witness).map(|report| report.changed_directories).unwrap_or_default();
+    let data = watch.directory.join(DATA);
+    for file in changelog::pending_files(&data).filter(|file| changelog::blames(file, other)) {
+        let is_changed = file.file_name().is_some_and(|id| changed.iter().any(|it| id == it.as_str()));
+        clear_blame(&file, other, is_changed)
+            .map_err(|e| Error::file("cannot set an attribute of", &file)(e.into()))?;
+        tracing::info!(?file, "removed the blame for a write that was not acknowledged");
     }
     Ok(())
 }
 
-/// The file stays dirty, so that self-heal compares its copies even if nobody has changed it since.
-fn clear_blame(file: &Path, place: usize) -> rustix::io::Result<()> {
-    let blame = changelog::blame_attribute(place);
-    let (mut dirty, missed) = (changelog::counters(file, changelog::DIRTY), changelog::counters(file, &blame));
-    dirty.iter_mut().zip(missed).for_each(|(dirty, missed)| *dirty |= missed);
+/// Data and metadata stay dirty, so that self-heal compares the copies even if nobody has changed them since.
+///
+/// A dirty directory would be merged, which undoes the majority's deletions. Its blame is therefore dropped if the
+/// majority has changed it, and otherwise does no harm.
+fn clear_blame(file: &Path, place: usize, clears_entries: bool) -> rustix::io::Result<()> {
+    let attribute = changelog::blame_attribute(place);
+    let (mut dirty, mut blame) = (changelog::counters(file, changelog::DIRTY), changelog::counters(file, &attribute));
+    let (content, entries) = blame.split_at_mut(changelog::ENTRIES_OFFSET);
+    dirty.iter_mut().zip(content).for_each(|(dirty, blame)| *dirty |= std::mem::take(blame));
+    if clears_entries {
+        entries.fill(0);
+    }
     lsetxattr(file, changelog::DIRTY, &dirty, XattrFlags::empty())?;
-    lsetxattr(file, blame, &changelog::NONE, XattrFlags::empty())
+    lsetxattr(file, attribute, &blame, XattrFlags::empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// One character per second: the count advances (`+`), both peers are silent (`i`) or only one is (`-`).
+    /// `B` and `b` are like `i` and `-`, with blame.
+    #[test]
+    fn only_blame_that_follows_a_sudden_isolation_stops_the_brick() {
+        for (case, seconds, expected) in [
+            ("a partition", "++iiiiiB", true),
+            ("the other brick fails", "++-----b", false),
+            ("the arbiter follows after the clients have noticed", "++-----iB", false),
+            ("the blame is older than the isolation", "++bBBB", false),
+            ("the partition has ended", "++iiiiib", false),
+            ("an earlier partition", "++iii++B", false),
+            ("the watcher starts during the partition", "+iiiiiB", false),
+        ] {
+            let (mut detector, mut count, mut stops) = (IsolationDetector::default(), 0, false);
+            for (second, event) in (0..).zip(seconds.chars()) {
+                count += u64::from(event == '+');
+                let now = || Duration::from_secs(second);
+                stops |= detector.must_stop(Some(count), "bB".contains(event), now, || "iB".contains(event));
+            }
+            assert_eq!(stops, expected, "{case}");
+        }
+    }
 }

@@ -35,6 +35,9 @@ pub struct Report {
     pub(super) rolled_back: Vec<usize>,
     pub(super) unreachable: Vec<usize>,
     pub(super) in_sync: bool,
+    /// Only an arbiter lists them, for a data brick that returns from a partition.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) changed_directories: Vec<String>,
     pub(super) scrub: scrub::Summary,
 }
 

@@ -19,9 +19,9 @@ fn an_interrupted_operation_leaves_its_file_or_directory_usable() {
     demo.sh("node1", &format!("{RUN} dd if=/dev/zero of=/grdata/log bs=512 count=1000000 oflag=sync"));
     eventually("the stream has begun", LIMIT, || demo.try_sh("node2", &format!("test -s {BRICK}/log")).0 == 0);
     demo.lab.cut(Cut::Between(vec!["node1".into()], vec!["node2".into()])).unwrap();
-    isolate_and_rejoin(&mut demo, "log", "log");
+    isolate_and_rejoin(&mut demo, "log", "log", "true");
 
-    demo.sh("node1", "mkdir /grdata/folder && touch /grdata/folder/old");
+    demo.sh("node1", "cd /grdata && mkdir -p folder/before && touch folder/old folder/deleted");
     let init = demo.lab.status().unwrap().iter().find(|host| host.name == "node2").unwrap().pid.unwrap();
     let delay = format!(
         "timeout 8 strace -qf -o /dev/null -e trace=/^rename -e inject=/^rename:delay_enter=4s \
@@ -33,18 +33,21 @@ fn an_interrupted_operation_leaves_its_file_or_directory_usable() {
     eventually("the arbiter has the name", LIMIT, || {
         demo.try_sh("node3", &format!("test -e {BRICK}/folder/new")).0 == 0
     });
-    isolate_and_rejoin(&mut demo, "folder", "folder/file");
+    isolate_and_rejoin(&mut demo, "folder", "folder/file", "cd folder && rm deleted && mv before after");
+    for host in ["node1", "node2"] {
+        assert_eq!(demo.sh(host, &format!("ls {BRICK}/folder | xargs")), "after file new\n", "{host}");
+    }
     delay.wait().unwrap();
 }
 
-/// The majority writes `file` during the partition, and must be able to read it at any time afterwards.
-fn isolate_and_rejoin(demo: &mut Demo, blamed: &str, file: &str) {
+/// The majority writes `file` and runs `changes` during the partition, and can read the file at any time afterwards.
+fn isolate_and_rejoin(demo: &mut Demo, blamed: &str, file: &str, changes: &str) {
     demo.lab.cut(Cut::Host("node1".into())).unwrap();
     let blame = format!("os.getxattr('{BRICK}/{blamed}', 'trusted.afr.shared-client-1')");
     eventually("node1 blames node2", LIMIT, || {
         demo.try_sh("node1", &format!("python3 -c \"import os; assert any({blame})\"")).0 == 0
     });
-    demo.sh("node4", &format!("echo acknowledged > /grdata/{file}; sync /grdata/{file}"));
+    demo.sh("node4", &format!("cd /grdata && echo acknowledged > {file} && sync {file} && {changes}"));
     wait(3);
     demo.lab.heal().unwrap();
     let read =
