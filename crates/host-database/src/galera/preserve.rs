@@ -16,6 +16,7 @@ use wire::Note;
 
 use super::hindrance::may_have_only_copy;
 use super::status::saved;
+use super::transfer::SST_DIRECTORY;
 use super::{Status, failed_log, may_differ, writer};
 use crate::agent;
 use crate::mariadb::{DATA, Session};
@@ -62,6 +63,14 @@ pub fn restart_refusal() -> Option<Note> {
     (was_writer && !has_room(data)).then(|| Note::new(ONLY_COPY).with("path", DATA))
 }
 
+/// Explains a full disk while an SST is incomplete and the kept data takes up its room. Needs no privileges.
+pub(super) fn transfer_obstacle() -> Option<Note> {
+    let data = Path::new(DATA);
+    let kept = data.join(GALERA_PRESERVED).join(PENDING);
+    (kept.exists() && data.join(SST_DIRECTORY).exists() && disk::full(data))
+        .then(|| Note::new("galera-transfer-no-room").with("path", kept.display()))
+}
+
 /// Runs before each start of the server.
 pub(super) fn before_start() -> Result<(), Error> {
     let data = Path::new(DATA);
@@ -73,7 +82,7 @@ pub(super) fn before_start() -> Result<(), Error> {
             .try_for_each(|name| store::remove_if_present(&data.join(name)))?;
     }
     // The links from before an interrupted SST are the only complete copy.
-    if data.join(".sst").exists() && data.join(GALERA_PRESERVED).join(PENDING).exists() {
+    if data.join(SST_DIRECTORY).exists() && data.join(GALERA_PRESERVED).join(PENDING).exists() {
         return Ok(());
     }
     settle(data).map_err(Error::file("cannot preserve the data in", data))?;

@@ -15,7 +15,7 @@ use wire::{HOLDS_UP, Note};
 use super::backoff::starting_note;
 use super::bootstrap::formed;
 use super::position_lock::PositionLock;
-use super::preserve::ONLY_COPY;
+use super::preserve::{self, ONLY_COPY};
 use super::{Blocker, QuarantineReport, hindrance, recovery, transfer, writer};
 use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
 
@@ -205,7 +205,8 @@ pub fn member(members: usize) -> ProbeResult {
         Err(trouble) => {
             let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
             let explained = || recovery::word().or_else(not_started).map(ProbeResult::bad);
-            return transfer::receiving_sst().or_else(explained).unwrap_or_else(|| silent(&trouble, is_starting()));
+            let transfer = preserve::transfer_obstacle().map(ProbeResult::bad).or_else(transfer::receiving_sst);
+            return transfer.or_else(explained).unwrap_or_else(|| silent(&trouble, is_starting()));
         }
     };
     match Status::read(&mut session) {

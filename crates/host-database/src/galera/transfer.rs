@@ -11,7 +11,7 @@ use super::status::{Membership, Status};
 use crate::mariadb::{DATA, UNIT, data_size};
 
 /// Where `wsrep_sst_mariabackup` unpacks and prepares the copy.
-const SST_DIRECTORY: &str = ".sst";
+pub(super) const SST_DIRECTORY: &str = ".sst";
 
 /// The probe's result for a member that receives a full copy. Its server accepts no connections until that is complete.
 pub(super) fn receiving_sst() -> Option<ProbeResult> {
