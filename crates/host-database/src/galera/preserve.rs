@@ -16,7 +16,7 @@ use wire::Note;
 
 use super::hindrance::may_have_only_copy;
 use super::status::saved;
-use super::transfer::SST_DIRECTORY;
+use super::transfer::{self, SST_DIRECTORY};
 use super::{Status, failed_log, may_differ, writer};
 use crate::agent;
 use crate::mariadb::{DATA, Session};
@@ -81,6 +81,7 @@ pub(super) fn before_start() -> Result<(), Error> {
             .iter()
             .try_for_each(|name| store::remove_if_present(&data.join(name)))?;
     }
+    transfer::remove_stubs(data).map_err(Error::file("cannot clean up after a failed state transfer in", data))?;
     // The links from before an interrupted SST are the only complete copy.
     if data.join(SST_DIRECTORY).exists() && data.join(GALERA_PRESERVED).join(PENDING).exists() {
         return Ok(());

@@ -137,7 +137,8 @@ fn a_former_writer_that_has_fallen_behind_keeps_its_data_without_room() {
     });
 
     scene.demo.sh(host, "rm /var/lib/mysql/.filler.sst");
-    eventually("the kept data is named", LIMIT, || scene.demo.status().stdout.contains("galera-only-copy-kept"));
+    // The server notices free space only once a minute.
+    eventually("the kept data is named", 2 * LIMIT, || scene.demo.status().stdout.contains("galera-only-copy-kept"));
     scene.demo.sh(host, "grep -q 'the only copy' /var/lib/mysql/.quorate-old.sst/*/platform/written.ibd");
 }
 
