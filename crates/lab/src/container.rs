@@ -133,7 +133,10 @@ pub fn visit(names: &Names, state: &State, host: &HostState, argv: &[&str]) -> R
     let leader = cgroup.leader().ok_or_else(|| wrong("dead", "start it first"))?;
     let mut command = program("sh");
     command.args(["-c", VISIT, "visit"]).arg(cgroup.visitors()?);
-    command.args(["nsenter", "--target", &leader.to_string(), "--all", "--"]);
+    // As the parent, nsenter would stop with its child and never continue. A host that shuts down stops all its
+    // processes for a moment, and would then wait for that child forever. So `timeout` is the parent, without a limit.
+    command.args(["nsenter", "--target", &leader.to_string(), "--all", "--no-fork", "--"]);
+    command.args(["timeout", "--foreground", "0"]);
     command.args(["env", "-i", "--chdir=/", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]);
     command.args(["HOME=/root", "USER=root", "LOGNAME=root", "LANG=C.UTF-8"]);
     if let Ok(term) = std::env::var("TERM") {

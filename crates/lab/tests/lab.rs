@@ -146,6 +146,10 @@ fn a_lab_does_what_it_promises() {
     assert!(lab.exec("node2", &["test", "-f", "/var/lib/elsewhere/ibdata1"]).unwrap().ok());
     assert!(reaches(&lab, "node1", "node2"));
 
+    // A shutdown stops and continues every process, including a command that the lab is running.
+    let stopped = "(until grep -q '^State:.T' /proc/$$/status; do sleep 0.1; done; kill -CONT $$) & kill -STOP $$";
+    assert!(lab.exec("node2", &["sh", "-c", stopped]).unwrap().ok());
+
     // A reboot from inside is a reboot.
     let boot = |lab: &Lab| lab.exec("node2", &["cat", "/proc/1/stat"]).map(|o| o.stdout).unwrap_or_default();
     let before = lab.status().unwrap()[1].pid;
