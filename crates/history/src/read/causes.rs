@@ -19,6 +19,7 @@ const UNFINISHED_MS: i64 = 30_000;
 const RECOVERY_MS: i64 = 60_000;
 /// Writes can stop this long before the agent records the repair that stopped them.
 const REPAIR_LAG_MS: i64 = 1000;
+pub(super) const SERVER_KILLED: &str = "history-server-killed";
 /// Healthy members report these during a failover.
 const SYMPTOMS: [&str; 3] = [code::AGENT_NO_WRITER, code::REPLICATION_NO_PRIMARY, code::REPLICATION_NOT_SYNCHRONOUS];
 
@@ -125,7 +126,7 @@ fn late_failure<'a>(failover: &Entry, later: &'a [Entry]) -> Option<&'a Entry> {
 
 fn later_kill<'a>(blocked: &Entry, earlier: &'a [Entry]) -> Option<&'a Entry> {
     let mut since = earlier.iter().rev().take_while(|it| it.at_ms >= blocked.at_ms);
-    since.find(|it| it.note.code == "history-server-killed" && it.host == blocked.host)
+    since.find(|it| it.note.code == SERVER_KILLED && it.host == blocked.host)
 }
 
 /// The best explanation of a period without writes. `first` is the first failure, which may be only a symptom.

@@ -8,6 +8,7 @@ use wire::history::{Event, Record, StopReason};
 use wire::network::Impairment;
 
 use super::Records;
+use super::causes::SERVER_KILLED;
 use super::consensus::Span;
 use super::entry::{Entry, Kind};
 use crate::{MIN_STALL_MS, NETWORK};
@@ -44,7 +45,8 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
         let Event::CommitsStopped { reason, after_ms } = record.event else { return None };
         let later = &starts[starts.partition_point(|start| start.at_ms < record.at_ms)..];
         let resumed = later.iter().find(|start| start.host != record.host || start.at_ms - record.at_ms > JITTER_MS);
-        let start_ms = record.at_ms.saturating_add(after_ms.max(0));
+        let expected_ms = record.at_ms.saturating_add(after_ms.max(0));
+        let start_ms = killed_ms(records, &record.host, record.at_ms..expected_ms).unwrap_or(expected_ms);
         let end_ms = resumed.map_or(horizon_ms, |start| start.at_ms.min(horizon_ms));
         let unnoticed_ms = overlap_ms(&observed, start_ms..end_ms) - overlap_ms(&failing, start_ms..end_ms);
         let is_one_writer = reason == StopReason::Stalled && resumed.is_some_and(|start| start.host == record.host);
@@ -64,6 +66,14 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
     let mut stalls: Vec<_> = records.sorted.iter().copied().filter_map(stall).collect();
     stalls.sort_by_key(|stall| stall.period.start);
     stalls
+}
+
+/// A restarted agent can kill its server before the lease of the previous agent would have expired.
+fn killed_ms(records: &Records<'_>, host: &str, period: Range<i64>) -> Option<i64> {
+    let later = &records.sorted[records.sorted.partition_point(|record| record.at_ms < period.start)..];
+    let is_kill = |event: &Event| matches!(event, Event::Notice { note, .. } if note.code == SERVER_KILLED);
+    let mut within = later.iter().take_while(|record| record.at_ms < period.end);
+    within.find(|record| record.host == host && is_kill(&record.event)).map(|record| record.at_ms)
 }
 
 /// When the MTU black hole that stopped a writer began, if its clients came through another host. Their requests were

@@ -58,6 +58,17 @@ fn downtime_is_measured_between_heartbeats() {
 }
 
 #[test]
+fn a_kill_stops_writes_before_the_lease_of_a_stopped_agent_expires() {
+    for (host, second, seconds) in [("a", 21, 7), ("b", 21, 4), ("a", 26, 4)] {
+        let note = Note::new("history-server-killed");
+        let kill = Event::Notice { topic: Topic::Repair, component: Some("replication".into()), note };
+        let rows = vec![stopped(20, AgentDown, 4), (second, host, kill), started(28, "b")];
+        let (cluster, _) = simulate(&[(8, OFF), (10, HEALTHY)], rows);
+        assert_eq!(cluster.database(&[0, 1, 2], 0)[1], seconds, "{host} at {second}");
+    }
+}
+
+#[test]
 fn an_mtu_black_hole_between_the_address_and_the_writer_counts_from_its_start() {
     use wire::network::{IMPAIRED, Impairment};
     for (holder, fault, seconds) in
