@@ -1,7 +1,7 @@
 //! Observes the local Galera member, and carries out the decisions of [`failover::galera::quarantine`]. It runs in the
 //! recovery daemon, because the agent's database account cannot change settings.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
@@ -73,7 +73,7 @@ struct Monitor {
     /// The applier is blocked by a full disk.
     waits_for_space: bool,
     view: Vec<String>,
-    /// The peers' last verdict on this host's link, and its time. Requests over a faulty link often fail.
+    /// The last verdict on this host's link, and its time. Requests over a faulty link often fail.
     reported_impairment: Option<(Impairment, Duration)>,
 }
 
@@ -141,14 +141,10 @@ impl Monitor {
         }
     }
 
-    /// While this host's agent is stopped, the peers still measure its link.
     fn impairment(&mut self) -> Option<Impairment> {
-        if let Some(report) = network_quality::local() {
-            return report.own_impairment();
-        }
-        let now = clock::now();
-        match from_peers(network_quality::reported_by).into_iter().next() {
-            Some(report) => self.reported_impairment = report.impaired.get(&self.host).map(|it| (*it, now)),
+        let (report, now) = (network_quality::own(&self.host, peer_addresses), clock::now());
+        match report {
+            Some(report) => self.reported_impairment = report.own_impairment().map(|it| (it, now)),
             None => drop(self.reported_impairment.take_if(|(_, at)| now > *at + SQL_TIMEOUT)),
         }
         self.reported_impairment.map(|(impairment, _)| impairment)
@@ -189,20 +185,19 @@ impl Monitor {
     }
 }
 
-/// The reports are unsigned, because a certificate would not pass an MTU black hole.
+/// Queries the other members' agents in parallel. The reports are unsigned, because a certificate would not pass an MTU
+/// black hole.
 pub fn peers() -> Vec<MemberReport> {
-    from_peers(|agent| {
-        let (_, body) = (0..ATTEMPTS).find_map(|_| client::get(agent, ROUTE).ok())?;
+    let fetch = |peer: IpAddr| {
+        let (_, body) = (0..ATTEMPTS).find_map(|_| client::get(SocketAddr::new(peer, AGENT_PORT), ROUTE).ok())?;
         serde_json::from_str(&body).ok()
+    };
+    thread::scope(|scope| {
+        let requests: Vec<_> = peer_addresses().into_iter().map(|peer| scope.spawn(move || fetch(peer))).collect();
+        requests.into_iter().filter_map(|request| request.join().ok().flatten()).collect()
     })
 }
 
-/// Queries the other members' agents in parallel.
-fn from_peers<T: Send>(fetch: impl Fn(SocketAddr) -> Option<T> + Copy + Send) -> Vec<T> {
-    let peers = host_database::agent::galera_members().into_iter().skip(1);
-    thread::scope(|scope| {
-        let requests: Vec<_> =
-            peers.map(|peer| scope.spawn(move || fetch(SocketAddr::new(peer.address, AGENT_PORT)))).collect();
-        requests.into_iter().filter_map(|request| request.join().ok().flatten()).collect()
-    })
+fn peer_addresses() -> Vec<IpAddr> {
+    host_database::agent::galera_members().into_iter().skip(1).map(|peer| peer.address).collect()
 }

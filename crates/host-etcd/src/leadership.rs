@@ -2,11 +2,14 @@
 //! every request.
 
 use std::collections::BTreeSet;
+use std::net::SocketAddr;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use host_system::{history, network_quality};
 use wire::Note;
+use wire::facts::EtcdMember;
+use wire::network::NetworkReport;
 
 use super::{Access, Client, Trouble};
 
@@ -30,24 +33,35 @@ pub(super) fn watch(own: &Access) -> ! {
 
 /// Each earlier failure selects the next candidate.
 fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), Trouble> {
-    let report = network_quality::local().unwrap_or_default();
-    let Some(impairment) = report.own_impairment() else { return Ok(()) };
-    let client = Client::new(own)?;
-    if !client.status(Instant::now() + QUERY).is_ok_and(|status| status.leader == status.member()) {
+    let local = network_quality::local();
+    if local.as_ref().is_some_and(|report| report.own_impairment().is_none()) {
         return Ok(());
     }
+    let client = Client::new(own)?;
+    let Some(status) = client.status(Instant::now() + QUERY).ok().filter(|it| it.leader == it.member()) else {
+        return Ok(());
+    };
     let mut candidates = client.members(Instant::now() + QUERY)?;
+    let report = local.or_else(|| report_of_peers(status.member(), &candidates)).unwrap_or_default();
+    let Some(impairment) = report.own_impairment() else { return Ok(()) };
     candidates.retain(|member| !member.learner && !report.impaired.contains_key(&member.name));
     // A status request would need a TLS handshake, which does not pass an MTU black hole.
-    candidates.retain(|member| {
-        let endpoints: BTreeSet<_> =
-            member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
-        net::knock(&endpoints, QUERY).into_values().any(|open| open)
-    });
+    candidates.retain(|member| net::knock(&endpoints(member), QUERY).into_values().any(|open| open));
     let Some(successor) = candidates.iter().cycle().nth(failures) else { return Ok(()) };
     client.hand_on(&successor.id, Instant::now() + TRANSFER)?;
     tracing::info!(to = successor.name, "transferred etcd leadership away from this impaired host");
     let note = Note::new("network-etcd-leader").with("successor", &successor.name);
     history::notice_repair(None, note.with_note("fault", &impairment.note()));
     Ok(())
+}
+
+/// For a member whose own agent is stopped.
+fn report_of_peers(id: &str, members: &[EtcdMember]) -> Option<NetworkReport> {
+    let own = members.iter().find(|member| member.id == id)?;
+    let peers = members.iter().filter(|member| member.id != id).flat_map(endpoints).map(|endpoint| endpoint.ip());
+    network_quality::from_peers(&own.name, &Vec::from_iter(peers))
+}
+
+fn endpoints(member: &EtcdMember) -> BTreeSet<SocketAddr> {
+    member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect()
 }

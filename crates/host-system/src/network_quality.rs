@@ -1,14 +1,15 @@
 //! Queries the agents' measurements of the cluster network, and probes for MTU black holes.
 
 use std::io::{self, Read, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpStream};
+use std::thread;
 use std::time::Duration;
 
 use net::http::Get;
 use net::probes::ProbeResult;
 use nix::sys::socket::{getsockopt, setsockopt, sockopt};
 use wire::AGENT_PORT;
-use wire::network::{NetworkReport, ROUTE};
+use wire::network::{BRICK, NetworkReport, ROUTE};
 
 const LIMIT: Duration = Duration::from_millis(500);
 const LONGEST: usize = 64 * 1024;
@@ -27,6 +28,28 @@ pub fn reported_by(agent: SocketAddr) -> Option<NetworkReport> {
 /// The report of this host's agent.
 pub fn local() -> Option<NetworkReport> {
     reported_by((Ipv4Addr::LOCALHOST, AGENT_PORT).into())
+}
+
+/// The verdict on this host's link. While its agent is stopped, its `peers` still measure that link.
+pub fn own(host: &str, peers: impl FnOnce() -> Vec<IpAddr>) -> Option<NetworkReport> {
+    local().or_else(|| from_peers(host, &peers()))
+}
+
+/// `None` if no peer responds, which is common over a faulty link.
+pub fn from_peers(host: &str, peers: &[IpAddr]) -> Option<NetworkReport> {
+    let reports = thread::scope(|scope| {
+        let requests = Vec::from_iter(peers.iter().map(|peer| scope.spawn(|| reported_by((*peer, AGENT_PORT).into()))));
+        Vec::from_iter(requests.into_iter().filter_map(|request| request.join().ok().flatten()))
+    });
+    stand_in(host, reports)
+}
+
+/// Turns a peer's report into the one that the agent of `host` would give. A peer of another group does not measure it.
+fn stand_in(host: &str, reports: Vec<NetworkReport>) -> Option<NetworkReport> {
+    let peer = reports.into_iter().find(|peer| peer.paths.contains_key(host))?;
+    let serves = peer.fit.contains(BRICK) && peer.own_impairment().is_none();
+    let bricks = peer.bricks.into_iter().chain(serves.then_some(peer.host)).filter(|brick| brick != host).collect();
+    Some(NetworkReport { host: host.to_owned(), impaired: peer.impaired, bricks, ..NetworkReport::default() })
 }
 
 /// Always passes, because an impaired host still counts towards quorums. Another probe reports an unresponsive agent.
@@ -54,7 +77,32 @@ pub fn drops_full_segment(agent: SocketAddr) -> io::Result<bool> {
 
 #[cfg(test)]
 mod tests {
+    use wire::network::{Impairment, PathState};
+
     use super::*;
+
+    #[test]
+    fn a_peer_stands_in_for_a_stopped_agent() {
+        // The host that `b` measures, the impaired host, whether the brick of `b` serves, and the result for `a`.
+        for (measured, impaired, serves, expected) in [
+            ("a", "a", true, Some((true, "bc"))),
+            ("a", "a", false, Some((true, "c"))),
+            ("a", "b", true, Some((false, "c"))),
+            ("d", "d", true, None),
+        ] {
+            let peer = NetworkReport {
+                host: "b".into(),
+                paths: [(measured.into(), PathState::Uncertain)].into(),
+                impaired: [(impaired.into(), Impairment::Mtu)].into(),
+                fit: serves.then(|| BRICK.to_owned()).into_iter().collect(),
+                bricks: ["a".into(), "c".into()].into(),
+                ..NetworkReport::default()
+            };
+            let own =
+                stand_in("a", vec![peer]).map(|own| (own.own_impairment().is_some(), String::from_iter(own.bricks)));
+            assert_eq!(own, expected.map(|(is_impaired, bricks)| (is_impaired, bricks.to_owned())));
+        }
+    }
 
     #[test]
     fn a_stalled_agent_is_not_a_black_hole() {

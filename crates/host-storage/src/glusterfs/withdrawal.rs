@@ -17,7 +17,7 @@ use crate::told;
 
 const MARKER: &str = "/run/quorate-brick/withdrawn.json";
 const INTERVAL: Duration = Duration::from_secs(1);
-/// The marker outlasts a slow response from the agent, but a stopped agent or watcher does not keep the brick down.
+/// The marker outlasts a slow response from the agents, but stopped agents or a stopped watcher do not keep the brick down.
 const MARKER_LIFETIME: Duration = Duration::from_secs(10);
 /// A stalling brick first reports that to its peers, so that two of them do not withdraw together.
 const ANNOUNCEMENT: Duration = Duration::from_secs(6);
@@ -53,7 +53,9 @@ pub(super) fn watch() {
 }
 
 fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
-    let (Some(report), Ok(watch)) = (network_quality::local(), told(BRICK_DIR)) else { return Ok(()) };
+    let Ok(watch) = told(BRICK_DIR) else { return Ok(()) };
+    let peers = || watch.peers().into_iter().filter_map(|place| watch.addresses.get(place).copied()).collect();
+    let Some(report) = network_quality::own(&watch.host, peers) else { return Ok(()) };
     let impaired = report.own_impairment().map(|it| Note::new("brick-withdrawn").with_note("fault", &it.note()));
     if impaired.is_none() && stalling_for.is_none() {
         let _ = fs::remove_file(MARKER);

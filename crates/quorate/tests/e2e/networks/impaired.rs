@@ -63,6 +63,7 @@ fn an_impaired_host_is_named_and_leaves_its_roles() {
         demo.lab.heal().unwrap();
         demo.wait_for_recovery("the host returns by itself");
     }
+    leaves_its_roles_without_an_agent(&mut demo);
     let users = Users::start(&demo, "stalling", &HEALTHY);
     demo.lab.stall(SICK, "quorate-brick.service", LIMIT).unwrap();
     eventually("the stalling brick is stopped", LIMIT, || {
@@ -70,6 +71,20 @@ fn an_impaired_host_is_named_and_leaves_its_roles() {
     });
     users.go_on(&demo, SICK);
     users.stop(&demo, SICK);
+}
+
+fn leaves_its_roles_without_an_agent(demo: &mut Demo) {
+    demo.give_etcds_lead_to(SICK);
+    let users = Users::start(demo, "agentless", &HEALTHY);
+    demo.sh(SICK, "systemctl stop quorate-agent");
+    demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment: Impairment::Loss { percent: 30 } }).unwrap();
+    eventually("the brick is stopped", LIMIT, || demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
+    eventually("a healthy host leads etcd", LIMIT, || HEALTHY.iter().any(|host| demo.leads_etcd(host)));
+    users.go_on(demo, SICK);
+    users.stop(demo, SICK);
+    demo.lab.heal().unwrap();
+    demo.sh(SICK, "systemctl start quorate-agent");
+    demo.wait_for_recovery("the host returns by itself");
 }
 
 fn await_withdrawal(demo: &Demo, code: &str) {
