@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use components::{Capability, Rule};
 use model::HostName;
 use planner::health::{CapabilityHealth, ClusterReports, Health, State, health_from, probes};
+use wire::network::implicated;
+use wire::singleton::STANDBY;
 use wire::{Probe, ProbeReport};
 
 use super::assessment::{Evidence, accepts_writes, assume_passed, needs_writes};
@@ -48,6 +50,20 @@ pub(super) fn retract_outages(
         }
     }
     health.state = health.capabilities.iter().map(|it| it.state).fold(State::Degraded, State::max);
+}
+
+/// Whether the standbys name an agentless host as the one that serves. Its own mount cannot be observed, so it is not
+/// trusted while its link is in doubt.
+pub(super) fn serves_singleton(evidence: Evidence<'_>, service: &str) -> bool {
+    let reports =
+        || evidence.snapshots.iter().flat_map(|(host, it)| it.reports.iter().map(move |report| (host, report)));
+    let is_doubtful = |holder: &str| {
+        let mut warnings = reports().filter_map(|(host, report)| Some((host, report.note.as_ref()?)));
+        warnings.any(|(host, warning)| implicated(warning, host.as_str()).contains(&holder))
+    };
+    let leaf = components::service_leaf(service);
+    let mut holders = reports().filter(|(_, it)| it.component == leaf).filter_map(|(_, it)| it.readings.get(STANDBY));
+    holders.any(|holder| evidence.agentless.contains(&HostName::from(holder.as_str())) && !is_doubtful(holder))
 }
 
 fn retract(observed: &mut CapabilityHealth, assumed: &CapabilityHealth) {

@@ -149,7 +149,9 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
         // The standbys' mounts do not help the active instance.
         let lacks_mount = |host| health.components.iter().any(|it| it.component == MOUNT && it.failed.contains(host));
         let mut active = health.hosts.iter().filter(|host| host.leads.contains(&role));
-        service.runs_once() && active.all(|host| service.uses_storage() && lacks_mount(&host.host))
+        service.runs_once()
+            && active.all(|host| service.uses_storage() && lacks_mount(&host.host))
+            && !agentless::serves_singleton(evidence, &service.name)
     };
     let inactive: Vec<_> = cluster.services.iter().filter(is_inactive).collect();
 
@@ -379,6 +381,28 @@ mod tests {
             let snapshots = cluster.hosts.iter().map(snapshot).collect();
             let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
             assert_eq!(assess(&cluster, None, evidence).subjects["control/job"], works, "{hung}");
+        }
+    }
+
+    #[test]
+    fn a_singleton_outlasts_its_agent_unless_its_link_is_faulty() {
+        let rest = "  storage: { glusterfs: {} }\n  services: [{ name: job, role: control, run: { command: [/a], once: true } }]";
+        let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + rest;
+        let cluster = model::parse(&file).unwrap();
+        let impaired = Note::new("network-peer-impaired").with("hosts", "node1");
+        for (holder, warning, works) in [("node1", None, true), ("", None, false), ("node1", Some(impaired), false)] {
+            let snapshot = |host: &model::Host| {
+                let mut reports: Vec<_> = probes(&cluster, host).into_iter().map(assume_passed).collect();
+                for report in reports.iter_mut().filter(|report| report.component == "service/job") {
+                    report.readings.insert(STANDBY.into(), holder.into());
+                }
+                let link = ProbeReport { component: "agent".into(), name: "network".into(), ..reports[0].clone() };
+                reports.push(ProbeReport { note: warning.clone(), ..link });
+                (host.name.clone(), Arc::new(Snapshot { reports, writer: host.name.as_str() == "node2" }))
+            };
+            let snapshots = cluster.hosts[1..].iter().map(snapshot).collect();
+            let evidence = Evidence { snapshots: &snapshots, agentless: &["node1".into()].into(), as_client: &[] };
+            assert_eq!(assess(&cluster, None, evidence).subjects["control/job"], works, "{holder} {warning:?}");
         }
     }
 

@@ -14,6 +14,8 @@ use crate::support::{HOSTS, eventually, timed};
 
 /// Services are measured by periodic checks, which are less precise than the database's heartbeat.
 const TOLERANCE_MS: i64 = 6000;
+/// Only the agent of a singleton's own host sees its mount hang. Without it, the peers report the link this much later.
+const UNOBSERVED_MS: i64 = 13_000;
 /// A longer outage of the database must fire a critical alert.
 const ALERTED_MS: i64 = 25_000;
 /// The longest interruption of any client when a role moves. It includes the start of the singleton.
@@ -38,7 +40,7 @@ impl Site {
     /// Returns whether the step passed. Otherwise, it prints the problems and the evidence.
     pub fn observe(&mut self, name: &str, operator: Operator, impact: Impact, step: impl FnOnce(&mut Self)) -> bool {
         println!("=== {name} ({operator:?})");
-        let problems = timed(name, || attempt(|| self.find_problems(operator, impact, step)));
+        let problems = timed(name, || attempt(|| self.find_problems(name, operator, impact, step)));
         let problems = problems.unwrap_or_else(|panic| vec![panic]);
         if problems.is_empty() {
             println!("=== {name} passed");
@@ -49,7 +51,13 @@ impl Site {
         problems.is_empty()
     }
 
-    fn find_problems(&mut self, operator: Operator, impact: Impact, step: impl FnOnce(&mut Self)) -> Vec<String> {
+    fn find_problems(
+        &mut self,
+        name: &str,
+        operator: Operator,
+        impact: Impact,
+        step: impl FnOnce(&mut Self),
+    ) -> Vec<String> {
         self.await_no_alert();
         if matches!(impact, Impact::Fault(_)) {
             self.has_had_fault = true;
@@ -58,6 +66,8 @@ impl Site {
         self.begin();
         let (servers, begun, notified) = (Servers::read(self), Instant::now(), self.notifications.taken().len());
         let store = format!("{}105:8081", self.demo.vip_prefix());
+        let is_unobserved = name == "loss-without-agent"
+            && self.demo.holders(&HOSTS, &(self.demo.vip_prefix() + "105")) == [self.member];
         let clients = [Client::start(self), http_client(&self.gateway()), http_client(&store)];
         clients.iter().for_each(Client::await_writes);
         if let Err(panic) = self.operate_as(operator, step) {
@@ -92,8 +102,9 @@ impl Site {
         let history = self.history();
         problems
             .extend(history.to_string().contains("brick-not-prepared").then(|| "a brick is reported as lost".into()));
-        problems.extend(self.disagreements(&history, web, &["ingress", "service/web"]));
-        problems.extend(self.disagreements(&history, store, &["storage", "service/store"]));
+        problems.extend(self.disagreements(&history, web, &["ingress", "service/web"], 0));
+        let late_ms = if is_unobserved { UNOBSERVED_MS } else { 0 };
+        problems.extend(self.disagreements(&history, store, &["storage", "service/store"], late_ms));
 
         let alarms = self.alarms(begun.elapsed(), notified);
         let is_planned = matches!(impact, Impact::Seamless | Impact::Handover);
@@ -119,13 +130,15 @@ impl Site {
         })
     }
 
-    fn disagreements(&self, history: &Value, recording: &Recording, components: &[&str]) -> Vec<String> {
+    /// The history may record an outage `late_ms` after its start.
+    fn disagreements(&self, history: &Value, recording: &Recording, components: &[&str], late_ms: i64) -> Vec<String> {
         let (outages, gaps) = (outages(history, components, &recording.period()), recording.gaps(500));
         let unmatched = |periods: &[Range<i64>], others: &[Range<i64>], text: &str| {
             let differs = |it: &&Range<i64>| it.end - it.start - overlap_ms(it, others) > TOLERANCE_MS;
             self.problem(&format!("{text} of {components:?}"), &Vec::from_iter(periods.iter().filter(differs).cloned()))
         };
-        let omitted = unmatched(&gaps, &outages, "the history omits an outage");
+        let extended = Vec::from_iter(outages.iter().map(|outage| outage.start - late_ms..outage.end));
+        let omitted = unmatched(&gaps, &extended, "the history omits an outage");
         omitted.into_iter().chain(unmatched(&outages, &gaps, "the client was served during an outage")).collect()
     }
 

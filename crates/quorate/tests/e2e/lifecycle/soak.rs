@@ -1,6 +1,7 @@
 //! Stages, everyday faults and faults during an operation, in seeded random order on one cluster.
 //!
-//! `SOAK_MINUTES` sets the duration. `scripts/test` sets `SOAK_SEED`.
+//! `SOAK_MINUTES` sets the duration. `scripts/test` sets `SOAK_SEED`. `SITUATIONS=mtu,dump` selects the faults, and
+//! omits the other steps.
 
 use std::time::{Duration, Instant};
 
@@ -37,6 +38,8 @@ fn soak(lab: &str, mode: Mode) {
     let mut random = StdRng::seed_from_u64(seed);
     // The logs of the large transaction would slow down every later clone.
     let faults = SITUATIONS.iter().filter(|row| row.0 != "large-transaction");
+    let selection = std::env::var("SITUATIONS").ok();
+    let faults = faults.filter(|row| selection.as_ref().is_none_or(|names| names.split(',').any(|it| it == row.0)));
     let faults = faults.filter_map(|row| Some((row.0, row.1, (if mode == Mode::Galera { row.3 } else { row.2 })?)));
     let mut faults = shuffled(faults, &mut random);
     let mut stages = shuffled(stages(mode), &mut random);
@@ -45,7 +48,7 @@ fn soak(lab: &str, mode: Mode) {
     let (mut site, mut growth) = (Site::deploy(lab, mode), Growth::default());
     let (mut failed, begun) = (growth.sample(&site, 0), Instant::now());
     for step in (1..).take_while(|_| begun.elapsed().as_secs() < minutes * 60) {
-        let (name, passed) = match random.random_range(0..5) {
+        let (name, passed) = match if selection.is_some() { 2 } else { random.random_range(0..5) } {
             0 | 1 => {
                 let stage = stages.next().unwrap();
                 (stage.0.to_owned(), run_stage(&mut site, stage))
