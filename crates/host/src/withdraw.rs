@@ -112,6 +112,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if !now.exists {
                 return Ok(false);
             }
+            let active = *active && !piloted::is_piloted(name);
             // Also an inactive unit, whose start may be queued on a host that is still booting.
             if !active {
                 units::stop_without_peers(name)?;
@@ -135,7 +136,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if now.enabled != *enabled {
                 unit::enable(name, *enabled)?;
             }
-            if *active && now.active != "active" {
+            if active && now.active != "active" {
                 // It ran before Quorate came; its own configuration is back by the end, so it may fail now.
                 let _ = mariadb::systemctl("start", name);
             }

@@ -59,11 +59,15 @@ pub fn adopt_unnoted(store: &Store, cluster: &str) -> Result<(), Error> {
         own_ways(store, cluster, Some(&format!("{}/{}", vip.address, vip.prefix)))?;
     }
     let noted = store.owns(&format!("unit:{UNIT}"))?;
-    let piloted = Path::new(DATA).join(DATA_FILE).exists();
-    if noted || !piloted || !unit::runs(&systemd::unit(UNIT).active) {
+    if noted || !is_piloted(UNIT) || !unit::runs(&systemd::unit(UNIT).active) {
         return Ok(());
     }
     adopt(store, cluster, UNIT, None)
+}
+
+/// Whether the agent has started this unit's server. It may have done so before the unit's earlier state was recorded.
+pub fn is_piloted(name: &str) -> bool {
+    name == UNIT && Path::new(DATA).join(DATA_FILE).exists()
 }
 
 /// What the agent makes on the host for clients of the server.
@@ -115,7 +119,7 @@ fn stop(name: &str) -> Result<(), Error> {
 /// Refuses to write into a server of a replicated database that is not its primary: root may write where `read_only` keeps
 /// everybody else out, and a replica's own transactions would end its following.
 pub fn only_primary() -> Result<(), Error> {
-    if !Path::new(DATA).join(DATA_FILE).exists() {
+    if !is_piloted(UNIT) {
         return Ok(());
     }
     match agent::status() {
