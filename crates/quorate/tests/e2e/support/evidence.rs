@@ -61,6 +61,8 @@ impl Demo {
                 .arg(self.lab.journal(&host.name)?)
                 .stdout(File::create(to.join(format!("{}.log", host.name)))?)
                 .status()?;
+            // The journal of an emulated host is inside its disk image, so its console is the only record.
+            fs::copy(self.lab.console(&host.name)?, to.join(format!("{}-console.log", host.name)))?;
         }
         Ok(())
     }
