@@ -16,6 +16,10 @@ use crate::{Error, Result, faults, vm};
 const STEP: Duration = Duration::from_millis(20);
 /// How long a container may take to have its first process.
 const LAUNCH: Duration = Duration::from_secs(5);
+const CONNECT: Duration = Duration::from_secs(1);
+/// How long sshd may take to send its banner. It starts a process for each connection, which takes seconds on a busy
+/// emulated host. Reconnecting sooner would add to that load, and no attempt would ever succeed.
+const BANNER: Duration = Duration::from_secs(30);
 
 /// How far a host has come.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -49,6 +53,7 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
                 Stage::Dead => "it exited",
                 _ if start.elapsed() < limit => continue,
                 Stage::Launching => "its systemd did not start",
+                Stage::Booting if host.kind == Kind::Vm => "it accepts no connection on port 22",
                 Stage::Booting => "its sshd does not listen yet",
                 Stage::Listening => "its sshd listens but sends no banner",
             };
@@ -77,15 +82,14 @@ fn observe(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, ma
     if !cgroup.populated() {
         return if before == Stage::Launching && may_launch { Stage::Launching } else { Stage::Dead };
     }
-    if host.kind == Kind::Vm {
-        let ready = !reachable || banner(SocketAddr::from((host.address, 22)));
-        return if ready { Stage::Ready } else { Stage::Booting };
+    if host.kind != Kind::Vm && !cgroup.leader().is_some_and(|leader| listens(leader, 22)) {
+        return Stage::Booting;
     }
-    match cgroup.leader() {
-        Some(leader) if listens(leader, 22) => {}
-        _ => return Stage::Booting,
+    match reachable.then(|| probe_ssh(SocketAddr::from((host.address, 22)))) {
+        None => Stage::Ready,
+        Some(Stage::Booting) if host.kind != Kind::Vm => Stage::Listening,
+        Some(stage) => stage,
     }
-    if !reachable || banner(SocketAddr::from((host.address, 22))) { Stage::Ready } else { Stage::Listening }
 }
 
 /// Whether something listens on a TCP port in the network namespace of a process.
@@ -103,17 +107,33 @@ fn has_listener(table: &str, port: u16) -> bool {
     })
 }
 
-/// Whether an SSH server greets.
-fn banner(address: SocketAddr) -> bool {
-    let patience = Duration::from_secs(1);
-    let Ok(mut stream) = TcpStream::connect_timeout(&address, patience) else { return false };
+/// How far the SSH server at this address has come.
+fn probe_ssh(address: SocketAddr) -> Stage {
+    let Ok(mut stream) = TcpStream::connect_timeout(&address, CONNECT) else { return Stage::Booting };
     let mut start = [0; 4];
-    stream.set_read_timeout(Some(patience)).is_ok() && stream.read_exact(&mut start).is_ok() && &start == b"SSH-"
+    let received = stream.set_read_timeout(Some(BANNER)).and_then(|()| stream.read_exact(&mut start));
+    if received.is_ok() && &start == b"SSH-" { Stage::Ready } else { Stage::Listening }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_slow_banner_is_awaited_on_one_connection() {
+        use std::io::Write;
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = listener.local_addr().unwrap();
+        let server = thread::spawn(move || {
+            let (mut first, _) = listener.accept().unwrap();
+            thread::sleep(CONNECT * 2);
+            first.write_all(b"SSH-2.0-OpenSSH\r\n").unwrap();
+            listener.accept().unwrap().0.write_all(b"Exceeded MaxStartups\r\n").unwrap();
+        });
+        assert_eq!(probe_ssh(address), Stage::Ready);
+        assert_eq!(probe_ssh(address), Stage::Listening);
+        server.join().unwrap();
+    }
 
     #[test]
     fn a_listener_is_told_from_a_connection() {
