@@ -64,9 +64,14 @@ impl SlowHosts {
         (!has_fault && now < LIMIT.min(*at + RECOVERY)).then(|| host.clone())
     }
 
-    /// Whether a probe that has passed earlier timed out in this round.
-    pub fn has_relapse(&self, reports: &Reports) -> bool {
-        keyed(reports).any(|(key, report)| timed_out(report) && self.last_pass.contains_key(&key))
+    /// Whether a slow host explains a timeout of this round: the probe has passed earlier, or the host was also slow to
+    /// pass a probe of another component.
+    pub fn explains_timeout(&self, reports: &Reports) -> bool {
+        keyed(reports).filter(|(_, report)| timed_out(report)).any(|(key, report)| {
+            let is_slow =
+                |other: &ProbeReport| other.ok && other.took_ms >= SLOW_MS && other.component != report.component;
+            self.last_pass.contains_key(&key) || reports[&key.0].iter().any(is_slow)
+        })
     }
 }
 
@@ -84,15 +89,16 @@ fn keyed(reports: &Reports) -> impl Iterator<Item = (ProbeKey, &ProbeReport)> {
 mod tests {
     use super::*;
 
-    /// One character for each probe: `.` passes, `t` times out, `x` fails at once.
+    /// One character for each probe: `.` passes, `t` times out, `x` fails at once, `s` is a slow pass of another
+    /// component.
     fn round(results: &str) -> Reports {
         let report = |(number, result): (usize, char)| ProbeReport {
-            component: "cache".into(),
+            component: if result == 's' { "queue" } else { "cache" }.into(),
             name: number.to_string(),
-            ok: result == '.',
+            ok: matches!(result, '.' | 's'),
             note: None,
             readings: BTreeMap::new(),
-            took_ms: if result == 't' { 1000 } else { 3 },
+            took_ms: if matches!(result, 't' | 's') { 1000 } else { 3 },
         };
         BTreeMap::from([(HostName::from("a"), results.chars().enumerate().map(report).collect())])
     }
@@ -119,11 +125,13 @@ mod tests {
     }
 
     #[test]
-    fn a_relapse_is_a_timeout_after_a_pass() {
+    fn a_timeout_is_explained_by_an_earlier_pass_or_by_other_slow_probes() {
         let mut slow = SlowHosts::new(Duration::ZERO);
         slow.observe(Duration::ZERO, &round(".t"));
-        for (results, expected) in [("t.", true), (".t", false), ("x.", false), ("..", false)] {
-            assert_eq!(slow.has_relapse(&round(results)), expected, "{results}");
+        for (results, expected) in
+            [("t.", true), (".t", false), ("x.", false), ("..", false), ("st", true), ("sx", false)]
+        {
+            assert_eq!(slow.explains_timeout(&round(results)), expected, "{results}");
         }
     }
 }

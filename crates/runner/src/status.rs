@@ -27,7 +27,7 @@ pub const NOT_DEPLOYED: &str = "not-deployed";
 /// A probe that took so long ran out of its second.
 const LATE_MS: u64 = 900;
 /// How often the probes are repeated for a slow host.
-const MAX_REPETITIONS: usize = 3;
+const MAX_REPETITIONS: usize = 5;
 
 type Probed = Replies<Vec<ProbeReport>>;
 
@@ -127,11 +127,11 @@ pub async fn status_with_reports(
     };
     let probing = Probing { cluster, moving: moving.as_ref() };
     let (mut answers, mut here) = probing.look_again(fleet, latest, limit).await;
-    // The same timeouts twice show a fault. A timeout of a probe that has just passed shows a slow host.
+    // The same timeouts twice show a fault, unless the host is slow.
     let mut slow = SlowHosts::new(Duration::ZERO);
     for repetition in 0..MAX_REPETITIONS {
         let reports = successes(answers.clone());
-        if late(&answers).is_empty() || (repetition > 0 && !slow.has_relapse(&reports)) {
+        if late(&answers).is_empty() || (repetition > 0 && !slow.explains_timeout(&reports)) {
             break;
         }
         slow.observe(Duration::ZERO, &reports);
