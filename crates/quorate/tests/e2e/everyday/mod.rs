@@ -99,10 +99,15 @@ fn galera_with_backups() {
     run_table(Mode::Galera, Some(rows), || Scene::deploy_galera_with_backups("e2e-everyday-log", 4096));
 }
 
+/// The rows with these comma-separated names.
+pub fn select(names: &str) -> Vec<&'static Situation> {
+    let find = |name| SITUATIONS.iter().find(|row| row.0 == name).unwrap_or_else(|| panic!("no situation `{name}`"));
+    names.split(',').map(find).collect()
+}
+
 fn run_table(mode: Mode, selection: Option<&str>, deploy: fn() -> Scene) {
-    let find = |name: &str| SITUATIONS.iter().find(|row| row.0 == name).unwrap_or_else(|| panic!("no row {name}"));
     let rows: Vec<_> = match std::env::var("SITUATIONS").ok().as_deref().or(selection) {
-        Some(names) => names.split(',').map(find).collect(),
+        Some(names) => select(names),
         None => SITUATIONS.iter().collect(),
     };
     let (mut cluster, mut failed) = (None, vec![]);

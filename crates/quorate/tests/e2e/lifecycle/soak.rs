@@ -14,7 +14,7 @@ use super::observe::Impact;
 use super::site::{Operator, Site};
 use super::{run_stage, stages};
 use crate::everyday::scene::{LIMIT, Mode, wait};
-use crate::everyday::{SITUATIONS, attempt};
+use crate::everyday::{SITUATIONS, attempt, select};
 use crate::support::{Ended, HOSTS, eventually};
 
 /// Commands that the operator completes by repeating them.
@@ -37,9 +37,9 @@ fn soak(lab: &str, mode: Mode) {
     println!("SOAK_SEED={seed}");
     let mut random = StdRng::seed_from_u64(seed);
     // The logs of the large transaction would slow down every later clone.
-    let faults = SITUATIONS.iter().filter(|row| row.0 != "large-transaction");
+    let all = || SITUATIONS.iter().filter(|row| row.0 != "large-transaction").collect();
     let selection = std::env::var("SITUATIONS").ok();
-    let faults = faults.filter(|row| selection.as_ref().is_none_or(|names| names.split(',').any(|it| it == row.0)));
+    let faults = selection.as_deref().map_or_else(all, select).into_iter();
     let faults = faults.filter_map(|row| Some((row.0, row.1, (if mode == Mode::Galera { row.3 } else { row.2 })?)));
     let mut faults = shuffled(faults, &mut random);
     let mut stages = shuffled(stages(mode), &mut random);
