@@ -30,6 +30,8 @@ pub struct PlannedTable {
     pub name: String,
     /// Without the `AUTO_INCREMENT` option, so that it changes only with the structure.
     pub create: String,
+    /// The zone of the TIMESTAMP literals in `create`; `None` for that of the target.
+    pub time_zone: Option<String>,
     pub auto_increment: Option<u64>,
     pub data_bytes: u64,
     /// Whether a snapshot of the source includes the table. MyISAM tables and sequences change underneath it.

@@ -558,6 +558,9 @@ pub struct Restored {
     /// Events that stay off, for nobody knows whether they were enabled.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub events_off: Vec<String>,
+    /// Tables whose stored generated columns now have other values than in the backup.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub recomputed: Vec<String>,
     /// See [`BackupRecord::diverged`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub diverged: bool,

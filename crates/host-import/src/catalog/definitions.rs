@@ -90,7 +90,8 @@ fn add(session: &mut Session, schema: &mut Schema, entry: &Row, kind: Kind, mut 
         let query = |sql: &str| session.first::<Option<String>>(sql).map(Option::flatten);
         let create = import::restore_literals(create, &quote(&name), query).map_err(error)?;
         let size = |column: &str| field(entry, column).parse::<u64>().unwrap_or(0);
-        schema.tables.push(Table { name, create, data_bytes: size("data_length"), index_bytes: size("index_length") });
+        let (data_bytes, index_bytes) = (size("data_length"), size("index_length"));
+        schema.tables.push(Table { name, create, time_zone: Some("+00:00".to_owned()), data_bytes, index_bytes });
     }
     Ok(())
 }

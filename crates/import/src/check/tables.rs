@@ -91,6 +91,7 @@ pub(super) fn convert(context: &mut Context<'_>, id: &TableId, table: &Table) ->
     expressions::rewrite(context, &mut statement, &subject, false);
     introducers::rewrite(context, &mut statement, &subject);
     planned.create = statement.render();
+    planned.time_zone.clone_from(&table.time_zone);
     planned.is_transactional = !changes_engine && !is_sequence;
     let is_followable = is_followable && planned.is_transactional;
     (planned, is_followable)

@@ -21,6 +21,8 @@ pub(super) enum Structure {
 
 pub(super) struct DumpedTable {
     pub structure: Structure,
+    /// The session's zone at the table's definition.
+    pub time_zone: Option<String>,
     pub rows: u64,
     pub bytes: u64,
 }
@@ -115,6 +117,7 @@ impl<'s> Contents<'s> {
                     Structure::Table(definition) => lexer::rename_schemas(&definition.create(name), rename),
                     Structure::Sequence(sequence) => sequence.create(name),
                 },
+                time_zone: table.time_zone.clone(),
                 data_bytes: table.bytes + table.rows * ROW_OVERHEAD,
                 index_bytes: 0,
             };

@@ -122,10 +122,7 @@ impl Reader<'_> {
             table: id,
             columns: columns.iter().map(|column| column.name.clone()).collect(),
             enum_columns: enums.map(|column| column.name.clone()).collect(),
-            time_zone: settings
-                .time_zone
-                .clone()
-                .or_else(|| settings.is_compact_mysqldump().then(|| "+00:00".to_owned())),
+            time_zone: settings.zone(),
         };
         Ok(Some((head, columns.iter().map(|column| column.role).collect())))
     }

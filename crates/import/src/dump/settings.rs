@@ -40,6 +40,11 @@ impl Settings {
         self.is_restored.is_none() && self.user_variables.contains_key("saved_cs_client")
     }
 
+    /// The zone in which TIMESTAMP literals are written; `None` for the server's.
+    pub fn zone(&self) -> Option<String> {
+        self.time_zone.clone().or_else(|| self.is_compact_mysqldump().then(|| "+00:00".to_owned()))
+    }
+
     /// The current character set, and the prefix of the Unicode ones whose characters it cannot all represent.
     pub fn lossy_charset(&self) -> Option<(&str, &'static str)> {
         let name = self.charset.as_deref()?;

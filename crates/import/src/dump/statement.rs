@@ -144,7 +144,10 @@ impl State<'_> {
     fn add_table(&mut self, name: Name, structure: Option<Structure>) -> Outcome {
         let Some((id, schema)) = self.contents.resolve(name)? else { return Ok(Some(())) };
         let Some(structure) = structure else { return Ok(None) };
-        match schema.tables.insert(id.table.clone(), DumpedTable { structure, rows: 0, bytes: 0 }) {
+        match schema
+            .tables
+            .insert(id.table.clone(), DumpedTable { structure, time_zone: self.settings.zone(), rows: 0, bytes: 0 })
+        {
             Some(_) => Err(redefined(id)),
             None => Ok(Some(())),
         }

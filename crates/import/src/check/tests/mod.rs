@@ -53,7 +53,13 @@ fn catalog(version: &str, definitions: &str) -> Catalog {
             "TRIGGER" => ObjectKind::Trigger,
             "EVENT" => ObjectKind::Event,
             _ => {
-                schema.tables.push(Table { name, create, data_bytes: 300 << 20, index_bytes: 100 << 20 });
+                schema.tables.push(Table {
+                    name,
+                    create,
+                    time_zone: None,
+                    data_bytes: 300 << 20,
+                    index_bytes: 100 << 20,
+                });
                 continue;
             }
         };

@@ -71,6 +71,8 @@ pub struct Table {
     pub name: String,
     /// As `SHOW CREATE TABLE` prints it, with the schema as the default one.
     pub create: String,
+    /// The zone of the TIMESTAMP literals in `create`; `None` for that of the target.
+    pub time_zone: Option<String>,
     /// Estimates.
     pub data_bytes: u64,
     pub index_bytes: u64,
