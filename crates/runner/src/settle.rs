@@ -116,11 +116,11 @@ pub async fn settle(
         released |= unchanged && answers.values().flatten().any(|(_, released)| *released);
         let answers: Replies<Vec<ProbeReport>> =
             answers.into_iter().map(|(host, answer)| (host, answer.map(|(reports, _)| reports))).collect();
-        let (mut slow_host, mut has_relapse) = (None, false);
+        let (mut slow_host, mut is_only_slow) = (None, false);
         if let Some(slow_hosts) = slow_hosts.as_mut().filter(|_| fleet.absent.is_empty()) {
             let reports = successes(answers.clone());
             slow_host = slow_hosts.observe(begun.elapsed(), &reports);
-            has_relapse = slow_host.is_some() && slow_hosts.has_relapse(&reports);
+            is_only_slow = slow_host.is_some() && slow_hosts.explains_timeout(&reports);
         }
         let seen = probing.health(fleet, answers, &here);
         let part_works = touched.as_ref().is_some_and(|t| {
@@ -134,7 +134,7 @@ pub async fn settle(
         // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
         let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
         let works = works && !(late && begun.elapsed() < BUSY);
-        let works = works && (!has_relapse || seen.state == State::Healthy);
+        let works = works && (!is_only_slow || seen.state == State::Healthy);
         let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
         let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);
         // A new replica follows for a moment before it turns out to need a copy: no step waits for that.
