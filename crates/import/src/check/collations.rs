@@ -1,11 +1,14 @@
 //! Chooses the target's character sets and collations. The choice depends only on the source's name for them, so columns
 //! that were comparable stay comparable. Character sets never change, because that would alter rows.
 
+use std::collections::BTreeMap;
+
 use wire::Note;
 use wire::database::import::Schema;
 
 use super::context::{Context, release};
 use super::statement::Statement;
+use crate::lexer::Kind;
 
 /// The character sets whose default collation depends on the server's version.
 const UNICODE: [&str; 5] = ["utf8mb3", "utf8mb4", "ucs2", "utf16", "utf32"];
@@ -13,6 +16,9 @@ const UNICODE: [&str; 5] = ["utf8mb3", "utf8mb4", "ucs2", "utf16", "utf32"];
 const LANGUAGES: &str = "cs:czech da:danish de_pb:german2 eo:esperanto es:spanish es_trad:spanish2 et:estonian \
     hr:croatian hu:hungarian is:icelandic la:roman lt:lithuanian lv:latvian nb:danish nn:danish pl:polish ro:romanian \
     sk:slovak sl:slovenian sv:swedish tr:turkish vi:vietnamese gl:spanish bs:croatian sr_latn:croatian";
+
+/// Functions that return text in the collation of the connection, even without a string among their arguments.
+const TEXT_FUNCTIONS: [&str; 6] = ["dayname (", "format (", "hex (", "md5 (", "monthname (", "sha1 ("];
 
 /// In lower case, and with `utf8` spelled `utf8mb3`.
 fn canonical(name: &str) -> String {
@@ -87,12 +93,75 @@ pub(super) fn of_schema(context: &mut Context<'_>, schema: &Schema) -> (Option<S
     if let Some(charset) = &charset {
         check_charset(context, charset, &schema.name);
     }
+    let is_determined = match charset.as_deref() {
+        Some(charset) => charset != "utf8mb4" || !context.source.version.is_empty(),
+        None => context.source.is_live,
+    };
+    if schema.collation.is_none()
+        && !is_determined
+        && let Some(inferred) = infer(schema, &context.source.version)
+    {
+        let collation = convert(context, &inferred, &schema.name);
+        context.converted(Note::new("import-check-schema-collation").with("collation", &collation), &schema.name);
+        return (Some("utf8mb4".to_owned()), Some(collation));
+    }
     let collation = match (&schema.collation, &charset) {
         (Some(collation), _) => Some(convert(context, collation, &schema.name)),
         (None, Some(charset)) => implied(context, charset, &schema.name),
         (None, None) => None,
     };
     (charset, collation)
+}
+
+/// The collation of a schema whose dump states none: that of most of its tables, or else the default of the source.
+///
+/// The parameters of routines inherit it, and must be comparable with the columns. Only different collations of one character
+/// set conflict, unless one is binary. So `utf8mb4`, which loses no characters, also suits tables in other character sets.
+fn infer(schema: &Schema, version: &str) -> Option<String> {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for collation in schema.tables.iter().filter_map(|table| of_table(&table.create, version)) {
+        if collation.starts_with("utf8mb4_") && !collation.ends_with("_bin") {
+            *counts.entry(collation).or_default() += 1;
+        }
+    }
+    let most_common = counts.into_iter().max_by_key(|(_, count)| *count).map(|(collation, _)| collation);
+    most_common.or_else(|| (!version.is_empty()).then(|| default_of("utf8mb4", version)))
+}
+
+/// The source's name for the default collation of a table that states one, or a character set.
+fn of_table(create: &str, version: &str) -> Option<String> {
+    let statement = Statement::new(create, "");
+    let option = |phrase: &str| {
+        let end = statement.find(statement.all(), phrase)? + phrase.split(' ').count();
+        Some(canonical(&statement.name(statement.value(end))))
+    };
+    option("COLLATE").or_else(|| Some(default_of(&option("CHARSET").or_else(|| option("CHARACTER SET"))?, version)))
+}
+
+/// Warns about a view whose computed text cannot be compared with the strings of a client that has default settings.
+///
+/// Such text keeps `collation`, that of the connection that created the view, and has the same precedence as those strings.
+pub(super) fn check_view(context: &mut Context<'_>, statement: &Statement<'_>, collation: &str, subject: &str) {
+    let (original, converted) = (canonical(collation), convert(context, collation, subject));
+    let Some((charset, _)) = original.split_once('_').filter(|(charset, _)| *charset == "utf8mb4") else { return };
+    let suited_clients = converted != original || original == default_of(charset, &context.source.version);
+    let suits_clients =
+        converted.ends_with("_bin") || converted == default_of(charset, context.target_variable("version"));
+    if suited_clients && !suits_clients && computes_text(statement) {
+        context.warn(Note::new("import-check-view-collation").with("collation", converted), subject);
+    }
+}
+
+/// Whether a select list contains a string, or a function that returns one.
+fn computes_text(statement: &Statement<'_>) -> bool {
+    statement.all().filter(|&index| statement.is(index, "SELECT")).any(|select| {
+        let rest = select..statement.all().end;
+        let end = statement.outer(rest.clone()).find(|&index| statement.is_any(index, &["FROM", ")"]));
+        (select..end.unwrap_or(rest.end)).any(|index| {
+            statement.is_any(index, &TEXT_FUNCTIONS)
+                || (statement.is_kind(index, Kind::Text) && !statement.is(index - 1, "AS"))
+        })
+    })
 }
 
 /// Converts every `COLLATE` clause, and adds one to each character set that lacks it.

@@ -1,5 +1,7 @@
 //! Rewrites MySQL's functions and operators that MariaDB spells differently, and reports those that it lacks.
 
+mod regexp;
+
 use wire::Note;
 
 use super::context::{Context, release};
@@ -13,7 +15,8 @@ const EQUIVALENTS: [(&str, &[&str]); 3] = [
     ("uuid_to_bin", &["unhex(replace(", ",'-',''))"]),
     ("bin_to_uuid", &["lower(insert(insert(insert(insert(hex(", "),9,0,'-'),14,0,'-'),19,0,'-'),24,0,'-'))"]),
 ];
-const NEW_IN_8: [&str; 4] = ["bin_to_uuid", "is_uuid", "regexp_like", "uuid_to_bin"];
+const NEW_IN_8: [&str; 7] =
+    ["bin_to_uuid", "is_uuid", "regexp_instr", "regexp_like", "regexp_replace", "regexp_substr", "uuid_to_bin"];
 const NEVER: (u32, u32) = (u32::MAX, 0);
 /// Functions and operators, with the first release of MariaDB that has them.
 const MISSING: [(&str, (u32, u32)); 14] = [
@@ -48,6 +51,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
         if statement.is_any(index - 1, &[".", "FUNCTION"]) || is_before_8 && statement.is_any(index, &NEW_IN_8) {
             continue;
         }
+        regexp::rewrite(context, statement, index, subject);
         if rewrite_call(statement, index) || rewrite_cast(statement, index) || rewrite_arrow(statement, index) {
             context.converted(Note::new("import-check-expression"), subject);
         } else if let Some((phrase, _)) = MISSING.iter().find(|it| target < it.1 && statement.is(index, it.0)) {

@@ -53,6 +53,9 @@ pub(super) fn convert(
     }
     collations::rewrite(context, &mut statement, &subject, false);
     expressions::rewrite(context, &mut statement, &subject, object.kind != ObjectKind::View);
+    if let Some(collation) = object.collation_connection.as_deref().filter(|_| object.kind == ObjectKind::View) {
+        collations::check_view(context, &statement, collation, &subject);
+    }
     if object.kind == ObjectKind::Event {
         convert_event(context, &mut statement, object, &subject);
     }

@@ -8,6 +8,8 @@ pub(super) struct Statement<'s> {
     code: Vec<Token<'s>>,
     /// For each token, the space and comments before it, and its new text. `None` if it was removed.
     output: Vec<Option<(String, String)>>,
+    /// Whether a backslash in a string starts an escape sequence.
+    pub has_escapes: bool,
 }
 
 impl<'s> Statement<'s> {
@@ -27,7 +29,7 @@ impl<'s> Statement<'s> {
                 }
             }
         }
-        Self { code, output }
+        Self { code, output, has_escapes: !sql_mode.contains("NO_BACKSLASH_ESCAPES") }
     }
 
     pub fn all(&self) -> Range<usize> {

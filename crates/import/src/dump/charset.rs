@@ -61,7 +61,12 @@ impl Charset {
     pub fn is_well_formed(self, mut bytes: &[u8]) -> bool {
         match self {
             Self::Binary | Self::Latin1 => true,
-            Self::Utf8 => str::from_utf8(bytes).is_ok(),
+            // Servers also accept surrogates, which some old clients have stored.
+            Self::Utf8 => loop {
+                let Err(error) = str::from_utf8(bytes) else { return true };
+                let [0xed, 0xa0..=0xbf, 0x80..=0xbf, rest @ ..] = &bytes[error.valid_up_to()..] else { return false };
+                bytes = rest;
+            },
             _ => loop {
                 bytes = match bytes {
                     [] => return true,

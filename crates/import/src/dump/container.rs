@@ -4,6 +4,8 @@ use std::io::{self, Cursor, Read};
 
 use wire::Note;
 
+use super::utf16::{self, MalformedUtf16};
+
 /// Includes the signature of a tar archive.
 const HEAD: u64 = 512;
 /// Accepts the output of `zstd --long=31`.
@@ -32,13 +34,16 @@ pub fn decompress<'r>(file: impl Read + 'r) -> Result<Box<dyn Read + 'r>, Note> 
 pub(super) fn read_error(error: &io::Error) -> Note {
     match error.kind() {
         io::ErrorKind::UnexpectedEof => Note::new("import-dump-cut-stream"),
+        _ if error.get_ref().is_some_and(|cause| cause.is::<MalformedUtf16>()) => {
+            Note::new("import-dump-utf16-damaged")
+        }
         _ if error.raw_os_error().is_some() => Note::new("import-dump-unreadable").with("error", error),
         _ => Note::new("import-dump-damaged").with("error", error),
     }
 }
 
 /// The first bytes, and a reader that still starts with them.
-fn peek<R: Read>(mut source: R) -> Result<(Vec<u8>, impl Read + use<R>), Note> {
+pub(super) fn peek<R: Read>(mut source: R) -> Result<(Vec<u8>, impl Read + use<R>), Note> {
     let mut head = Vec::new();
     source.by_ref().take(HEAD).read_to_end(&mut head).map_err(|error| read_error(&error))?;
     Ok((head.clone(), Cursor::new(head).chain(source)))
@@ -47,9 +52,7 @@ fn peek<R: Read>(mut source: R) -> Result<(Vec<u8>, impl Read + use<R>), Note> {
 fn require_text(head: &[u8]) -> Result<(), Note> {
     let archive = |format: &str| Err(Note::new("import-dump-archive").with("format", format));
     match head {
-        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=0x7f, 0, 1..=0x7f, 0, ..] | [0, 1..=0x7f, 0, 1..=0x7f, ..] => {
-            Err(Note::new("import-dump-utf16"))
-        }
+        _ if utf16::detect(head).is_some() => Ok(()),
         [b'P', b'K', 3, 4, ..] => archive("zip"),
         [b'7', b'z', 0xbc, 0xaf, ..] => archive("7z"),
         [b'R', b'a', b'r', b'!', ..] => archive("rar"),

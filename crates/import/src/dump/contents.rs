@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use wire::Note;
-use wire::database::import::{Object, Schema, Table, TableId};
+use wire::database::import::{Object, ObjectKind, Schema, Table, TableId};
 
-use super::Selection;
 use super::cursor::Name;
 use super::sequence::Sequence;
 use super::table::Definition;
+use super::{Selection, object};
 use crate::{is_application_schema, lexer};
 
 /// InnoDB's header and hidden columns.
@@ -23,6 +23,10 @@ pub(super) struct DumpedTable {
     pub structure: Structure,
     /// The session's zone at the table's definition.
     pub time_zone: Option<String>,
+    /// The names of the `INSERT` triggers that it has so far.
+    pub insert_triggers: BTreeSet<String>,
+    /// Above every `AUTO_INCREMENT` value so far.
+    pub next_id: u64,
     pub rows: u64,
     pub bytes: u64,
 }
@@ -38,6 +42,28 @@ pub(super) struct DumpedSchema {
 impl DumpedSchema {
     pub fn is_empty(&self) -> bool {
         self.tables.is_empty() && self.objects.is_empty()
+    }
+
+    pub fn add_object(&mut self, object: Object) {
+        self.drop_object(object.kind, &object.name);
+        if let Some(name) = object::insert_trigger_table(&object) {
+            // A source that ignores case keeps the name as the trigger's author wrote it.
+            let is_exact = self.tables.contains_key(&name);
+            let is_named = |other: &String| if is_exact { *other == name } else { other.eq_ignore_ascii_case(&name) };
+            if let Some((_, table)) = self.tables.iter_mut().find(|(other, _)| is_named(other)) {
+                table.insert_triggers.insert(object.name.clone());
+            }
+        }
+        self.objects.push(object);
+    }
+
+    pub fn drop_object(&mut self, kind: ObjectKind, name: &str) {
+        self.objects.retain(|object| object.kind != kind || object.name != name);
+        if kind == ObjectKind::Trigger {
+            for table in self.tables.values_mut() {
+                table.insert_triggers.remove(name);
+            }
+        }
     }
 }
 
@@ -92,8 +118,9 @@ impl<'s> Contents<'s> {
         }
     }
 
-    pub fn count(&mut self, id: &TableId, rows: u64, bytes: usize) {
+    pub fn count(&mut self, id: &TableId, rows: u64, bytes: usize, next_id: u64) {
         if let Some(table) = self.schemas.get_mut(&id.schema).and_then(|schema| schema.tables.get_mut(&id.table)) {
+            table.next_id = next_id;
             table.rows += rows;
             table.bytes += bytes as u64;
         }

@@ -8,12 +8,12 @@ use wire::database::import::{Finding, Severity, TableId};
 use super::contents::Structure;
 use super::settings::Settings;
 use super::statement::State;
-use super::table::{Column, Definition};
+use super::table::{Content, Definition};
 
 /// The number of tables that a finding names.
 const EXAMPLES: usize = 5;
 
-/// The tables whose rows were written with doubtful settings.
+/// The tables whose rows were written with doubtful settings, or after a trigger.
 #[derive(Default)]
 pub(super) struct Doubts {
     /// Their `TIMESTAMP` values are in an unstated time zone.
@@ -21,6 +21,8 @@ pub(super) struct Doubts {
     /// Their text was converted to `lossy_charset`.
     converted: BTreeSet<TableId>,
     lossy_charset: String,
+    /// A server that ran the file would have fired a trigger for their rows.
+    pub triggered: BTreeSet<TableId>,
 }
 
 impl Doubts {
@@ -30,7 +32,7 @@ impl Doubts {
         }
         if let Some((name, wider)) = settings.lossy_charset()
             && !self.converted.contains(id)
-            && definition.columns().any(Column::is_text)
+            && definition.columns().any(|column| column.content == Content::Text)
             && definition.mentions_charset(wider)
         {
             self.converted.insert(id.clone());
@@ -63,6 +65,7 @@ pub(super) fn list(state: &State<'_>, is_complete: bool, doubts: &Doubts) -> Vec
         (!missing.is_empty()).then(|| Note::new("import-dump-omits-objects").with("options", missing.join(" "))),
         with_tables(Note::new("import-dump-float"), &rounded),
         with_tables(Note::new("import-dump-history"), &versioned),
+        with_tables(Note::new("import-dump-trigger-before-rows"), &doubts.triggered),
         with_tables(assumed_zone, &doubts.zoneless),
         with_tables(Note::new("import-dump-lossy-charset").with("charset", &doubts.lossy_charset), &doubts.converted),
     ];

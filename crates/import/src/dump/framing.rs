@@ -33,6 +33,8 @@ impl Framing {
             self.has_trailer = self.has_trailer.map(|_| true);
         } else if text.starts_with("-- Server version") {
             self.version = value("version:").or_else(|| value("version")).unwrap_or_default();
+        } else if let Some(version) = exporter_version(text) {
+            self.version = printable(version.chars().take(100));
         } else if text.starts_with("-- Host:") {
             self.database = value("Database:").filter(|name| !name.is_empty());
         }
@@ -65,4 +67,20 @@ impl Framing {
         let flavor = if is_mariadb { Flavor::MariaDb } else { Flavor::MySql };
         SourceServer { flavor, version: self.version.clone(), ..SourceServer::default() }
     }
+}
+
+/// The server's version in the header of Adminer, Navicat or SQLyog.
+fn exporter_version(comment: &str) -> Option<String> {
+    let after = |label: &str| Some(comment.split_once(label)?.1.split_whitespace());
+    let version = if comment.starts_with("-- Adminer ") {
+        after("Adminer")?.nth(2)?.to_owned()
+    } else if comment.contains("SQLyog") {
+        after("MySQL - ")?.next()?.to_owned()
+    } else {
+        // Such as 80033. Navicat also calls a MariaDB server MySQL.
+        let number: u32 = after("Source Server Version")?.nth(1)?.parse().ok()?;
+        let flavor = if number >= 100_000 { "-MariaDB" } else { "" };
+        format!("{}.{}.{}{flavor}", number / 10_000, number / 100 % 100, number % 100)
+    };
+    version.starts_with(|first: char| first.is_ascii_digit()).then_some(version)
 }

@@ -1,7 +1,7 @@
 //! Reads an SQL dump as a stream, and yields its definitions and its rows.
 //!
 //! The file is untrusted, so none of its statements is passed on as it is. Definitions go into a catalog, rows are reduced
-//! to lists of literals, and statements of any other kind are either known to be irrelevant or refused.
+//! to literals and harmless functions of them, and other statements are either known to be irrelevant or refused.
 
 mod charset;
 mod container;
@@ -9,6 +9,7 @@ mod contents;
 mod cursor;
 mod findings;
 mod framing;
+mod functions;
 mod input;
 mod object;
 mod reader;
@@ -19,6 +20,7 @@ mod statement;
 mod table;
 #[cfg(test)]
 mod tests;
+mod utf16;
 mod values;
 
 pub use container::decompress;

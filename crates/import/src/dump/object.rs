@@ -52,6 +52,17 @@ pub(super) fn parse(sql: &str, settings: &Settings) -> Option<(Option<String>, O
     Some((schema, object))
 }
 
+/// The table of a trigger that fires on `INSERT`.
+pub(super) fn insert_trigger_table(object: &Object) -> Option<String> {
+    if object.kind != ObjectKind::Trigger {
+        return None;
+    }
+    let code = lexer::code(&object.create);
+    let on = code.iter().position(|token| token.is("ON"))?;
+    let table = Cursor(&code[on + 1..]).qualified_name()?;
+    code[..on].iter().any(|token| token.is("INSERT")).then_some(table.name)
+}
+
 fn skip_attributes(rest: &mut Cursor<'_, '_>) -> Option<()> {
     if rest.eat("ALGORITHM =") {
         rest.name()?;

@@ -3,7 +3,7 @@
 use std::io::Read;
 
 use wire::Note;
-use wire::database::import::{Batch, Catalog, InsertHead};
+use wire::database::import::{Batch, Catalog, Finding, InsertHead, Severity};
 
 use super::contents::{Contents, DumpedSchema, Structure};
 use super::cursor::{Cursor, Name};
@@ -11,11 +11,12 @@ use super::findings::{self, Doubts};
 use super::framing::Framing;
 use super::input::{Input, too_large};
 use super::settings::Settings;
-use super::split::{self, Item};
+use super::split::{self, CharsetOrigin, Item};
 use super::statement::State;
-use super::table::Column;
-use super::values::{self, Role};
-use super::{DumpError, Selection, Summary, sequence, unsupported};
+use super::table::{Column, Role};
+use super::utf16::{self, Utf16Reader};
+use super::values::{self, Layout};
+use super::{DumpError, Selection, Summary, container, sequence, unsupported};
 use crate::lexer;
 
 const WINDOW: usize = 1 << 20;
@@ -39,9 +40,27 @@ pub fn read_with_window(
     sink: &mut dyn FnMut(Batch),
     window: usize,
 ) -> Result<Summary, DumpError> {
-    let state =
-        State { settings: Settings::default(), framing: Framing::default(), contents: Contents::new(selection) };
-    let mut reader = Reader { input: Input::new(text, window), state, sink, line: 1, doubts: Doubts::default() };
+    let (head, mut text) = container::peek(text)?;
+    let Some(encoding) = utf16::detect(&head) else {
+        return read_input(Input::new(&mut text, window), Settings::default(), selection, sink);
+    };
+    let (mut text, mut settings) = (Utf16Reader::new(text, encoding), Settings::default());
+    settings.syntax.charset_origin = CharsetOrigin::Utf16;
+    let mut summary = read_input(Input::new(&mut text, window), settings, selection, sink)?;
+    // ASCII is the same in every code page, but only a person can tell whether other text has survived.
+    let note = text.sample.map(|sample| Note::new("import-dump-utf16-text").with("sample", sample));
+    summary.findings.extend(note.map(|note| Finding { severity: Severity::Warning, note }));
+    Ok(summary)
+}
+
+fn read_input<'r>(
+    input: Input<'r>,
+    settings: Settings,
+    selection: &'r Selection,
+    sink: &'r mut dyn FnMut(Batch),
+) -> Result<Summary, DumpError> {
+    let state = State { settings, framing: Framing::default(), contents: Contents::new(selection) };
+    let mut reader = Reader { input, state, sink, line: 1, doubts: Doubts::default() };
     let is_complete = reader.read_all().map_err(|problem| DumpError { line: Some(reader.line), problem })?;
     Ok(reader.finish(is_complete)?)
 }
@@ -51,7 +70,7 @@ struct Insertion {
     text: Vec<u8>,
     /// `None` if the table is not imported.
     head: Option<InsertHead>,
-    roles: Vec<Role>,
+    layout: Layout,
     batch: Batch,
 }
 
@@ -92,17 +111,17 @@ impl Reader<'_> {
     }
 
     fn read_rows_of(&mut self, text: Vec<u8>, insertion: &mut Option<Insertion>) -> Result<(), Note> {
-        let (head, roles) = self.resolve_head(&text)?.unzip();
-        let opened = Insertion { text, head, roles: roles.unwrap_or_default(), batch: Batch::default() };
+        let (head, layout) = self.resolve_head(&text)?.unzip();
+        let opened = Insertion { text, head, layout: layout.unwrap_or_default(), batch: Batch::default() };
         self.read_rows(insertion.insert(opened))
     }
 
     /// `None` if the table is not imported.
-    fn resolve_head(&mut self, text: &[u8]) -> Result<Option<(InsertHead, Vec<Role>)>, Note> {
+    fn resolve_head(&mut self, text: &[u8]) -> Result<Option<(InsertHead, Layout)>, Note> {
         let settings = &self.state.settings;
         let (sql, is_exact) = settings.syntax.charset.decode(text);
         if !is_exact {
-            return Err(Note::new("import-dump-encoding"));
+            return Err(settings.syntax.encoding_error());
         }
         let (name, names) = parse_head(&sql).ok_or_else(|| unsupported(&sql))?;
         let Some((id, table)) = self.state.contents.table(name)? else { return Ok(None) };
@@ -117,39 +136,48 @@ impl Reader<'_> {
             None => definition.columns().filter(|column| !column.is_invisible).collect(),
         };
         self.doubts.note_rows(&id, definition, settings);
+        if !table.insert_triggers.is_empty() {
+            self.doubts.triggered.insert(id.clone());
+        }
+        let counter = definition.columns().find(|column| column.is_auto_increment);
+        let omitted = counter.filter(|_| !columns.iter().any(|column| column.is_auto_increment));
         let enums = columns.iter().filter(|column| column.role == Role::Enum);
         let head = InsertHead {
             table: id,
-            columns: columns.iter().map(|column| column.name.clone()).collect(),
+            columns: columns.iter().copied().chain(omitted).map(|column| column.name.clone()).collect(),
             enum_columns: enums.map(|column| column.name.clone()).collect(),
             time_zone: settings.zone(),
         };
-        Ok(Some((head, columns.iter().map(|column| column.role).collect())))
+        let (columns, next_id) = (columns.into_iter().cloned().collect(), table.next_id.max(definition.first_id()));
+        Ok(Some((head, Layout { columns, omits_id: omitted.is_some(), next_id })))
     }
 
     /// Reads the rows of one statement.
     fn read_rows(&mut self, insertion: &mut Insertion) -> Result<(), Note> {
         loop {
-            self.input.parse(STATEMENT_LIMIT, values::leading_space)?;
+            // An error must name the row's own line.
+            let syntax = &self.state.settings.syntax;
+            self.input.parse(STATEMENT_LIMIT, |bytes| Ok((values::skip_gap(bytes, 0, syntax)?, ())))?;
             self.line = self.input.line;
-            let Insertion { head, roles, batch, .. } = &mut *insertion;
+            let Insertion { head, layout, batch, .. } = &mut *insertion;
             if batch.rows == 0 {
                 batch.line = self.line;
             } else {
                 batch.values.push(b',');
             }
-            let (syntax, start) = (&self.state.settings.syntax, batch.values.len());
+            let start = batch.values.len();
             let row = self.input.parse(ROW_LIMIT, |bytes| {
                 batch.values.truncate(start);
-                values::row(bytes, syntax, roles, &mut batch.values)
+                values::row(bytes, syntax, layout, &mut batch.values)
             })?;
             if batch.values.len() - start > ROW_LIMIT {
                 return Err(too_large(ROW_LIMIT));
             }
-            if let Some(head) = head.as_ref().filter(|_| row.values != roles.len()) {
+            if let Some(head) = head.as_ref().filter(|_| row.values != layout.columns.len()) {
                 let note = Note::new("import-dump-value-count").with("table", &head.table);
-                return Err(note.with("values", row.values).with("columns", roles.len()));
+                return Err(note.with("values", row.values).with("columns", layout.columns.len()));
             }
+            layout.next_id = row.next_id;
             batch.rows += 1;
             batch.empty_enums += row.empty_enums;
             if batch.values.len() >= BATCH_BYTES || batch.rows >= BATCH_ROWS {
@@ -170,7 +198,7 @@ impl Reader<'_> {
     fn flush(&mut self, insertion: &mut Insertion) {
         let batch = std::mem::take(&mut insertion.batch);
         if let Some(head) = insertion.head.as_ref().filter(|_| batch.rows > 0) {
-            self.state.contents.count(&head.table, batch.rows, batch.values.len());
+            self.state.contents.count(&head.table, batch.rows, batch.values.len(), insertion.layout.next_id);
             (self.sink)(Batch { head: head.clone(), ..batch });
         }
     }
@@ -215,5 +243,5 @@ fn parse_head(sql: &str) -> Option<(Name, Option<Vec<String>>)> {
         Some(list) => Some(list.list().into_iter().map(column).collect::<Option<_>>()?),
         None => None,
     };
-    (rest.eat("VALUES") && rest.0.is_empty()).then_some((name, columns))
+    (rest.eat_any(&["VALUES", "VALUE"]) && rest.0.is_empty()).then_some((name, columns))
 }

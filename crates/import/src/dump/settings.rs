@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::charset::Charset;
 use super::cursor::Cursor;
-use super::split::Syntax;
+use super::split::{CharsetOrigin, Syntax};
 
 /// A dump that saves this variable at its start restores it at its end.
 const BRACKET: &str = "old_character_set_client";
@@ -31,7 +31,12 @@ impl Settings {
         let modes: Vec<_> = self.sql_mode.iter().flat_map(|modes| modes.split(',')).collect();
         self.syntax.has_escapes = !modes.contains(&"NO_BACKSLASH_ESCAPES");
         self.syntax.has_ansi_quotes = modes.iter().any(|mode| ANSI_MODES.contains(mode));
-        self.syntax.charset = self.charset.as_ref().map_or(Charset::Utf8, |name| Charset::named(name.as_bytes()));
+        if self.syntax.charset_origin != CharsetOrigin::Utf16 {
+            (self.syntax.charset, self.syntax.charset_origin) = match &self.charset {
+                Some(name) => (Charset::named(name.as_bytes()), CharsetOrigin::Declared),
+                None => (Charset::Utf8, CharsetOrigin::Assumed),
+            };
+        }
         Some(())
     }
 
@@ -48,7 +53,7 @@ impl Settings {
     /// The current character set, and the prefix of the Unicode ones whose characters it cannot all represent.
     pub fn lossy_charset(&self) -> Option<(&str, &'static str)> {
         let name = self.charset.as_deref()?;
-        match self.syntax.charset {
+        match Charset::named(name.as_bytes()) {
             Charset::Binary => None,
             Charset::Utf8 => (!name.eq_ignore_ascii_case("utf8mb4")).then_some((name, "utf8mb4")),
             _ => Some((name, "utf8")),

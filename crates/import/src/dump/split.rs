@@ -15,10 +15,19 @@ const STRAY_TEXT: [&[u8]; 2] = [b"\xef\xbb\xbf", b"Enter password:"];
 /// No server executes these comments; mariadb-dump uses one for a client command.
 const NEVER_EXECUTED: [&[u8]; 2] = [b"/*M!999999", b"/*!999999"];
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CharsetOrigin {
+    Assumed,
+    Declared,
+    /// The text was decoded to UTF-8, whatever the dump declares.
+    Utf16,
+}
+
 /// The settings that decide how text is split.
 #[derive(Clone, Debug)]
 pub(super) struct Syntax {
     pub charset: Charset,
+    pub charset_origin: CharsetOrigin,
     pub has_escapes: bool,
     pub has_ansi_quotes: bool,
     /// Never empty.
@@ -27,7 +36,24 @@ pub(super) struct Syntax {
 
 impl Default for Syntax {
     fn default() -> Self {
-        Self { charset: Charset::Utf8, has_escapes: true, has_ansi_quotes: false, delimiter: b";".to_vec() }
+        Self {
+            charset: Charset::Utf8,
+            charset_origin: CharsetOrigin::Assumed,
+            has_escapes: true,
+            has_ansi_quotes: false,
+            delimiter: b";".to_vec(),
+        }
+    }
+}
+
+impl Syntax {
+    /// The cause of text that is invalid in the character set.
+    pub fn encoding_error(&self) -> Note {
+        match (self.charset, self.charset_origin) {
+            (Charset::Utf8, CharsetOrigin::Assumed) => Note::new("import-dump-undeclared-charset"),
+            (Charset::Utf8, CharsetOrigin::Declared) => Note::new("import-dump-not-utf8"),
+            _ => Note::new("import-dump-encoding"),
+        }
     }
 }
 
@@ -51,6 +77,7 @@ pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>)
     }
     if let Some(head) = last_head
         && has_prefix(bytes, head)?
+        && !is_word(byte_at(bytes, head.len())?)
     {
         return Ok((head.len(), Item::RepeatedHead));
     }
@@ -99,7 +126,7 @@ fn statement(bytes: &[u8], syntax: &Syntax, is_insert: bool) -> Result<(usize, I
             0x80.. => 1 + usize::from(syntax.charset.is_pair(byte, byte_at(rest, 1)?)),
             _ if is_insert && is_word(byte) => {
                 let length = skip(rest, 0, is_word)?;
-                if rest[..length].eq_ignore_ascii_case(b"VALUES") {
+                if ends_head(&bytes[..index], &rest[..length]) {
                     return Ok((index + length, Item::InsertHead(bytes[..index + length].to_vec())));
                 }
                 length
@@ -107,6 +134,15 @@ fn statement(bytes: &[u8], syntax: &Syntax, is_insert: bool) -> Result<(usize, I
             _ => 1,
         };
     }
+}
+
+/// `VALUE` is a synonym of `VALUES`, but can also name the table or a column.
+fn ends_head(before: &[u8], word: &[u8]) -> bool {
+    let is_name = || {
+        let before = before.trim_ascii_end().to_ascii_uppercase();
+        [b"(".as_slice(), b",", b".", b"INTO"].iter().any(|end| before.ends_with(end))
+    };
+    word.eq_ignore_ascii_case(b"VALUES") || (word.eq_ignore_ascii_case(b"VALUE") && !is_name())
 }
 
 /// The length of the string or quoted name that `bytes` starts with, including its quotes.
@@ -138,6 +174,20 @@ pub(super) fn is_word(byte: u8) -> bool {
 
 fn line_length(bytes: &[u8]) -> Result<usize, Stop> {
     memchr(b'\n', bytes).ok_or(Stop::Incomplete)
+}
+
+/// The length of the comment, or of the start or end of a version comment, that `bytes` starts with.
+pub(super) fn comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
+    Ok(match (byte_at(bytes, 0)?, byte_at(bytes, 1)?) {
+        (b'#', _) => Some(line_length(bytes)?),
+        (b'-', b'-') if byte_at(bytes, 2)? <= b' ' => Some(line_length(bytes)?),
+        (b'*', b'/') => Some(2),
+        (b'/', b'*') => match block_comment_length(bytes)? {
+            None => Some(skip(bytes, if bytes[2] == b'M' { 4 } else { 3 }, |byte| byte.is_ascii_digit())?),
+            length => length,
+        },
+        _ => None,
+    })
 }
 
 /// `None` for a version comment, whose contents are code.

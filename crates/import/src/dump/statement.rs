@@ -1,5 +1,7 @@
 //! Interprets every statement other than `INSERT`.
 
+use std::collections::BTreeSet;
+
 use wire::Note;
 
 use super::contents::{Contents, DumpedSchema, DumpedTable, Structure};
@@ -43,6 +45,7 @@ const ACCOUNTS: [&str; 11] = [
     "SET DEFAULT ROLE",
     "SET ROLE",
 ];
+const INDEXES: [&str; 4] = ["CREATE INDEX", "CREATE UNIQUE INDEX", "CREATE FULLTEXT INDEX", "CREATE SPATIAL INDEX"];
 /// Percona's mysqldump tests for MyRocks, and `mariadb-dump --system` saves the current role.
 const PROBED_VARIABLES: [&str; 2] = ["rocksdb_", "current_role"];
 
@@ -73,7 +76,7 @@ impl State<'_> {
             return Ok(());
         }
         if !is_exact {
-            return Err(Note::new("import-dump-encoding"));
+            return Err(self.settings.syntax.encoding_error());
         }
         let outcome = if rest.eat("SET") {
             Ok(self.settings.apply(rest))
@@ -90,6 +93,8 @@ impl State<'_> {
             Ok(schema.map_or(Some(()), |schema| set_schema_options(schema, rest)))
         } else if rest.sees_any(&["CREATE TABLE", "CREATE OR REPLACE TABLE", "ALTER TABLE"]) {
             self.define_table(&table::sanitize(&sql, self.settings.syntax.has_ansi_quotes)?)
+        } else if rest.sees_any(&INDEXES) {
+            self.create_index(&table::sanitize(&sql, self.settings.syntax.has_ansi_quotes)?)
         } else if rest.eat("CREATE SEQUENCE") {
             self.create_sequence(rest)
         } else if rest.eat_any(&["DO SETVAL", "SELECT SETVAL"]) {
@@ -136,6 +141,23 @@ impl State<'_> {
         })
     }
 
+    fn create_index(&mut self, sql: &str) -> Outcome {
+        let code = lexer::code(sql);
+        let kind = code.get(1).filter(|token| !token.is("INDEX")).map_or("", |token| token.text);
+        let mut rest = Cursor(&code);
+        rest.eat_any(&INDEXES);
+        rest.eat("IF NOT EXISTS");
+        let Some(index) = rest.name() else { return Ok(None) };
+        // InnoDB has only one type of index.
+        rest.eat_any(&["USING BTREE", "USING HASH"]);
+        let Some(name) = rest.eat("ON").then(|| rest.qualified_name()).flatten() else { return Ok(None) };
+        Ok(match self.contents.table(name)?.map(|(_, table)| &mut table.structure) {
+            Some(Structure::Table(definition)) => definition.add_index(sql, kind, &index, rest),
+            Some(Structure::Sequence(_)) => None,
+            None => Some(()),
+        })
+    }
+
     fn create_sequence(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
         let Some(name) = rest.qualified_name() else { return Ok(None) };
         self.add_table(name, Sequence::parse(rest).map(Structure::Sequence))
@@ -144,10 +166,10 @@ impl State<'_> {
     fn add_table(&mut self, name: Name, structure: Option<Structure>) -> Outcome {
         let Some((id, schema)) = self.contents.resolve(name)? else { return Ok(Some(())) };
         let Some(structure) = structure else { return Ok(None) };
-        match schema
-            .tables
-            .insert(id.table.clone(), DumpedTable { structure, time_zone: self.settings.zone(), rows: 0, bytes: 0 })
-        {
+        let time_zone = self.settings.zone();
+        let table =
+            DumpedTable { structure, time_zone, insert_triggers: BTreeSet::new(), next_id: 1, rows: 0, bytes: 0 };
+        match schema.tables.insert(id.table.clone(), table) {
             Some(_) => Err(redefined(id)),
             None => Ok(Some(())),
         }
@@ -166,8 +188,7 @@ impl State<'_> {
     fn create_object(&mut self, sql: &str) -> Outcome {
         let Some((schema, object)) = object::parse(sql, &self.settings) else { return Ok(None) };
         if let Some((_, schema)) = self.contents.resolve(Name { schema, name: object.name.clone() })? {
-            schema.objects.retain(|other| (other.kind, &other.name) != (object.kind, &object.name));
-            schema.objects.push(object);
+            schema.add_object(object);
         }
         Ok(Some(()))
     }
@@ -189,7 +210,7 @@ impl State<'_> {
             let Some(name) = part.qualified_name() else { return Ok(None) };
             let Some((id, schema)) = self.contents.resolve(name)? else { continue };
             if let Some(kind) = kind {
-                schema.objects.retain(|object| (object.kind, &object.name) != (kind, &id.table));
+                schema.drop_object(kind, &id.table);
             } else if schema.tables.remove(&id.table).is_some_and(|table| table.rows > 0) {
                 return Err(redefined(id));
             }

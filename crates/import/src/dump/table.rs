@@ -1,10 +1,8 @@
-//! The definition of a table, from its `CREATE TABLE` and the `ALTER TABLE` statements that complete it.
+//! The definition of a table, from its `CREATE TABLE` and the statements that complete it.
 
 use wire::Note;
 
 use super::cursor::{Cursor, push_gap, push_token};
-use super::unsupported;
-use super::values::Role;
 use crate::lexer::{self, Kind, Token};
 
 /// The first words of the items of a definition that are not columns.
@@ -22,19 +20,36 @@ const CONSTRAINTS: [&str; 11] = [
     "PERIOD FOR",
 ];
 
+const SPATIAL_TYPES: [&str; 5] = ["geometry", "point", "linestring", "polygon", "collection"];
+
+/// How the values of a column are treated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Role {
+    Plain,
+    /// The server calculates the value, and would warn about the given one.
+    Generated,
+    /// An `ENUM` without an empty member. The server stores its empty error value with a warning.
+    Enum,
+}
+
+/// The kind of values in a column.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Content {
+    Text,
+    Bytes,
+    Date,
+    Other,
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct Column {
     pub name: String,
     /// In lower case, without arguments.
     pub data_type: String,
     pub role: Role,
+    pub content: Content,
+    pub is_auto_increment: bool,
     pub is_invisible: bool,
-}
-
-impl Column {
-    pub fn is_text(&self) -> bool {
-        ["char", "text", "json"].iter().any(|suffix| self.data_type.ends_with(suffix))
-    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -44,26 +59,12 @@ pub(super) struct Definition {
     options: String,
 }
 
-/// The statement without comments, and without the version comments that start before its first parenthesis. Fails if it
-/// could do more than define a table.
+/// The statement without comments, and with the contents of version comments as plain code. Fails if it could do more than
+/// define a table.
 pub(super) fn sanitize(sql: &str, has_ansi_quotes: bool) -> Result<String, Note> {
     let mut text = String::new();
-    let (mut is_in_body, mut is_in_version) = (false, false);
     for token in lexer::tokens(sql) {
-        is_in_body |= token.is("(");
-        // A server that skips a version comment knows no strings in it, and would end it elsewhere.
-        if is_in_version && token.kind != Kind::VersionEnd && (token.text.contains("*/") || token.text.contains("/*")) {
-            return Err(unsupported(sql));
-        }
         match token.kind {
-            Kind::VersionStart if is_in_body => {
-                is_in_version = true;
-                text.push_str(token.text);
-            }
-            Kind::VersionEnd if is_in_version => {
-                is_in_version = false;
-                text.push_str(token.text);
-            }
             Kind::VersionStart | Kind::VersionEnd | Kind::Comment => push_gap(&mut text),
             _ => push_token(&mut text, &token, has_ansi_quotes),
         }
@@ -74,7 +75,7 @@ pub(super) fn sanitize(sql: &str, has_ansi_quotes: bool) -> Result<String, Note>
         rest.sees_any(&[";", "SELECT", "LOAD_FILE"])
             || (rest.sees("VALUES") && !rest.sees_any(&["VALUES LESS", "VALUES IN"]))
     };
-    if is_in_version || (0..code.len()).any(is_query) || code.iter().filter(|token| token.is("TABLE")).count() > 1 {
+    if (0..code.len()).any(is_query) || code.iter().filter(|token| token.is("TABLE")).count() > 1 {
         return Err(Note::new("import-dump-table-query"));
     }
     Ok(text)
@@ -88,10 +89,26 @@ impl Definition {
         let body = rest.group().filter(|body| !body.sees("LIKE"))?;
         let close = &tokens[body.0.len() + 1];
         let items = item_texts(sql, body, open.end(), close.start).into_iter().map(item).collect::<Option<Vec<_>>>()?;
-        (!items.is_empty()).then(|| Self { items, options: sql[close.end()..].trim().to_owned() })
+        let mut definition = Self { items, options: sql[close.end()..].trim().to_owned() };
+        if has_binary_charset(rest) {
+            let columns = definition.items.iter_mut().filter_map(|(_, column)| column.as_mut());
+            columns.filter(|column| column.content == Content::Text).for_each(|column| column.content = Content::Bytes);
+        }
+        (!definition.items.is_empty()).then_some(definition)
     }
 
-    /// Applies what phpMyAdmin and mysqlpump postpone until after the rows. `None` for any other change.
+    /// Applies a `CREATE INDEX`. `kind` is empty, or a word such as `UNIQUE`, and `rest` follows the table's name.
+    pub fn add_index(&mut self, sql: &str, kind: &str, name: &str, mut rest: Cursor<'_, '_>) -> Option<()> {
+        let tokens = rest.0;
+        rest.group()?;
+        // These options concern only the way in which the index is built.
+        let options = rest.0.iter().take_while(|token| !token.is("ALGORITHM") && !token.is("LOCK")).count();
+        let last = &tokens[tokens.len() - rest.0.len() + options - 1];
+        let text = format!("{kind} KEY {} {}", lexer::quote(name), &sql[tokens[0].start..last.end()]);
+        (rest.list().len() <= 1).then(|| self.items.push((text.trim_start().to_owned(), None)))
+    }
+
+    /// Applies what phpMyAdmin, mysqlpump and modelling tools add after `CREATE TABLE`. `None` for any other change.
     pub fn alter(&mut self, sql: &str, rest: Cursor<'_, '_>) -> Option<()> {
         for text in item_texts(sql, rest, rest.0.first()?.start, sql.len()) {
             let code = lexer::code(text);
@@ -106,7 +123,10 @@ impl Definition {
                 *self.items.iter_mut().find(|(_, old)| old.as_ref().is_some_and(is_same))? = changed;
             } else if clause.eat_any(&["AUTO_INCREMENT =", "AUTO_INCREMENT"]) {
                 let next: u64 = clause.name()?.parse().ok()?;
-                self.options = format!("AUTO_INCREMENT={next} {}", without_auto_increment(&self.options));
+                self.options = format!("AUTO_INCREMENT={next} {}", without_option(&self.options, "AUTO_INCREMENT"));
+            } else if clause.eat_any(&["COMMENT =", "COMMENT"]) {
+                let comment = clause.token().filter(|token| token.kind == Kind::Text && clause.0.is_empty())?;
+                self.options = format!("COMMENT={} {}", comment.text, without_option(&self.options, "COMMENT"));
             } else {
                 return None;
             }
@@ -116,6 +136,11 @@ impl Definition {
 
     pub fn columns(&self) -> impl Iterator<Item = &Column> {
         self.items.iter().filter_map(|(_, column)| column.as_ref())
+    }
+
+    /// The `AUTO_INCREMENT` option.
+    pub fn first_id(&self) -> u64 {
+        find_option(&self.options, "AUTO_INCREMENT").and_then(|(_, value)| value.text.parse().ok()).unwrap_or(1)
     }
 
     pub fn is_system_versioned(&self) -> bool {
@@ -136,7 +161,7 @@ impl Definition {
     }
 }
 
-/// The comma-separated parts of `sql[start..end]`, including the version comments at their ends.
+/// The comma-separated parts of `sql[start..end]`.
 fn item_texts<'s>(sql: &'s str, tokens: Cursor<'_, '_>, mut start: usize, end: usize) -> Vec<&'s str> {
     let mut next = 0;
     let text = |part: Cursor<'_, '_>| {
@@ -164,13 +189,38 @@ fn item(text: &str) -> Option<(String, Option<Column>)> {
     } else {
         Role::Plain
     };
-    Some((text.to_owned(), Some(Column { name, data_type, role, is_invisible: rest.has_outer("INVISIBLE") })))
+    let is_type = |suffixes: &[&str]| suffixes.iter().any(|suffix| data_type.ends_with(suffix));
+    let content = if is_type(&["blob", "binary", "bit"]) || is_type(&SPATIAL_TYPES) || has_binary_charset(rest) {
+        Content::Bytes
+    } else if is_type(&["char", "character", "text", "json", "enum", "set"]) {
+        Content::Text
+    } else if data_type == "date" {
+        Content::Date
+    } else {
+        Content::Other
+    };
+    let is_auto_increment = rest.has_outer("AUTO_INCREMENT") || data_type == "serial";
+    let column =
+        Column { name, data_type, role, content, is_auto_increment, is_invisible: rest.has_outer("INVISIBLE") };
+    Some((text.to_owned(), Some(column)))
 }
 
-fn without_auto_increment(options: &str) -> String {
-    let code = lexer::code(options);
-    match code.windows(3).find(|option| option[0].is("AUTO_INCREMENT") && option[1].is("=")) {
-        Some(option) => [&options[..option[0].start], options[option[2].end()..].trim_start()].concat(),
+fn has_binary_charset(options: Cursor<'_, '_>) -> bool {
+    let clauses = ["CHARSET binary", "CHARSET = binary", "CHARACTER SET binary", "CHARACTER SET = binary"];
+    (0..options.0.len()).any(|index| Cursor(&options.0[index..]).sees_any(&clauses))
+}
+
+/// The name and the value of a table option.
+fn find_option<'s>(options: &'s str, name: &str) -> Option<(Token<'s>, Token<'s>)> {
+    // A partition has options of the same names.
+    let own = lexer::code(options).into_iter().take_while(|token| !token.is("PARTITION"));
+    let mut rest = own.skip_while(|token| !token.is(name)).filter(|token| !token.is("="));
+    rest.next().zip(rest.next())
+}
+
+fn without_option(options: &str, name: &str) -> String {
+    match find_option(options, name) {
+        Some((name, value)) => [&options[..name.start], options[value.end()..].trim_start()].concat(),
         None => options.to_owned(),
     }
 }

@@ -1,4 +1,5 @@
-//! Parses the rows of an `INSERT`, which may contain only literals, and writes them for a `utf8mb4` session.
+//! Parses the rows of an `INSERT`, which may contain only literals and some functions, and writes them for a `utf8mb4`
+//! session.
 //!
 //! The output is valid UTF-8 in the default SQL mode, whatever the dump's character set and mode are. A string that cannot
 //! be copied as it is becomes a hexadecimal literal, so the server receives the same bytes.
@@ -6,52 +7,60 @@
 use wire::Note;
 
 use super::charset::Charset;
+use super::functions;
 use super::input::{Stop, byte_at, has_prefix, skip};
-use super::split::{Syntax, is_word, quoted_length};
+use super::split::{CharsetOrigin, Syntax, comment_length, is_word, quoted_length};
+use super::table::{Column, Content, Role};
 
 const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
 
-/// How the values of a column are treated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Role {
-    Plain,
-    /// The server calculates the value, and would warn about the given one.
-    Generated,
-    /// An `ENUM` without an empty member. The server stores its empty error value with a warning.
-    Enum,
+/// The columns for which an `INSERT` has values.
+#[derive(Default)]
+pub(super) struct Layout {
+    pub columns: Vec<Column>,
+    /// Whether the table's `AUTO_INCREMENT` column is not among them. Its value is then appended to each row.
+    pub omits_id: bool,
+    /// Scripts rely on consecutive IDs in the order of the file. A server would not generate those, because batches load in
+    /// parallel and Galera counts in larger steps.
+    pub next_id: u64,
 }
 
 pub(super) struct Row {
     pub values: usize,
     pub empty_enums: u64,
+    /// [`Layout::next_id`] after this row.
+    pub next_id: u64,
     /// Whether the statement ends after it.
     pub is_last: bool,
 }
 
-/// Consumes the white space before a row, so that an error names the row's own line.
-pub(super) fn leading_space(bytes: &[u8]) -> Result<(usize, ()), Stop> {
-    Ok((skip_space(bytes, 0)?, ()))
-}
-
 /// Appends one row to `out`, and consumes the comma or delimiter after it. After a failure, `out` ends with a part of it.
-pub(super) fn row(bytes: &[u8], syntax: &Syntax, roles: &[Role], out: &mut Vec<u8>) -> Result<(usize, Row), Stop> {
-    let mut row = Row { values: 0, empty_enums: 0, is_last: false };
+pub(super) fn row(bytes: &[u8], syntax: &Syntax, layout: &Layout, out: &mut Vec<u8>) -> Result<(usize, Row), Stop> {
+    let mut row = Row { values: 0, empty_enums: 0, next_id: layout.next_id, is_last: false };
     if byte_at(bytes, 0)? != b'(' {
         return Err(not_literal());
     }
     out.push(b'(');
-    let mut index = skip_space(bytes, 1)?;
+    let mut index = skip_gap(bytes, 1, syntax)?;
     while bytes[index] != b')' {
         if row.values > 0 {
             if bytes[index] != b',' {
                 return Err(not_literal());
             }
             out.push(b',');
-            index = skip_space(bytes, index + 1)?;
+            index = skip_gap(bytes, index + 1, syntax)?;
         }
-        let start = out.len();
-        index += literal(&bytes[index..], syntax, out)?;
-        match roles.get(row.values) {
+        let (start, rest, column) = (out.len(), &bytes[index..], layout.columns.get(row.values));
+        let content = column.map_or(Content::Other, |column| column.content);
+        index += if functions::is_call(rest)? {
+            functions::call(rest, syntax, content, out)?
+        } else {
+            literal(rest, syntax, content, out)?
+        };
+        if column.is_some_and(|column| column.is_auto_increment) {
+            row.next_id = assign_id(out, start, row.next_id);
+        }
+        match column.map(|column| column.role) {
             Some(Role::Generated) => {
                 out.truncate(start);
                 out.extend_from_slice(b"DEFAULT");
@@ -60,10 +69,14 @@ pub(super) fn row(bytes: &[u8], syntax: &Syntax, roles: &[Role], out: &mut Vec<u
             _ => {}
         }
         row.values += 1;
-        index = skip_space(bytes, index)?;
+        index = skip_gap(bytes, index, syntax)?;
+    }
+    if layout.omits_id {
+        out.extend((row.values > 0).then_some(b','));
+        row.next_id = assign_id(out, out.len(), row.next_id);
     }
     out.push(b')');
-    index = skip_space(bytes, index + 1)?;
+    index = skip_gap(bytes, index + 1, syntax)?;
     if bytes[index] == b',' {
         return Ok((index + 1, row));
     }
@@ -75,19 +88,45 @@ pub(super) fn row(bytes: &[u8], syntax: &Syntax, roles: &[Role], out: &mut Vec<u
     }
 }
 
+/// Replaces `out[start..]` with `next_id` if it leaves the ID to the server. Returns the ID for the next such row.
+fn assign_id(out: &mut Vec<u8>, start: usize, next_id: u64) -> u64 {
+    let value = &out[start..];
+    if value.is_empty() || value.eq_ignore_ascii_case(b"NULL") || value.eq_ignore_ascii_case(b"DEFAULT") {
+        out.truncate(start);
+        out.extend(next_id.to_string().bytes());
+        return next_id.saturating_add(1);
+    }
+    let id = str::from_utf8(value).ok().and_then(|text| text.trim_matches(['\'', '"']).parse::<u64>().ok());
+    id.map_or(next_id, |id| next_id.max(id.saturating_add(1)))
+}
+
+/// Skips white space and comments, but not the contents of version comments. The returned index is within `bytes`.
+#[inline]
+pub(super) fn skip_gap(bytes: &[u8], mut index: usize, syntax: &Syntax) -> Result<usize, Stop> {
+    loop {
+        index = skip_space(bytes, index)?;
+        let rest = &bytes[index..];
+        if !matches!(rest[0], b'#' | b'-' | b'/' | b'*') || has_prefix(rest, &syntax.delimiter)? {
+            return Ok(index);
+        }
+        let Some(length) = comment_length(rest)? else { return Ok(index) };
+        index += length;
+    }
+}
+
 /// The returned index is within `bytes`.
 #[inline]
 fn skip_space(bytes: &[u8], start: usize) -> Result<usize, Stop> {
     skip(bytes, start, |byte| byte.is_ascii_whitespace())
 }
 
-fn not_literal() -> Stop {
+pub(super) fn not_literal() -> Stop {
     Note::new("import-dump-not-literal").into()
 }
 
-fn literal(bytes: &[u8], syntax: &Syntax, out: &mut Vec<u8>) -> Result<usize, Stop> {
+pub(super) fn literal(bytes: &[u8], syntax: &Syntax, content: Content, out: &mut Vec<u8>) -> Result<usize, Stop> {
     if is_string(bytes[0], syntax) {
-        return string(bytes, syntax, syntax.charset, out);
+        return string(bytes, syntax, syntax.charset, content, out);
     }
     if bytes[0] != b'_' {
         return unquoted(bytes, out);
@@ -99,7 +138,7 @@ fn literal(bytes: &[u8], syntax: &Syntax, out: &mut Vec<u8>) -> Result<usize, St
         return Err(not_literal());
     }
     if is_string(bytes[start], syntax) {
-        return Ok(start + string(&bytes[start..], syntax, charset, out)?);
+        return Ok(start + string(&bytes[start..], syntax, charset, content, out)?);
     }
     out.extend_from_slice(charset.introducer());
     Ok(start + unquoted(&bytes[start..], out)?)
@@ -153,9 +192,13 @@ fn is_number(word: &[u8]) -> bool {
         }
 }
 
-fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, out: &mut Vec<u8>) -> Result<usize, Stop> {
+fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, content: Content, out: &mut Vec<u8>) -> Result<usize, Stop> {
     let length = quoted_length(bytes, syntax)?;
     let quoted = &bytes[..length];
+    // The bytes were decoded as text before they were written in UTF-16, in an unknown code page.
+    if syntax.charset_origin == CharsetOrigin::Utf16 && content == Content::Bytes && !quoted.is_ascii() {
+        return Err(Note::new("import-dump-utf16-binary").into());
+    }
     let is_utf8 = matches!(charset, Charset::Utf8 | Charset::Binary) && !syntax.charset.has_pairs();
     let reads_the_same = (quoted.is_ascii() || (is_utf8 && str::from_utf8(quoted).is_ok()))
         && (syntax.has_escapes || !quoted.contains(&b'\\'));
@@ -167,11 +210,15 @@ fn string(bytes: &[u8], syntax: &Syntax, charset: Charset, out: &mut Vec<u8>) ->
         return Ok(length);
     }
     if charset == Charset::Other && !quoted.is_ascii() {
-        return Err(Note::new("import-dump-encoding").into());
+        return Err(syntax.encoding_error().into());
     }
     let value = unescape(quoted, syntax)?;
-    // Older tools write binary values as ordinary strings.
-    let charset = if charset.is_well_formed(&value) { charset } else { Charset::Binary };
+    let charset = match content {
+        _ if charset.is_well_formed(&value) => charset,
+        Content::Text => return Err(syntax.encoding_error().into()),
+        // Older tools write binary values as ordinary strings.
+        _ => Charset::Binary,
+    };
     out.extend_from_slice(charset.introducer());
     out.extend_from_slice(b"x'");
     let start = out.len();

@@ -13,7 +13,8 @@ note-import-dump-directory = it is a directory, not an SQL file. The output of m
 note-import-dump-pipe = it is a pipe or a device, but a dump is read twice: it is checked before it is loaded. Save it to a file, which may be compressed
 note-import-dump-archive = it is a { $format } file. Extract the SQL file from it. That file may be compressed once, with gzip, zstd, xz or bzip2
 note-import-dump-binary = it is a binary or encrypted file, not an SQL dump. Create a dump with `mysqldump --single-transaction --routines --events --databases NAME`
-note-import-dump-utf16 = it is in UTF-16, as PowerShell writes the output of `mysqldump > FILE`. That conversion damages binary values and text outside ASCII, and cannot be reversed. Create the dump again with `mysqldump --result-file=FILE`
+note-import-dump-utf16-damaged = the file is in UTF-16, but is damaged or ends in the middle of a character. Copy or create the dump again
+note-import-dump-utf16-binary = the file is in UTF-16, as PowerShell writes the output of `mysqldump > FILE`. That conversion has damaged a binary value in this row, and cannot be reversed. Create the dump again with `mysqldump --result-file=FILE`
 note-import-dump-damaged = the compressed data is damaged or truncated: { $error }. Copy or create the dump again
 note-import-dump-changed = the file has changed while it was being imported. Wait until it is complete, and run the command again
 note-import-dump-empty = it contains no tables, views or routines of an application schema
@@ -21,7 +22,7 @@ note-import-dump-empty = it contains no tables, views or routines of an applicat
 ## Truncation
 
 note-import-dump-cut-stream = the dump is truncated: its compressed data ends early. Copy or create it again
-note-import-dump-cut-statement = the dump is truncated: it ends inside the statement or row that starts here. Copy or create it again
+note-import-dump-cut-statement = the dump is truncated: it ends inside the statement or row that starts here. Copy or create it again. If only the final semicolon of a script is missing, add it
 note-import-dump-no-trailer = the dump is truncated: it lacks the final comment “Dump completed”. Copy or create it again
 note-import-dump-no-end = the dump is truncated: it lacks the final statements that commit its transaction or restore its settings. Copy or create it again
 note-import-dump-tool-failed = the dump tool has failed, so the dump is incomplete. Fix the cause and create it again: { $message }
@@ -29,9 +30,11 @@ note-import-dump-tool-failed = the dump tool has failed, so the dump is incomple
 ## Statements
 
 note-import-dump-unsupported = `{ $statement }` is not a statement that a dump may contain. Remove it from the file, and run it yourself after the import if it is needed
-note-import-dump-not-literal = an INSERT may contain only rows of literal values, without functions, expressions or further clauses. Create the dump with mysqldump, or import the server with `--from`
+note-import-dump-not-literal = a row may contain only literals and simple functions of them, such as NOW() or UNHEX(), and no queries, variables, other expressions or additional clauses. Replace them with their values. To run an installation script unchanged, declare its schema and an account in the cluster file, and pass the script to the `mysql` client
 note-import-dump-table-query = a table definition may not contain a query, read a file or be followed by another statement. Create the dump with mysqldump, or import the server with `--from`
 note-import-dump-encoding = the text is not valid in the dump's character set, or that character set is not supported. Create the dump with `--default-character-set=utf8mb4`
+note-import-dump-undeclared-charset = the text is not UTF-8, and the file does not declare its character set. Add a first line that names it: `SET NAMES gbk;` for Simplified Chinese, `SET NAMES big5;` for Traditional Chinese, or `SET NAMES latin1;` for Western European text. Convert a file in any other character set to UTF-8
+note-import-dump-not-utf8 = the file declares UTF-8, but the text is in another character set. An editor may have saved it as GBK, for example. Convert it with `iconv -f GBK -t UTF-8`, or replace its declarations with the right one, such as `SET NAMES gbk;`
 note-import-dump-too-large = a statement or row is larger than { $limit } MiB, or lacks its closing quote or delimiter. Check the file at this line
 note-import-dump-no-table = table { $table } is not defined before it is used. The dump must contain table definitions, so create it without `--no-create-info`
 note-import-dump-no-column = table { $table } has no column { $column }. Create the dump again, without `--dump-history`
@@ -54,6 +57,14 @@ note-import-dump-lossy-charset = The dump was written in { $charset }, so the du
 note-import-dump-history = The dump contains only the current rows of these system-versioned tables, without their history: { $tables }.
 note-import-dump-assumed-utc = The dump does not state its time zone. It looks like the output of `mysqldump --compact`, so the TIMESTAMP values in these tables are read as UTC: { $tables }. If it was created with `--skip-tz-utc`, create it again without that option.
 note-import-dump-no-zone = The dump does not state its time zone, so the TIMESTAMP values in these tables are read in the zone of the cluster's database: { $tables }. If the source uses another zone, add a first line such as `SET time_zone = '+08:00';` to the dump.
+note-import-dump-utf16-text = The file is in UTF-16, as PowerShell writes the output of `mysqldump > FILE`. PowerShell garbles text outside ASCII unless the console uses the dump's character set. The first such text is “{ $sample }”. If it is garbled, create the dump again with `mysqldump --result-file=FILE`.
+note-import-dump-trigger-before-rows = The file creates INSERT triggers before the rows of these tables: { $tables }. The import loads the rows as written and fires no triggers, so their effects are missing, such as rows in other tables. If the file is a script that relies on them, pass it to the `mysql` client instead.
+
+## Findings of the check, for dumps and servers
+
+note-import-check-schema-collation = the dump does not state the default collation of these schemas, so { $collation } is derived from its tables or its server version ({ $count }): { $names }. New tables and the parameters of routines use it. To choose another, add a CREATE DATABASE statement with a COLLATE clause to the dump
+note-import-check-view-collation = views that compute text in the collation { $collation }, which is not the default of clients ({ $count }): { $names }. Comparing such a column with a string can fail with error 1267, “Illegal mix of collations”. Create these views again from the application's client after the import, or make the clients run `SET NAMES utf8mb4 COLLATE { $collation }`
+note-import-check-regexp-replacement = objects with a REGEXP_REPLACE whose replacement cannot be converted ({ $count }): { $names }. MySQL refers to a group as $1, but MariaDB as \1, and it copies $1 into the result. If the replacement can contain a dollar sign or a backslash, rewrite it after the import
 
 ## Loading
 

@@ -122,6 +122,8 @@ fn definitions_without_a_safe_conversion_are_refused() {
         ("CREATE TABLE t (a binary(16) DEFAULT (uuid_to_bin(uuid(),true)))", "function"),
         ("CREATE VIEW v AS select any_value(a) from t", "function"),
         ("CREATE PROCEDURE p() SELECT 1 MEMBER OF ('[1]')", "function"),
+        ("CREATE PROCEDURE p() SELECT regexp_replace(a, 'b', 'c', 2)", "function"),
+        ("CREATE VIEW v AS select regexp_substr(a, 'b', 1, 2) from t", "function"),
         ("CREATE PROCEDURE p() SELECT any_value(a), charset FROM t", ""),
     ] {
         assert_eq!(codes(&convert("8.0.33", create, "11.8"), Severity::Error), code, "{create}");
@@ -163,6 +165,66 @@ fn a_program_loses_the_settings_that_mariadb_lacks() {
         [codes(&plan, Severity::Error), codes(&plan, Severity::Warning)],
         ["event-time-zone", "event-scheduler"]
     );
+}
+
+#[test]
+fn a_regexp_replacement_is_converted_or_reported() {
+    for (sql_mode, replacement, expected) in [
+        ("", "'$2-$1'", Some(r"'\\2-\\1'")),
+        ("", r"_utf8mb4'\$0\n'", Some(r"'\\0\n'")),
+        ("", r"'\\$1 \\\\$1 ''茶'", Some(r"'\\$1 \\\\\\1 ''茶'")),
+        ("", "''", Some("''")),
+        ("NO_BACKSLASH_ESCAPES", r"'$1\$'", Some(r"'\1\$'")),
+        ("", "'$12'", None),
+        ("", "'${name}'", None),
+        ("", r"'\\1'", None),
+        ("", "concat('$1', b)", None),
+    ] {
+        let create = |replacement: &str| format!("PROCEDURE p() DO regexp_replace(a,'(b)(c)$',{replacement})");
+        let mut catalog = catalog("8.0.33", &format!("CREATE {}", create(replacement)));
+        catalog.schemas[0].objects[0].sql_mode = Some(sql_mode.into());
+        let plan = plan(&catalog, &target("10.11"), &Options::default());
+        assert_converted(&plan, &[&create(expected.unwrap_or(replacement))], &[]);
+        assert_eq!(codes(&plan, Severity::Warning) == "regexp-replacement", expected.is_none(), "{replacement}");
+    }
+    let view = "CREATE VIEW v AS select regexp_replace(a,'b','$1')";
+    assert_converted(&convert("11.8.10-MariaDB", view, "10.11"), &["'$1'"], &[]);
+}
+
+#[test]
+fn a_dumped_schema_without_a_collation_gets_that_of_its_tables() {
+    let (modern, unicode) = ("CHARACTER SET = utf8mb4 COLLATE = utf8mb4_0900_ai_ci", "COLLATE utf8mb4_unicode_520_ci");
+    for (version, options, expected) in [
+        ("", vec![modern], Some("utf8mb4_uca1400_nopad_ai_ci")),
+        ("8.0.33", vec![modern, unicode, unicode], Some("utf8mb4_unicode_520_ci")),
+        ("8.0.33", vec!["CHARSET=latin1", "COLLATE=utf8mb4_bin"], Some("utf8mb4_uca1400_nopad_ai_ci")),
+        ("5.7.20", vec!["DEFAULT CHARSET=utf8mb4"], Some("utf8mb4_general_ci")),
+        ("", vec![""], None),
+    ] {
+        let tables: Vec<_> = options.iter().map(|options| format!("CREATE TABLE t (a int) {options}")).collect();
+        let mut catalog = catalog(version, &tables.join(";\n\n"));
+        catalog.server.is_live = false;
+        let plan = plan(&catalog, &target("10.11"), &Options::default());
+        assert_eq!(plan.schemas[0].collation.as_deref(), expected, "{options:?}");
+        assert_eq!(codes(&plan, Severity::Conversion).contains("schema-collation"), expected.is_some());
+    }
+}
+
+#[test]
+fn views_whose_text_conflicts_with_default_clients_are_named() {
+    let computed = "select (case a when 1 then 'on' end) AS s from t";
+    for (version, collation, query, release, is_named) in [
+        ("8.0.33", "utf8mb4_0900_ai_ci", computed, "10.11", true),
+        ("8.0.33", "utf8mb4_0900_ai_ci", "select a from t union select monthname(b) from t", "10.11", true),
+        ("8.0.33", "utf8mb4_0900_ai_ci", "select a AS 'b' from t where c = 'on'", "10.11", false),
+        ("5.7.20", "utf8mb4_general_ci", computed, "10.11", false),
+        ("5.7.20", "utf8mb4_general_ci", computed, "11.8", true),
+    ] {
+        let mut catalog = catalog(version, &format!("CREATE VIEW v AS {query}"));
+        catalog.schemas[0].objects[0].collation_connection = Some(collation.into());
+        let plan = plan(&catalog, &target(release), &Options::default());
+        assert_eq!(codes(&plan, Severity::Warning) == "view-collation", is_named, "{version}: {query}");
+    }
 }
 
 #[test]

@@ -11,7 +11,8 @@ fn mysqldump_yields_definitions_as_the_server_would_show_them() {
     assert_eq!((server.flavor, server.version.as_str()), (Flavor::MySql, "8.0.36"));
     assert_eq!((schema.charset.as_deref(), schema.collation.as_deref()), (Some("utf8mb4"), Some("utf8mb4_0900_ai_ci")));
     let table = &MYSQLDUMP[MYSQLDUMP.find("CREATE TABLE").unwrap()..MYSQLDUMP.find(";\n\nLOCK").unwrap()];
-    assert_eq!(schema.tables.iter().map(|table| table.create.as_str()).collect::<Vec<_>>(), [table]);
+    let words = |sql| crate::lexer::code(sql).iter().map(|token| token.text).collect::<Vec<_>>();
+    assert_eq!(schema.tables.iter().map(|table| words(&table.create)).collect::<Vec<_>>(), [words(table)]);
     let objects = schema
         .objects
         .iter()
@@ -127,7 +128,9 @@ fn other_statements_are_refused_with_their_line() {
         ("CREATE FUNCTION f RETURNS STRING SONAME 'f.so';", "unsupported"),
         ("CREATE TABLE u LIKE t;", "unsupported"),
         ("CREATE TABLE u (LIKE t);", "unsupported"),
-        ("CREATE TABLE u (a int /*!99999 COMMENT '*/' */);", "unsupported"),
+        ("CREATE INDEX i ON t (a), b int;", "unsupported"),
+        ("CREATE INDEX i ON t ((SELECT 1));", "table-query"),
+        ("CREATE INDEX i ON u (a);", "no-table"),
         ("ALTER TABLE t ADD COLUMN b int;", "unsupported"),
         ("ALTER TABLE t RENAME TO u;", "unsupported"),
         ("INSERT INTO t SELECT 1;", "unsupported"),

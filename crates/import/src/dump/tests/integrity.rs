@@ -13,7 +13,7 @@ const TRUNCATED: [&str; 4] = ["cut-stream", "cut-statement", "no-trailer", "no-e
 type Compress = fn(&[u8]) -> io::Result<Vec<u8>>;
 
 /// Each half of the text is a stream of its own, as parallel compressors write them.
-fn compressed(text: &[u8]) -> [Vec<u8>; 4] {
+pub(super) fn compressed(text: &[u8]) -> [Vec<u8>; 4] {
     let formats: [Compress; 4] = [
         |text| {
             let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
@@ -52,12 +52,10 @@ fn compression_is_recognized_and_must_be_complete() {
 
 #[test]
 fn files_of_other_kinds_are_named() {
-    let utf16 = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
     let tar = [b"dump.sql".as_slice(), &[0; 249], b"ustar"].concat();
     let [compressed_tar, ..] = compressed(&tar);
     for (file, problem) in [
-        (utf16("\u{feff}-- MySQL dump"), "utf16"),
-        (utf16("-- MySQL dump"), "utf16"),
+        (b"\xff\xfe\0\0-\0\0\0".to_vec(), "binary"),
         (b"PK\x03\x04".to_vec(), "archive"),
         (tar, "archive"),
         (compressed_tar, "archive"),
@@ -94,7 +92,7 @@ fn a_complete_dump_does_not_hide_a_truncated_one_before_it() {
 }
 
 /// Returns its bytes in pieces of the given sizes.
-struct Chunked<'a, I>(&'a [u8], I);
+pub(super) struct Chunked<'a, I>(pub &'a [u8], pub I);
 
 impl<I: Iterator<Item = usize>> Read for Chunked<'_, I> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {

@@ -1,8 +1,10 @@
 //! Dumps in the formats of the common tools, and files that must be refused.
 
 mod definitions;
+mod encodings;
 mod integrity;
 mod rows;
+mod scripts;
 
 use wire::database::import::Batch;
 

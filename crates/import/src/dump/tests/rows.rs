@@ -51,7 +51,7 @@ fn literals_keep_their_bytes_and_their_character_set() {
 }
 
 #[test]
-fn anything_but_a_literal_is_refused() {
+fn anything_but_literals_and_known_functions_is_refused() {
     for value in [
         "LOAD_FILE('x')",
         "(SELECT 1)",
@@ -64,7 +64,24 @@ fn anything_but_a_literal_is_refused() {
         "x'zz'",
         "'a' 'b'",
         "1,",
-        "1 /*!, 2 */",
+        "1 /*! + 2 */",
+        "user()",
+        "sleep(1)",
+        "UNHEX(LOAD_FILE('x'))",
+        "CONCAT((SELECT 1))",
+        "CONCAT(a)",
+        "CONCAT(@a)",
+        "CONCAT('a',)",
+        "shop.now()",
+        "`now`()",
+        "now() + sleep(1)",
+        "now() - INTERVAL sleep(1) DAY",
+        "now(1, 2)",
+        "CONV('1', 2, 10) + 0 + sleep(1)",
+        "CAST(1 AS CHAR)",
+        "ST_GeomFromText('POINT(1 2)', ST_SRID(user()))",
+        "ST_GeomFromText('POINT(1 2)', 4326, 'axis-order=long-lat')",
+        &format!("{}'a'{}", "md5(".repeat(9), ")".repeat(9)),
         "_other 'a'",
         "_binary user()",
         "1) ON DUPLICATE KEY UPDATE a = (2",

@@ -1,0 +1,97 @@
+//! Installation scripts, and the exports of Adminer and Navicat.
+
+use wire::database::import::Flavor;
+
+use super::*;
+use crate::dump::read_with_window;
+
+#[test]
+fn known_functions_are_rebuilt() {
+    for (data_type, value, expected) in [
+        ("bit", "CONV('1', 2, 10) + 0", "CAST(CONV('1',2,10) AS UNSIGNED)"),
+        ("bit", "CONVERT(b'1', UNSIGNED)", "CAST(b'1' AS UNSIGNED)"),
+        ("blob", "unhex ( '00FF' /* x */ )", "UNHEX('00FF')"),
+        ("text", "md5(concat('a', \"b\"))", "MD5(CONCAT('a',\"b\"))"),
+        ("text", "CONVERT(0x41 using utf8)", "CONVERT(0x41 USING utf8)"),
+        ("json", "CAST('[]' AS JSON)", "'[]'"),
+        ("datetime", "sysdate()", "SYSDATE()"),
+        ("datetime", "current_timestamp - interval -1 day", "CURRENT_TIMESTAMP-INTERVAL -1 DAY"),
+        ("date", "date_add(now(3), interval 1 year)", "DATE(DATE_ADD(NOW(3),INTERVAL 1 YEAR))"),
+        ("point", "ST_GeomFromText(NULL, 4326)", "ST_GeomFromText(NULL,4326)"),
+        ("point", "GeomFromText('POINT(1 2)', SRID(a))", "IFNULL(ST_GeomFromText('POINT(1 2)'),'invalid')"),
+        (
+            "geometry",
+            "ST_GeomFromText('GEOMETRYCOLLECTION(MULTIPOINT((1 2),(3 4)),POINT(5 6))')",
+            "IFNULL(ST_GeomFromText('GEOMETRYCOLLECTION(MULTIPOINT( 1 2 , 3 4 ),POINT(5 6))'),'invalid')",
+        ),
+    ] {
+        let file = format!("CREATE TABLE t (a {data_type}); INSERT INTO t VALUES ({value});");
+        for window in 1..file.len() {
+            let mut batches = Vec::new();
+            read_with_window(&mut file.as_bytes(), &shop(), &mut |batch| batches.push(batch), window).unwrap();
+            assert_eq!(values(&batches[0]), format!("({expected})"));
+        }
+    }
+}
+
+#[test]
+fn comments_and_later_statements_complete_a_table() {
+    let (summary, batches) = accepted(
+        "CREATE TABLE t (a int, /*!50705 p point,*/ value int) COMMENT 'old';
+         CREATE UNIQUE INDEX i USING BTREE ON shop.t (a, value DESC) COMMENT 'x' ALGORITHM = INPLACE;
+         create index j on t(value); ALTER TABLE t COMMENT 'new';
+         INSERT INTO t (a, p, value) VALUE -- it's the first
+         (1, /*!50705 0x00,*/-2), # (9,9,9),
+         /* ; */ (3, NULL, 4 /*!999999 , 5 */);
+         INSERT INTO t (a, p, value) VALUES (5, NULL, 6);",
+    );
+    let create = summary.catalog.schemas[0].tables[0].create.split_whitespace().collect::<Vec<_>>().join(" ");
+    let keys = "UNIQUE KEY `i` (a, value DESC) COMMENT 'x', KEY `j` (value)";
+    assert_eq!(create, format!("CREATE TABLE `t` ( a int, p point, value int, {keys} ) COMMENT='new'"));
+    assert_eq!(batches.iter().map(values).collect::<Vec<_>>(), ["(1,0x00,-2),(3,NULL,4)", "(5,NULL,6)"]);
+}
+
+#[test]
+fn rows_after_an_insert_trigger_cause_a_warning() {
+    let trigger = |event: &str| format!("CREATE TRIGGER g AFTER {event} FOR EACH ROW INSERT INTO u VALUES (1);");
+    let rows = "INSERT INTO t VALUES (1);";
+    for (script, is_reported) in [
+        (trigger("INSERT ON t") + rows, true),
+        (format!("{rows}{}{rows}", trigger("INSERT ON shop.`T`")), true),
+        (format!("{rows}{}", trigger("INSERT ON t")), false),
+        (trigger("INSERT ON t") + "DROP TRIGGER g;" + rows, false),
+        (trigger("UPDATE ON t") + rows, false),
+        (trigger("INSERT ON u") + rows, false),
+    ] {
+        let (summary, _) = accepted(format!("CREATE TABLE t (a int); CREATE TABLE u (a int); {script}"));
+        assert_eq!(warnings(&summary).contains(&"trigger-before-rows".to_owned()), is_reported, "{script}");
+    }
+}
+
+#[test]
+fn omitted_ids_are_assigned_in_the_order_of_the_file() {
+    let (_, batches) = accepted(
+        "CREATE TABLE t (id int AUTO_INCREMENT KEY, a int) AUTO_INCREMENT 5;
+         INSERT t VALUES (null, 1), ('10', 2), (0, 3), (DEFAULT, 4); INSERT t (a) VALUES (5); INSERT t () VALUES ();
+         ALTER TABLE t AUTO_INCREMENT = 20; INSERT t (id) VALUES (NULL);",
+    );
+    assert_eq!(
+        batches.iter().map(values).collect::<Vec<_>>(),
+        ["(5,1),('10',2),(0,3),(11,4)", "(5,12)", "(13)", "(20)"]
+    );
+    assert_eq!(batches[1].head.columns, ["a", "id"]);
+}
+
+#[test]
+fn headers_reveal_the_server() {
+    for (header, flavor, version) in [
+        ("-- Adminer 4.8.1 MySQL 8.0.33 dump", Flavor::MySql, "8.0.33"),
+        ("-- Adminer 4.2.5 MySQL dump", Flavor::MySql, ""),
+        ("/*\n Navicat\n Source Server Version : 50720\n*/", Flavor::MySql, "5.7.20"),
+        ("/*\n Navicat\n Source Server Version : 101119 (10.11.19)\n*/", Flavor::MariaDb, "10.11.19-MariaDB"),
+        ("/*\nSQLyog Ultimate v12.08\nMySQL - 8.0.33 : Database - shop\n*/", Flavor::MySql, "8.0.33"),
+    ] {
+        let server = accepted(format!("{header}\nCREATE TABLE t (a int);")).0.catalog.server;
+        assert_eq!((server.flavor, server.version.as_str()), (flavor, version));
+    }
+}
