@@ -20,6 +20,7 @@ const CONSTRAINTS: [&str; 11] = [
     "PERIOD FOR",
 ];
 
+const ALTERABLE_OPTIONS: [&str; 3] = ["AUTO_INCREMENT", "COMMENT", "ENGINE"];
 const SPATIAL_TYPES: [&str; 5] = ["geometry", "point", "linestring", "polygon", "collection"];
 
 /// How the values of a column are treated.
@@ -121,14 +122,11 @@ impl Definition {
                 let new = changed.1.clone()?;
                 let is_same = |old: &Column| old.name == new.name && old.role == new.role;
                 *self.items.iter_mut().find(|(_, old)| old.as_ref().is_some_and(is_same))? = changed;
-            } else if clause.eat_any(&["AUTO_INCREMENT =", "AUTO_INCREMENT"]) {
-                let next: u64 = clause.name()?.parse().ok()?;
-                self.options = format!("AUTO_INCREMENT={next} {}", without_option(&self.options, "AUTO_INCREMENT"));
-            } else if clause.eat_any(&["COMMENT =", "COMMENT"]) {
-                let comment = clause.token().filter(|token| token.kind == Kind::Text && clause.0.is_empty())?;
-                self.options = format!("COMMENT={} {}", comment.text, without_option(&self.options, "COMMENT"));
             } else {
-                return None;
+                let name = ALTERABLE_OPTIONS.into_iter().find(|name| clause.eat(name))?;
+                clause.eat("=");
+                let value = clause.token().filter(|value| value.kind != Kind::Symbol && clause.0.is_empty())?;
+                self.options = format!("{name}={} {}", value.text, without_option(&self.options, name));
             }
         }
         Some(())

@@ -37,9 +37,9 @@ fn known_functions_are_rebuilt() {
 #[test]
 fn comments_and_later_statements_complete_a_table() {
     let (summary, batches) = accepted(
-        "CREATE TABLE t (a int, /*!50705 p point,*/ value int) COMMENT 'old';
+        "CREATE TABLE t (a int, /*!50705 p point,*/ value int) COMMENT 'old' ENGINE = MyISAM;
          CREATE UNIQUE INDEX i USING BTREE ON shop.t (a, value DESC) COMMENT 'x' ALGORITHM = INPLACE;
-         create index j on t(value); ALTER TABLE t COMMENT 'new';
+         create index j on t(value); ALTER TABLE t COMMENT 'new'; /*!50610 ALTER TABLE t engine=InnoDB */;
          INSERT INTO t (a, p, value) VALUE -- it's the first
          (1, /*!50705 0x00,*/-2), # (9,9,9),
          /* ; */ (3, NULL, 4 /*!999999 , 5 */);
@@ -47,7 +47,7 @@ fn comments_and_later_statements_complete_a_table() {
     );
     let create = summary.catalog.schemas[0].tables[0].create.split_whitespace().collect::<Vec<_>>().join(" ");
     let keys = "UNIQUE KEY `i` (a, value DESC) COMMENT 'x', KEY `j` (value)";
-    assert_eq!(create, format!("CREATE TABLE `t` ( a int, p point, value int, {keys} ) COMMENT='new'"));
+    assert_eq!(create, format!("CREATE TABLE `t` ( a int, p point, value int, {keys} ) ENGINE=InnoDB COMMENT='new'"));
     assert_eq!(batches.iter().map(values).collect::<Vec<_>>(), ["(1,0x00,-2),(3,NULL,4)", "(5,NULL,6)"]);
 }
 
