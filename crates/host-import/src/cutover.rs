@@ -1,5 +1,7 @@
 //! The cutover: verifies while the source still runs, so that the pause covers only what has changed since.
 
+mod manual;
+
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -70,7 +72,7 @@ impl Run<'_> {
         // MariaDB's sessions are about to be ended.
         self.monitor = None;
         let mut admin = source::open_short(server)?;
-        freeze::require_standalone(&mut admin)?;
+        let peers = freeze::require_standalone(&mut admin)?;
         freeze::freeze(&mut admin)?;
         // While the source accepts writes, every commit is briefly prepared.
         freeze::require_no_prepared(&mut admin)?;
@@ -103,7 +105,15 @@ impl Run<'_> {
         if !settings.can_persist() {
             self.job.status.outcome.notes.push(Note::new("import-job-freeze-not-persistent"));
         }
+        self.note_peers(&peers);
         self.enter(Phase::Publishing)
+    }
+
+    /// The source has replicated from these servers, and the cutover does not stop their writes.
+    fn note_peers(&mut self, peers: &[String]) {
+        let (notes, note) = (&mut self.job.status.outcome.notes, Note::new("import-job-writable-peer"));
+        notes.retain(|earlier| earlier.code != note.code);
+        notes.extend((!peers.is_empty()).then(|| note.with("peers", peers.join(", "))));
     }
 
     /// The followed tables that are compared once more: all on request, and otherwise the changed ones that fit the budget.
@@ -133,6 +143,9 @@ impl Run<'_> {
         }
         if matches!(self.job.order, Some(Order::Cutover { .. })) && self.was_source_written() {
             self.job.status.outcome.notes.push(Note::new("import-job-written-after-cutover"));
+        }
+        if matches!(self.job.order, Some(Order::ManualCutover { .. })) {
+            self.job.status.outcome.notes.push(Note::new("import-job-still-writable"));
         }
         if self.job.order == Some(Order::Publish) && !self.job.has_no_cutover() {
             self.job.status.outcome.notes.push(Note::new("import-job-without-cutover"));

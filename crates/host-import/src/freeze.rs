@@ -8,7 +8,7 @@ use host_database::mariadb::{Session, Trouble};
 use host_system::Error;
 use wire::Note;
 
-use crate::source;
+use crate::source::{self, Channel};
 
 /// For open commits and table locks, and for ended sessions to roll back.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -73,25 +73,22 @@ fn cannot_freeze(trouble: Trouble) -> Error {
     }
 }
 
-/// Refuses a source that receives writes from other servers, because those ignore `read_only`.
-pub(crate) fn require_standalone(session: &mut Session) -> Result<(), Error> {
-    let forms = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
-    // Only a form that this server does not know is skipped. A missing privilege must not hide a running channel.
-    let mut answers = forms.iter().map(|form| session.named(form));
-    let answer = answers.find(|answer| !matches!(answer, Err(Trouble::Refused(why)) if why.starts_with("1064 ")));
-    let channels = answer.transpose().map_err(cannot_freeze)?.unwrap_or_default();
-    let is_running = |(name, value): (&String, &String)| {
-        (name.ends_with("_io_running") || name.ends_with("_sql_running")) && value != "No"
-    };
-    if channels.iter().flatten().any(is_running) {
+/// Refuses a source that receives writes from other servers, because those ignore `read_only`, or that lacks writes which
+/// it has received. Returns the servers of its stopped channels.
+pub(crate) fn require_standalone(session: &mut Session) -> Result<Vec<String>, Error> {
+    let channels = Channel::read_all(session).map_err(cannot_freeze)?;
+    if channels.iter().any(Channel::is_running) {
         return Err(Error::Noted(Note::new("import-job-source-replicates")));
+    }
+    if let Some(channel) = channels.iter().find(|channel| channel.is_behind()) {
+        return Err(Error::Noted(Note::new("import-job-source-behind").with("peer", channel.peer())));
     }
     let galera = session.status("wsrep\\_cluster\\_size").map_err(source::error)?;
     let group = session.first::<u64>("SELECT COUNT(*) FROM performance_schema.replication_group_members");
     if galera.values().filter_map(|size| size.parse().ok()).chain(group.ok().flatten()).any(|members| members > 1) {
         return Err(Error::Noted(Note::new("import-job-source-clustered")));
     }
-    Ok(())
+    Ok(channels.iter().map(Channel::peer).collect())
 }
 
 /// Returns once no further commit is possible. It can be repeated.
@@ -108,12 +105,27 @@ pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
 
 /// Refuses a stopped source with a prepared XA transaction, because `XA COMMIT` ignores `read_only`.
 pub(crate) fn require_no_prepared(session: &mut Session) -> Result<(), Error> {
-    // On MySQL 8, `XA RECOVER` would need a privilege of its own. The report quotes statements, which need not be UTF-8.
-    let reports: Vec<(Vec<u8>, Vec<u8>, Vec<u8>)> = session.rows("SHOW ENGINE INNODB STATUS").map_err(cannot_freeze)?;
-    if reports.iter().any(|(_, _, report)| lists_prepared(&String::from_utf8_lossy(report))) {
+    // On MySQL 8, `XA RECOVER` would need a privilege of its own.
+    if lists_prepared(&engine_report(session).map_err(cannot_freeze)?) {
         return Err(Error::Noted(Note::new("import-job-source-prepared")));
     }
     Ok(())
+}
+
+/// The age of the oldest transaction that has changed rows; zero if there is none.
+pub(crate) fn oldest_uncommitted_seconds(session: &mut Session) -> Result<u64, Error> {
+    Ok(uncommitted_ages(&engine_report(session).map_err(source::error)?).max().unwrap_or(0))
+}
+
+fn engine_report(session: &mut Session) -> Result<String, Trouble> {
+    // The report quotes statements, which need not be UTF-8.
+    let reports: Vec<(Vec<u8>, Vec<u8>, Vec<u8>)> = session.rows("SHOW ENGINE INNODB STATUS")?;
+    Ok(reports.iter().map(|(_, _, report)| String::from_utf8_lossy(report)).collect())
+}
+
+fn uncommitted_ages(report: &str) -> impl Iterator<Item = u64> {
+    let writers = report.split("\n---TRANSACTION ").skip(1).filter(|entry| entry.contains(", undo log entries "));
+    writers.filter_map(|entry| entry.split_once(" sec")?.0.rsplit(' ').next()?.parse().ok())
 }
 
 fn lists_prepared(report: &str) -> bool {
@@ -171,6 +183,15 @@ mod tests {
         ] {
             assert_eq!(lists_prepared(report), expected, "{report}");
         }
+    }
+
+    #[test]
+    fn only_transactions_with_changes_count_as_uncommitted() {
+        let report = "LIST:\n---TRANSACTION 4221, not started\n0 lock struct(s), heap size 1128, 0 row lock(s)\n\
+             ---TRANSACTION 539, ACTIVE 90 sec\n2 lock struct(s), heap size 1128, 1 row lock(s)\n\
+             ---TRANSACTION 540, ACTIVE 7 sec\n1 lock struct(s), heap size 1128, 0 row lock(s), undo log entries 1\n\
+             ---TRANSACTION 541, ACTIVE (PREPARED) 12 sec recovered trx\n1 lock struct(s), undo log entries 3\n";
+        assert_eq!(uncommitted_ages(report).collect::<Vec<_>>(), [7, 12]);
     }
 
     #[test]

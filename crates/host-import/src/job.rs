@@ -19,6 +19,8 @@ pub(crate) struct Job {
     pub is_called_off: bool,
     /// Set before writes on the source are stopped.
     pub freeze: Option<Freeze>,
+    /// Set by `Order::Verify` for the next manual cutover: all tables were compared, and these must be compared again.
+    pub verified: Option<BTreeSet<TableId>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,22 +41,25 @@ impl Job {
 
     /// The job after an order; `None` if the order is already being carried out.
     pub fn ordered(&self, order: Order) -> Result<Option<Self>, Note> {
+        use Order::{Cutover, ManualCutover, Verify};
         use Phase::{Aborted, Aborting, Copying, CuttingOver, Done, Following, Publishing, Verifying};
         let mut next = self.clone();
+        next.verified.take_if(|_| !matches!(order, ManualCutover { .. }));
         match (order, self.status.phase) {
             (Order::Retry, _) if self.status.has_failed => {}
             (Order::Retry, _)
             | (Order::Abort, Aborting | Aborted)
-            | (Order::Cutover { .. } | Order::Publish, Publishing | Done)
-            | (Order::Cutover { .. }, Verifying | CuttingOver) => return Ok(None),
+            | (Cutover { .. } | Verify | ManualCutover { .. } | Order::Publish, Publishing | Done)
+            | (Cutover { .. } | Verify | ManualCutover { .. }, Verifying | CuttingOver) => return Ok(None),
             (Order::Abort, Publishing | Done) => return Err(Note::new("import-job-too-late")),
             (Order::Abort, _) => (next.status.phase, next.order) = (Aborting, None),
             (_, Aborting | Aborted) => return Err(Note::new("import-job-aborted")),
             (Order::Publish, _) if !self.is_complete => return Err(Note::new("import-job-incomplete")),
             (Order::Publish, _) => (next.status.phase, next.order) = (Publishing, Some(order)),
-            (Order::Cutover { .. }, _) if self.has_no_cutover() => return Err(Note::new("import-job-no-cutover")),
-            (Order::Cutover { .. }, Copying) => return Err(Note::new("import-job-still-copying")),
-            (Order::Cutover { .. }, Following) => (next.status.phase, next.order) = (Verifying, Some(order)),
+            // The remaining orders belong to a cutover.
+            _ if self.has_no_cutover() => return Err(Note::new("import-job-no-cutover")),
+            (_, Copying) => return Err(Note::new("import-job-still-copying")),
+            (_, Following) => (next.status.phase, next.order) = (Verifying, Some(order)),
         }
         (next.status.error, next.status.has_failed, next.is_called_off) = (None, false, false);
         Ok(Some(next))
@@ -95,6 +100,9 @@ mod tests {
             (Following, false, CUTOVER, Ok(Some(Verifying))),
             (CuttingOver, true, CUTOVER, Ok(None)),
             (Copying, false, CUTOVER, Err("import-job-still-copying")),
+            (Following, true, Order::Verify, Ok(Some(Verifying))),
+            (Following, true, Order::ManualCutover { verify_all: false }, Ok(Some(Verifying))),
+            (Copying, false, Order::Verify, Err("import-job-still-copying")),
             (Aborting, true, CUTOVER, Err("import-job-aborted")),
             (Following, true, Order::Publish, Ok(Some(Publishing))),
             (Following, false, Order::Publish, Err("import-job-incomplete")),
@@ -106,6 +114,16 @@ mod tests {
             let result = job(phase, is_complete).ordered(order);
             let result = result.map(|next| next.map(|job| job.status.phase)).map_err(|note| note.code);
             assert_eq!(result, expected.map_err(str::to_owned), "{order:?} in {phase:?}");
+        }
+    }
+
+    #[test]
+    fn a_verification_counts_only_for_the_manual_cutover_that_follows_it() {
+        let verified = Job { verified: Some(BTreeSet::new()), ..job(Following, true) };
+        for (order, expected) in
+            [(Order::ManualCutover { verify_all: false }, true), (Order::Verify, false), (CUTOVER, false)]
+        {
+            assert_eq!(verified.ordered(order).unwrap().unwrap().verified.is_some(), expected, "{order:?}");
         }
     }
 

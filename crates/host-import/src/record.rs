@@ -132,8 +132,11 @@ pub(crate) struct Cursor {
 
 /// The current or the last import.
 pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
-    let Some(Row { value: Job { mut status, order, freeze, .. }, .. }) = read(session, JOB)? else { return Ok(None) };
+    let Some(Row { value: Job { mut status, order, freeze, is_called_off, .. }, .. }) = read(session, JOB)? else {
+        return Ok(None);
+    };
     (status.has_order, status.is_source_stopped) = (order.is_some(), freeze.is_some());
+    status.is_cutover_cancelled = is_called_off && freeze.is_none();
     status.position = value::<Option<Cursor>>(session, POSITION)?.map(|cursor| cursor.position);
     // While the source fails, stale tables are as outdated as deferred ones, and `--source-lost` must show that.
     if status.error.is_some() && status.phase == Phase::Following {

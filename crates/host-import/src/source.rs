@@ -1,7 +1,10 @@
 //! The server that is imported: sessions, binary log positions and consistent snapshots.
 
-use std::thread::sleep;
-use std::time::{Duration, Instant};
+mod channels;
+mod lock;
+mod snapshot;
+
+use std::time::Duration;
 
 use host_database::mariadb::external::{Limits, connect_within};
 use host_database::mariadb::{Session, Trouble};
@@ -10,10 +13,13 @@ use wire::database::external::ExternalServer;
 use wire::database::import::Position;
 use wire::{ExternalTrouble, Note};
 
+pub(crate) use self::channels::Channel;
+pub(crate) use self::snapshot::Snapshot;
 use crate::record::Cursor;
 use crate::target::PACKET;
 
 pub(crate) const UNREACHABLE: &str = "import-job-source-unreachable";
+pub(crate) const BUSY: &str = "import-job-source-busy";
 /// A table without a primary key is compared in one query. TCP keepalive notices a lost host earlier.
 const LONG: Duration = Duration::from_secs(24 * 3600);
 const SHORT: Duration = Duration::from_secs(20);
@@ -28,10 +34,6 @@ const OPTIONAL_SETTINGS: [&str; 5] = [
     "SET SESSION information_schema_stats_expiry = 0",
     "SET SESSION show_gipk_in_create_table_and_information_schema = 1",
 ];
-/// The source's writers wait behind a global read lock that is itself waiting for a long query.
-const LOCK_WAIT_SECONDS: u32 = 1;
-const LOCK_ATTEMPTS: u32 = 10;
-const LOCK_PAUSE: Duration = Duration::from_secs(3);
 
 /// A session for long queries.
 pub(crate) fn open(server: &ExternalServer) -> Result<Session, Error> {
@@ -101,50 +103,6 @@ fn position(session: &mut Session) -> Result<Option<Position>, Error> {
         .and_then(|row| Some(Position { file: row.get("file")?.clone(), offset: row.get("position")?.parse().ok()? })))
 }
 
-/// Blocks all commits on the source until the session ends or unlocks.
-fn lock(session: &mut Session) -> Result<(), Error> {
-    session.change(&format!("SET SESSION lock_wait_timeout = {LOCK_WAIT_SECONDS}")).map_err(error)?;
-    for _ in 0..LOCK_ATTEMPTS {
-        match session.change("FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK") {
-            Ok(_) => return Ok(()),
-            Err(Trouble::Refused(why)) if why.starts_with("1205 ") => sleep(LOCK_PAUSE),
-            Err(trouble) => return Err(error(trouble)),
-        }
-    }
-    Err(Error::Noted(Note::new("import-job-source-busy")))
-}
-
-/// Sessions that all see the same state of the transactional tables.
-pub(crate) struct Snapshot {
-    pub sessions: Vec<Session>,
-    /// Only if it was asked for.
-    pub cursor: Option<Cursor>,
-    pub taken: Instant,
-}
-
-impl Snapshot {
-    /// Locks the source for a moment. An account that may not lock it gets one session and no position.
-    pub fn take(server: &ExternalServer, jobs: usize, with_position: bool) -> Result<Self, Error> {
-        let mut sessions = open_all(server, jobs)?;
-        let mut holder = open_short(server)?;
-        match lock(&mut holder) {
-            Ok(()) => {}
-            Err(error) if !with_position && error.note().code != UNREACHABLE => sessions.truncate(1),
-            Err(error) => return Err(error),
-        }
-        sessions.iter_mut().try_for_each(begin)?;
-        let cursor = if with_position { cursor(&mut holder)? } else { None };
-        // Fails if the lock was lost together with the session.
-        holder.change("UNLOCK TABLES").map_err(error)?;
-        Ok(Self { sessions, cursor, taken: Instant::now() })
-    }
-}
-
 pub(crate) fn open_all(server: &ExternalServer, jobs: usize) -> Result<Vec<Session>, Error> {
     (0..jobs).map(|_| open(server)).collect()
-}
-
-fn begin(session: &mut Session) -> Result<(), Error> {
-    session.change("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ").map_err(error)?;
-    session.change("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY").map(drop).map_err(error)
 }

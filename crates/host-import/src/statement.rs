@@ -17,6 +17,11 @@ pub(crate) enum Effect {
 
 const HARMLESS: [&str; 7] = ["BEGIN", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "ANALYZE"];
 const DEFINITIONS: [&str; 7] = ["CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "OPTIMIZE", "REPAIR"];
+/// A longer statement is no heartbeat.
+const MAX_TOKENS: usize = 500;
+/// The words that may precede a parenthesis in a heartbeat. Any other one could be a stored function.
+const BUILT_IN: [&str; 10] =
+    ["VALUES", "VALUE", "WHERE", "AND", "OR", "IN", "NOW", "CURRENT_TIMESTAMP", "UTC_TIMESTAMP", "UNIX_TIMESTAMP"];
 
 pub(crate) fn effect(statement: &[u8], default_schema: &str, plan: &Plan) -> Effect {
     // In another character set, names cannot be matched.
@@ -26,7 +31,13 @@ pub(crate) fn effect(statement: &[u8], default_schema: &str, plan: &Plan) -> Eff
     let second_is = |words: &[&str]| code.clone().next().is_some_and(|second| is_any(&second, words));
     if first.is("COMMIT") {
         Effect::Commit
-    } else if is_any(&first, &HARMLESS) || (first.is("SET") && second_is(&["PASSWORD", "DEFAULT"])) {
+    } else if first.is("SET") && second_is(&["STATEMENT"]) {
+        let rest = code.find(|token| token.is("FOR")).map(|token| &statement[token.end()..]);
+        rest.map_or(Effect::AllTables, |rest| effect(rest.as_bytes(), default_schema, plan))
+    } else if is_any(&first, &HARMLESS)
+        || (first.is("SET") && second_is(&["PASSWORD", "DEFAULT"]))
+        || changes_only_system_table(&first, code.clone(), default_schema)
+    {
         Effect::None
     } else if is_any(&first, &DEFINITIONS) {
         let drops_schema = code.clone().take(3).any(|token| is_any(&token, &["DATABASE", "SCHEMA"]));
@@ -42,6 +53,33 @@ pub(crate) fn effect(statement: &[u8], default_schema: &str, plan: &Plan) -> Eff
     }
 }
 
+/// Managed servers log their heartbeats as statements on tables in `mysql`, where no trigger can exist.
+fn changes_only_system_table<'s>(
+    verb: &Token<'_>,
+    code: impl Iterator<Item = Token<'s>>,
+    default_schema: &str,
+) -> bool {
+    if !is_any(verb, &["INSERT", "REPLACE", "UPDATE", "DELETE"]) {
+        return false;
+    }
+    let code: Vec<_> = code.skip_while(|token| is_any(token, &["IGNORE", "INTO", "FROM"])).take(MAX_TOKENS).collect();
+    let rest = match code.as_slice() {
+        _ if code.len() == MAX_TOKENS => return false,
+        [schema, dot, _, rest @ ..] if dot.is(".") && schema.name().is_some_and(|name| name == "mysql") => rest,
+        [_, rest @ ..] if default_schema == "mysql" => rest,
+        _ => return false,
+    };
+    let has_one_table = rest.first().is_none_or(|next| is_any(next, &["(", "VALUES", "VALUE", "SET", "WHERE"]));
+    let is_call = |(index, token): (usize, &Token<'_>)| {
+        let is_built_in = is_any(token, &BUILT_IN) && !rest[..index].last().is_some_and(|before| before.is("."));
+        token.name().is_some() && !is_built_in && rest.get(index + 1).is_some_and(|next| next.is("("))
+    };
+    // A subquery can call a function through a view.
+    has_one_table
+        && !rest.iter().any(|token| is_any(token, &["SELECT", "TABLE"]))
+        && !rest.iter().enumerate().any(is_call)
+}
+
 fn is_any(token: &Token<'_>, words: &[&str]) -> bool {
     words.iter().any(|word| token.is(word))
 }
@@ -51,6 +89,8 @@ mod tests {
     use import::{PlannedSchema, PlannedTable};
 
     use super::*;
+
+    const HEARTBEAT: &str = "INSERT INTO mysql.rds_heartbeat2(id, value) values (1,1624790516970) ON DUPLICATE KEY UPDATE value = 1624790516970";
 
     #[test]
     fn a_statement_makes_every_table_stale_that_it_may_have_changed() {
@@ -73,6 +113,17 @@ mod tests {
             ("DROP DATABASE shop", "", tables(&["orders", "用户"])),
             ("UPDATE other.counters SET n = 1", "other", Effect::AllTables),
             ("SET STATEMENT sql_mode = '' FOR DELETE FROM a", "", Effect::AllTables),
+            ("SET STATEMENT max_statement_time=60 FOR TRUNCATE orders", "shop", tables(&["orders"])),
+            (HEARTBEAT, "shop", Effect::None),
+            (&format!("SET STATEMENT max_statement_time=60 FOR {HEARTBEAT}"), "", Effect::None),
+            ("DELETE FROM rds_sysinfo where name = 'innodb_txn_key'", "mysql", Effect::None),
+            ("/* mark */ UPDATE `mysql`.`ha_health_check` SET id = UNIX_TIMESTAMP()", "", Effect::None),
+            ("UPDATE shop.orders SET n = 1", "mysql", Effect::AllTables),
+            ("UPDATE mysql.beat, orders SET n = 1", "shop", Effect::AllTables),
+            ("DELETE FROM mysql.beat USING mysql.beat JOIN orders", "shop", Effect::AllTables),
+            ("INSERT INTO mysql.beat VALUES (sell(1))", "shop", Effect::AllTables),
+            ("INSERT INTO mysql.beat VALUES (shop.now())", "", Effect::AllTables),
+            ("INSERT INTO mysql.beat (id) SELECT id FROM shop.sold", "", Effect::AllTables),
             ("ROLLBACK TO `s1`", "shop", Effect::AllTables),
             ("XA COMMIT X'61',X'',1", "", Effect::AllTables),
         ] {

@@ -10,14 +10,14 @@ use host_system::Error;
 use import::Plan;
 use wire::Note;
 use wire::database::external::ExternalServer;
-use wire::database::import::{Phase, TableId};
+use wire::database::import::{Order, Phase, TableId};
 
 use crate::control::{Control, INTERRUPTED};
 use crate::follow::Follower;
 use crate::job::Job;
 use crate::lease::{Lease, Observer};
 use crate::record::{self, Cursor, JOB, LEASE, PLAN, POSITION, STALE};
-use crate::source::UNREACHABLE;
+use crate::source::{BUSY, UNREACHABLE};
 use crate::staging::Staging;
 use crate::target::{self, NOT_WRITER, Target};
 use crate::{publish, unit};
@@ -25,9 +25,9 @@ use crate::{publish, unit};
 const POLL: Duration = Duration::from_millis(250);
 const STANDBY_POLL: Duration = Duration::from_secs(1);
 const RETRY_PAUSE: Duration = Duration::from_secs(2);
-/// Errors in a row, other than outages, after which the worker waits for the operator.
+/// Errors in a row, other than outages and long queries on the source, after which the worker waits for the operator.
 const MAX_FAILURES: u32 = 3;
-/// Each refresh locks the source for a moment.
+/// Each refresh reads whole tables, and may lock the source for a moment.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
 /// The local server has failed or changed its role. The next worker continues in the same phase.
 const HANDOVERS: [&str; 4] = [INTERRUPTED, NOT_WRITER, "database-silent", "galera-not-primary"];
@@ -145,7 +145,7 @@ impl<'w> Run<'w> {
                 Ok(()) => failures = 0,
                 Err(error) if HANDOVERS.contains(&error.note().code.as_str()) => return Err(error),
                 Err(error) => {
-                    failures += u32::from(error.note().code != UNREACHABLE);
+                    failures += u32::from(![UNREACHABLE, BUSY].contains(&error.note().code.as_str()));
                     self.fail(&error, failures >= MAX_FAILURES)?;
                 }
             }
@@ -169,7 +169,11 @@ impl<'w> Run<'w> {
             Phase::Copying => self.refresh(false).and_then(|()| self.enter(Phase::Following)),
             Phase::Following if self.job.has_no_cutover() => self.enter(Phase::Publishing),
             Phase::Following => self.keep_up(),
-            Phase::Verifying => self.verify(),
+            Phase::Verifying => match self.job.order {
+                Some(Order::Verify) => self.prepare_manual_cutover(),
+                Some(Order::ManualCutover { verify_all }) => self.cut_over_manually(verify_all),
+                _ => self.verify(),
+            },
             Phase::CuttingOver => self.cut_over(),
             Phase::Publishing => self.publish(),
             Phase::Done | Phase::Aborted => Ok(()),

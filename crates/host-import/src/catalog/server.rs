@@ -47,6 +47,11 @@ pub(super) fn inspect(session: &mut Session, server: &mut SourceServer) -> Resul
     // This form includes the privileges of active roles.
     server.grants = session.column::<String>("SHOW GRANTS")?.iter().map(|it| import::without_credentials(it)).collect();
 
+    // Amazon RDS purges the log by this setting, where NULL means as soon as possible.
+    let retention = "SELECT IFNULL(value, 0) AS rds_log_retention_hours FROM mysql.rds_configuration \
+         WHERE name = 'binlog retention hours'";
+    server.variables.extend(optional(session, &[retention])?.into_iter().flatten());
+
     for log in optional(session, &["SHOW MASTER STATUS", "SHOW BINARY LOG STATUS"])? {
         let schemas = |name: &str| -> Vec<String> {
             field(&log, name).split(',').filter(|schema| !schema.is_empty()).map(str::to_owned).collect()

@@ -18,8 +18,11 @@ const LOG_SETTINGS: [(&str, &str); 5] = [
     ("log_bin_compress", "OFF"),
 ];
 /// One privilege of each group is needed.
-const LOG_PRIVILEGES: [&[&str]; 3] =
-    [&["RELOAD", "FLUSH_TABLES"], &["REPLICATION SLAVE"], &["REPLICATION CLIENT", "BINLOG MONITOR"]];
+const LOG_PRIVILEGES: [&[&str]; 2] = [&["REPLICATION SLAVE"], &["REPLICATION CLIENT", "BINLOG MONITOR"]];
+/// A busy MySQL server has no snapshot with a position unless it is locked, globally or table by table.
+const GLOBAL_LOCK_PRIVILEGES: &[&str] = &["RELOAD", "FLUSH_TABLES"];
+/// The worker reads no log while it copies or compares.
+const MIN_RETENTION_HOURS: f64 = 24.0;
 /// Conservative rates for an estimate; the worker replaces it with a measured one.
 const COMPARED_BYTES_PER_SECOND: u64 = 30 << 20;
 const OBJECTS_PER_SECOND: u64 = 50;
@@ -67,6 +70,9 @@ pub(super) fn decide(context: &mut Context<'_>, plan: &mut Plan, options: &Optio
     for id in deferred.iter().filter(|_| obstacles.is_empty()) {
         context.warn(Note::new("import-check-deferred").with("seconds", seconds), &id.to_string());
     }
+    if obstacles.is_empty() {
+        check_retention(context);
+    }
     for obstacle in obstacles {
         context.report(Severity::Warning, obstacle.with("seconds", seconds));
     }
@@ -93,6 +99,10 @@ fn obstacles(context: &Context<'_>, grants: &Grants, schemas: &[String]) -> Vec<
     if !settings.is_empty() {
         notes.push(Note::new("import-check-log-settings").with("settings", settings.join(", ")));
     }
+    // Such a log is served only from a GTID, not from a position.
+    if context.source_variable("binlog_storage_engine").eq_ignore_ascii_case("innodb") {
+        notes.push(Note::new("import-check-log-engine"));
+    }
     let is_logged = |schema: &String| match source.logged_schemas.as_slice() {
         [] => !source.unlogged_schemas.contains(schema),
         logged => logged.contains(schema),
@@ -100,10 +110,25 @@ fn obstacles(context: &Context<'_>, grants: &Grants, schemas: &[String]) -> Vec<
     if !schemas.iter().all(is_logged) {
         notes.push(Note::new("import-check-log-filter"));
     }
-    if let Some(sql) = grant_for(context, grants, &LOG_PRIVILEGES) {
+    let locks_tables = schemas.iter().all(|schema| grants.has_on_schema(source, schema, "LOCK TABLES"));
+    let lock = (context.is_from_mysql() && !locks_tables).then_some(GLOBAL_LOCK_PRIVILEGES);
+    if let Some(sql) = grant_for(context, grants, &Vec::from_iter(lock.into_iter().chain(LOG_PRIVILEGES))) {
         notes.push(Note::new("import-check-log-privileges").with("sql", sql));
     }
     notes
+}
+
+fn check_retention(context: &mut Context<'_>) {
+    let number = |name: &str| context.source_variable(name).parse::<f64>().ok();
+    let is_short = |hours: &f64| *hours < MIN_RETENTION_HOURS;
+    // Zero means that the server keeps its logs.
+    let expiry =
+        [number("binlog_expire_logs_seconds").map(|it| it / 3600.0), number("expire_logs_days").map(|it| it * 24.0)];
+    if number("rds_log_retention_hours").is_some_and(|hours| is_short(&hours)) {
+        context.report(Severity::Warning, Note::new("import-check-log-retention-rds"));
+    } else if expiry.into_iter().flatten().find(|hours| *hours > 0.0).is_some_and(|hours| is_short(&hours)) {
+        context.report(Severity::Warning, Note::new("import-check-log-retention"));
+    }
 }
 
 fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
@@ -117,8 +142,13 @@ fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
     if let Some(sql) = grant_for(context, grants, needed) {
         context.report(Severity::Warning, Note::new("import-check-cannot-stop-writes").with("sql", sql));
     }
-    for upstream in source.upstreams.iter().filter(|upstream| upstream.is_receiving) {
-        context.warn(Note::new("import-check-replica"), &upstream.host);
+    for upstream in &source.upstreams {
+        let note = if upstream.is_receiving {
+            Note::new("import-check-replica")
+        } else {
+            Note::new("import-check-stopped-replica")
+        };
+        context.warn(note, &upstream.host);
     }
     if is_clustered(context) {
         context.report(Severity::Warning, Note::new("import-check-clustered"));

@@ -8,7 +8,9 @@ use wire::database::import::{Catalog, Options, Severity, TableId};
 use super::context::Context;
 use crate::Plan;
 
-const SYSTEM_SCHEMAS: [&str; 6] = ["information_schema", "performance_schema", "mysql", "sys", "quorate", "lost+found"];
+/// Alibaba Cloud keeps dropped tables in `__recycle_bin__`.
+const SYSTEM_SCHEMAS: [&str; 7] =
+    ["information_schema", "performance_schema", "mysql", "sys", "quorate", "lost+found", "__recycle_bin__"];
 /// Quorate's working schemas, and MySQL's name for a stray directory.
 const RESERVED_PREFIXES: [&str; 2] = ["quorate_", "#mysql50#"];
 const MIB: u64 = 1 << 20;

@@ -14,10 +14,10 @@ const BEHAVIOUR: &str = "autocommit default_week_format div_precision_increment 
     innodb_ft_min_token_size lc_time_names transaction_isolation";
 /// Settings that matter only if the target's value is lower.
 const LIMITS: &str = "group_concat_max_len innodb_lock_wait_timeout max_allowed_packet wait_timeout";
-const OTHERS: &str = "activate_all_roles_on_login binlog_format binlog_row_value_options binlog_transaction_compression \
-    event_scheduler group_replication_group_name log_bin log_bin_compress log_replica_updates log_slave_updates \
-    lower_case_table_names mandatory_roles max_connections partial_revokes sql_mode ssl_ca time_zone tx_isolation \
-    wsrep_cluster_address wsrep_on";
+const OTHERS: &str = "activate_all_roles_on_login binlog_expire_logs_seconds binlog_format binlog_row_value_options \
+    binlog_storage_engine binlog_transaction_compression event_scheduler expire_logs_days group_replication_group_name \
+    log_bin log_bin_compress log_replica_updates log_slave_updates lower_case_table_names mandatory_roles \
+    max_connections partial_revokes sql_mode ssl_ca time_zone tx_isolation wsrep_cluster_address wsrep_on";
 /// MariaDB lacks the first. It rejects more queries than MySQL under the second, and changes its parser under the third.
 const MYSQL_MODES: [&str; 3] = ["TIME_TRUNCATE_FRACTIONAL", "ONLY_FULL_GROUP_BY", "ORACLE"];
 

@@ -37,8 +37,8 @@ note-import-refused = the check found errors. Fix them, then rerun this command
 
 ## Starting and attaching
 
-note-import-will-copy = The data will be copied into staging schemas, which applications do not see until `quorate db cutover`. The source is only read, and its writes are blocked for a moment while a snapshot begins.
-note-import-will-copy-once = A snapshot will be copied into staging schemas, verified and then published. The source is only read, and its writes are blocked for a moment while the snapshot begins.
+note-import-will-copy = The data will be copied into staging schemas, which applications do not see until `quorate db cutover`. The source is only read, and its writes may be blocked for a moment while a snapshot begins.
+note-import-will-copy-once = A snapshot will be copied into staging schemas, verified and then published. The source is only read, and its writes may be blocked for a moment while the snapshot begins.
 note-import-once-warning = Later writes on the source are not copied.
 note-import-will-load = The dump will be loaded into staging schemas and then published. Keep this command running: an interrupted load is rolled back.
 note-import-declined = this operation requires confirmation: answer yes, or pass --yes
@@ -128,6 +128,10 @@ note-import-awaits-replica-lag = waiting for the synchronous replica, which is {
 note-import-no-replica = No synchronous replica has caught up, so a failover would be slow or impossible. Check `quorate db status`, and consider waiting.
 note-import-will-cut-over = The cutover compares all tables while { $source } still accepts writes. It then makes the source read-only, copies the last changes and publishes the schemas in this cluster.
 note-import-cutover-warning = { $source } stays read-only, including its other schemas, and its clients may be disconnected. Applications cannot write until you point them to this cluster.
+note-import-compares-before-stop = Comparing all tables. The applications can keep writing until you are asked to stop them…
+note-import-manual-not-ready = the cutover has not begun, and the applications can keep using the source. To try again, run `quorate db cutover --manual-stop`
+note-import-will-cut-over-manually = The cutover copies the last changes from { $source }, checks that the imported schemas stay unchanged there for 5 seconds, and publishes them in this cluster.
+note-import-stop-writes-now = Before you continue, stop all applications, scheduled jobs and events that write to { $source }. It stays writable, and later writes there are LOST.
 note-import-will-publish = The staged data will be published as it is, without contacting { $source }.
 note-import-loses-after = Writes that the source accepted after { $position } are LOST.
 note-import-loses-deferred = Changes to the deferred tables since their last synchronization are LOST, so these tables can be older than the others.

@@ -205,6 +205,7 @@ help-db-import--abort = 中止未完成的导入，并删除其暂存数据
 help-db-cutover = 割接：停止源库写入，追平、校验并发布数据，完成导入
 help-db-cutover--verify-all = 停写期间再比较一遍所有表；停写时间会变长
 help-db-cutover--source-lost = 源库永久丢失时发布已复制的数据；尚未复制的写入会丢失
+help-db-cutover--manual-stop = 按提示自行停止写入，用于无法设为只读的源库；使用 --yes 时请事先停止
 help-secret = 显示自动生成的密码；轮换密码、密钥和 CA
 help-secret-after =
     示例：

@@ -76,9 +76,13 @@ note-import-check-client-certificate = 以下账号要求特定的加密套件�
 
 note-import-check-log-settings = 无法跟随源库的二进制日志，因此割接时要比较所有表，停写约 { $seconds } 秒。如需缩短，请为源库配置 { $settings } 并重启
 note-import-check-log-filter = 源库的二进制日志不包含某个所选的库，因此割接时要比较所有表，停写约 { $seconds } 秒。如需缩短，请从源库的配置中删除 binlog-do-db 和 binlog-ignore-db 并重启
+note-import-check-log-engine = 源库的二进制日志存储在 InnoDB 中，无法跟随，因此割接时要比较所有表，停写约 { $seconds } 秒。如需缩短，请从源库的配置中删除 binlog_storage_engine 并重启
 note-import-check-log-privileges = 导入账号无权跟随二进制日志，因此割接时要比较所有表，停写约 { $seconds } 秒。如需缩短，请在源库上执行：{ $sql }
+note-import-check-log-retention = 源库的二进制日志保留时间不足一天。如果日志在复制或比较期间过期，所有表都要重新比较，导入可能永远无法追平。请把源库的 binlog_expire_logs_seconds 提高到至少 86400
+note-import-check-log-retention-rds = Amazon RDS 保留源库二进制日志的时间不足一天。如果日志在复制或比较期间过期，所有表都要重新比较，导入可能永远无法追平。请在源库上执行：CALL mysql.rds_set_configuration('binlog retention hours', 72);
 note-import-check-deferred = 无法跟随以下表的变更（{ $count } 个）：{ $names }。这涉及 MySQL 的 JSON 列和函数索引、InnoDB 以外的引擎、序列、系统版本表，以及通过外键与它们关联的表。如果它们有变更，割接会在停写期间更新它们，约需 { $seconds } 秒：请选择业务低峰期
 note-import-check-outside-snapshot = 以下表不支持事务，快照不涵盖它们（{ $count } 个）：{ $names }。如需一致的副本，请停止应用，或导入时不带 `--once`
-note-import-check-cannot-stop-writes = 导入账号无权停止源库的写入，因此 `quorate db cutover` 会失败。本检查也可能无法判断源库是否为副本。请自行停止应用并用 `--once` 导入，或在源库上执行：{ $sql }
+note-import-check-cannot-stop-writes = 导入账号无权停止源库的写入，托管数据库通常如此。请用 `quorate db cutover --manual-stop` 自行停止写入，或在源库上执行：{ $sql }
 note-import-check-replica = 源库是副本或双主中的一台，正在接收来自 { $names } 的写入。割接前请停止那里的写入，等源库追平，再在源库上执行 `STOP SLAVE`（MySQL 8.4 为 `STOP REPLICA`）
+note-import-check-stopped-replica = 源库已停止从 { $names } 复制，因此缺少这些服务器之后的写入。源库有未应用的事务或复制错误时，割接会被拒绝。请在源库上查看 `SHOW SLAVE STATUS`（MySQL 8.4 为 `SHOW REPLICA STATUS`）
 note-import-check-clustered = 源库是 Galera 或 Group Replication 集群的成员，割接无法停止其他成员上的写入。请在割接前关闭其他成员

@@ -31,8 +31,8 @@ note-import-refused = 检查发现错误。请修复后重新运行此命令
 
 ## 开始与接续
 
-note-import-will-copy = 数据将复制到暂存库，运行 `quorate db cutover` 之前应用看不到这些数据。源库只会被读取，其写入仅在快照开始时短暂阻塞。
-note-import-will-copy-once = 一份快照将复制到暂存库，校验后随即发布。源库只会被读取，其写入仅在快照开始时短暂阻塞。
+note-import-will-copy = 数据将复制到暂存库，运行 `quorate db cutover` 之前应用看不到这些数据。源库只会被读取，其写入仅在快照开始时可能短暂阻塞。
+note-import-will-copy-once = 一份快照将复制到暂存库，校验后随即发布。源库只会被读取，其写入仅在快照开始时可能短暂阻塞。
 note-import-once-warning = 源库此后的写入不会被复制。
 note-import-will-load = 转储文件将加载到暂存库，随后发布。请保持此命令运行：加载中断后会回滚。
 note-import-declined = 此操作需要确认：请回答 yes，或加 --yes
@@ -122,6 +122,10 @@ note-import-awaits-replica-lag = 正在等待同步从库，它落后 { $seconds
 note-import-no-replica = 没有已追平的同步从库，故障切换会很慢或无法进行。请查看 `quorate db status`，并考虑稍后再割接。
 note-import-will-cut-over = 割接先在 { $source } 仍可写入时比较所有表，然后将源库设为只读，复制最后的变更，并在此集群中发布这些库。
 note-import-cutover-warning = { $source } 将保持只读（包括其上的其他库），其客户端可能被断开。在您把应用指向此集群之前，应用无法写入。
+note-import-compares-before-stop = 正在比较所有表。在提示您停止应用之前，应用可以继续写入…
+note-import-manual-not-ready = 割接尚未开始，应用可以继续使用源库。如需重试，请运行 `quorate db cutover --manual-stop`
+note-import-will-cut-over-manually = 割接将从 { $source } 复制最后的变更，确认所导入的库在 5 秒内没有变化，然后在此集群中发布这些库。
+note-import-stop-writes-now = 继续之前，请停止所有向 { $source } 写入的应用、定时任务和事件。源库仍可写入，之后写入其中的数据会丢失。
 note-import-will-publish = 暂存数据将按现状发布，不会连接 { $source }。
 note-import-loses-after = 源库在 { $position } 之后接受的写入将会丢失。
 note-import-loses-deferred = 延后同步的表在上次同步之后的变更将会丢失，因此这些表可能比其他表更旧。

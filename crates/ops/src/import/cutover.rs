@@ -32,6 +32,8 @@ pub struct CutoverOptions {
     pub verify_all: bool,
     /// Publishes the staged data without contacting the source.
     pub source_lost: bool,
+    /// The operator stops the writes before confirming, and nothing on the source changes.
+    pub manual_stop: bool,
 }
 
 pub async fn cutover(session: &Session, file: &ClusterFile, options: CutoverOptions) -> Result<Imported, Failure> {
@@ -75,6 +77,8 @@ fn next_step(status: &Status, options: CutoverOptions) -> Step {
         Phase::Done => Step::Report,
         // The writer decides whether the staged data is complete enough.
         _ if options.source_lost => Step::Begin,
+        // An interrupted command may have left only the comparison, which ends without a cutover.
+        Phase::Verifying if options.manual_stop => Step::AwaitCopy,
         Phase::Verifying | Phase::CuttingOver => Step::Attach,
         _ if status.has_order => Step::Attach,
         Phase::Copying => Step::AwaitCopy,
@@ -91,15 +95,34 @@ async fn attach(client: &mut Client<'_>, mut status: Status) -> Result<Status, F
 }
 
 async fn begin(client: &mut Client<'_>, status: Status, options: CutoverOptions) -> Result<Status, Failure> {
+    if options.manual_stop {
+        boxed(|| prepare_manual_stop(client, &status)).await?;
+    }
     let is_protected = await_replica(client).await;
     // The lag has changed meanwhile.
     let status = client.find_writer().await?.1.filter(|now| now.id == status.id).ok_or_else(nothing_to_cut_over)?;
     let mut preview = preview(&status, options);
     preview.add_cautions((!is_protected).then(|| Note::new("import-no-replica")));
     client.session.confirm(&preview, Question::ChangeDatabase, Note::new("import-declined")).await?;
-    let order = if options.source_lost { Order::Publish } else { Order::Cutover { verify_all: options.verify_all } };
+    let order = match options {
+        CutoverOptions { source_lost: true, .. } => Order::Publish,
+        CutoverOptions { manual_stop: true, verify_all, .. } => Order::ManualCutover { verify_all },
+        CutoverOptions { verify_all, .. } => Order::Cutover { verify_all },
+    };
     let status = client.order(&status.id, order).await?;
     finish(client, status).await
+}
+
+/// Compares all tables before the operator is asked to stop the writes.
+async fn prepare_manual_stop(client: &mut Client<'_>, status: &Status) -> Result<(), Failure> {
+    // Replaces the workers of an older release, which cannot read these orders.
+    client.start_workers(&status.id).await?;
+    client.session.report(Level::Progress, Note::new("import-compares-before-stop"));
+    let status = client.order(&status.id, Order::Verify).await?;
+    match watch(client, status, Goal::Imported).await?.error {
+        Some(error) => Err(Failure::from(Note::new("import-manual-not-ready")).after(error.into())),
+        None => Ok(()),
+    }
 }
 
 async fn finish(client: &mut Client<'_>, status: Status) -> Result<Status, Failure> {
@@ -127,11 +150,18 @@ fn preview(status: &Status, options: CutoverOptions) -> Preview {
     }
     match (options.verify_all, status.downtime_seconds) {
         (true, _) => preview.add(Level::Info, Note::new("import-pause-verify-all")),
+        // The pause depends on the operator.
+        (false, _) if options.manual_stop => {}
         (false, Some(seconds)) => preview.add(Level::Info, Note::new("import-pause").with("seconds", seconds)),
         (false, None) => {}
     }
-    preview.add(Level::Paragraph, naming_source(Note::new("import-will-cut-over")));
-    preview.add_cautions([naming_source(Note::new("import-cutover-warning"))]);
+    let (plan, caution) = if options.manual_stop {
+        (Note::new("import-will-cut-over-manually"), Note::new("import-stop-writes-now"))
+    } else {
+        (Note::new("import-will-cut-over"), Note::new("import-cutover-warning"))
+    };
+    preview.add(Level::Paragraph, naming_source(plan));
+    preview.add_cautions([naming_source(caution)]);
     preview.add_cautions(status.error.iter().map(|error| Note::new("import-last-error").with_note("error", error)));
     preview
 }
@@ -175,7 +205,7 @@ mod tests {
     use super::*;
     use crate::preview::Section;
 
-    const LOST: CutoverOptions = CutoverOptions { verify_all: false, source_lost: true };
+    const LOST: CutoverOptions = CutoverOptions { verify_all: false, source_lost: true, manual_stop: false };
 
     #[test]
     fn a_repeated_cutover_attaches_or_reports() {
@@ -186,6 +216,7 @@ mod tests {
             (server(Phase::Copying), usual, Step::AwaitCopy),
             (server(Phase::Copying), LOST, Step::Begin),
             (Status { has_order: true, ..server(Phase::Following) }, usual, Step::Attach),
+            (server(Phase::Verifying), CutoverOptions { manual_stop: true, ..usual }, Step::AwaitCopy),
             (server(Phase::CuttingOver), usual, Step::Attach),
             (server(Phase::Publishing), LOST, Step::Attach),
             (server(Phase::Done), LOST, Step::Report),

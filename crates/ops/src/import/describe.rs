@@ -18,8 +18,8 @@ pub fn summary(status: &Status) -> Note {
         _ if status.phase.is_finished() => activity(status, None),
         _ if status.has_failed => Note::new("import-state-failed"),
         _ if !is_worker_alive(status) => Note::new("import-state-no-worker"),
-        Some(_) => Note::new("import-state-troubled"),
-        None => activity(status, None),
+        Some(_) if !status.is_cutover_cancelled => Note::new("import-state-troubled"),
+        _ => activity(status, None),
     };
     Note::new("import-summary").with("source", &status.source).with_note("state", &state)
 }
@@ -80,6 +80,14 @@ mod tests {
             (in_stage(Phase::Following, Stage::Rows, None), "import-state-ready"),
             (Status { is_dump: true, ..alive.clone() }, "import-state-loading"),
             (Status { error: error.clone(), ..alive.clone() }, "import-state-troubled"),
+            (
+                Status {
+                    error: error.clone(),
+                    is_cutover_cancelled: true,
+                    ..in_stage(Phase::Following, Stage::Log, Some(0))
+                },
+                "import-state-following",
+            ),
             (Status { error: error.clone(), has_failed: true, ..alive.clone() }, "import-state-failed"),
             (Status { worker: Some(("node1".into(), 60)), ..alive.clone() }, "import-state-no-worker"),
             (Status { phase: Phase::Aborted, error, worker: None, ..alive.clone() }, "import-state-aborted"),

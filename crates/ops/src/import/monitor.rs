@@ -72,6 +72,8 @@ impl Monitor {
         let error_lasted = self.track_error(status, now);
         // An import without an expected pause has no cutover, and only passes through `Following`.
         let awaits_cutover = !status.has_order && status.downtime_seconds.is_some() && is_worker_alive(status);
+        // The reason for a failed cutover stays in the status.
+        let is_settled = status.error.is_none() || status.is_cutover_cancelled || now >= SETTLING;
         match (self.goal, status.phase) {
             (Goal::Aborted | Goal::Finished, Phase::Aborted) => Verdict::Reached,
             (_, Phase::Aborted) => Verdict::Aborted,
@@ -81,10 +83,7 @@ impl Monitor {
                 let is_resuming_source = status.is_source_stopped && status.error.is_some() && error_lasted < SETTLING;
                 if is_resuming_source { Verdict::Waiting } else { Verdict::Failed }
             }
-            // The reason for a failed cutover stays in the status.
-            (Goal::Imported, Phase::Following) if awaits_cutover && (status.error.is_none() || now >= SETTLING) => {
-                Verdict::Reached
-            }
+            (Goal::Imported, Phase::Following) if awaits_cutover && is_settled => Verdict::Reached,
             _ if self.silence(now) >= SILENCE_LIMIT => Verdict::NoWorker,
             _ if error_lasted >= ERROR_LIMIT => Verdict::ErrorPersists,
             _ => Verdict::Waiting,

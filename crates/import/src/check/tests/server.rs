@@ -58,6 +58,40 @@ fn a_source_that_cannot_be_followed_defers_all_tables() {
 }
 
 #[test]
+fn a_log_that_expires_soon_or_has_no_positions_is_reported() {
+    for (source, expected) in [
+        ("binlog_expire_logs_seconds=2592000;expire_logs_days=0", ""),
+        ("binlog_expire_logs_seconds=0;expire_logs_days=0;binlog_storage_engine=", ""),
+        ("binlog_expire_logs_seconds=3600;expire_logs_days=0", "log-retention"),
+        ("expire_logs_days=0.500000", "log-retention"),
+        ("binlog_expire_logs_seconds=2592000;rds_log_retention_hours=0", "log-retention-rds"),
+        ("rds_log_retention_hours=72", ""),
+        ("binlog_storage_engine=InnoDB;expire_logs_days=0.5", "log-engine"),
+    ] {
+        let plan = with_variables(source, "");
+        assert_eq!(codes(&plan, Severity::Warning), expected, "{source}");
+        assert_eq!(plan.check.follows, expected != "log-engine", "{source}");
+    }
+}
+
+#[test]
+fn only_mysql_needs_a_lock_to_be_followed() {
+    for (version, grant, expected) in [
+        ("8.0.33", "RELOAD ON *.*", true),
+        ("8.0.33", "LOCK TABLES ON `shop`.*", true),
+        ("8.0.33", "LOCK TABLES ON `blog`.*", false),
+        ("10.11.6-MariaDB", "USAGE ON *.*", true),
+    ] {
+        let mut catalog = catalog(version, TABLE);
+        catalog.server.grants = vec![
+            "GRANT SELECT, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO a".into(),
+            format!("GRANT {grant} TO a"),
+        ];
+        assert_eq!(plan(&catalog, &target("11.8"), &Options::default()).check.follows, expected, "{version} {grant}");
+    }
+}
+
+#[test]
 fn the_cluster_itself_and_unsupported_servers_are_refused() {
     let itself = "hostname=node1;port=3306;version=11.8.9-MariaDB";
     let member = "wsrep_on=ON;wsrep_cluster_address=gcomm://a,b";
@@ -82,6 +116,7 @@ fn the_selection_must_exist_fit_and_replace_nothing_unasked() {
     for (target, options, expected) in [
         (empty.clone(), select("Shop"), "unknown-schema"),
         (empty.clone(), select("quorate_import_1"), "reserved-schema"),
+        (empty.clone(), select("__recycle_bin__"), "reserved-schema"),
         (occupied.clone(), Options::default(), "schema-exists"),
         (occupied.clone(), replace.clone(), ""),
         (TargetFacts { dependent_tables, ..occupied }, replace, "dependent-table"),

@@ -99,6 +99,9 @@ pub struct CutoverArgs {
     /// Publish the copy of a permanently lost source; writes that were not copied yet are lost
     #[arg(long, conflicts_with = "verify_all")]
     pub source_lost: bool,
+    /// Stop the writes yourself when prompted, for a source that cannot be made read-only; with --yes, stop them first
+    #[arg(long, conflicts_with = "source_lost")]
+    pub manual_stop: bool,
     /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
@@ -172,7 +175,8 @@ pub async fn import(args: &ImportArgs, texts: &Texts) -> Result<ExitCode, Failur
 
 pub async fn cutover(args: &CutoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(&args.file, View { yes: args.yes, ..View::json(args.json) }, texts)?;
-    let options = CutoverOptions { verify_all: args.verify_all, source_lost: args.source_lost };
+    let options =
+        CutoverOptions { verify_all: args.verify_all, source_lost: args.source_lost, manual_stop: args.manual_stop };
     show(&Box::pin(ops::import::cutover(&session, &file, options)).await?, args.json, texts);
     Ok(ExitCode::SUCCESS)
 }
@@ -204,6 +208,8 @@ mod tests {
             ("import --abort --check", false),
             ("import --abort --schema a", false),
             ("cutover --verify-all --source-lost", false),
+            ("cutover --manual-stop --verify-all", true),
+            ("cutover --manual-stop --source-lost", false),
         ] {
             let words = ["quorate", "db"].into_iter().chain(line.split(' '));
             assert_eq!(Cli::try_parse_from(words).is_ok(), is_valid, "{line}");

@@ -12,24 +12,42 @@ const FIXTURE: &str = "CREATE DATABASE shop; CREATE USER mover IDENTIFIED BY 'se
     CREATE TABLE shop.items (id INT PRIMARY KEY, price INT, twice INT AS (price * 2) STORED);
     INSERT INTO shop.items (id, price) VALUES (1, 1)";
 
-struct Import {
-    source: SqlServer,
-    target: SqlServer,
+pub const CUTOVER: Order = Order::Cutover { verify_all: false };
+
+pub struct Import {
+    pub source: SqlServer,
+    pub target: SqlServer,
 }
 
 impl Import {
-    fn following(engine: Engine) -> Self {
+    /// The source has `FIXTURE`.
+    pub fn new(engine: Engine) -> Self {
         let mut source = SqlServer::initialize(engine, std::net::Ipv4Addr::LOCALHOST);
-        source.restart(&["--log-bin=bin", "--server-id=7", "--binlog-format=ROW", "--binlog-row-image=MINIMAL"]);
+        source.restart(&[
+            "--log-bin=bin",
+            "--server-id=7",
+            "--binlog-format=ROW",
+            "--binlog-row-image=MINIMAL",
+            "--log-slave-updates",
+        ]);
         source.execute(FIXTURE.split(';'));
-        let import = Self { source, target: SqlServer::on_loopback(Engine::MariaDb, &[]) };
-        let (target, login) = (import.target.as_target(), import.source.as_source("mover", "secret"));
-        let options = Options { skip_accounts: true, ..Options::default() };
-        let id = import.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
-        std::thread::spawn(move || serve(&target, &id, Some(&login)));
-        eventually("the import follows", LIMIT, || import.status().phase == Phase::Following);
-        assert!(import.status().deferred.is_empty());
+        Self { source, target: SqlServer::on_loopback(Engine::MariaDb, &[]) }
+    }
+
+    fn following(engine: Engine) -> Self {
+        let import = Self::new(engine);
+        import.follow();
         import
+    }
+
+    /// Returns after the first copy.
+    pub fn follow(&self) {
+        let (target, login) = (self.target.as_target(), self.source.as_source("mover", "secret"));
+        let options = Options { skip_accounts: true, ..Options::default() };
+        let id = self.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
+        std::thread::spawn(move || serve(&target, &id, Some(&login)));
+        eventually("the import follows", LIMIT, || self.status().phase == Phase::Following);
+        assert!(self.status().deferred.is_empty());
     }
 
     fn ask(&self, request: ImportRequest) -> Status {
@@ -39,12 +57,20 @@ impl Import {
         }
     }
 
-    fn status(&self) -> Status {
+    pub fn status(&self) -> Status {
         self.ask(ImportRequest::Status)
     }
 
-    fn cut_over(&self) -> Status {
-        self.ask(ImportRequest::Order { id: self.status().id, order: Order::Cutover { verify_all: false } });
+    pub fn order(&self, order: Order) {
+        self.ask(ImportRequest::Order { id: self.status().id, order });
+    }
+
+    pub fn carry_out(&self, order: Order) -> Status {
+        self.order(order);
+        self.await_order()
+    }
+
+    pub fn await_order(&self) -> Status {
         eventually("the cutover ends", LIMIT, || {
             let status = self.status();
             !status.has_order && (status.phase == Phase::Done || !status.is_source_stopped)
@@ -54,14 +80,15 @@ impl Import {
 
     #[track_caller]
     fn assert_cancelled(&self, code: &str) {
-        let status = self.cut_over();
+        let status = self.carry_out(CUTOVER);
+        assert!(status.is_cutover_cancelled);
         assert_eq!((status.phase, status.error.map(|error| error.code).as_deref()), (Phase::Following, Some(code)));
         self.source.execute(["UPDATE shop.items SET price = price + 1 WHERE id = 1"]);
     }
 
     #[track_caller]
     fn assert_published(&self, expected: &[(u32, u32)]) {
-        let status = self.cut_over();
+        let status = self.carry_out(CUTOVER);
         assert_eq!((status.phase, status.error), (Phase::Done, None));
         assert!(status.outcome.notes.iter().all(|note| note.code != "import-job-repaired"), "{:?}", status.outcome);
         let rows = self.target.root().unwrap().query("SELECT id, twice FROM shop.items ORDER BY id");
@@ -90,4 +117,35 @@ fn a_replica_is_refused_and_minimal_row_images_keep_generated_columns_current() 
     import.assert_cancelled("import-job-source-replicates");
     import.source.execute(["STOP SLAVE"]);
     import.assert_published(&[(1, 4)]);
+}
+
+#[test]
+fn a_stopped_channel_must_have_applied_everything_and_its_peer_is_named() {
+    let import = Import::following(Engine::MariaDb);
+    let mut peer = SqlServer::initialize(Engine::MariaDb, std::net::Ipv4Addr::LOCALHOST);
+    peer.restart(&["--log-bin=bin", "--server-id=8", "--binlog-format=ROW"]);
+    peer.execute(["SET sql_log_bin = 0"].into_iter().chain(FIXTURE.split(';')));
+    peer.execute(["INSERT INTO shop.items (id, price) VALUES (2, 5)"]);
+    let end: mysql::Row = peer.root().unwrap().query_first("SHOW MASTER STATUS").unwrap().unwrap();
+    let await_channel = |column: &str| {
+        eventually(column, LIMIT, || {
+            let channel: mysql::Row = import.source.root().unwrap().query_first("SHOW SLAVE STATUS").unwrap().unwrap();
+            channel.get::<u64, _>(column) == end.get("Position")
+        });
+        import.source.execute(["STOP SLAVE"]);
+    };
+    let channel = format!(
+        "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = {}, MASTER_USER = 'mover', \
+         MASTER_PASSWORD = 'secret', MASTER_USE_GTID = no",
+        peer.address.port()
+    );
+    import.source.execute([channel.as_str(), "START SLAVE IO_THREAD"]);
+    await_channel("Read_Master_Log_Pos");
+    import.assert_cancelled("import-job-source-behind");
+    import.source.execute(["START SLAVE"]);
+    await_channel("Exec_Master_Log_Pos");
+    import.assert_published(&[(1, 4), (2, 10)]);
+    let notes = import.status().outcome.notes;
+    let named = notes.iter().find(|note| note.code == "import-job-writable-peer");
+    assert_eq!(named.map(|note| &note.args["peers"]), Some(&peer.address.to_string()), "{notes:?}");
 }

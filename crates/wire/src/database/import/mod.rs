@@ -77,6 +77,10 @@ pub enum Order {
     /// Stops writes on the source, catches up, verifies and publishes. With `verify_all`, every table is compared once more
     /// while writes are stopped.
     Cutover { verify_all: bool },
+    /// Compares all tables while the source accepts writes, so that a `ManualCutover` need not.
+    Verify,
+    /// A cutover after the operator has stopped the writes. It changes nothing on the source, and fails if they continue.
+    ManualCutover { verify_all: bool },
     /// Publishes the staged data without the source: a completely loaded dump, or the copy of a lost server.
     Publish,
     /// Continues a failed import.

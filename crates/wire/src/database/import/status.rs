@@ -59,6 +59,8 @@ pub struct Status {
     pub is_source_stopped: bool,
     /// The last failure. The worker keeps trying unless `has_failed`.
     pub error: Option<Note>,
+    /// `error` is only the reason why the last cutover was cancelled. The worker follows the source again.
+    pub is_cutover_cancelled: bool,
     /// The worker waits for `Order::Retry` or `Order::Abort`.
     pub has_failed: bool,
     pub outcome: Outcome,

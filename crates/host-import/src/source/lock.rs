@@ -1,0 +1,185 @@
+//! Blocks the source's writers for a moment. Each lock has a session of its own, so that it ends with the attempt.
+
+use std::sync::mpsc;
+use std::thread::{scope, sleep};
+use std::time::Duration;
+
+use host_database::mariadb::{Session, Trouble, quote};
+use host_system::Error;
+use wire::database::external::ExternalServer;
+use wire::database::import::Options;
+
+use super::{error, open_short};
+
+/// For the whole statement. `lock_wait_timeout` applies to each of its locks, while writers wait behind the earlier ones.
+const LOCK_WAIT: Duration = Duration::from_millis(600);
+/// If this host stalls or loses its connection, the source ends the session and so the lock.
+const TIMEOUTS: &str = "SET SESSION lock_wait_timeout = 1, wait_timeout = 1";
+/// A lock wait timeout, a deadlock, a killed statement and a killed connection.
+const CONTENTION: [&str; 4] = ["1205 ", "1213 ", "1317 ", "1927 "];
+const SAMPLES: u32 = 50;
+const SAMPLE_PAUSE: Duration = Duration::from_millis(10);
+/// Without the statements that only wait for a timer or a named lock.
+const STATEMENTS: &str = "SELECT ID, TIME, CAST(LEFT(INFO, 4000) AS BINARY) FROM information_schema.PROCESSLIST \
+     WHERE ID <> CONNECTION_ID() AND INFO IS NOT NULL \
+     AND NOT (IFNULL(STATE, '') IN ('User sleep', 'User lock') AND INFO NOT LIKE '%FROM%')";
+
+pub(super) enum Attempt<T> {
+    Done(T),
+    /// Other sessions were in the way.
+    Blocked,
+    /// The account may not take this lock.
+    Refused(Trouble),
+}
+
+/// Runs `work` under the global read lock.
+///
+/// The lock includes a flush, which waits for every table in use. Even if it gives up, MySQL makes all new statements on
+/// such a table wait for its present users. The flush therefore starts only while no table is in use for long.
+pub(super) fn globally<T>(
+    server: &ExternalServer,
+    monitor: &mut Session,
+    work: impl FnOnce(&mut Session) -> Result<T, Error>,
+) -> Result<Attempt<T>, Error> {
+    let holder = open_short(server)?;
+    match await_short_statements(monitor) {
+        Ok(true) => hold(holder, monitor, "FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK", work),
+        Ok(false) => Ok(Attempt::Blocked),
+        Err(trouble @ Trouble::Silent(_)) => Err(error(trouble)),
+        Err(trouble) => Ok(Attempt::Refused(trouble)),
+    }
+}
+
+/// Runs `work` while the selected schemas' tables are locked. This waits for their open transactions, but not for queries.
+pub(super) fn tables<T>(
+    server: &ExternalServer,
+    monitor: &mut Session,
+    options: &Options,
+    work: impl FnOnce(&mut Session) -> Result<T, Error>,
+) -> Result<Attempt<T>, Error> {
+    // The plan lacks the tables that were created since.
+    let query = "SELECT table_schema, table_name FROM information_schema.TABLES WHERE table_type = 'BASE TABLE'";
+    let mut tables: Vec<(String, String)> = monitor.rows(query).map_err(error)?;
+    tables.retain(|(schema, _)| {
+        import::is_application_schema(schema) && (options.schemas.is_empty() || options.schemas.contains(schema))
+    });
+    let locks: Vec<_> =
+        tables.iter().map(|(schema, table)| format!("{}.{} READ", quote(schema), quote(table))).collect();
+    let statement = if locks.is_empty() { "DO 0".to_owned() } else { format!("LOCK TABLES {}", locks.join(", ")) };
+    hold(open_short(server)?, monitor, &statement, work)
+}
+
+fn hold<T>(
+    mut holder: Session,
+    monitor: &mut Session,
+    statement: &str,
+    work: impl FnOnce(&mut Session) -> Result<T, Error>,
+) -> Result<Attempt<T>, Error> {
+    let id = holder.connection().connection_id();
+    holder.change(TIMEOUTS).map_err(error)?;
+    let (sender, receiver) = mpsc::channel();
+    let locked = scope(|threads| {
+        threads.spawn(|| sender.send(holder.change(statement)).is_ok());
+        let locked = receiver.recv_timeout(LOCK_WAIT).ok();
+        if locked.is_none()
+            && let Err(error) = monitor.change(&format!("KILL CONNECTION {id}"))
+        {
+            tracing::warn!(%error, "cannot end the session that waits for a lock on the source");
+        }
+        locked
+    });
+    match locked {
+        Some(Ok(_)) => {}
+        None | Some(Err(Trouble::Silent(_) | Trouble::Missing(_))) => return Ok(Attempt::Blocked),
+        Some(Err(Trouble::Refused(why))) if CONTENTION.iter().any(|code| why.starts_with(code)) => {
+            return Ok(Attempt::Blocked);
+        }
+        Some(Err(trouble)) => return Ok(Attempt::Refused(trouble)),
+    }
+    let result = work(&mut holder);
+    // The same session proves that the lock has lasted.
+    match (result, holder.change("UNLOCK TABLES")) {
+        (Err(error), Ok(_)) => Err(error),
+        (Ok(value), Ok(_)) => Ok(Attempt::Done(value)),
+        (_, Err(_)) => Ok(Attempt::Blocked),
+    }
+}
+
+/// Returns true at a moment when all running statements have only just begun.
+fn await_short_statements(session: &mut Session) -> Result<bool, Trouble> {
+    // Without the PROCESS privilege, which this needs too, the list would show only this account's sessions.
+    session.change("SHOW ENGINE INNODB STATUS")?;
+    let mut earlier = Activity::read(session)?;
+    for _ in 0..SAMPLES {
+        sleep(SAMPLE_PAUSE);
+        let activity = Activity::read(session)?;
+        if !activity.would_block_flush(&earlier) {
+            return Ok(true);
+        }
+        earlier = activity;
+    }
+    Ok(false)
+}
+
+/// What the source's other sessions are doing. Names and statements are in lower case.
+struct Activity {
+    tables_in_use: Vec<String>,
+    /// The session, the age in seconds, and the text.
+    statements: Vec<(u64, i64, String)>,
+}
+
+impl Activity {
+    fn read(session: &mut Session) -> Result<Self, Trouble> {
+        let tables = session.named("SHOW OPEN TABLES WHERE In_use > 0")?;
+        let statements: Vec<(u64, i64, Vec<u8>)> = session.rows(STATEMENTS)?;
+        let decode =
+            |(id, seconds, text): (_, _, Vec<u8>)| (id, seconds, String::from_utf8_lossy(&text).to_lowercase());
+        Ok(Self {
+            tables_in_use: tables.iter().filter_map(|row| Some(row.get("table")?.to_lowercase())).collect(),
+            statements: statements.into_iter().map(decode).collect(),
+        })
+    }
+
+    fn would_block_flush(&self, earlier: &Self) -> bool {
+        let is_long = |(id, seconds, text): &(u64, i64, String)| {
+            let was_running = earlier.statements.iter().any(|other| other.0 == *id && other.2 == *text);
+            // The age is rounded, so that 1 can mean a moment.
+            *seconds > 1 || (was_running && !is_write(text))
+        };
+        // For example under `LOCK TABLES`, whose session can be idle.
+        let is_held = |table: &String| {
+            earlier.tables_in_use.contains(table) && !self.statements.iter().any(|(_, _, text)| text.contains(table))
+        };
+        self.statements.iter().any(is_long) || self.tables_in_use.iter().any(is_held)
+    }
+}
+
+/// The global lock waits for these before its flush starts, so that giving up leaves no trace.
+fn is_write(statement: &str) -> bool {
+    let first = import::lexer::tokens(statement).find(import::lexer::Token::is_code);
+    first.is_some_and(|first| ["insert", "update", "delete", "replace", "commit"].contains(&first.text))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_flush_starts_only_if_no_table_is_in_use_for_long() {
+        let activity = |table: &str, seconds, text: &str| Activity {
+            tables_in_use: table.split_terminator(' ').map(str::to_owned).collect(),
+            statements: text.split_terminator(';').map(|text| (7, seconds, text.to_owned())).collect(),
+        };
+        let (query, write) = ("select * from orders", "/* app */ update orders set n = 1");
+        for (case, earlier, now, expected) in [
+            ("idle", activity("", 0, ""), activity("", 0, ""), false),
+            ("short queries", activity("orders", 0, "select 1 from orders"), activity("orders", 1, query), false),
+            ("a query that has just begun to last", activity("orders", 0, query), activity("orders", 0, query), true),
+            ("slow commits", activity("orders", 0, write), activity("orders", 1, write), false),
+            ("a long write", activity("orders", 2, write), activity("orders", 2, write), true),
+            ("an idle table lock", activity("items", 0, ""), activity("items orders", 0, query), true),
+        ] {
+            assert_eq!(now.would_block_flush(&earlier), expected, "{case}");
+        }
+    }
+}
