@@ -1,8 +1,6 @@
 //! Who made an image: a key that stays with whoever builds images, and its signature in the file.
 
-use std::fs::{self, DirBuilder, OpenOptions};
-use std::io::Write;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::fs;
 use std::path::Path;
 
 use base64::Engine as _;
@@ -27,12 +25,11 @@ impl Key {
         let refused = || Error::Noted(Note::new("engines-no-key").with("path", path.display()));
         if !path.exists() {
             let made = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).map_err(|_| refused())?;
-            if let Some(parent) = path.parent().filter(|p| !p.as_os_str().is_empty()) {
-                let made = DirBuilder::new().recursive(true).mode(0o700).create(parent);
-                made.map_err(Error::file("cannot create the directory", parent))?;
+            if let Some(parent) = path.parent() {
+                atomic_file::create_dir_all(parent, 0o700)
+                    .map_err(Error::file("cannot create the directory", parent))?;
             }
-            let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(path);
-            file.and_then(|mut file| file.write_all(made.as_ref()).and_then(|()| file.sync_all()))
+            atomic_file::create_new(path, made.as_ref(), atomic_file::PRIVATE)
                 .map_err(Error::file("cannot write", path))?;
         }
         let key = fs::read(path).map_err(Error::file("cannot read", path))?;

@@ -118,8 +118,7 @@ pub(super) fn save_verified(from: &mut dyn Read, sum: &str, to: &Path) -> io::Re
             digest.hex()
         )));
     }
-    file.sync_all()?;
-    fs::rename(fresh, to)
+    atomic_file::commit(&file, &fresh, to)
 }
 
 /// The kubelet's flags that only some releases know.

@@ -96,8 +96,8 @@ fn link(directory: &Path, digest: &Digest) -> io::Result<()> {
     }
     blobs::make(directory)?;
     // The registry may be reading it.
-    let new = directory.join("new");
-    fs::write(&new, digest.to_string())?;
-    fs::set_permissions(&new, Permissions::from_mode(0o644))?;
-    fs::rename(new, path)
+    let new = atomic_file::Replacement::with_content(&path, digest.to_string().as_bytes(), 0o644)?;
+    new.file().set_permissions(Permissions::from_mode(0o644))?;
+    // A generation has many links, so its filesystem is synced once for all of them.
+    new.commit_unsynced()
 }

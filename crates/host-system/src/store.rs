@@ -5,8 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::io::Write;
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -267,7 +266,7 @@ impl Store {
     fn write_bytes(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
         let path = self.root.join(name);
         if let Some(parent) = path.parent() {
-            fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;
+            atomic_file::create_dir_all(parent, 0o777).map_err(Error::file("cannot create the directory", parent))?;
             fs::set_permissions(&self.root, fs::Permissions::from_mode(0o711))
                 .map_err(Error::file("cannot protect", &self.root))?;
         }
@@ -287,32 +286,14 @@ pub fn replace_with(
     mode: u32,
     finish: impl FnOnce(&fs::File) -> Result<(), Error>,
 ) -> Result<(), Error> {
-    let parent = path.parent().unwrap_or(Path::new("/"));
-    let name = path.file_name().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
-    let temporary = parent.join(format!(".{name}.quorate-{}-{:?}", std::process::id(), std::thread::current().id()));
-    let written = (|| {
-        let _ = fs::remove_file(&temporary);
-        let mut file = fs::OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .mode(0o600)
-            .open(&temporary)
-            .map_err(Error::file("cannot write", &temporary))?;
-        file.write_all(bytes).map_err(Error::file("cannot write", &temporary))?;
-        file.set_permissions(fs::Permissions::from_mode(mode)).map_err(Error::file("cannot protect", &temporary))?;
-        crate::selinux::copy_label(path, &file);
-        finish(&file)?;
-        file.sync_all().map_err(Error::file("cannot sync", &temporary))?;
-        fs::rename(&temporary, path).map_err(Error::file("cannot replace", path))
-    })();
-    if written.is_err() {
-        let _ = fs::remove_file(&temporary);
-    }
-    written?;
-    if let Ok(directory) = fs::File::open(parent) {
-        let _ = directory.sync_all();
-    }
-    Ok(())
+    // The file stays private until it is complete, and then gets its mode regardless of the umask.
+    let replacement = atomic_file::Replacement::with_content(path, bytes, atomic_file::PRIVATE)
+        .map_err(Error::file("cannot write", path))?;
+    let file = replacement.file();
+    file.set_permissions(fs::Permissions::from_mode(mode)).map_err(Error::file("cannot protect", path))?;
+    crate::selinux::copy_label(path, file);
+    finish(file)?;
+    replacement.commit().map_err(Error::file("cannot replace", path))
 }
 
 /// Removes a file. A missing file is not an error.

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::Write;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 
@@ -133,16 +132,14 @@ impl State {
     }
 
     pub(crate) fn write(&self, dir: &Path) -> Result<()> {
-        let (path, fresh) = (dir.join(FILE), dir.join(".lab.json.new"));
+        let path = dir.join(FILE);
         let mut bytes = serde_json::to_vec_pretty(self).map_err(|e| Error::BadState {
             name: self.name.clone(),
             path: path.clone(),
             why: e.to_string(),
         })?;
         bytes.push(b'\n');
-        let mut file = File::create(&fresh).doing("cannot write", &fresh)?;
-        file.write_all(&bytes).doing("cannot write", &fresh)?;
-        fs::rename(&fresh, &path).doing("cannot replace", &path)
+        atomic_file::write_unsynced(&path, &bytes, atomic_file::DEFAULT_MODE).doing("cannot write", &path)
     }
 
     /// The host called `name`.

@@ -1,7 +1,6 @@
 //! The notifier of a host. All of them watch; the first that answers enters events, and they send in turns.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write;
 use std::net::{SocketAddr, TcpListener};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -239,14 +238,11 @@ fn load<T: serde::de::DeserializeOwned + Default>(path: &str) -> T {
 /// As a whole or not at all. A full disk is just when people must be told, so that goes on without it.
 fn save(path: &str, content: &impl Serialize) {
     let saved = || -> io::Result<()> {
-        let (text, beside) = (serde_json::to_vec(content)?, format!("{path}.new"));
+        let text = serde_json::to_vec(content)?;
         if fs::read(path).is_ok_and(|there| there == text) {
             return Ok(());
         }
-        let mut file = fs::File::create(&beside)?;
-        file.write_all(&text)?;
-        file.sync_all()?;
-        fs::rename(beside, path)
+        atomic_file::write(Path::new(path), &text, atomic_file::DEFAULT_MODE)
     };
     if let Err(error) = saved() {
         tracing::warn!(path, %error, "cannot write");

@@ -2,10 +2,11 @@
 //! have. What is too large is refused by its size, or where that is not known (a pipe, a device) when there is too much.
 
 use std::fs::File;
-use std::io::{Read, Write};
-use std::os::unix::fs::{MetadataExt, chown};
+use std::io::Read;
+use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::Path;
 
+use atomic_file::Replacement;
 use textfile::NotText;
 use wire::Note;
 
@@ -49,8 +50,8 @@ pub fn key(path: &Path) -> Result<String, Failure> {
 
 /// Fails if [`replace`] could not create its temporary file next to `path`.
 pub fn check_replaceable(path: &Path) -> Result<(), Failure> {
-    let temporary = path.canonicalize().map(|path| runner::unique::temporary(&path));
-    let tried = temporary.and_then(|path| File::create(&path).and_then(|_| std::fs::remove_file(&path)));
+    let tried =
+        path.canonicalize().and_then(|path| Replacement::with_content(&path, b"", atomic_file::PRIVATE)).map(drop);
     tried.map_err(|error| Note::new("file-unwritable").with("path", path.display()).with("error", error).into())
 }
 
@@ -76,21 +77,13 @@ pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
         let present =
             bytes(&path, model::MAX_BYTES)?.filter(|now| textfile::decode(now).is_ok_and(|now| now == former));
         let Some(present) = present else { return Ok(false) };
-        let (beside, was) = (runner::unique::temporary(&path), std::fs::metadata(&path)?);
-        let written = std::fs::write(&beside, textfile::encode_like(&present, text))
-            // Others than root can keep only a group that they are in.
-            .inspect(|()| {
-                drop(
-                    chown(&beside, Some(was.uid()), Some(was.gid())).or_else(|_| chown(&beside, None, Some(was.gid()))),
-                )
-            })
-            .and_then(|()| std::fs::set_permissions(&beside, was.permissions()))
-            .and_then(|()| File::open(&beside)?.sync_all())
-            .and_then(|()| std::fs::rename(&beside, &path));
-        if written.is_err() {
-            let _ = std::fs::remove_file(&beside);
-        }
-        written.map(|()| true)
+        let was = std::fs::metadata(&path)?;
+        let next = Replacement::with_content(&path, &textfile::encode_like(&present, text), atomic_file::PRIVATE)?;
+        let file = next.file();
+        // Others than root can keep only a group that they are in.
+        let _ = fchown(file, Some(was.uid()), Some(was.gid())).or_else(|_| fchown(file, None, Some(was.gid())));
+        file.set_permissions(was.permissions())?;
+        next.commit().map(|()| true)
     };
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
     replaced().map_err(|e| Failure::failed(unwritable(e)))
@@ -99,12 +92,10 @@ pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
 /// Creates a cluster file. `false`: it exists already, and stays as it is.
 pub fn create(path: &Path, text: &str) -> Result<bool, Failure> {
     let unwritable = |e| Failure::failed(Note::new("file-unwritable").with("path", path.display()).with("error", e));
-    let mut file = match File::create_new(path) {
-        Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => return Ok(false),
-        other => other.map_err(unwritable)?,
-    };
-    let written = file.write_all(text.as_bytes()).and_then(|()| file.sync_all());
-    written.inspect_err(|_| drop(std::fs::remove_file(path))).map(|()| true).map_err(unwritable)
+    match atomic_file::create_new(path, text.as_bytes(), atomic_file::DEFAULT_MODE) {
+        Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => Ok(false),
+        created => created.map(|()| true).map_err(unwritable),
+    }
 }
 
 /// Writes a report's page.

@@ -142,9 +142,7 @@ fn extract(bundle: &Bundle, name: &str, directory: &Path) -> Result<Option<PathB
         return Ok(None);
     };
     let path = directory.join(name.rsplit('/').next().unwrap_or_default());
-    let made =
-        std::os::unix::fs::DirBuilderExt::mode(std::fs::DirBuilder::new().recursive(true), 0o700).create(directory);
-    let copied = made
+    let copied = atomic_file::create_dir_all(directory, 0o700)
         .and_then(|()| File::create(&path))
         .and_then(|mut file| net::hash::through(&mut blob, &mut |piece| std::io::Write::write_all(&mut file, piece)));
     let (found, _) =

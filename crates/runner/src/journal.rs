@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::Write;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
@@ -38,11 +38,7 @@ impl Journal {
             std::process::id(),
         );
         let directory = state_directory.join("runs").join(&stamp);
-        fs::DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(&directory)
-            .map_err(failed("cannot create the directory", &directory))?;
+        atomic_file::create_dir_all(&directory, 0o700).map_err(failed("cannot create the directory", &directory))?;
         let path = directory.join("journal.jsonl");
         let file = fs::OpenOptions::new()
             .create(true)
@@ -80,23 +76,10 @@ impl Journal {
     }
 }
 
-/// Writes a file that only the operator can read, replacing an earlier one whole.
+/// Atomically and durably writes a file that only the operator can read.
 pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), Error> {
     if let Some(parent) = path.parent() {
-        fs::DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(parent)
-            .map_err(failed("cannot create the directory", parent))?;
+        atomic_file::create_dir_all(parent, 0o700).map_err(failed("cannot create the directory", parent))?;
     }
-    let temporary = crate::unique::temporary(path);
-    let _ = fs::remove_file(&temporary);
-    let mut file = fs::OpenOptions::new()
-        .create_new(true)
-        .write(true)
-        .mode(0o600)
-        .open(&temporary)
-        .map_err(failed("cannot write", &temporary))?;
-    file.write_all(bytes).and_then(|()| file.sync_all()).map_err(failed("cannot write", &temporary))?;
-    fs::rename(&temporary, path).map_err(failed("cannot replace", path))
+    atomic_file::write(path, bytes, atomic_file::PRIVATE).map_err(failed("cannot write", path))
 }

@@ -4,9 +4,7 @@
 //! A first key is shown or, by an explicit choice, accepted; another key than the pinned one is never accepted, nor one
 //! that is revoked. What is added is a plain line, and the file is then in UTF-8 with Unix line ends, whatever it was.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -174,25 +172,16 @@ impl Trust {
     fn edit(&self, change: impl FnOnce(&mut String) -> Result<(), Error>) -> Result<(), Error> {
         let failed = |e: std::io::Error| self.failed(&e);
         if let Some(dir) = self.path.parent() {
-            fs::create_dir_all(dir).map_err(failed)?;
+            atomic_file::create_dir_all(dir, 0o777).map_err(failed)?;
         }
-        let beside = |suffix: &str| {
-            let mut name = self.path.clone().into_os_string();
-            name.push(suffix);
-            PathBuf::from(name)
-        };
-        let lock = File::create(beside(".lock")).map_err(failed)?;
+        let lock = File::create(self.path.with_added_extension("lock")).map_err(failed)?;
         lock.lock().map_err(failed)?;
 
         let before = read(&self.path)?;
         let mut text = before.clone();
         change(&mut text)?;
         if text != before {
-            let next = beside(".new");
-            let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&next);
-            let file = file.as_mut().map_err(|e| self.failed(e))?;
-            file.write_all(text.as_bytes()).and_then(|()| file.sync_all()).map_err(failed)?;
-            fs::rename(&next, &self.path).map_err(failed)?;
+            atomic_file::write(&self.path, text.as_bytes(), atomic_file::PRIVATE).map_err(failed)?;
         }
         self.lock().update(&text);
         Ok(())

@@ -1,10 +1,8 @@
 //! The lease that this host holds, kept for the agent's next process: one that is restarted within its lease goes on
 //! without its clients noticing.
 
-use std::fs;
-use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
+use std::{fs, io};
 
 use failover::Lease;
 use host_system::json_file::read;
@@ -40,13 +38,10 @@ pub fn keep(held: Option<Held>) {
 }
 
 fn write(path: &Path, held: &Held) -> io::Result<()> {
-    let aside = path.with_extension("new");
     if let Some(directory) = path.parent() {
         fs::create_dir_all(directory)?;
     }
-    let mut file = fs::OpenOptions::new().create(true).write(true).truncate(true).mode(0o600).open(&aside)?;
-    file.write_all(&serde_json::to_vec(held)?)?;
-    fs::rename(&aside, path)
+    atomic_file::write_unsynced(path, &serde_json::to_vec(held)?, atomic_file::PRIVATE)
 }
 
 #[cfg(test)]

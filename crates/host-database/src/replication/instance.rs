@@ -38,10 +38,8 @@ pub fn keep(before: &str) -> Result<(), Error> {
 
 fn set(part: &str) -> Result<(), Error> {
     let path = Path::new(RUN).join(FILE);
-    let aside = path.with_extension("new");
     fs::create_dir_all(RUN)
-        .and_then(|()| fs::write(&aside, part))
-        .and_then(|()| fs::rename(&aside, &path))
+        .and_then(|()| atomic_file::write_unsynced(&path, part.as_bytes(), atomic_file::DEFAULT_MODE))
         .map_err(Error::file("writing", path))
 }
 

@@ -1,7 +1,6 @@
 //! The data directory's identity: a directory that was recreated is another one.
 
 use std::fs;
-use std::io::Write;
 use std::path::Path;
 
 use host_system::Error;
@@ -24,14 +23,7 @@ pub fn identity(data: &Path) -> Option<String> {
 /// Gives the directory a new identity, on disk when this returns.
 pub fn mark(data: &Path) -> Result<String, Error> {
     let identity = instance::random()?;
-    let (path, aside) = (data.join(DATA_FILE), data.join(format!("{DATA_FILE}.new")));
-    let write = || {
-        let mut file = fs::File::create(&aside)?;
-        file.write_all(identity.as_bytes())?;
-        file.sync_all()?;
-        fs::rename(&aside, &path)?;
-        fs::File::open(data)?.sync_all()
-    };
-    write().map_err(Error::file("writing", path.clone()))?;
+    let path = data.join(DATA_FILE);
+    atomic_file::write(&path, identity.as_bytes(), atomic_file::DEFAULT_MODE).map_err(Error::file("writing", &path))?;
     Ok(identity)
 }

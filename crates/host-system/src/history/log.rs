@@ -105,8 +105,7 @@ impl Log {
         });
         let replaced = written
             .and_then(|()| writer.flush())
-            .and_then(|()| file.sync_all())
-            .and_then(|()| fs::rename(&temporary, self.path(day)));
+            .and_then(|()| atomic_file::commit(&file, &temporary, &self.path(day)));
         replaced.inspect_err(|_| drop(fs::remove_file(&temporary)))
     }
 

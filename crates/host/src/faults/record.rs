@@ -68,10 +68,6 @@ pub fn create(store: &Store, record: &Record) -> Result<Held, Error> {
         return Err(Error::Noted(Note::new("fault-exists").with("id", id)));
     }
     store.write(&file(id), record)?;
-    // The store has synced the file and its directory; a first record makes the directory too.
-    if let Ok(root) = File::open(store.root()) {
-        let _ = root.sync_all();
-    }
     hold(store, id)?.ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed during injection")))
 }
 

@@ -1,9 +1,8 @@
 //! What a snapshot of Kubernetes has beyond one of any etcd: its authorities, in a file beside it.
 
 use std::collections::BTreeSet;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::{self, File};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use components::kubernetes::authorities::{Authorities, former_marks};
@@ -65,8 +64,7 @@ pub(super) async fn present(fleet: &mut Fleet) -> Result<((Authorities, Vec<Stri
 
 pub(super) fn keep(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
     let path = beside(snapshot);
-    let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&path);
-    let written = file.and_then(|mut file| file.write_all(text.expose().as_bytes()).and_then(|()| file.sync_all()));
+    let written = atomic_file::create_new(&path, text.expose().as_bytes(), atomic_file::PRIVATE);
     written.map_err(|error| unwritable(&path, &error))?;
     Ok(path)
 }

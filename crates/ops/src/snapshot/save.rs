@@ -128,7 +128,7 @@ impl<'p> PartialFile<'p> {
             return Err(Failure::failed(Note::new("snapshot-not-whole")));
         }
         let authorities = authorities.map(|text| kubernetes::keep(self.to, &text)).transpose()?;
-        std::fs::rename(&self.part, self.to).map_err(|error| unwritable(self.to, &error))?;
+        atomic_file::commit(&self.file, &self.part, self.to).map_err(|error| unwritable(self.to, &error))?;
         Ok(Saved { bytes, authorities, warning })
     }
 }

@@ -86,8 +86,11 @@ fn write(path: &Path, entries: &Entries) -> std::io::Result<()> {
         Remembered::Alias(alias) => format!("{host} {alias}\n"),
         Remembered::Unproven => format!("{host} {UNPROVEN}\n"),
     };
-    path.parent().map_or(Ok(()), fs::create_dir_all)?;
-    let next = path.with_extension(std::process::id().to_string());
-    fs::write(&next, entries.iter().map(line).collect::<String>())?;
-    fs::rename(next, path)
+    // This may be the first file in the directory that will also hold the root CA key.
+    path.parent().map_or(Ok(()), |directory| atomic_file::create_dir_all(directory, 0o777))?;
+    atomic_file::write_unsynced(
+        path,
+        entries.iter().map(line).collect::<String>().as_bytes(),
+        atomic_file::DEFAULT_MODE,
+    )
 }

@@ -3,17 +3,15 @@
 //! A marker says how far it has got, so that a swap that was interrupted is brought to its end before the server is
 //! started: the old data go out, then the new ones come in.
 
-use std::fs::{self, File};
-use std::io;
 use std::path::Path;
+use std::{fs, io};
 
+use atomic_file::sync_directory;
 use host_system::Error;
 
 use super::{NEW, OLD};
 
 const MARKER: &str = "quorate-swap";
-/// The marker, while it is written.
-const ASIDE: &str = "quorate-swap.new";
 /// What belongs to the disk, not to the data.
 const DISK: &str = "lost+found";
 
@@ -48,23 +46,23 @@ fn resume(data: &Path) -> io::Result<()> {
     if phase == OUT {
         fs::create_dir_all(&old)?;
         move_all(data, &old)?;
-        sync(&old)?;
+        sync_directory(&old)?;
         mark(data, IN)?;
     }
     if new.exists() {
         move_all(&new, data)?;
         fs::remove_dir(&new)?;
     }
-    sync(data)?;
+    sync_directory(data)?;
     fs::remove_file(&marker)?;
-    sync(data)
+    sync_directory(data)
 }
 
 fn move_all(from: &Path, to: &Path) -> io::Result<()> {
     for entry in fs::read_dir(from)? {
         let entry = entry?;
         let name = entry.file_name();
-        if ![NEW, OLD, MARKER, ASIDE, DISK].iter().any(|kept| name == *kept) {
+        if ![NEW, OLD, MARKER, DISK].iter().any(|kept| name == *kept) {
             fs::rename(entry.path(), to.join(&name))?;
         }
     }
@@ -72,15 +70,7 @@ fn move_all(from: &Path, to: &Path) -> io::Result<()> {
 }
 
 fn mark(data: &Path, phase: &str) -> io::Result<()> {
-    let aside = data.join(ASIDE);
-    fs::write(&aside, phase)?;
-    File::open(&aside)?.sync_all()?;
-    fs::rename(&aside, data.join(MARKER))?;
-    sync(data)
-}
-
-fn sync(directory: &Path) -> io::Result<()> {
-    File::open(directory)?.sync_all()
+    atomic_file::write(&data.join(MARKER), phase.as_bytes(), atomic_file::DEFAULT_MODE)
 }
 
 #[cfg(test)]
