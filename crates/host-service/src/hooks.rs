@@ -1,6 +1,6 @@
 //! What a service's unit runs before its start, after it, and before its stop.
 
-use std::net::ToSocketAddrs;
+use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use std::{fs, thread};
@@ -28,6 +28,14 @@ fn until(limit: Duration, mut done: impl FnMut() -> bool) {
     }
 }
 
+/// The addresses of `HOST:PORT` or `[IPV6]:PORT`.
+fn resolve(authority: &str) -> Vec<SocketAddr> {
+    let parts = authority.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
+    let Some((host, port)) = parts else { return vec![] };
+    let addresses = net::web::look_up(host.trim_matches(['[', ']']), DATABASE).unwrap_or_default();
+    addresses.into_iter().map(|address| SocketAddr::new(address, port)).collect()
+}
+
 fn missing(name: &str) -> Error {
     Error::Noted(Note::new("service-missing").with("service", name))
 }
@@ -47,7 +55,7 @@ pub fn starting(name: &str) -> Result<(), Error> {
     }
     write_flag(&runtime(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
     // A load balancer accepts connections before it has a server to pass them to.
-    let answers = |database: &String| database.to_socket_addrs().into_iter().flatten().any(|at| greets(at).ok);
+    let answers = |database: &String| resolve(database).into_iter().any(|at| greets(at).ok);
     until(DATABASE, || spec.database.as_ref().is_none_or(answers));
     Ok(())
 }
@@ -126,5 +134,13 @@ mod tests {
         let table = "  sl  local_address rem_address   st\n 0: 0B00580A:1F90 00000000:0000 0A 0\n \
                      1: 0B00580A:A000 0C00580A:1F90 01 0\n 2: 0B00580A:1F91 0C00580A:A001 01 0\n";
         assert!(!connected(table, &[8080]) && connected(table, &[8080, 8081]));
+    }
+
+    #[test]
+    fn the_database_is_resolved_by_name_or_address() {
+        for (authority, expected) in [("db.localhost:3306", "127.0.0.1:3306"), ("[fd00::1]:3307", "[fd00::1]:3307")] {
+            assert_eq!(resolve(authority), [expected.parse::<SocketAddr>().unwrap()]);
+        }
+        assert!(resolve("db.localhost").is_empty());
     }
 }

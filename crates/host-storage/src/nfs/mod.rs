@@ -7,7 +7,7 @@ pub mod examine;
 mod locks;
 pub mod mount;
 
-use std::net::{IpAddr, TcpStream, ToSocketAddrs};
+use std::net::{IpAddr, SocketAddr, TcpStream};
 use std::path::Path;
 use std::time::Duration;
 
@@ -28,10 +28,10 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
         .find_map(|option| option.strip_prefix("port=")?.parse().ok())
         .unwrap_or(components::places::NFS_PORT);
     let connect = || {
-        let mut last = std::io::Error::from(std::io::ErrorKind::NotFound);
-        for address in (export.server.as_str(), port).to_socket_addrs()? {
-            match TcpStream::connect_timeout(&address, CONNECT) {
-                Ok(stream) => return Ok((address.ip(), stream.local_addr()?.ip())),
+        let mut last = std::io::Error::other("cannot resolve the host name");
+        for address in net::web::look_up(&export.server, host_system::command::SHORT).unwrap_or_default() {
+            match TcpStream::connect_timeout(&SocketAddr::new(address, port), CONNECT) {
+                Ok(stream) => return Ok((address, stream.local_addr()?.ip())),
                 Err(error) => last = error,
             }
         }
@@ -106,7 +106,8 @@ mod tests {
     #[test]
     fn a_server_is_reached_at_the_port_of_the_options() {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        let export = export("127.0.0.1", &[&format!("port={}", listener.local_addr().unwrap().port())]);
+        // Only Quorate's resolver knows this name without an NSS module.
+        let export = export("nas.localhost", &[&format!("port={}", listener.local_addr().unwrap().port())]);
         assert_eq!(reach(&export).unwrap().0.to_string(), "127.0.0.1");
         drop(listener);
         assert_eq!(reach(&export).unwrap_err().code, "export-unreachable");

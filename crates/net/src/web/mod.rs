@@ -159,6 +159,7 @@ pub fn look_up(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
 }
 
 /// For macOS, which has no `getent` and no static binaries.
+#[allow(clippy::disallowed_methods, reason = "never called on Linux")]
 fn getaddrinfo(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
     let (host, (sender, found)) = (host.to_owned(), sync_channel(1));
     std::thread::spawn(move || {
