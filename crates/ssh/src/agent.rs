@@ -1,6 +1,5 @@
 //! The operator's ssh-agent: which keys it holds, and signatures with them. The private halves never come here.
 
-use std::future::Future;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -66,12 +65,15 @@ impl Waiting {
 /// The agent, for one login.
 pub(crate) struct Asked {
     client: AgentClient<UnixStream>,
+    /// The entry that signs. The agent need not hold the certificate that is offered.
+    key: AgentIdentity,
     waiting: Waiting,
 }
 
 impl Asked {
     pub(crate) async fn connect(
         socket: &Path,
+        key: AgentIdentity,
         handle: &Handle<impl Handler>,
         waiting: Waiting,
     ) -> Result<Self, russh::keys::Error> {
@@ -80,25 +82,22 @@ impl Asked {
         if let Some(binding) = handle.agent_session_binding() {
             let _ = within(LISTING, client.bind_session(binding, false)).await;
         }
-        Ok(Self { client, waiting })
+        Ok(Self { client, key, waiting })
     }
 }
 
 impl Signer for Asked {
     type Error = AgentAuthError;
 
-    fn auth_sign(
+    async fn auth_sign(
         &mut self,
-        key: &AgentIdentity,
+        _offered: &AgentIdentity,
         hash: Option<HashAlg>,
         data: Vec<u8>,
-    ) -> impl Future<Output = Result<Vec<u8>, AgentAuthError>> + Send {
-        let key = key.clone();
-        async move {
-            self.waiting.0.fetch_add(1, Ordering::Relaxed);
-            let signed = within(SIGNING, self.client.sign_request(&key, hash, data)).await;
-            self.waiting.0.fetch_sub(1, Ordering::Relaxed);
-            signed.unwrap_or(Err(russh::keys::Error::AgentFailure)).map_err(AgentAuthError::Key)
-        }
+    ) -> Result<Vec<u8>, AgentAuthError> {
+        self.waiting.0.fetch_add(1, Ordering::Relaxed);
+        let signed = within(SIGNING, self.client.sign_request(&self.key, hash, data)).await;
+        self.waiting.0.fetch_sub(1, Ordering::Relaxed);
+        signed.unwrap_or(Err(russh::keys::Error::AgentFailure)).map_err(AgentAuthError::Key)
     }
 }

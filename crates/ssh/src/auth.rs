@@ -4,8 +4,10 @@ use std::path::Path;
 
 use russh::client::{AuthResult, Handle, KeyboardInteractiveAuthResponse as Interactive};
 use russh::keys::agent::AgentIdentity;
-use russh::keys::{Algorithm, HashAlg, PrivateKeyWithHashAlg};
-use russh::{AgentAuthError, MethodKind, MethodSet};
+use russh::keys::signature::Signer as _;
+use russh::keys::ssh_encoding::Encode;
+use russh::keys::{Algorithm, Certificate, HashAlg, PrivateKey, PrivateKeyWithHashAlg};
+use russh::{AgentAuthError, MethodKind, MethodSet, Signer};
 use secret::Secret;
 use wire::Note;
 
@@ -69,25 +71,28 @@ async fn offer(
     let mut last = AuthResult::Failure { remaining_methods: MethodSet::empty(), partial_success: false };
     let mut not_signed = None;
     for identity in keys {
-        last = match &identity.key {
+        let result = match &identity.key {
             Key::File(key) => {
                 let hash = rsa_hash(handle, &key.algorithm()).await;
                 let key = PrivateKeyWithHashAlg::new(key.clone(), hash);
-                handle.authenticate_publickey(user, key).await.map_err(lost)?
+                Ok(handle.authenticate_publickey(user, key).await.map_err(lost)?)
             }
             Key::Certified(key, certificate) => {
-                let certificate = (**certificate).clone();
-                handle.authenticate_openssh_cert(user, key.clone(), certificate).await.map_err(lost)?
+                let hash = rsa_hash(handle, &key.algorithm()).await;
+                handle.authenticate_certificate_with(user, (**certificate).clone(), hash, &mut FileSigner(key)).await
             }
-            Key::Agent(socket, held) => match by_agent(handle, user, socket, held, waiting).await {
-                Ok(result) => result,
-                Err(AgentAuthError::Send(error)) => return Err(Error::Lost { host: host(), reason: foreign(error) }),
-                Err(AgentAuthError::Key(error)) => {
-                    let (key, reason) = (identity.name.clone(), foreign(error));
-                    not_signed.get_or_insert(Error::NotSigned { host: host(), key, reason });
-                    continue;
-                }
-            },
+            Key::Agent(socket, held, certificate) => {
+                by_agent(handle, user, socket, held, certificate.as_deref(), waiting).await
+            }
+        };
+        last = match result {
+            Ok(result) => result,
+            Err(AgentAuthError::Send(error)) => return Err(Error::Lost { host: host(), reason: foreign(error) }),
+            Err(AgentAuthError::Key(error)) => {
+                let (key, reason) = (identity.name.clone(), foreign(error));
+                not_signed.get_or_insert(Error::NotSigned { host: host(), key, reason });
+                continue;
+            }
         };
         match &last {
             AuthResult::Failure { remaining_methods, partial_success: false }
@@ -104,17 +109,36 @@ async fn by_agent(
     user: &str,
     socket: &Path,
     held: &AgentIdentity,
+    certificate: Option<&Certificate>,
     waiting: &Waiting,
 ) -> Result<AuthResult, AgentAuthError> {
-    let mut agent = Asked::connect(socket, handle, waiting.clone()).await.map_err(AgentAuthError::Key)?;
+    let mut agent = Asked::connect(socket, held.clone(), handle, waiting.clone()).await.map_err(AgentAuthError::Key)?;
     let hash = rsa_hash(handle, &held.public_key().algorithm()).await;
-    match held {
-        AgentIdentity::PublicKey { key, .. } => {
-            handle.authenticate_publickey_with(user, key.clone(), hash, &mut agent).await
-        }
-        AgentIdentity::Certificate { certificate, .. } => {
-            handle.authenticate_certificate_with(user, certificate.clone(), hash, &mut agent).await
-        }
+    match certificate {
+        Some(certificate) => handle.authenticate_certificate_with(user, certificate.clone(), hash, &mut agent).await,
+        None => handle.authenticate_publickey_with(user, held.public_key().into_owned(), hash, &mut agent).await,
+    }
+}
+
+/// Signs for a certificate. russh's own method offers RSA certificates with SHA-1, which OpenSSH refuses since 8.8.
+struct FileSigner<'a>(&'a PrivateKey);
+
+impl Signer for FileSigner<'_> {
+    type Error = AgentAuthError;
+
+    async fn auth_sign(
+        &mut self,
+        _offered: &AgentIdentity,
+        hash: Option<HashAlg>,
+        mut data: Vec<u8>,
+    ) -> Result<Vec<u8>, AgentAuthError> {
+        let signature = match self.0.key_data().rsa() {
+            Some(rsa) => (rsa, hash).try_sign(&data),
+            None => self.0.try_sign(&data),
+        };
+        let signature = signature.map_err(|error| russh::keys::Error::SshKey(error.into()))?;
+        signature.encode_prefixed(&mut data).map_err(russh::keys::Error::from)?;
+        Ok(data)
     }
 }
 

@@ -30,7 +30,8 @@ pub struct Identity {
 pub(crate) enum Key {
     File(Arc<PrivateKey>),
     Certified(Arc<PrivateKey>, Box<Certificate>),
-    Agent(Arc<Path>, Box<AgentIdentity>),
+    /// An entry of the agent, and the certificate to offer with it.
+    Agent(Arc<Path>, Box<AgentIdentity>, Option<Box<Certificate>>),
 }
 
 impl std::fmt::Debug for Identity {
@@ -77,13 +78,9 @@ impl Keys {
     /// Each usable key once. An unusable file is an error only if no key remains.
     pub fn any_of(&mut self, request: KeyRequest, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
         let (mut keys, mut errors) = (request.opened, Vec::new());
-        let mut add = |others: Vec<Identity>| {
-            let known: Vec<_> = keys.iter().map(Identity::public).collect();
-            keys.extend(others.into_iter().filter(|other| !known.contains(&other.public())));
-        };
         for path in &request.files {
             match self.named(path, passphrase) {
-                Ok(opened) => add(opened),
+                Ok(opened) => add_new(&mut keys, opened),
                 Err(error) => {
                     tracing::debug!(%error, "the key is not offered");
                     errors.push(error);
@@ -91,7 +88,7 @@ impl Keys {
             }
         }
         if request.with_agent {
-            add(self.held_by_agent(None));
+            add_new(&mut keys, self.held_by_agent(None));
         }
         let is_missing = |error: &Error| matches!(error, Error::KeyFile { reason: KeyFileReason::Missing, .. });
         match errors.into_iter().min_by_key(is_missing) {
@@ -105,18 +102,18 @@ impl Keys {
         let key = match keyfile::read(path) {
             Ok(Held::Private(key)) => *key,
             Ok(Held::Public(public)) => {
-                let held = self.held_by_agent(Some(&public));
+                let held = self.through_agent(&private_path(path).unwrap_or_else(|| path.to_owned()), &public);
                 if !held.is_empty() {
                     return Ok(held);
                 }
-                return match private_beside(path) {
+                return match private_path(path).filter(|private| private.is_file()) {
                     Some(private) => self.open(&private, passphrase),
                     None => Err(fail(KeyFileReason::PublicKey(self.without()))),
                 };
             }
             Ok(Held::Locked(text, public)) => {
                 let public = public.or_else(|| keyfile::public_beside(path));
-                let held = public.map(|public| self.held_by_agent(Some(&public))).unwrap_or_default();
+                let held = public.map(|public| self.through_agent(path, &public)).unwrap_or_default();
                 if !held.is_empty() {
                     return Ok(held);
                 }
@@ -132,13 +129,29 @@ impl Keys {
             }
             // As with `ssh`, the public key is enough beside a private one that only the agent has.
             Err(KeyFileReason::Missing) => {
-                let held = keyfile::public_beside(path).map(|public| self.held_by_agent(Some(&public)));
+                let held = keyfile::public_beside(path).map(|public| self.through_agent(path, &public));
                 return held.filter(|held| !held.is_empty()).ok_or(fail(KeyFileReason::Missing));
             }
             Err(KeyFileReason::PublicKey(_)) => return Err(fail(KeyFileReason::PublicKey(self.without()))),
             Err(reason) => return Err(fail(reason)),
         };
-        Ok(private(path, key))
+        // The agent may hold a certificate that was never saved.
+        let held = self.held_by_agent(Some(key.public_key()));
+        let mut keys = private(path, key);
+        add_new(&mut keys, held);
+        Ok(keys)
+    }
+
+    /// The agent's entries for the key at `path`. The certificate on disk comes first: it may have been renewed since.
+    fn through_agent(&self, path: &Path, public: &PublicKey) -> Vec<Identity> {
+        let certified = self.agent.keys(Some(public)).pop().and_then(|(socket, held)| {
+            let certificate = Box::new(keyfile::certificate_beside(path, public)?);
+            let key = Key::Agent(socket, Box::new(held), Some(certificate));
+            Some(Identity { name: path.display().to_string(), key })
+        });
+        let mut keys = Vec::from_iter(certified);
+        add_new(&mut keys, self.held_by_agent(Some(public)));
+        keys
     }
 
     /// Why the agent does not help.
@@ -152,18 +165,31 @@ impl Keys {
 
     fn held_by_agent(&self, of: Option<&PublicKey>) -> Vec<Identity> {
         let keys = self.agent.keys(of).into_iter();
-        let identity = |(socket, held): (Arc<Path>, AgentIdentity)| Identity {
-            name: format!("ssh-agent: {}", held.comment()),
-            key: Key::Agent(socket, Box::new(held)),
+        let identity = |(socket, held): (Arc<Path>, AgentIdentity)| {
+            let certificate = match &held {
+                AgentIdentity::Certificate { certificate, .. } => Some(Box::new(certificate.clone())),
+                AgentIdentity::PublicKey { .. } => None,
+            };
+            let name = format!("ssh-agent: {}", held.comment());
+            Identity { name, key: Key::Agent(socket, Box::new(held), certificate) }
         };
         keys.map(identity).collect()
     }
 }
 
 /// The file of the same name without `.pub`.
-fn private_beside(path: &Path) -> Option<PathBuf> {
+fn private_path(path: &Path) -> Option<PathBuf> {
     path.extension().filter(|e| e.eq_ignore_ascii_case("pub"))?;
-    Some(path.with_extension("")).filter(|private| private.is_file())
+    Some(path.with_extension(""))
+}
+
+/// Skips duplicates, because a server allows only a few attempts. A key with another certificate is not a duplicate.
+fn add_new(keys: &mut Vec<Identity>, others: Vec<Identity>) {
+    for other in others {
+        if !keys.iter().any(|key| key.public() == other.public() && key.certificate() == other.certificate()) {
+            keys.push(other);
+        }
+    }
 }
 
 /// A private key, with its certificate before it where one lies beside it.
@@ -180,7 +206,15 @@ impl Identity {
     fn public(&self) -> russh::keys::ssh_key::public::KeyData {
         match &self.key {
             Key::File(key) | Key::Certified(key, _) => key.public_key().key_data().clone(),
-            Key::Agent(_, held) => held.public_key().key_data().clone(),
+            Key::Agent(_, held, _) => held.public_key().key_data().clone(),
+        }
+    }
+
+    fn certificate(&self) -> Option<&Certificate> {
+        match &self.key {
+            Key::File(_) => None,
+            Key::Certified(_, certificate) => Some(certificate),
+            Key::Agent(_, _, certificate) => certificate.as_deref(),
         }
     }
 }

@@ -35,10 +35,12 @@ note-ssh-config-skipped = { $settings } was not tried: it applies to every host,
 note-ssh-config-no-settings = no settings apply to { $host } ({ $address }). To use a key from this file, add that name or address to a `Host` line with `IdentityFile`
 note-ssh-config-unusable = the file was ignored: { $error }
 note-ssh-config-no-client = reading it requires the `ssh` command; install the OpenSSH client
-note-ssh-config-writable = any user can modify it; run `chmod 600 { $path }`
+note-ssh-config-writable = other users can modify it; make sure that you own it, and run `chmod 600 { $path }`
 note-ssh-config-timeout = `ssh -G { $alias }` did not finish within { $seconds } s; check the file's `Match exec` commands
 note-ssh-config-key-missing = file not found. Correct `IdentityFile` in ~/.ssh/config
 note-ssh-config-proxy-command = ProxyCommand (for { $alias }) is not supported; use ProxyJump, or `ssh.bastion` in the cluster file
+note-ssh-config-identity-agent = IdentityAgent is not supported; set SSH_AUTH_SOCK to that socket
+note-ssh-config-certificate-file = CertificateFile is not supported; save the certificate next to its key as KEY-cert.pub, or add it to ssh-agent
 note-ssh-config-jump-loop = ProxyJump loops at { $alias }, or has more than 8 hops; set `ProxyJump none` for the first jump host
 note-ssh-config-other-machine = { $endpoint } is another machine: it does not have the address { $address }. Correct HostName, or use the address in the `Host` line
 

@@ -35,10 +35,12 @@ note-ssh-config-skipped = 未尝试 { $settings }：它适用于所有主机，�
 note-ssh-config-no-settings = 没有适用于 { $host }（{ $address }）的设置。如需使用此文件中的密钥，请将该名称或地址加入带有 `IdentityFile` 的 `Host` 行
 note-ssh-config-unusable = 已忽略此文件：{ $error }
 note-ssh-config-no-client = 读取它需要 `ssh` 命令；请安装 OpenSSH 客户端
-note-ssh-config-writable = 任何用户都可以修改它；请运行 `chmod 600 { $path }`
+note-ssh-config-writable = 其他用户可以修改它；请确认你是它的属主，并运行 `chmod 600 { $path }`
 note-ssh-config-timeout = `ssh -G { $alias }` 未在 { $seconds } 秒内结束；请检查文件中的 `Match exec` 命令
 note-ssh-config-key-missing = 没有这个文件；请更正 ~/.ssh/config 中的 `IdentityFile`
 note-ssh-config-proxy-command = 不支持 ProxyCommand（{ $alias }）；请改用 ProxyJump，或在集群文件中设置 `ssh.bastion`
+note-ssh-config-identity-agent = 不支持 IdentityAgent；请将 SSH_AUTH_SOCK 设为该套接字
+note-ssh-config-certificate-file = 不支持 CertificateFile；请将证书以 KEY-cert.pub 为名保存在密钥旁边，或将其加入 ssh-agent
 note-ssh-config-jump-loop = ProxyJump 在 { $alias } 处形成循环，或超过 8 跳；请为第一台跳板机设置 `ProxyJump none`
 note-ssh-config-other-machine = { $endpoint } 是另一台机器：它没有地址 { $address }。请更正 HostName，或在 `Host` 行中使用该地址
 

@@ -104,7 +104,12 @@ impl Attempt<'_> {
         }
         match self.try_each(routes, start).await {
             Some(outcome) => outcome,
-            None => Err(self.error(remarks)),
+            None => {
+                if !self.failures.iter().all(|failure| is_unreached(&failure.error)) {
+                    remarks.extend(offer.key_remarks);
+                }
+                Err(self.error(remarks))
+            }
         }
     }
 

@@ -5,6 +5,7 @@
 //! `AddKeysToAgent confirm`.
 
 use std::collections::HashMap;
+use std::fs::Metadata;
 use std::io::{ErrorKind, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -31,6 +32,8 @@ const PARALLEL: usize = 8;
 const ANY_HOST: &str = "quorate-any-host.invalid";
 const UNSET: &str = "quorate-unset";
 
+/// A name, and the account that is passed with `-l`.
+type Destination = (String, Option<String>);
 type Answer = Arc<OnceCell<Result<Settings, Note>>>;
 
 /// The operator's SSH configuration. Nothing is read until a host needs it.
@@ -38,7 +41,7 @@ pub struct Config {
     pub(super) home: PathBuf,
     pub(super) path: PathBuf,
     defaults: OnceCell<Result<Settings, Note>>,
-    answers: Mutex<HashMap<String, (Instant, Answer)>>,
+    answers: Mutex<HashMap<Destination, (Instant, Answer)>>,
     processes: Semaphore,
 }
 
@@ -56,18 +59,30 @@ impl Config {
     }
 
     /// The settings for a name that differ from OpenSSH's defaults.
-    pub(super) async fn settings(&self, alias: &str) -> Result<Settings, Note> {
+    ///
+    /// `login` is an account that was chosen elsewhere, for `Match user`. The result still has the file's own `User`.
+    pub(super) async fn settings(&self, alias: &str, login: Option<&str>) -> Result<Settings, Note> {
+        let mut settings = self.cached(alias, None).await?;
+        if login.is_some() {
+            settings = Settings { user: settings.user, ..self.cached(alias, login).await? };
+        }
+        Ok(settings.expand_jumps(alias, &self.local_user().await?))
+    }
+
+    async fn cached(&self, alias: &str, login: Option<&str>) -> Result<Settings, Note> {
+        let destination = (alias.to_owned(), login.map(str::to_owned));
         let answer = {
             let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
             answers.retain(|_, (asked, _)| asked.elapsed() < CACHED);
-            Arc::clone(&answers.entry(alias.to_owned()).or_insert_with(|| (Instant::now(), Answer::default())).1)
+            Arc::clone(&answers.entry(destination).or_insert_with(|| (Instant::now(), Answer::default())).1)
         };
-        answer.get_or_init(|| self.evaluate(alias)).await.clone()
+        answer.get_or_init(|| self.evaluate(alias, login)).await.clone()
     }
 
     /// Whether the configuration says more about this name than about every host.
-    pub(super) async fn is_specific(&self, alias: &str) -> bool {
-        let (Ok(own), Ok(mut common)) = (self.settings(alias).await, self.settings(ANY_HOST).await) else {
+    pub(super) async fn is_specific(&self, alias: &str, login: Option<&str>) -> bool {
+        let (Ok(own), Ok(mut common)) = (self.settings(alias, login).await, self.settings(ANY_HOST, login).await)
+        else {
             return false;
         };
         common.hostname = common.hostname.map(|name| name.replace(ANY_HOST, alias));
@@ -81,23 +96,26 @@ impl Config {
     }
 
     async fn defaults(&self) -> Result<Settings, Note> {
-        self.defaults.get_or_init(|| self.run(Path::new("/dev/null"), ANY_HOST)).await.clone()
+        self.defaults.get_or_init(|| self.run(Path::new("/dev/null"), ANY_HOST, None)).await.clone()
     }
 
-    async fn evaluate(&self, alias: &str) -> Result<Settings, Note> {
+    async fn evaluate(&self, alias: &str, login: Option<&str>) -> Result<Settings, Note> {
         let defaults = self.defaults().await?;
-        let (text, was_converted) = self.read()?;
-        let mut settings =
-            if was_converted { self.run_on_copy(&text, alias).await? } else { self.run(&self.path, alias).await? };
+        let (text, was_converted) = self.read(defaults.user.as_deref().unwrap_or_default())?;
+        let mut settings = if was_converted {
+            self.run_on_copy(&text, alias, login).await?
+        } else {
+            self.run(&self.path, alias, login).await?
+        };
         if settings.identity_files == defaults.identity_files {
             settings.identity_files.clear();
         }
         // The output is the same for `User ann` and for no `User` on Ann's machine. The first value wins.
-        if settings.user == defaults.user {
+        if login.is_none() && settings.user == defaults.user {
             // OpenSSH knows `final` only since 8.0.
             let last_block = if has_final_pass(&text) { "Match final all" } else { "Host *" };
             let marked = [text, format!("\n{last_block}\nUser {UNSET}\n").into_bytes()].concat();
-            if self.run_on_copy(&marked, alias).await?.user.as_deref() == Some(UNSET) {
+            if self.run_on_copy(&marked, alias, None).await?.user.as_deref() == Some(UNSET) {
                 settings.user = None;
             }
         }
@@ -105,9 +123,9 @@ impl Config {
     }
 
     /// The file in a form that OpenSSH accepts, and whether that took a conversion, such as removing a byte order mark.
-    fn read(&self) -> Result<(Vec<u8>, bool), Note> {
+    fn read(&self, local_user: &str) -> Result<(Vec<u8>, bool), Note> {
         // It can run commands, and `ssh` skips its own check for a file that is named with -F.
-        if self.path.metadata().map_err(foreign)?.mode() & 0o002 != 0 {
+        if others_can_modify(&self.path.metadata().map_err(foreign)?, local_user) {
             return Err(Note::new("ssh-config-writable").with("path", self.path.display()));
         }
         let bytes = std::fs::read(&self.path).map_err(foreign)?;
@@ -118,16 +136,17 @@ impl Config {
     }
 
     /// A pipe would not do: for `Match final` and `CanonicalizeHostname`, `ssh` reads the file twice.
-    async fn run_on_copy(&self, text: &[u8], alias: &str) -> Result<Settings, Note> {
+    async fn run_on_copy(&self, text: &[u8], alias: &str, login: Option<&str>) -> Result<Settings, Note> {
         let mut copy = NamedTempFile::new().map_err(foreign)?;
         copy.write_all(text).map_err(foreign)?;
         let path = copy.into_temp_path();
-        self.run(&path, alias).await
+        self.run(&path, alias, login).await
     }
 
-    async fn run(&self, file: &Path, alias: &str) -> Result<Settings, Note> {
+    async fn run(&self, file: &Path, alias: &str, login: Option<&str>) -> Result<Settings, Note> {
         let _permit = self.processes.acquire().await;
         let mut command = Command::new("ssh");
+        command.args(login.into_iter().flat_map(|user| ["-l", user]));
         command.args(["-G", "-T", "-F"]).arg(file).args(["--", alias]).env("HOME", &self.home).kill_on_drop(true);
         let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
         let child = spawned.map_err(|error| match error.kind() {
@@ -145,6 +164,17 @@ impl Config {
         let said = said.lines().next().map_or_else(|| output.status.to_string(), str::to_owned);
         Err(foreign(printable(said.trim())))
     }
+}
+
+/// OpenSSH's check. As in Debian's build, the user's private group may write: a umask of 002 is common there.
+fn others_can_modify(file: &Metadata, user: &str) -> bool {
+    let is_foreign = ![0, rustix::process::getuid().as_raw()].contains(&file.uid());
+    let has_private_group = || {
+        let entry = format!("{user}:x:{}:", file.gid());
+        let groups = std::fs::read_to_string("/etc/group").unwrap_or_default();
+        groups.lines().filter_map(|line| line.strip_prefix(&entry)).any(|members| ["", user].contains(&members))
+    };
+    is_foreign || file.mode() & 0o002 != 0 || (file.mode() & 0o020 != 0 && !has_private_group())
 }
 
 /// Whether the file has a `Match final` block, whose settings come after those of all other blocks.

@@ -78,6 +78,8 @@ pub(super) struct Offer {
     pub common: Option<Route>,
     /// Ignored settings and errors in the file, to explain a failed connection.
     pub remarks: Vec<Note>,
+    /// Unsupported sources of keys, to explain a failed login.
+    pub key_remarks: Vec<Note>,
 }
 
 impl Target {
@@ -86,10 +88,11 @@ impl Target {
         let Auth::Unavailable(error) = &self.auth else { return Ok(()) };
         let error = Error::clone(error);
         let Some(fallback) = &self.routing.fallback else { return Err(error) };
-        let Offer { specific, common, mut remarks } = fallback.offer(self).await;
+        let Offer { specific, common, mut remarks, key_remarks } = fallback.offer(self).await;
         if !specific.is_empty() || common.is_some() {
             return Ok(());
         }
+        remarks.extend(key_remarks);
         // The file may cover all other hosts, for example after this one was renamed.
         if remarks.is_empty() {
             remarks.push(Note::new("ssh-config-no-settings").with("host", &self.host).with("address", self.address));
@@ -110,8 +113,13 @@ impl Fallback {
         Error::Configured { host: target.host.clone(), source: Box::new(error), path: self.config.path.clone(), notes }
     }
 
+    /// The account, if the cluster file sets it.
+    fn login<'t>(&self, target: &'t Target) -> Option<&'t str> {
+        (!self.omitted.user).then_some(target.user.as_str())
+    }
+
     pub(super) async fn route(&self, target: &Target, alias: &str) -> Option<Route> {
-        let supplied = self.config.settings(alias).await.ok()?.supplied(target, self.omitted);
+        let supplied = self.config.settings(alias, self.login(target)).await.ok()?.supplied(target, self.omitted);
         (!supplied.is_empty()).then(|| Route { alias: alias.to_owned(), supplied })
     }
 
@@ -119,14 +127,23 @@ impl Fallback {
     pub(super) async fn offer(&self, target: &Target) -> Offer {
         let (mut offer, address) = (Offer::default(), target.address.to_string());
         for alias in [address.clone(), target.host.clone()] {
-            let settings = match self.config.settings(&alias).await {
+            let settings = match self.config.settings(&alias, self.login(target)).await {
                 Ok(settings) => settings,
                 Err(error) => {
                     offer.remarks.push(Note::new("ssh-config-unusable").with_note("error", &error));
                     break;
                 }
             };
-            let is_specific = self.config.is_specific(&alias).await;
+            let unsupported = [
+                settings.has_identity_agent.then(|| Note::new("ssh-config-identity-agent")),
+                settings.has_certificate_file.then(|| Note::new("ssh-config-certificate-file")),
+            ];
+            for note in unsupported.into_iter().flatten() {
+                if !offer.key_remarks.contains(&note) {
+                    offer.key_remarks.push(note);
+                }
+            }
+            let is_specific = self.config.is_specific(&alias, self.login(target)).await;
             let overridden = settings.overridden(target, self.omitted);
             if is_specific && !overridden.is_empty() {
                 offer.remarks.push(Note::new("ssh-config-overridden").with("settings", overridden));
@@ -199,7 +216,7 @@ impl Fallback {
                 if chain.len() == MAX_JUMPS {
                     return Err(Error::Input(Note::new("ssh-config-jump-loop").with("alias", &hop.alias)));
                 }
-                let settings = self.config.settings(&hop.alias).await.map_err(Error::Input)?;
+                let settings = self.config.settings(&hop.alias, hop.user.as_deref()).await.map_err(Error::Input)?;
                 chain.insert(0, (hop, settings));
             }
             list = chain.first().and_then(|(_, settings)| settings.proxy_jump.clone());

@@ -26,6 +26,9 @@ pub(super) struct Settings {
     pub proxy_jump: Option<String>,
     /// Not supported. The command is not kept, because it can contain a password.
     pub has_proxy_command: bool,
+    /// Not supported either. They only explain a failed login.
+    pub has_identity_agent: bool,
+    pub has_certificate_file: bool,
 }
 
 impl Settings {
@@ -40,19 +43,25 @@ impl Settings {
                 "identitiesonly" => settings.identities_only = value == "yes",
                 "proxyjump" if value != "none" => settings.proxy_jump = Some(value.to_owned()),
                 "proxycommand" => settings.has_proxy_command = value != "none",
+                "identityagent" => settings.has_identity_agent = !["none", "SSH_AUTH_SOCK"].contains(&value),
+                "certificatefile" => settings.has_certificate_file = true,
                 _ => {}
             }
         }
-        // `ssh -G` prints the tokens of `ProxyJump` unexpanded. They describe the destination, not the jump host.
+        settings
+    }
+
+    /// `ssh -G` prints the tokens of `ProxyJump` unexpanded. They describe the destination, not the jump host.
+    pub(super) fn expand_jumps(mut self, alias: &str, local_user: &str) -> Self {
         let tokens = [
             ('%', "%".to_owned()),
-            ('h', settings.hostname.as_deref().unwrap_or(alias).to_owned()),
+            ('h', self.hostname.as_deref().unwrap_or(alias).to_owned()),
             ('n', alias.to_owned()),
-            ('p', settings.port.unwrap_or(SSH_PORT).to_string()),
-            ('r', settings.user.clone().unwrap_or_default()),
+            ('p', self.port.unwrap_or(SSH_PORT).to_string()),
+            ('r', self.user.as_deref().unwrap_or(local_user).to_owned()),
         ];
-        settings.proxy_jump = settings.proxy_jump.map(|jumps| expand(&jumps, &tokens, |_| None));
-        settings
+        self.proxy_jump = self.proxy_jump.map(|jumps| expand(&jumps, &tokens, |_| None));
+        self
     }
 
     /// The settings that would change the connection to `target`, and that the cluster file does not override.
@@ -66,6 +75,7 @@ impl Settings {
             identities_only: omitted.key && self.identities_only,
             proxy_jump: self.proxy_jump.clone().filter(|_| is_direct),
             has_proxy_command: self.has_proxy_command && is_direct,
+            ..Self::default()
         }
     }
 

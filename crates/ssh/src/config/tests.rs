@@ -100,13 +100,13 @@ async fn a_file_supplies_routes(#[case] text: &str, #[case] specific: &str, #[ca
 #[tokio::test]
 async fn the_local_account_counts_only_if_the_file_names_it() {
     let (_home, without) = fallback("Host node1\n Port 2\n", ALL);
-    assert_eq!(without.config.settings("node1").await.unwrap().user, None);
+    assert_eq!(without.config.settings("node1", None).await.unwrap().user, None);
     let local = without.config.local_user().await.unwrap();
     for (block, other) in [("Host node1", "Host node2"), ("Match final host node1", "Match final host node2")] {
         let (_home, with) = fallback(format!("{block}\n User {local}"), ALL);
-        assert_eq!(with.config.settings("node1").await.unwrap().user.as_ref(), Some(&local), "{block}");
+        assert_eq!(with.config.settings("node1", None).await.unwrap().user.as_ref(), Some(&local), "{block}");
         let (_home, without) = fallback(format!("{other}\n User {local}"), ALL);
-        assert_eq!(without.config.settings("node1").await.unwrap().user, None, "{other}");
+        assert_eq!(without.config.settings("node1", None).await.unwrap().user, None, "{other}");
     }
 }
 
@@ -129,6 +129,48 @@ async fn an_unusable_file_supplies_nothing_and_is_named() {
     let (_home, open) = fallback("User ops\n", ALL);
     fs::set_permissions(&open.config.path, fs::Permissions::from_mode(0o666)).unwrap();
     assert_eq!(open.offer(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
+}
+
+/// Needs root, like the `loopback` test.
+#[rstest]
+#[case::private_group(0, 0, 0o664, true)]
+#[case::shared_group(0, 4242, 0o664, false)]
+#[case::shared_group_reads(0, 4242, 0o644, true)]
+#[case::foreign_owner(4242, 0, 0o600, false)]
+#[tokio::test]
+async fn a_file_that_others_can_modify_is_ignored(
+    #[case] uid: u32,
+    #[case] gid: u32,
+    #[case] mode: u32,
+    #[case] is_used: bool,
+) {
+    let (_home, fallback) = fallback("User ops\n", ALL);
+    std::os::unix::fs::chown(&fallback.config.path, Some(uid), Some(gid)).unwrap();
+    fs::set_permissions(&fallback.config.path, fs::Permissions::from_mode(mode)).unwrap();
+    let error = fallback.config.settings("node1", None).await.err().map(|note| note.code);
+    assert_eq!(error.as_deref(), (!is_used).then_some("ssh-config-writable"));
+}
+
+#[tokio::test]
+async fn match_user_sees_the_accounts_of_the_cluster_file_and_of_jump_hosts() {
+    let text = "Match host node1 user deploy\n ProxyJump ann@gate\nMatch user ann\n Port 2\n";
+    let (_home, fallback) = fallback(text, Omitted { user: false, ..ALL });
+    assert!(fallback.offer(&node1()).await.specific.is_empty());
+    let file = Target { user: "deploy".into(), ..node1() };
+    let target = fallback.target(&file, &fallback.offer(&file).await.specific[0], false).await.unwrap();
+    let chain: Vec<_> = target.chain().map(|hop| format!("{}@{}", hop.user, hop.endpoint())).collect();
+    assert_eq!(chain, ["deploy@10.0.0.1:22", "ann@gate:2"]);
+}
+
+#[tokio::test]
+async fn unsupported_key_sources_are_reported_once() {
+    let (_home, fallback) = fallback("Host node1\n CertificateFile /c\nHost *\n IdentityAgent /a\n", ALL);
+    let missing = Error::KeyFile { path: "k".into(), reason: KeyFileReason::Missing };
+    let routing = Routing { fallback: Some(fallback), ..Routing::default() };
+    let target = Target { auth: Auth::Unavailable(missing.into()), routing, ..node1() };
+    let Err(Error::Configured { notes, .. }) = target.require_key().await else { panic!("no explanation") };
+    let codes: Vec<_> = notes.iter().map(|note| note.code.as_str()).collect();
+    assert_eq!(codes, ["ssh-config-identity-agent", "ssh-config-certificate-file"]);
 }
 
 #[tokio::test]

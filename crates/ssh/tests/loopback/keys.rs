@@ -159,26 +159,78 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
     assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Answer(_)), .. }), "{error}");
 }
 
+/// A server that accepts only certificates.
+struct CaServer {
+    ca: tempfile::TempDir,
+    server: Server,
+}
+
+impl CaServer {
+    fn start() -> Self {
+        let ca = tempfile::tempdir().unwrap();
+        keygen(ca.path(), "ca", "ed25519", "");
+        let options = format!("UsePAM no\nTrustedUserCAKeys {}\n", ca.path().join("ca.pub").display());
+        Self { server: Server::with(&options, None), ca }
+    }
+
+    fn sign(&self, name: &str, principal: &str) {
+        let mut command = Command::new("ssh-keygen");
+        command.args(["-q", "-I", "me", "-n", principal, "-s"]).arg(self.ca.path().join("ca"));
+        assert!(command.arg(self.server.path(&format!("{name}.pub"))).status().unwrap().success());
+    }
+
+    async fn log_in(&self, auth: Auth) -> Result<(), Error> {
+        self.server.connector().connect(&self.server.target("root", auth, None)).await.map(drop)
+    }
+}
+
 #[tokio::test]
 async fn a_certificate_beside_the_key_logs_in() {
-    let ca = tempfile::tempdir().unwrap();
-    keygen(ca.path(), "ca", "ed25519", "");
-    let server = Server::with(&format!("UsePAM no\nTrustedUserCAKeys {}\n", ca.path().join("ca.pub").display()), None);
-    let sign = |name: &str| {
-        let mut command = Command::new("ssh-keygen");
-        command.args(["-q", "-I", "me", "-n", "root", "-s"]).arg(ca.path().join("ca"));
-        assert!(command.arg(server.path(&format!("{name}.pub"))).status().unwrap().success());
-    };
-    let agent = Agent::start(&server);
-    for kind in ["ed25519", "ecdsa"] {
+    let site = CaServer::start();
+    let (server, agent) = (&site.server, Agent::start(&site.server));
+    for kind in ["ed25519", "ecdsa", "rsa"] {
         keygen(server.dir.path(), kind, kind, "");
-        let refused = server.connector().connect(&server.target("root", server.file(kind), None)).await.unwrap_err();
+        let refused = site.log_in(server.file(kind)).await.unwrap_err();
         assert!(matches!(refused, Error::AuthRefused { .. }), "{refused}");
-        sign(kind);
-        server.connector().connect(&server.target("root", server.file(kind), None)).await.unwrap();
+        site.sign(kind, "root");
+        site.log_in(server.file(kind)).await.unwrap();
         agent.add(&server.path(kind));
         fs::remove_file(server.path(kind)).unwrap();
-        let auth = Auth::Keys(agent.keys().await.named(&server.path(kind), &mut nobody).unwrap());
-        server.connector().connect(&server.target("root", auth, None)).await.unwrap();
+        site.log_in(Auth::Keys(agent.keys().await.named(&server.path(kind), &mut nobody).unwrap())).await.unwrap();
+    }
+}
+
+#[tokio::test]
+async fn a_renewed_certificate_on_disk_logs_in_with_the_key_in_the_agent() {
+    let site = CaServer::start();
+    let (server, agent) = (&site.server, Agent::start(&site.server));
+    for kind in ["ed25519", "rsa"] {
+        keygen(server.dir.path(), kind, kind, "");
+        // The agent keeps a certificate that the server refuses.
+        site.sign(kind, "former");
+        agent.add(&server.path(kind));
+        let mut encrypt = Command::new("ssh-keygen");
+        encrypt.args(["-q", "-p", "-P", "", "-N", "open sesame", "-f"]).arg(server.path(kind)).stdout(Stdio::null());
+        assert!(encrypt.status().unwrap().success());
+        site.sign(kind, "root");
+        for name in [kind.to_owned(), format!("{kind}.pub")] {
+            let keys = agent.keys().await.named(&server.path(&name), &mut nobody).unwrap();
+            site.log_in(Auth::Keys(keys)).await.unwrap_or_else(|error| panic!("{name}: {error}"));
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_certificate_only_in_the_agent_logs_in_although_its_key_is_on_disk() {
+    let site = CaServer::start();
+    let (agent, key) = (Agent::start(&site.server), site.server.path("id"));
+    keygen(site.server.dir.path(), "id", "ed25519", "");
+    site.sign("id", "root");
+    agent.add(&key);
+    fs::remove_file(site.server.path("id-cert.pub")).unwrap();
+    let mut keys = agent.keys().await;
+    for offered in [keys.usual(&key, &mut nobody).unwrap(), keys.named(&key, &mut nobody).unwrap()] {
+        assert_eq!(offered.len(), 2, "the key and the certificate, once each");
+        site.log_in(Auth::Keys(offered)).await.unwrap();
     }
 }
