@@ -1,6 +1,6 @@
 //! Everything about the host in one look: no command is started but for what a component asked for.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fs;
 use std::time::Instant;
 
@@ -43,6 +43,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         worked_ms: i64::try_from(begun.elapsed().as_millis()).unwrap_or(0),
         clock_ms: clock::now_ms(),
         interfaces: interfaces(),
+        mtus: mtus(),
         selinux: host_system::selinux::mode().to_owned(),
         recorder_checksum: host_system::history::recorder_checksum(),
         listening: if of_ports { listening() } else { vec![] },
@@ -67,6 +68,15 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
 
 fn text(path: &str) -> String {
     fs::read_to_string(path).unwrap_or_default().trim().to_owned()
+}
+
+fn mtus() -> BTreeMap<String, u32> {
+    let mtu = |interface: fs::DirEntry| {
+        let name = interface.file_name().into_string().ok()?;
+        let mtu = text(&format!("/sys/class/net/{name}/mtu")).parse().ok()?;
+        Some((name, mtu))
+    };
+    fs::read_dir("/sys/class/net").into_iter().flatten().flatten().filter_map(mtu).collect()
 }
 
 /// When the first process has started: a container that boots again has its machine's kernel all the same.

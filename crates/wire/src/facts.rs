@@ -38,6 +38,9 @@ pub struct Facts {
     #[serde(default)]
     pub worked_ms: i64,
     pub interfaces: Vec<Interface>,
+    /// The MTU of each interface, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub mtus: BTreeMap<String, u32>,
     /// `enforcing`, `permissive`, `disabled` or empty where there is none.
     pub selinux: String,
     /// TCP ports that something listens on → the process' name. A wildcard address is shown as such. Only for

@@ -51,8 +51,8 @@ const KUBERNETES_DESCRIPTOR: Descriptor =
     Descriptor { data_directories: &[KUBE_ETCD_DATA], ..common(ids::KUBE_ETCD, KUBERNETES_UNIT, true) };
 
 const fn common(id: &'static str, unit: &'static str, needs_bundle: bool) -> Descriptor {
-    // Before 3.5.26 its two lists of members could differ, and 3.6 goes by the other one.
-    let steps = UpgradePath::OneMinor { as_of: &[(3, 5, 26)] };
+    // etcd's upgrade guide requires this patch release before 3.6.
+    let steps = UpgradePath::OneMinor { as_of: &[(3, 5, 32)] };
     Descriptor {
         // Older ones serve another version of the gateway (`/v3beta`) than the one that is spoken to.
         engine: Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], steps, noted: &[] }),

@@ -11,6 +11,30 @@ const SYSCTL: &str = "/etc/sysctl.d/99-zz-quorate-kubernetes.conf";
 /// The node daemon reloads NetworkManager when this file changes.
 pub const NETWORK_MANAGER_CONFIG: &str = "/etc/NetworkManager/conf.d/quorate-kubernetes.conf";
 
+/// The MTU that the bridge plugin uses unless it is given one.
+const DEFAULT_MTU: u32 = 1500;
+
+pub(super) fn routes() -> Query<Option<String>> {
+    query::file("/proc/net/route")
+}
+
+/// The MTU for pods, if the way to other nodes or to the default gateway needs a smaller one than the default.
+/// Jumbo frames are not passed on, because other networks rarely carry them.
+pub(super) fn pod_mtu(at: At<'_>) -> Option<u32> {
+    let outbound = at.fact(&routes()).and_then(|table| default_interface(table.as_ref()?));
+    let mtus = at.interface().into_iter().chain(outbound).filter_map(|name| at.facts.mtus.get(name).copied());
+    mtus.min().filter(|mtu| *mtu < DEFAULT_MTU)
+}
+
+/// The interface of the default route with the lowest metric.
+fn default_interface(table: &str) -> Option<&str> {
+    let defaults = table.lines().filter_map(|line| match line.split_whitespace().collect::<Vec<_>>()[..] {
+        [name, "00000000", _, _, _, _, metric, "00000000", ..] => Some((metric.parse::<u32>().ok()?, name)),
+        _ => None,
+    });
+    defaults.min().map(|(_, name)| name)
+}
+
 /// Whether NetworkManager is installed.
 pub(super) fn network_manager() -> Query<bool> {
     query::exists("/etc/NetworkManager/conf.d")

@@ -26,6 +26,11 @@ declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;
 
+/// The modules of containerd and kube-proxy. Cloud images of RHEL 10 lack all but the first.
+fn kernel_modules() -> query::Query<Option<Note>> {
+    query::kernel((3, 10), ["overlay", "br_netfilter", "nft_compat", "xt_conntrack"].map(str::to_owned).into())
+}
+
 fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
     let of_pair = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
     kubernetes.programs.clone().or_else(of_pair).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
@@ -93,6 +98,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
     let values = context! {
         pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
+        mtu => host_network::pod_mtu(at),
         subnet => subnet.map(|subnet| subnet.to_string()), upstream => upstream::unit_settings(at.cluster),
         environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
     };
@@ -160,9 +166,11 @@ impl Component for Runtime {
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::containerds);
+        let has_bridge = cluster.kubernetes.as_ref().is_some_and(|it| it.plugin == NetworkPlugin::Bridge);
         [FactQuery::Kubernetes, host_network::network_manager().into(), upgrade_path::packages().into()]
             .into_iter()
             .chain(replaced.into_iter().flatten())
+            .chain(has_bridge.then(|| host_network::routes().into()))
             .collect()
     }
 
@@ -186,7 +194,12 @@ impl Component for Runtime {
 
 impl Preflight for Runtime {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        [skew::containerds().to_vec(), cgroups::queries().to_vec(), vec![forwarding::sysctl_conf().into()]].concat()
+        [
+            skew::containerds().to_vec(),
+            cgroups::queries().to_vec(),
+            vec![forwarding::sysctl_conf().into(), kernel_modules().into()],
+        ]
+        .concat()
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
@@ -198,6 +211,7 @@ impl Preflight for Runtime {
         skew::containerd(at)
             .into_iter()
             .chain(cgroups::lacking(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
+            .chain(at.fact(&kernel_modules()).cloned().flatten())
             .map(|note| Finding { severity: Severity::Error, note, of_cluster: false })
             .chain(forwarding::finding(at))
             .chain(unsupported)
@@ -313,5 +327,65 @@ impl Monitoring for Runtime {
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
         // It counts with its node's kubelet.
         false
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::{Fact, Interface};
+
+    use super::*;
+
+    fn cluster() -> Cluster {
+        model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap()
+    }
+
+    #[test]
+    fn pods_get_an_mtu_only_below_1500() {
+        let cluster = cluster();
+        let host = &cluster.hosts[0];
+        assert!(Runtime.queries(&cluster, host).contains(&host_network::routes().into()));
+        let routes = "Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT\n\
+                      backup 00000000 0100000A 0003 0 0 600 00000000 0 0 0\n\
+                      uplink 00000000 0100010A 0003 0 0 100 00000000 0 0 0\n\
+                      tunnel 00000000 00000000 0001 0 0 0 000000FF 0 0 0\n";
+        let network = |own, uplink| {
+            let mtus = [("own", own), ("uplink", uplink), ("backup", 1300), ("tunnel", 1300)];
+            let facts = Facts {
+                interfaces: vec![Interface { name: "own".to_owned(), addresses: vec![(host.address, 24)] }],
+                mtus: mtus.map(|(name, mtu)| (name.to_owned(), mtu)).into(),
+                answers: [(FactQuery::from(host_network::routes()).key(), Fact::File(Some(routes.to_owned())))].into(),
+                ..Facts::default()
+            };
+            conflist(At { cluster: &cluster, host, facts: &facts })
+        };
+        let unchanged = conflist(At { cluster: &cluster, host, facts: &Facts::default() });
+        assert!(unchanged.contains("\"hairpinMode\": true,\n      \"ipam\""), "{unchanged}");
+        assert_eq!([network(1500, 1500), network(9000, 9000), network(9000, 1500)], [unchanged.as_str(); 3]);
+        for (own, uplink, expected) in [(1450, 1450, 1450), (1450, 1500, 1450), (9000, 1400, 1400)] {
+            let network: serde_json::Value = serde_json::from_str(&network(own, uplink)).unwrap();
+            assert_eq!(network["plugins"][0]["mtu"], expected);
+        }
+    }
+
+    fn conflist(at: At<'_>) -> String {
+        let content = |resource| match resource {
+            Resource::File { path, content, .. } if path.ends_with("00-quorate.conflist") => Some(content),
+            _ => None,
+        };
+        Runtime.desired(at).into_iter().find_map(content).unwrap()
+    }
+
+    #[test]
+    fn missing_kernel_modules_fail_the_preflight() {
+        let cluster = cluster();
+        let (host, query) = (&cluster.hosts[0], FactQuery::from(kernel_modules()));
+        assert!(Runtime.extra_queries(&cluster, host).contains(&query));
+        for missing in [None, Some(Note::new("preflight-kernel-modules"))] {
+            let facts = Facts { answers: [(query.key(), Fact::Obstacle(missing.clone()))].into(), ..Facts::default() };
+            let findings = Runtime.host_findings(At { cluster: &cluster, host, facts: &facts });
+            let error = findings.into_iter().find(|finding| finding.severity == Severity::Error);
+            assert_eq!(error.map(|finding| finding.note), missing);
+        }
     }
 }

@@ -7,8 +7,8 @@ use wire::{Facts, Note, code};
 
 const ETCD_PACKAGE: &str = "etcd-server";
 const CONTAINERD_PACKAGE: &str = super::image::CONTAINERD.name;
-/// Earlier releases of 3.5 can hold two different member lists, and 3.6 uses the stale one.
-const ETCD_BEFORE_3_6: Version = Version(3, 5, 26);
+/// Required by etcd's upgrade guide. Releases before 3.5.26 can hold two member lists, and 3.6 uses the stale one.
+const ETCD_BEFORE_3_6: Version = Version(3, 5, 32);
 
 /// The version that a host runs.
 #[derive(Clone, Copy, Debug)]
@@ -149,7 +149,8 @@ mod tests {
             ("3.5.16-4", "3.6.5", false, "patch"),
             ("3.5.16-4", "3.5.30", true, "minor=no"),
             ("v3.5.30", "3.5.30", false, ""),
-            ("v3.5.30", "3.6.5", false, "minor=yes"),
+            ("v3.5.31", "3.6.5", false, "patch"),
+            ("v3.5.32", "3.6.5", false, "minor=yes"),
             ("v3.6.5 v3.5.30", "3.5.30", false, "minor=no"),
             ("v3.6.5 v3.6.5", "3.5.30", false, "back"),
         ] {

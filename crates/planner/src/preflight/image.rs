@@ -2,11 +2,10 @@
 
 use std::path::Path;
 
+use model::Cluster;
 use wire::engines::ENGINES;
 use wire::query::{self, Output, Query};
 use wire::{FactQuery, Facts, Note};
-
-use super::Severity;
 
 /// The oldest systemd that runs a unit in an image as it is written here.
 const SYSTEMD: u32 = 239;
@@ -23,17 +22,14 @@ pub(super) fn queries() -> [FactQuery; 4] {
         systemd_version().into(),
         query::file(MOUNTS).into(),
         query::unit(FAPOLICYD).into(),
-        query::exists(FAPOLICYD_RULES).into(),
+        query::file(FAPOLICYD_RULES).into(),
     ]
 }
 
-pub(super) fn obstacles(facts: &Facts) -> impl Iterator<Item = (Severity, Note)> {
-    let refuses = facts.get(&query::unit(FAPOLICYD)).is_some_and(|unit| unit.active == "active")
-        && facts.get(&query::exists(FAPOLICYD_RULES)) != Some(&true);
+pub(super) fn obstacles(facts: &Facts) -> impl Iterator<Item = Note> {
     let systemd = facts.get(&systemd_version()).and_then(|printed| too_old(printed.as_ref().ok()?));
     let mounts = facts.get(&query::file(MOUNTS)).and_then(|table| noexec(table.as_ref()?));
-    let errors = systemd.into_iter().chain(mounts);
-    errors.map(|note| (Severity::Error, note)).chain(refuses.then(|| (Severity::Warning, fapolicyd())))
+    systemd.into_iter().chain(mounts)
 }
 
 fn too_old(printed: &str) -> Option<Note> {
@@ -48,15 +44,48 @@ fn noexec(table: &str) -> Option<Note> {
     options.split(',').any(|option| option == "noexec").then(|| Note::new("preflight-noexec").with("mount", point))
 }
 
-fn fapolicyd() -> Note {
-    let allow =
-        format!("printf 'allow perm=any all : dir=%s/\\n' {ENGINES} {} {}", wire::engines::PROGRAMS, wire::HELPER_DIR);
-    Note::new("preflight-fapolicyd").with("lines", format!("{allow} > {FAPOLICYD_RULES}\nfagenrules --load"))
+/// A warning with the rules that a running fapolicyd needs, unless it has all of them.
+pub(super) fn fapolicyd(cluster: &Cluster, facts: &Facts) -> Option<Note> {
+    facts.get(&query::unit(FAPOLICYD)).filter(|unit| unit.active == "active")?;
+    let mut directories = vec![ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR];
+    if cluster.kubernetes.is_some() {
+        directories.extend([wire::kubernetes::RELEASES, "/opt/cni/bin"]);
+    }
+    let rules = facts.get(&query::file(FAPOLICYD_RULES)).and_then(Option::as_deref).unwrap_or_default();
+    if directories.iter().all(|directory| rules.contains(&format!("dir={directory}/"))) {
+        return None;
+    }
+    let allow = format!("printf 'allow perm=any all : dir=%s/\\n' {}", directories.join(" "));
+    Some(Note::new("preflight-fapolicyd").with("lines", format!("{allow} > {FAPOLICYD_RULES}\nfagenrules --load")))
 }
 
 #[cfg(test)]
 mod tests {
+    use wire::Fact;
+    use wire::facts::UnitFacts;
+
     use super::*;
+
+    #[test]
+    fn fapolicyd_must_also_allow_the_binaries_of_kubernetes() {
+        let kubernetes = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
+        let plain = Cluster { kubernetes: None, ..kubernetes.clone() };
+        let warning = |cluster, directories: &[&str]| {
+            let rules = directories.iter().map(|it| format!("allow perm=any all : dir={it}/\n")).collect();
+            let unit = UnitFacts { active: "active".to_owned(), ..UnitFacts::default() };
+            let answers = [
+                (FactQuery::from(query::unit(FAPOLICYD)).key(), Fact::Unit(unit)),
+                (FactQuery::from(query::file(FAPOLICYD_RULES)).key(), Fact::File(Some(rules))),
+            ];
+            fapolicyd(cluster, &Facts { answers: answers.into(), ..Facts::default() }).map(|note| note.to_string())
+        };
+        let all = [ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR, wire::kubernetes::RELEASES, "/opt/cni/bin"];
+        assert!(warning(&plain, &[]).is_some());
+        assert_eq!(warning(&plain, &all[..3]), None);
+        assert!(warning(&kubernetes, &all[..3]).unwrap().contains(&all.join(" ")));
+        assert_eq!(warning(&kubernetes, &all), None);
+        assert_eq!(fapolicyd(&kubernetes, &Facts::default()), None);
+    }
 
     #[test]
     fn the_mount_counts_that_the_image_would_lie_on() {

@@ -115,7 +115,7 @@ mod tests {
         assert_eq!(replicated(new, ["3.5.1", "1:10.11.19"]).unwrap_err(), "engines-older mariadb-server");
         assert_eq!(replicated(old, ["3.6.1", "1:10.11.19"]).unwrap_err(), "engines-skip etcd-server");
         assert_eq!(replicated(new, ["3.6.1", new[1]]).unwrap_err(), "engines-patch-first etcd-server");
-        assert!(replicated(["3.5.26-1", new[1]], ["3.6.1", new[1]]).is_ok());
+        assert!(replicated(["3.5.32-1", new[1]], ["3.6.1", new[1]]).is_ok());
     }
 
     #[test]

@@ -91,7 +91,10 @@ fn error((host, note): (HostName, Note)) -> Finding {
 pub(super) fn check(check: &mut Check<'_>) {
     let image = matches!(check.cluster.engines, Some(Engines::Image { .. }));
     for (host, facts) in check.hosts().filter(|_| image) {
-        image::obstacles(facts).for_each(|(severity, note)| check.on(severity, host, note));
+        image::obstacles(facts).for_each(|note| check.on(Severity::Error, host, note));
+        if let Some(note) = image::fapolicyd(check.cluster, facts) {
+            check.on(Severity::Warning, host, note);
+        }
     }
     if !image {
         behind(check);
@@ -172,9 +175,7 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
     for step in &plan.steps {
         let Some(facts) = facts.get(&step.host) else { continue };
         let note = step.resources.iter().find_map(|resource| match resource {
-            Resource::Package { image: Some(_), .. } => {
-                image::obstacles(facts).find_map(|(severity, note)| (severity == Severity::Error).then_some(note))
-            }
+            Resource::Package { image: Some(_), .. } => image::obstacles(facts).next(),
             Resource::Package { name, .. } if installs_nothing(facts) => Some(match installed::in_every_image(name) {
                 true => Note::new("preflight-installs-nothing"),
                 false => not_in_image(name),
