@@ -1098,7 +1098,7 @@ problem-bad-value = { $what ->
         [path] A path begins with a slash, and has no spaces, quotes or wildcards. A route matches by path prefix.
         [host] It is not a valid DNS name.
         [line] A variable must be a single line.
-        [variable] The name of a variable has letters, digits and underscores, and cannot start with a digit.
+        [variable] The name of a variable has letters, digits and underscores, and cannot start with a digit. With `image`, it can also contain dots and hyphens.
         [unit] It is not a valid service unit name, or is reserved by Quorate.
         [ca] It takes the text of the CA certificates, at most 64 KiB and without keys. It is not a path.
         [source] It is the path of a file or directory on this machine.

@@ -56,7 +56,10 @@ pub(super) fn check(
     });
     let mut env = BTreeMap::new();
     for (key, at) in &raw.variables {
-        let key = value("variable", key, at.span, made_of(key, "_") && ssh::is_env_name(key), found);
+        // Container runtimes pass these names on. systemd drops them from an environment file.
+        let signs = if raw.image.is_some() { "_.-" } else { "_" };
+        let is_valid = made_of(key, signs) && key.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
+        let key = value("variable", key, at.span, is_valid, found);
         value("line", &key, at.span, !at.value.contains(char::is_control), found);
         env.insert(key, known.template(at, found));
     }

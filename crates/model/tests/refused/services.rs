@@ -14,6 +14,20 @@ fn found(platform: &str, services: &[&str]) -> String {
 }
 
 #[test]
+fn only_a_container_takes_a_variable_with_a_dot() {
+    let image = format!("image: 'sha256:{}'", "0".repeat(64));
+    for (program, env, expected) in [
+        (image.as_str(), "{ discovery.type: single-node, node.attr.rack-id: r1 }", ""),
+        (&image, "[discovery.type=single-node]", ""),
+        (&image, "{ .type: a }", "bad-value value=.type what=variable"),
+        (&image, "{ 1st: a }", "bad-value value=1st what=variable"),
+        ("unit: a", "{ discovery.type: a }", "bad-value value=discovery.type what=variable"),
+    ] {
+        assert_eq!(found("", &[&format!("role: control, run: {{ {program}, env: {env} }}")]), expected, "{env}");
+    }
+}
+
+#[test]
 fn what_is_run() {
     for (run, expected) in [
         ("command: [/bin/web], env: { A: '{{ database.app.url }}', B: 1 }", ""),
