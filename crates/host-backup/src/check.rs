@@ -48,6 +48,6 @@ pub(super) fn check(session: &mut Session) -> Result<Checked, Error> {
 }
 
 /// Rows of a table, counted one by one.
-pub(super) fn rows(session: &mut Session, quoted: &str) -> Result<u64, Error> {
+fn rows(session: &mut Session, quoted: &str) -> Result<u64, Error> {
     Ok(session.first(&format!("SELECT COUNT(*) FROM {quoted}"))?.unwrap_or(0))
 }

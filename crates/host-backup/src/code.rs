@@ -188,6 +188,8 @@ fn script(kind: Kind, place: &Place<'_>, names: &BTreeSet<(String, String)>) -> 
         &socket,
         "--single-transaction",
         "--skip-comments",
+        // A replica keeps the zone of the last statement that used one, and computes virtual columns in it.
+        "--skip-tz-utc",
         "--no-data",
     ];
     arguments.extend(match kind {

@@ -3,40 +3,25 @@
 //! What is live is never overwritten, and no client ever sees a part of what is loaded: it grows in a schema of its own
 //! ([`super::staged`]), is compared there, and changes places with what is live at the very end ([`super::change`]).
 
-use std::io;
-use std::process::Stdio;
-
 use host_database::mariadb::keys::Key;
 use host_database::mariadb::{SOCKET, Session, literal, quote};
 use host_database::replication::restore_events;
 use host_system::Error;
-use host_system::command::Running;
 use wire::Note;
 use wire::backup::{Load, Piece, Restored};
 
 use super::change::{Asked, Change, Home, Move, Numbered, recover};
-use super::check::rows;
 use super::code::{Code, Place};
 use super::context::Context;
-use super::progress::{self, Counted};
 use super::scratch::Scratch;
 use super::staged::{Alive, Staged};
-use super::{floats, grants, leftovers, live, tables};
-
-/// The most that a server takes at once. A row must fit, and binary data are twice as long on their way.
-const PACKET: u64 = 1 << 30;
-
-/// A schema of the restored server that is copied as a whole.
-pub(super) struct Part {
-    pub from: String,
-    /// Views: they come with the change.
-    pub without: Vec<String>,
-}
+use super::{copy, grants, leftovers, live, progress, tables};
 
 /// What is taken from the restored server, and what the change of places must know of it.
 #[derive(Default)]
 pub(super) struct Ready {
-    pub parts: Vec<Part>,
+    /// The schemas of the restored server whose tables are copied.
+    pub schemas: Vec<String>,
     pub come: Vec<Move>,
     pub homes: Vec<Home>,
     pub own_keys: Vec<Key>,
@@ -108,12 +93,17 @@ pub(super) fn load(
 
     let staged = Staged::begin(&mut session, &context.config.host, &what)?;
     let alive = Alive::new(&staged);
-    let loaded = copy(scratch, server, &ready, &staged)
-        .and_then(|()| compare(server, &mut session, &ready, &staged))
-        .and_then(|()| {
-            progress::stage("change");
-            change.carry_out(&mut session, &staged)
-        });
+    let schemas: Vec<_> =
+        ready.schemas.iter().enumerate().map(|(place, schema)| (schema.as_str(), staged.loading(place))).collect();
+    let loaded = copy::copy(&context.config.host, scratch, &schemas).and_then(|recomputed| {
+        let is_recomputed = |table: &&Move| {
+            recomputed.iter().any(|id| id.schema == ready.schemas[table.place] && id.table == table.aside)
+        };
+        let tables = ready.come.iter().filter(is_recomputed);
+        change.restored.recomputed = tables.map(|table| format!("{}.{}", table.schema, table.table)).collect();
+        progress::stage("change");
+        change.carry_out(&mut session, &staged)
+    });
     if let Err(error) = loaded {
         let note = match recover(&staged, &change) {
             // The change was whole before its end could be told.
@@ -155,10 +145,6 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
         ready.events_off.extend(restore_events(server, schema, schema != under)?);
         let (after, left_out) = Code::read(server, &Place { socket: &scratch.socket(), schema, tables: None })?;
         ready.left_out.extend(left_out);
-        let without = server.column(&format!(
-            "SELECT table_name FROM information_schema.tables WHERE table_schema = {} AND table_type = 'VIEW'",
-            literal(schema)
-        ))?;
         let tables = tables::names(server, schema)?;
         // Keys from one schema into another are loaded as they are, and would follow what is replaced there.
         let comes = |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
@@ -168,7 +154,7 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
         let come: Vec<Move> = tables.into_iter().map(moved).collect();
         ready.numbered.extend(numbered(server, schema, &come, (schema, under))?);
         ready.come.extend(come);
-        ready.parts.push(Part { from: schema.to_owned(), without });
+        ready.schemas.push(schema.to_owned());
         ready.homes.push(Home {
             schema: under.to_owned(),
             made: false,
@@ -205,14 +191,6 @@ pub(super) fn numbered(
         taken.push(Numbered { schema: place.schema.clone(), table: place.table.clone(), column, default });
     }
     Ok(taken)
-}
-
-/// The tables of a schema that keep their history.
-fn versioned(server: &mut Session, schema: &str) -> Result<Vec<String>, Error> {
-    Ok(server.column(&format!(
-        "SELECT table_name FROM information_schema.tables WHERE table_type = 'SYSTEM VERSIONED' AND table_schema = {}",
-        literal(schema)
-    ))?)
 }
 
 /// Completes the change by what is live: what goes, and what refers to it.
@@ -294,92 +272,6 @@ pub(super) fn charset(server: &mut Session, schema: &str) -> Result<(String, Str
         .ok_or_else(|| Error::Noted(Note::new(wire::code::BACKUP_LOAD_NO_SCHEMA).with("schema", schema)))
 }
 
-/// Copies tables with their rows from the restored into the live server, where nobody looks for them.
-fn copy(scratch: &Scratch, server: &mut Session, ready: &Ready, staged: &Staged) -> Result<(), Error> {
-    let from: Vec<_> = ready.parts.iter().map(|part| literal(&part.from)).collect();
-    let bytes = format!(
-        "SELECT CAST(COALESCE(SUM(data_length), 0) AS UNSIGNED) FROM information_schema.tables \
-         WHERE table_schema IN ({})",
-        from.join(", ")
-    );
-    progress::stage_of("load", server.first(&bytes)?.unwrap_or(0));
-    let _wide = Wide::new()?;
-    for (place, part) in ready.parts.iter().enumerate() {
-        let to = staged.loading(place);
-        // The first is there, with the mark.
-        live::session()?.change(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(&to)))?;
-        copy_part(scratch, server, part, &to)?;
-    }
-    Ok(())
-}
-
-fn copy_part(scratch: &Scratch, server: &mut Session, part: &Part, to: &str) -> Result<(), Error> {
-    let socket = format!("--socket={}", scratch.socket());
-    let history = if versioned(server, &part.from)?.is_empty() { None } else { Some("--dump-history") };
-    let mut common = vec!["--single-transaction", "--hex-blob", "--skip-triggers", &socket];
-    common.extend(history);
-
-    let floats = floats::of(server, &part.from)?;
-    let without = part.without.iter().map(|v| format!("--ignore-table={}.{v}", part.from));
-    let described = floats.keys().map(|t| format!("--ignore-table-data={}.{t}", part.from));
-    let left: Vec<String> = without.chain(described).collect();
-    let left = left.iter().map(String::as_str);
-    pour(&common.iter().copied().chain(left).chain(["--", &part.from]).collect::<Vec<_>>(), to)?;
-    if floats.is_empty() {
-        return Ok(());
-    }
-    floats::widen(server, &part.from, &floats)?;
-    let rows = ["--no-create-info", "--complete-insert", "--", &part.from];
-    let tables = floats.keys().map(String::as_str);
-    pour(&common.into_iter().chain(rows).chain(tables).collect::<Vec<_>>(), to)
-}
-
-/// Loads what a dump of the restored server gives into a schema of the live one.
-fn pour(dump: &[&str], to: &str) -> Result<(), Error> {
-    let packet = format!("--max-allowed-packet={PACKET}");
-    let common = ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", &packet];
-    let dump = [&common[..], dump].concat();
-    let live_socket = format!("--socket={SOCKET}");
-    let client = [&common[..], &[&live_socket, "--binary-mode", "--", to]].concat();
-    let mut dump = Running::start("mariadb-dump", &dump, &[], Stdio::null(), Stdio::piped())?;
-    let mut client = Running::start("mariadb", &client, &[], Stdio::piped(), Stdio::null())?;
-    let (Some(mut output), Some(input)) = (dump.stdout(), client.stdin()) else {
-        return Err(Error::Damaged("cannot pipe mariadb-dump into mariadb".to_owned()));
-    };
-    let copied = io::copy(&mut output, &mut Counted(input));
-    drop(output);
-    client.end()?;
-    copied.map_err(Error::file("cannot load data with", SOCKET))?;
-    dump.end()
-}
-
-/// As long as this lives, new sessions of the live server take statements as large as the server can.
-struct Wide {
-    session: Session,
-    before: u64,
-}
-
-impl Wide {
-    fn new() -> Result<Self, Error> {
-        let mut session = live::session()?;
-        let before = session.first("SELECT @@GLOBAL.max_allowed_packet")?.unwrap_or(PACKET);
-        session.change(&format!("SET GLOBAL max_allowed_packet = {PACKET}"))?;
-        Ok(Self { session, before })
-    }
-}
-
-impl Drop for Wide {
-    fn drop(&mut self) {
-        // The session may have been idle for too long.
-        let back = format!("SET GLOBAL max_allowed_packet = {}", self.before);
-        if self.session.change(&back).is_err()
-            && let Err(error) = live::session().and_then(|mut s| Ok(s.change(&back)?))
-        {
-            tracing::warn!(%error, "max_allowed_packet stays raised until the server restarts");
-        }
-    }
-}
-
 /// Where there is something already, nothing is loaded over it.
 fn vacant(session: &mut Session, load: &Load) -> Result<(), Error> {
     if let Piece::Tables(list) = &load.piece {
@@ -389,22 +281,6 @@ fn vacant(session: &mut Session, load: &Load) -> Result<(), Error> {
         let query = format!("SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = {}", literal(under));
         if session.first::<u64>(&query)?.is_some_and(|tables| tables > 0) {
             return Err(Error::Noted(Note::new("backup-load-occupied").with("schema", under)));
-        }
-    }
-    Ok(())
-}
-
-/// Every table is there, with as many rows as the restored one.
-fn compare(server: &mut Session, live: &mut Session, ready: &Ready, staged: &Staged) -> Result<(), Error> {
-    for (place, part) in ready.parts.iter().enumerate() {
-        let versioned = versioned(server, &part.from)?;
-        for Move { aside, table, .. } in ready.come.iter().filter(|m| m.place == place) {
-            let all = if versioned.contains(aside) { " FOR SYSTEM_TIME ALL" } else { "" };
-            let of = |schema: &str| format!("{}.{}{all}", quote(schema), quote(aside));
-            let (expected, found) = (rows(server, &of(&part.from))?, rows(live, &of(&staged.loading(place)))?);
-            if expected != found {
-                return Err(Error::Damaged(format!("{table} has {found} rows instead of {expected}")));
-            }
         }
     }
     Ok(())

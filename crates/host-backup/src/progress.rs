@@ -36,6 +36,10 @@ pub(super) fn set(bytes: u64) {
     BYTES.store(bytes, Ordering::Relaxed);
 }
 
+pub(super) fn advance(bytes: u64) {
+    BYTES.fetch_add(bytes, Ordering::Relaxed);
+}
+
 pub(super) fn bytes() -> u64 {
     BYTES.load(Ordering::Relaxed)
 }
@@ -52,7 +56,7 @@ pub(super) struct Counted<W>(pub W);
 impl<W: Write> Write for Counted<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.0.write(bytes)?;
-        BYTES.fetch_add(written as u64, Ordering::Relaxed);
+        advance(written as u64);
         Ok(written)
     }
 

@@ -23,7 +23,7 @@ const SPARE: u64 = 256 << 20;
 const START: Duration = Duration::from_secs(120);
 const PREPARE: Duration = Duration::from_secs(6 * 3600);
 /// What one statement may take: a check of a large table is one.
-const STATEMENT: Duration = Duration::from_secs(3600);
+pub(super) const STATEMENT: Duration = Duration::from_secs(3600);
 const PAUSE: Duration = Duration::from_millis(50);
 
 pub(super) struct Scratch {

@@ -14,7 +14,7 @@ use wire::backup::LoadTable;
 
 use super::change::{Home, Move};
 use super::code::{Code, Place};
-use super::load::{Part, Ready, charset, numbered};
+use super::load::{Ready, charset, numbered};
 use super::scratch::Scratch;
 
 /// Where the restored server gathers them; the backup may have one of a load that was under way.
@@ -82,8 +82,7 @@ pub(super) fn ready(
         };
         return Err(Error::Noted(note.with("table", named(&one.schema, &one.table))));
     }
-    let parts = vec![Part { from: GATHERED.to_owned(), without: vec![] }];
-    let mut ready = Ready { parts, ..Ready::default() };
+    let mut ready = Ready { schemas: vec![GATHERED.to_owned()], ..Ready::default() };
     let mut schemas: BTreeMap<&str, Vec<&LoadTable>> = BTreeMap::new();
     for one in wanted {
         schemas.entry(&one.schema).or_default().push(one);

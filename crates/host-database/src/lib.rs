@@ -2,6 +2,7 @@
 
 pub mod agent;
 pub mod binlogs;
+pub mod copy;
 pub mod galera;
 pub mod mariadb;
 pub mod replication;

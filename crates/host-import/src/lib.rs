@@ -20,13 +20,13 @@ mod rows;
 mod source;
 mod staging;
 mod statement;
-mod target;
 mod unit;
 mod worker;
 
+use host_database::copy::target;
+pub use host_database::copy::target::Target;
 pub use publish::{has_begun, publish};
 pub use requests::{answer, answer_for};
 pub use staging::{Staging, remove as remove_staging};
-pub use target::Target;
 pub use unit::uninstall as uninstall_worker;
 pub use worker::{run as run_worker, serve};

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
+use host_database::copy::Pair;
 use host_database::mariadb::Session;
 use host_system::Error;
 use import::Plan;
@@ -11,7 +12,7 @@ use wire::database::import::{Severity, Stage, TableId};
 
 use crate::catalog;
 use crate::record::{self, Cursor, PLAN};
-use crate::rows::{self, Pair};
+use crate::rows;
 use crate::source::{self, Snapshot};
 use crate::staging::Staging;
 use crate::worker::Run;
@@ -31,7 +32,7 @@ impl Run<'_> {
         let follows = self.plan.check.follows && !self.job.options.once;
         // The snapshot should not stay open while a backlog is applied.
         self.catch_up()?;
-        let mut snapshot = Snapshot::take(self.source()?, self.jobs(), follows)?;
+        let mut snapshot = Snapshot::take(self.source()?, self.jobs(), follows, &self.job.options, &self.control)?;
         self.reach(snapshot.cursor.as_ref())?;
         // The source would keep waiting for this connection to read.
         self.follower = None;

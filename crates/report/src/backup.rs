@@ -66,6 +66,9 @@ pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
     if !restored.left_out.is_empty() {
         add(Tone::Warning, "restore-left-out", &[("views", restored.left_out.join(", "))]);
     }
+    if !restored.recomputed.is_empty() {
+        add(Tone::Warning, "restore-recomputed", &[("tables", restored.recomputed.join(", "))]);
+    }
     if restored.diverged {
         add(Tone::Warning, "backup-diverged", &[]);
     }

@@ -24,7 +24,7 @@ use super::divergence::{Divergence, Outcome, is_majority, vote};
 use super::{Membership, Status, writer};
 use crate::agent;
 use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, Trouble, damage};
 
 /// Clients would wait for the lock about as long as the comparison without locks took.
 const MAX_LOCK_TIME: Duration = Duration::from_millis(500);
@@ -126,7 +126,10 @@ impl<'c> Comparison<'c> {
         let qualified = |(schema, table): &TableName| format!("{schema}.{table}");
         for (table, holders) in &tables {
             let name = qualified(table);
-            let outcome = match self.compare_table(table, holders) {
+            let outcome = match self
+                .compare_table(table, holders)
+                .and_then(|outcome| self.inspect(table, result).map(|()| outcome))
+            {
                 Ok(outcome) => outcome,
                 Err(error @ (Trouble::Refused(_) | Trouble::Missing(_))) => {
                     tracing::warn!(table = name, %error, "cannot compare the table");
@@ -150,6 +153,11 @@ impl<'c> Comparison<'c> {
             }
         }
         Divergence::update(|known| known.retain(|name| tables.keys().any(|table| qualified(table) == name)))
+    }
+
+    fn inspect(&mut self, (schema, table): &TableName, result: &mut Verification) -> Result<(), Trouble> {
+        damage::compare_defaults(self.members.iter_mut().map(|member| &mut member.session), schema, table, result)?;
+        damage::check_generated(&mut self.members[0].session, schema, table, result)
     }
 
     /// The tables of all members, each with the members that have it and their estimated row counts. Galera replicates

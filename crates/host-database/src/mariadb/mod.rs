@@ -6,6 +6,7 @@ pub mod checksum;
 pub mod columns;
 mod complaint;
 pub mod connections;
+pub mod damage;
 pub mod external;
 pub mod external_probe;
 mod files;
@@ -26,6 +27,7 @@ pub mod settings;
 mod size;
 pub mod sql;
 pub mod time_zone;
+pub mod zoned;
 
 pub(crate) use complaint::{complaint, is_failed_recovery, not_started};
 pub use complaint::{failure_log, systemctl};

@@ -14,7 +14,7 @@ use wire::database::replication::Verification;
 
 use super::{divergence, source_login};
 use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
-use crate::mariadb::{Session, Trouble, literal};
+use crate::mariadb::{Session, Trouble, damage, literal};
 
 const CATCH_UP: Duration = Duration::from_secs(20);
 const CATCH_UP_LOCKED: Duration = Duration::from_millis(300);
@@ -66,7 +66,8 @@ impl Comparison {
         let mut recorded = divergence::tables(data);
         for (schema, table, has_row_locks) in tables {
             let name = format!("{schema}.{table}");
-            match self.compare_table(&schema, &table, has_row_locks) {
+            let outcome = self.compare_table(&schema, &table, has_row_locks);
+            match outcome.and_then(|outcome| self.inspect(&schema, &table, result).map(|()| outcome)) {
                 Ok(Outcome::Identical) => result.identical += 1,
                 Ok(Outcome::Different) => {
                     let columns = std::mem::take(&mut self.columns);
@@ -85,6 +86,13 @@ impl Comparison {
         }
         recorded.retain(|name| result.different.contains(name) || result.skipped.contains(name));
         divergence::record_tables(data, &recorded)
+    }
+
+    /// The primary runs no comparison of its own, so its generated columns are checked from here.
+    fn inspect(&mut self, schema: &str, table: &str, result: &mut Verification) -> Result<(), Trouble> {
+        damage::compare_defaults([&mut self.replica, &mut self.primary], schema, table, result)?;
+        damage::check_generated(&mut self.replica, schema, table, result)?;
+        damage::check_generated(&mut self.primary, schema, table, result)
     }
 
     fn compare_table(&mut self, schema: &str, name: &str, has_row_locks: bool) -> Result<Outcome, Trouble> {

@@ -1,5 +1,6 @@
 //! Inserts one batch, and proves that the server has stored its values unchanged.
 
+use host_database::mariadb::zoned::ZonedTable;
 use host_database::mariadb::{Session, Trouble, literal, quote};
 use host_system::Error;
 use wire::Note;
@@ -12,7 +13,7 @@ const ATTEMPTS: u32 = 10;
 const DATA_TRUNCATED: u16 = 1265;
 
 /// `table` is the quoted name of the staged table.
-pub(super) fn run(session: &mut Session, table: &str, batch: Batch) -> Result<(), Error> {
+pub(super) fn run(session: &mut Session, table: &str, zoned: Option<&ZonedTable>, batch: Batch) -> Result<(), Error> {
     let Batch { head, line, empty_enums, values, .. } = batch;
     let failure = |note: Note, error: &str| {
         Error::Noted(note.with("table", &head.table).with("line", line).with("error", printable(error)))
@@ -21,22 +22,44 @@ pub(super) fn run(session: &mut Session, table: &str, batch: Batch) -> Result<()
         Trouble::Refused(error) => failure(Note::new("import-dump-rows-rejected"), &error),
         trouble => trouble.into(),
     };
-    let statement = statement(table, &head, values).map_err(|error| rejected(Trouble::Refused(error.to_string())))?;
+    let columns: Vec<_> = head.columns.iter().map(|column| quote(column)).collect();
+    // Without a zone of its own, the dump is read in the server's.
+    let zoned = zoned.filter(|_| head.time_zone.is_some());
+    let buffer = zoned.map(|zoned| zoned.create_buffer(session, &columns)).transpose().map_err(rejected)?;
+    if let Some(zoned) = zoned.filter(|_| values.windows(7).any(|word| word.eq_ignore_ascii_case(b"DEFAULT"))) {
+        zoned.copy_defaults(session, &columns).map_err(rejected)?;
+    }
+    let statement = statement(buffer.as_deref().unwrap_or(table), &head, values)
+        .map_err(|error| rejected(Trouble::Refused(error.to_string())))?;
     let time_zone = head.time_zone.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
     session.change(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
-    execute(session, &statement).map_err(rejected)?;
-    // A strict mode would reject legitimate values. The count in the server's reply stops at 65535.
+    for statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
+        execute(session, &statement).map_err(rejected)?;
+        if let Some(warning) = unexpected_warning(session, empty_enums, &head.enum_columns)? {
+            return Err(failure(Note::new("import-dump-rows-altered"), &warning));
+        }
+    }
+    Ok(())
+}
+
+/// A strict mode would reject legitimate values, so the last statement's warnings are counted instead.
+fn unexpected_warning(
+    session: &mut Session,
+    expected: u64,
+    enum_columns: &[String],
+) -> Result<Option<String>, Trouble> {
+    // The count in the server's reply stops at 65535.
     let warnings: u64 = match session.connection().warnings() {
         0 => 0,
         _ => session.first("SELECT @@warning_count")?.unwrap_or(u64::MAX),
     };
-    if warnings <= empty_enums {
-        return Ok(());
+    if warnings <= expected {
+        return Ok(None);
     }
     let warnings: Vec<(String, u16, Vec<u8>)> = session.rows("SHOW WARNINGS")?;
     let warnings: Vec<_> =
         warnings.iter().map(|(_, code, text)| (*code, String::from_utf8_lossy(text).into_owned())).collect();
-    Err(failure(Note::new("import-dump-rows-altered"), most_relevant(&warnings, &head.enum_columns)))
+    Ok(Some(most_relevant(&warnings, enum_columns).to_owned()))
 }
 
 fn statement(table: &str, head: &InsertHead, mut values: Vec<u8>) -> Result<String, std::str::Utf8Error> {

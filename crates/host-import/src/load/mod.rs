@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use host_database::mariadb::zoned::ZonedTable;
 use host_database::mariadb::{Session, Trouble, literal, quote};
 use host_system::Error;
 use import::Plan;
@@ -75,6 +76,7 @@ struct Load {
     target: Target,
     staging: Staging,
     tables: Vec<TableId>,
+    zoned: BTreeMap<TableId, ZonedTable>,
     /// There are as many sessions as the CLI has had batches in progress.
     idle: Mutex<Vec<Session>>,
     parts: Mutex<BTreeMap<u64, Vec<u8>>>,
@@ -92,8 +94,22 @@ impl Load {
         lease.control().checkpoint()?;
         staging.rehearse(&mut session, &plan)?;
         let tables: Vec<_> = plan.tables().map(|(id, _)| id).collect();
+        let mut zoned = BTreeMap::new();
+        for id in &tables {
+            let table = ZonedTable::read(&mut session, &staging.name_of(&id.schema), &id.table)?;
+            zoned.extend(table.map(|table| (id.clone(), table)));
+        }
         lease.control().begin(Stage::Rows, tables.len() as u64, plan.check.bytes);
-        Ok(Self { id, target: target.clone(), staging, tables, idle: Mutex::default(), parts: Mutex::default(), lease })
+        Ok(Self {
+            id,
+            target: target.clone(),
+            staging,
+            tables,
+            zoned,
+            idle: Mutex::default(),
+            parts: Mutex::default(),
+            lease,
+        })
     }
 
     fn insert(&self, number: u64, mut batch: Batch) -> Result<(), Error> {
@@ -105,7 +121,8 @@ impl Load {
         let idle = lock(&self.idle).pop();
         let mut session = idle.map_or_else(|| self.connect(), Ok)?;
         control.checkpoint()?;
-        insert::run(&mut session, &self.staged(&batch.head.table)?, batch)?;
+        let table = &batch.head.table;
+        insert::run(&mut session, &self.staged(table)?, self.zoned.get(table), batch)?;
         control.advance(0, bytes);
         lock(&self.idle).push(session);
         Ok(())

@@ -5,6 +5,7 @@ pub(crate) mod execute;
 mod rehearse;
 pub(crate) mod rewrite;
 pub(crate) mod state;
+mod timestamps;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,6 +21,7 @@ use wire::database::import::{STAGING_PREFIX, TableId};
 use self::contents::Contents;
 use self::execute::{qualified, rejection, without_key_checks};
 use self::state::State;
+use self::timestamps::Ambiguous;
 use crate::publish::replaced;
 
 #[derive(Clone, Debug)]
@@ -135,9 +137,23 @@ impl Staging {
     fn create_table(&self, session: &mut Session, id: &TableId, table: &PlannedTable) -> Result<(), Error> {
         let (create, _) = rewrite::split_sequence_defaults(&table.create);
         let create = rewrite::with_auto_increment(&create, table.auto_increment);
+        let create = rename_schemas(&create, |schema| self.schema(schema));
         session.change(&format!("USE {}", quote(&self.name_of(&id.schema))))?;
-        let Err(trouble) = session.change(&rename_schemas(&create, |schema| self.schema(schema))) else {
-            return Ok(());
+        let converted = match &table.time_zone {
+            Some(zone) => timestamps::in_server_zone(session, &create, zone),
+            None => Ok(Ok(create)),
+        };
+        let trouble = match converted {
+            Ok(Ok(create)) => match session.change(&create) {
+                Ok(_) => return Ok(()),
+                Err(trouble) => trouble,
+            },
+            Ok(Err(Ambiguous(value))) => {
+                return Err(Error::Noted(
+                    Note::new("import-publish-ambiguous-time").with("table", id).with("value", value),
+                ));
+            }
+            Err(trouble) => trouble,
         };
         Err(Error::Noted(
             Note::new("import-publish-table-rejected").with("table", id).with("error", rejection(trouble)?),

@@ -9,3 +9,4 @@ note-import-publish-locked = cannot publish the import: a transaction or a backu
 note-import-publish-object-failed = { $kind } { $name } was not created: { $error }. If your applications need it, create it yourself
 note-import-publish-account-failed = the account { $account } is incomplete: { $error }. Compare its `SHOW GRANTS` with the source, and add what is missing
 note-import-publish-kept = the previous tables of { $schema } are kept in the schema { $kept }, and the definitions of its views, routines, triggers and events in the table quorate_definitions there. When you no longer need them, run `DROP DATABASE { $kept }`
+note-import-publish-ambiguous-time = cannot create { $table }: its definition contains the time { $value }, which is ambiguous in the cluster's time zone because daylight saving time ends then. Change that value by an hour, and run the import again

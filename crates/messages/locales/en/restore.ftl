@@ -52,3 +52,11 @@ note-search-bad-table = invalid table '{ $value }': expected TABLE or SCHEMA.TAB
 note-search-empty-period = --since must not be later than --until
 note-search-bad-limit = --limit must be between 1 and { $max }
 note-search-bad-name = invalid name '{ $value }': the name of a schema or a table has 1 to { $max } characters
+restore-recomputed = stored generated columns were computed again in this database's time zone, and now differ from the backup: { $tables }
+note-restore-rows-rejected = cannot copy { $table }: the database returned the error { $error }. Fix the cause, and run the command again
+note-restore-rows-differ = the copy of { $table } differs from the backup (columns or indexes: { $names }). Restore the other tables with --table, and report this fault
+note-restore-rows-transaction-history = cannot copy { $table }, because its history refers to transaction IDs. Restore the other tables with --table
+note-db-verify-index-zone = indexes of { $table } were built in another time zone, so queries miss rows: { $names }. Run on the writer: ALTER TABLE { $table } FORCE, ALGORITHM=COPY
+note-db-verify-stored-zone = stored generated columns of { $table } were computed in another time zone for some rows: { $names }. Unless your clients use that zone, run on the writer: ALTER TABLE { $table } FORCE, ALGORITHM=COPY
+note-db-verify-zone-too-large = cannot check the generated columns of { $table } within 30 s. If an earlier release restored or imported it, run on the writer: ALTER TABLE { $table } FORCE, ALGORITHM=COPY
+note-db-verify-default = the default of { $column } in { $table } is { $own } here and { $other } on another host (UTC). Run on the writer, with the right value in the database's time zone: ALTER TABLE { $table } ALTER COLUMN { $column } SET DEFAULT '…'

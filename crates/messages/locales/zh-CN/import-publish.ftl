@@ -9,3 +9,4 @@ note-import-publish-locked = 无法发布导入的数据：某个事务或备份
 note-import-publish-object-failed = 未能创建 { $kind } { $name }：{ $error }。如果应用需要它，请自行创建
 note-import-publish-account-failed = 账号 { $account } 不完整：{ $error }。请将其 `SHOW GRANTS` 的结果与源库对比，并补齐缺少的部分
 note-import-publish-kept = { $schema } 原有的表保留在库 { $kept } 中，其视图、存储程序、触发器和事件的定义保存在该库的 quorate_definitions 表中。不再需要时，请运行 `DROP DATABASE { $kept }`
+note-import-publish-ambiguous-time = 无法创建 { $table }：其定义中的时间 { $value } 恰逢夏令时结束，在集群时区中有歧义。请将该值调整一小时，然后重新运行导入

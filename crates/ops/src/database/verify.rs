@@ -43,7 +43,9 @@ pub enum Verdict {
 impl Comparison {
     pub fn verdict(&self) -> Verdict {
         let results = self.results();
-        let differs = |result: &Verification| !result.different.is_empty() || !result.disputed.is_empty();
+        let differs = |result: &Verification| {
+            !result.different.is_empty() || !result.disputed.is_empty() || !result.damaged.is_empty()
+        };
         let is_complete = |result: &Verification| result.error.is_none() && result.skipped.is_empty();
         if results.iter().any(|(_, result)| result.is_some_and(differs)) {
             Verdict::Different
@@ -133,6 +135,7 @@ fn describe(result: &Verification, identical: Note, different: Note) -> Vec<Note
     for (table, columns) in &result.columns {
         notes.push(Note::new("db-verify-columns").with("table", table).with("columns", columns.join(", ")));
     }
+    notes.extend(result.damaged.iter().chain(&result.warnings).cloned());
     notes.extend(listing(Note::new("db-verify-skipped"), &result.skipped));
     notes.extend(result.error.as_ref().map(|error| Note::new("db-verify-failed").with_note("error", error)));
     notes

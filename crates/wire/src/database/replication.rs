@@ -150,9 +150,12 @@ pub struct Verification {
     /// Tables that differ between Galera members without a majority for any version.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub disputed: Vec<String>,
-    /// Generated columns whose stored or indexed values were computed in UTC instead of the server's zone, by table.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub miscomputed: BTreeMap<String, Vec<String>>,
+    /// Damage to indexes and definitions, which leaves the rows intact.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub damaged: Vec<Note>,
+    /// Findings that may be intended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Note>,
     /// Tables that could not be compared completely.
     pub skipped: Vec<String>,
     /// Why the comparison ended early.

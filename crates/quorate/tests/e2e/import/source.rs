@@ -74,9 +74,9 @@ impl Source {
         ["SHOW BINARY LOGS", "SHOW GLOBAL VARIABLES", "SHOW DATABASES"].map(|sql| self.query(sql)).concat()
     }
 
-    /// Each snapshot begins with a `FLUSH TABLES WITH READ LOCK`.
+    /// Each synchronization reads the definitions again, which includes `SHOW GRANTS`.
     pub fn snapshots(&self) -> String {
-        self.value("SHOW GLOBAL STATUS LIKE 'Com_flush'")
+        self.value("SHOW GLOBAL STATUS LIKE 'Com_show_grants'")
     }
 
     pub fn is_read_only(&self) -> bool {
@@ -86,11 +86,27 @@ impl Source {
 
 impl Sql for Source {
     fn try_query(&self, sql: &str) -> Result<Vec<String>, String> {
+        self.server.try_query(sql)
+    }
+}
+
+impl Sql for SqlServer {
+    fn try_query(&self, sql: &str) -> Result<Vec<String>, String> {
         let text = |value| match value {
             Value::Bytes(bytes) => String::from_utf8(bytes).unwrap(),
             _ => "NULL".to_owned(),
         };
         let line = |row: Row| row.unwrap().into_iter().map(text).collect::<Vec<_>>().join("\t");
-        self.server.root().and_then(|mut root| root.query_map(sql, line)).map_err(|error| error.to_string())
+        let query = || -> mysql::Result<_> {
+            let (mut root, mut lines) = (self.root()?, Vec::new());
+            let mut results = root.query_iter(sql)?;
+            while let Some(rows) = results.iter() {
+                for row in rows {
+                    lines.push(line(row?));
+                }
+            }
+            Ok(lines)
+        };
+        query().map_err(|error| error.to_string())
     }
 }

@@ -50,6 +50,8 @@ impl Engine {
 pub struct SqlServer {
     pub engine: Engine,
     pub address: SocketAddr,
+    /// The value of `TZ` at the next start.
+    pub zone: &'static str,
     prefix: PathBuf,
     directory: TempDir,
     process: Option<Child>,
@@ -64,7 +66,8 @@ impl SqlServer {
         fs::create_dir(directory.path().join("tmp")).unwrap();
         let listener = TcpListener::bind((address, 0)).unwrap();
         let address = listener.local_addr().unwrap();
-        let server = Self { engine, address, prefix, directory, process: None, reservation: Some(listener) };
+        let server =
+            Self { engine, address, zone: "UTC", prefix, directory, process: None, reservation: Some(listener) };
         let mut daemon = server.daemon();
         if engine == Engine::MariaDb {
             // `mariadb-install-db` does the same, but cannot run programs outside their root filesystem.
@@ -142,7 +145,7 @@ impl SqlServer {
             self.process.take().unwrap().wait().unwrap();
         }
         let mut daemon = self.daemon();
-        daemon.arg("--skip-name-resolve");
+        daemon.arg("--skip-name-resolve").env("TZ", self.zone);
         daemon.args(match self.engine {
             Engine::MySql(_) => ["--loose-mysqlx=OFF", "--log-error-verbosity=1"],
             Engine::MariaDb => ["--silent-startup", "--log-warnings=0"],

@@ -3,17 +3,16 @@
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::Trouble;
-use host_database::mariadb::checksum::Table;
-use host_system::Error;
-use wire::Note;
-
 use super::chunks::{self, Chunk, Cursor, Range, Sum};
 use super::definition::{Definition, Kind};
+use super::error::{CopyError, Fault};
 use super::transfer::transfer;
-use super::workers::{Worker, lock, target_error};
+use super::workers::{Worker, lock};
 use super::{Pair, Report};
-use crate::source;
+use crate::mariadb::Trouble;
+use crate::mariadb::checksum::Table;
+use crate::mariadb::columns::{Column, Origin};
+use crate::mariadb::zoned::in_server_zone;
 
 pub(super) struct TableSync<'p> {
     pub pair: &'p Pair,
@@ -33,6 +32,7 @@ struct State {
     is_changed: bool,
     /// Whether a chunk still differed after it was copied.
     has_mismatch: bool,
+    is_recomputed: bool,
     /// The first warning of a load. It may be harmless, or explain a mismatch.
     warning: Option<String>,
 }
@@ -44,22 +44,22 @@ impl State {
 }
 
 impl<'p> TableSync<'p> {
-    pub fn prepare(worker: &mut Worker<'_>, pair: &'p Pair) -> Result<Self, Error> {
+    pub fn prepare(worker: &mut Worker<'_>, pair: &'p Pair) -> Result<Self, CopyError> {
         let tables = Definition::read(worker, pair)?;
         let row = worker.target.first::<u8>(&format!("SELECT 1 FROM {} LIMIT 1", tables.target.all_rows()));
-        let was_empty = row.map_err(|trouble| target_error(&pair.id, trouble))?.is_none();
+        let was_empty = row.map_err(|trouble| CopyError::target(&pair.id, trouble))?.is_none();
         Ok(Self { pair, tables, was_empty, cursor: Mutex::default(), state: Mutex::default() })
     }
 
     /// Compares chunks until none is left. The thread that completes the scan finishes the table, or else returns the chunks
     /// to replace.
-    pub fn scan(&self, worker: &mut Worker<'_>) -> Result<Vec<Chunk>, Error> {
+    pub fn scan(&self, worker: &mut Worker<'_>) -> Result<Vec<Chunk>, CopyError> {
         loop {
             let mut cursor = lock(&self.cursor);
             let started = Instant::now();
             let Some(range) = cursor.next(worker, &self.pair.id, &self.tables)? else { return Ok(Vec::new()) };
             drop(cursor);
-            let source = range.sum(worker.source, &self.tables.source).map_err(source::error)?;
+            let source = range.sum(worker.source, &self.tables.source).map_err(CopyError::source)?;
             let target = if self.was_empty { (0, 0) } else { self.target_sum(worker, &range)? };
             lock(&self.state).compare_time += started.elapsed();
             let chunk = Chunk { range, source, target };
@@ -84,10 +84,13 @@ impl<'p> TableSync<'p> {
     }
 
     /// Deletes the target's rows in these chunks, in small transactions.
-    pub fn delete(&self, worker: &mut Worker<'_>, outdated: &[Chunk]) -> Result<(), Error> {
+    pub fn delete(&self, worker: &mut Worker<'_>, outdated: &[Chunk]) -> Result<(), CopyError> {
         let (table, limit) = (&self.tables.target, self.tables.chunk_rows());
-        let mut change =
-            |statement: &str| worker.shared.write(&mut worker.target, &self.pair.id, |target| target.change(statement));
+        let mut change = |statement: &str| {
+            // The server finds a row's index entries by computing its virtual columns.
+            let statement = if self.tables.zoned.is_some() { in_server_zone(statement) } else { statement.to_owned() };
+            worker.shared.write(&mut worker.target, &self.pair.id, |target| target.change(&statement))
+        };
         let rows = |chunks: &[Chunk]| chunks::total(chunks.iter().map(|chunk| chunk.target)).0;
         let is_everything = rows(outdated) == rows(&lock(&self.state).chunks);
         match self.tables.kind {
@@ -112,7 +115,7 @@ impl<'p> TableSync<'p> {
     }
 
     /// Copies a chunk that the target lacks, and compares it.
-    pub fn copy(&self, worker: &mut Worker<'_>, chunk: &Chunk) -> Result<(), Error> {
+    pub fn copy(&self, worker: &mut Worker<'_>, chunk: &Chunk) -> Result<(), CopyError> {
         let warning = transfer(worker, &self.pair.id, &self.tables, &chunk.range)?;
         let started = Instant::now();
         let is_equal = self.target_sum(worker, &chunk.range)? == chunk.source;
@@ -128,7 +131,7 @@ impl<'p> TableSync<'p> {
     }
 
     /// Fails unless the two tables are equal now.
-    pub fn finish(&self, worker: &mut Worker<'_>) -> Result<(), Error> {
+    pub fn finish(&self, worker: &mut Worker<'_>) -> Result<(), CopyError> {
         // No other thread uses the table any longer.
         let mut state = lock(&self.state);
         let (expected, whole) = (state.source_sum(), Range::default());
@@ -136,9 +139,17 @@ impl<'p> TableSync<'p> {
             && (self.pair.is_stable || state.warning.is_some())
             && self.target_sum(worker, &whole)? != expected
             && (self.pair.is_stable
-                || whole.sum(worker.source, &self.tables.source).map_err(source::error)? == expected)
+                || whole.sum(worker.source, &self.tables.source).map_err(CopyError::source)? == expected)
         {
-            return Err(self.explain_mismatch(worker, state.warning.as_deref())?);
+            let columns = self.different_columns(worker, &self.tables.source.columns)?;
+            return Err(self.fault(Fault::ValuesDiffer { columns, warning: state.warning.clone() }));
+        }
+        state.is_recomputed = !self.different_columns(worker, &self.tables.tolerated)?.is_empty();
+        if let Some(zoned) = &self.tables.zoned {
+            let indexes = zoned.wrong_indexes(&mut worker.target).map_err(|it| self.error(it))?;
+            if !indexes.is_empty() {
+                return Err(self.fault(Fault::IndexesDiffer(indexes)));
+            }
         }
         if self.pair.is_stable && state.chunks.len() > 1 && !self.tables.has_integer_key() {
             let started = Instant::now();
@@ -154,39 +165,39 @@ impl<'p> TableSync<'p> {
         let state = lock(&self.state);
         report.rows += state.source_sum().0;
         report.changed.extend(state.is_changed.then(|| self.pair.id.clone()));
+        report.recomputed.extend(state.is_recomputed.then(|| self.pair.id.clone()));
         report.compare_time.insert(self.pair.id.clone(), state.compare_time);
     }
 
     /// If an index sorts a value differently than a comparison does, the value may belong to no chunk.
-    fn check_coverage(&self, worker: &mut Worker<'_>, rows: u64) -> Result<(), Error> {
+    fn check_coverage(&self, worker: &mut Worker<'_>, rows: u64) -> Result<(), CopyError> {
         let count = |table: &Table| format!("SELECT COUNT(*) FROM {}", table.name);
-        let source = worker.source.first::<u64>(&count(&self.tables.source)).map_err(source::error)?;
+        let source = worker.source.first::<u64>(&count(&self.tables.source)).map_err(CopyError::source)?;
         let target = worker.target.first::<u64>(&count(&self.tables.target)).map_err(|it| self.error(it))?;
         if source == Some(rows) && target == Some(rows) {
             return Ok(());
         }
-        let note = Note::new("import-rows-uncovered").with("table", &self.pair.id).with("rows", rows);
-        Err(Error::Noted(note.with("source", source.unwrap_or(0)).with("target", target.unwrap_or(0))))
+        Err(self.fault(Fault::Uncovered { rows, source: source.unwrap_or(0), target: target.unwrap_or(0) }))
     }
 
-    /// Compares each column separately.
-    fn explain_mismatch(&self, worker: &mut Worker<'_>, warning: Option<&str>) -> Result<Error, Error> {
+    /// Compares each of these columns separately.
+    fn different_columns(&self, worker: &mut Worker<'_>, columns: &[Column]) -> Result<Vec<String>, CopyError> {
         let (mut different, whole) = (Vec::new(), Range::default());
         // The history is visible only if the period is among the columns.
-        for column in self.tables.source.columns.iter().filter(|_| self.tables.kind != Kind::Versioned) {
+        let period = self.tables.source.columns.iter().filter(|column| column.origin == Origin::RowEnd);
+        for column in columns {
             worker.shared.checkpoint()?;
-            let only = |table: &Table| Table { columns: vec![column.clone()], ..table.clone() };
-            let source = whole.sum(worker.source, &only(&self.tables.source)).map_err(source::error)?;
+            let only =
+                |table: &Table| Table { columns: period.clone().chain([column]).cloned().collect(), ..table.clone() };
+            let source = whole.sum(worker.source, &only(&self.tables.source)).map_err(CopyError::source)?;
             if whole.sum(&mut worker.target, &only(&self.tables.target)).map_err(|it| self.error(it))? != source {
-                different.push(column.name.as_str());
+                different.push(column.name.clone());
             }
         }
-        let columns = if different.is_empty() { "-".to_owned() } else { different.join(", ") };
-        let note = Note::new("import-rows-mismatch").with("table", &self.pair.id).with("columns", columns);
-        Ok(Error::Noted(note.with("warning", warning.unwrap_or("-"))))
+        Ok(different)
     }
 
-    fn target_sum(&self, worker: &mut Worker<'_>, range: &Range) -> Result<Sum, Error> {
+    fn target_sum(&self, worker: &mut Worker<'_>, range: &Range) -> Result<Sum, CopyError> {
         range.sum(&mut worker.target, &self.tables.target).map_err(|trouble| self.error(trouble))
     }
 
@@ -197,7 +208,11 @@ impl<'p> TableSync<'p> {
         worker.shared.advance(0, bytes);
     }
 
-    fn error(&self, trouble: Trouble) -> Error {
-        target_error(&self.pair.id, trouble)
+    fn fault(&self, fault: Fault) -> CopyError {
+        CopyError::Table(self.pair.id.clone(), fault)
+    }
+
+    fn error(&self, trouble: Trouble) -> CopyError {
+        CopyError::target(&self.pair.id, trouble)
     }
 }

@@ -5,10 +5,10 @@ use std::sync::Mutex;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use host_database::agent;
 use serde::Deserialize;
 
 use super::workers::lock;
+use crate::agent;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 const POLL: Duration = Duration::from_millis(250);

@@ -3,17 +3,16 @@
 //! Rows are sent with MariaDB's bulk execution of a prepared `INSERT`. Unlike `LOAD DATA LOCAL`, it needs no escaping, fails on
 //! a duplicate key, and does not take the table's `AUTO_INCREMENT` lock, so threads can share a table.
 
-use host_database::mariadb::columns::{Column, Origin};
-use host_database::mariadb::{Session, Trouble};
-use host_system::Error;
 use mysql::prelude::Queryable;
 use mysql::{Params, Value};
 use wire::database::import::TableId;
 
 use super::chunks::Range;
 use super::definition::{Definition, Kind};
-use super::workers::{Worker, target_error};
-use crate::source;
+use super::error::CopyError;
+use super::workers::Worker;
+use crate::mariadb::columns::{Column, Origin};
+use crate::mariadb::{Session, Trouble};
 
 /// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row has its own.
 pub(super) const TRANSACTION_BYTES: usize = 4 << 20;
@@ -31,29 +30,28 @@ pub(super) fn transfer(
     id: &TableId,
     tables: &Definition,
     range: &Range,
-) -> Result<Option<String>, Error> {
+) -> Result<Option<String>, CopyError> {
     let Worker { source: reader, target, shared, .. } = worker;
-    let set = |target: &mut Session, settings: &str| target.change(settings).map_err(|it| target_error(id, it));
+    let set = |target: &mut Session, settings: &str| target.change(settings).map_err(|it| CopyError::target(id, it));
     if tables.kind == Kind::Versioned {
         set(target, INSERT_HISTORY)?;
     }
     set(target, BINARY)?;
-    let statement = insert_statement(&tables.target.name, &tables.copied);
     let values: Vec<_> = tables.copied.iter().map(Column::exact_value).collect();
     let (table, condition) = (tables.source.all_rows(), range.condition(&tables.source));
     let query = format!("SELECT SQL_NO_CACHE {} FROM {table} WHERE {condition}", values.join(", "));
-    let mut rows = reader.connection().query_iter(query).map_err(source::error)?;
+    let mut rows = reader.connection().query_iter(query).map_err(CopyError::source)?;
     let (mut batch, mut warning) = (Vec::new(), None);
     loop {
         let mut bytes = 0;
         while bytes < TRANSACTION_BYTES {
             let Some(row) = rows.next() else { break };
-            let row = row.map_err(source::error)?.unwrap();
+            let row = row.map_err(CopyError::source)?.unwrap();
             bytes += row.iter().map(size).sum::<usize>();
             batch.push(row);
         }
         if !batch.is_empty() {
-            let next = shared.write(target, id, |target| insert(target, &statement, &batch))?;
+            let next = shared.write(target, id, |target| insert(target, tables, &batch))?;
             warning = warning.or(next);
             batch.clear();
         }
@@ -68,8 +66,18 @@ fn size(value: &Value) -> usize {
     size_of::<Value>() + if let Value::Bytes(bytes) = value { bytes.len() } else { 0 }
 }
 
-fn insert(target: &mut Session, statement: &str, rows: &[Vec<Value>]) -> Result<Option<String>, Trouble> {
+fn insert(target: &mut Session, tables: &Definition, rows: &[Vec<Value>]) -> Result<Option<String>, Trouble> {
+    let names: Vec<_> = tables.copied.iter().map(|column| column.name.clone()).collect();
+    let buffer = tables.zoned.as_ref().map(|zoned| zoned.create_buffer(target, &names)).transpose()?;
+    let statement = insert_statement(buffer.as_ref().unwrap_or(&tables.target.name), &names.join(", "), &tables.copied);
     target.connection().exec_batch(statement, rows.iter().cloned().map(Params::Positional))?;
+    let warning = first_warning(target)?;
+    let Some(zoned) = &tables.zoned else { return Ok(warning) };
+    target.change(&zoned.flush_buffer(&names))?;
+    Ok(warning.or(first_warning(target)?))
+}
+
+fn first_warning(target: &mut Session) -> Result<Option<String>, Trouble> {
     if target.connection().warnings() == 0 {
         return Ok(None);
     }
@@ -78,7 +86,7 @@ fn insert(target: &mut Session, statement: &str, rows: &[Vec<Value>]) -> Result<
 }
 
 /// Its parameters are the texts of [`Column::exact_value`].
-fn insert_statement(table: &str, columns: &[Column]) -> String {
+fn insert_statement(table: &str, names: &str, columns: &[Column]) -> String {
     let parameter = |column: &Column| match column.data_type.as_str() {
         _ if column.origin == Origin::RowEnd => format!("IFNULL(?, {END_OF_TIME})"),
         "bit" | "enum" | "set" => "CAST(? AS UNSIGNED)".to_owned(),
@@ -86,7 +94,6 @@ fn insert_statement(table: &str, columns: &[Column]) -> String {
         "uuid" | "inet4" | "inet6" => "CONVERT(? USING ascii)".to_owned(),
         _ => "?".to_owned(),
     };
-    let names: Vec<_> = columns.iter().map(|column| column.name.as_str()).collect();
     let parameters: Vec<_> = columns.iter().map(parameter).collect();
-    format!("INSERT INTO {table} ({}) VALUES ({})", names.join(", "), parameters.join(", "))
+    format!("INSERT INTO {table} ({names}) VALUES ({})", parameters.join(", "))
 }

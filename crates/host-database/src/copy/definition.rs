@@ -1,16 +1,13 @@
 //! Matches a source table with its staged copy: which columns are copied and compared, and how large a chunk is.
 
-use host_database::mariadb::checksum::Table;
-use host_database::mariadb::columns::{Column, Origin};
-use host_database::mariadb::{Session, Trouble};
-use host_system::Error;
-use wire::Note;
-use wire::database::import::TableId;
-
-use super::Pair;
+use super::error::{CopyError, Fault};
 use super::transfer::TRANSACTION_BYTES;
-use super::workers::{Worker, target_error};
-use crate::source;
+use super::workers::Worker;
+use super::{Pair, Policy};
+use crate::mariadb::checksum::Table;
+use crate::mariadb::columns::{Column, Origin};
+use crate::mariadb::zoned::ZonedTable;
+use crate::mariadb::{Session, Trouble};
 
 /// One changed row makes the cutover copy a whole chunk.
 const MAX_CHUNK_ROWS: u64 = 10_000;
@@ -31,35 +28,65 @@ pub(super) struct Definition {
     pub kind: Kind,
     /// The columns that the target does not compute.
     pub copied: Vec<Column>,
+    /// Stored generated columns that may differ. They are not among the compared columns.
+    pub tolerated: Vec<Column>,
+    pub zoned: Option<ZonedTable>,
     /// An estimate.
     pub row_bytes: u64,
 }
 
 impl Definition {
-    pub fn read(worker: &mut Worker<'_>, pair: &Pair) -> Result<Self, Error> {
+    pub fn read(worker: &mut Worker<'_>, pair: &Pair) -> Result<Self, CopyError> {
         let id = &pair.id;
-        let (source, kind, source_bytes) = describe(worker.source, &id.schema, &id.table).map_err(source::error)?;
+        let (source, kind, source_bytes) = describe(worker.source, &id.schema, &id.table).map_err(CopyError::source)?;
         let (target, _, target_bytes) = describe(&mut worker.target, &pair.staging_schema, &id.table)
-            .map_err(|trouble| target_error(id, trouble))?;
-        Self::new(id, source, target, kind, source_bytes.max(target_bytes), worker.is_mysql).map_err(Error::Noted)
+            .map_err(|trouble| CopyError::target(id, trouble))?;
+        let mut definition = Self::new(source, target, kind, source_bytes.max(target_bytes), worker.is_mysql)
+            .map_err(|fault| CopyError::Table(id.clone(), fault))?;
+        let zoned = ZonedTable::read(&mut worker.target, &pair.staging_schema, &id.table);
+        if let Some(zoned) = zoned.map_err(|trouble| CopyError::target(id, trouble))? {
+            definition.adapt_to_zone(zoned);
+        }
+        if worker.shared.policy == Policy::Tolerant {
+            definition.tolerated = definition.exclude(|column| column.origin == Origin::Stored);
+        }
+        Ok(definition)
     }
 
-    fn new(
-        id: &TableId,
-        mut source: Table,
-        mut target: Table,
-        kind: Kind,
-        row_bytes: u64,
-        is_mysql: bool,
-    ) -> Result<Self, Note> {
-        let changed = || Note::new("import-rows-definition-changed").with("table", id);
+    fn adapt_to_zone(&mut self, zoned: ZonedTable) {
+        // Rows are deleted in the server's zone, in which a TIMESTAMP literal can be ambiguous.
+        if let Some(position) = self.target.key.iter().position(|column| column.data_type == "timestamp") {
+            self.source.key.truncate(position);
+            self.target.key.truncate(position);
+        }
+        // Comparisons run in UTC, so such a value would depend on whether the server reads it from an index.
+        self.exclude(|column| column.origin == Origin::Virtual && zoned.computes(&column.name));
+        self.zoned = Some(zoned);
+    }
+
+    /// Stops comparing these columns, and returns them.
+    fn exclude(&mut self, is_excluded: impl Fn(&Column) -> bool) -> Vec<Column> {
+        let (excluded, compared): (Vec<_>, Vec<_>) = self.source.columns.iter().cloned().partition(is_excluded);
+        if compared.is_empty() {
+            return Vec::new();
+        }
+        self.target.columns.clone_from(&compared);
+        self.source.columns = compared;
+        excluded
+    }
+
+    fn new(mut source: Table, mut target: Table, kind: Kind, row_bytes: u64, is_mysql: bool) -> Result<Self, Fault> {
         if source.columns.iter().any(|column| column.origin == Origin::RowEnd && column.is_integer()) {
-            return Err(Note::new("import-rows-transaction-history").with("table", id));
+            return Err(Fault::TransactionHistory);
         }
         // Bytes are copied unchanged, so another character set would change their meaning. MySQL's JSON has none.
         let counterpart = |column: &Column| {
             let has_charset = |other: &Column| column.charset.is_none() || column.charset == other.charset;
-            target.columns.iter().find(|other| other.name == column.name && has_charset(other)).ok_or_else(changed)
+            target
+                .columns
+                .iter()
+                .find(|other| other.name == column.name && has_charset(other))
+                .ok_or(Fault::ColumnsDiffer)
         };
         let (mut compared, mut copied) = (Vec::new(), Vec::new());
         for column in &source.columns {
@@ -69,7 +96,7 @@ impl Definition {
             copied.extend((!matches!(origin, Origin::Virtual | Origin::Stored)).then(|| column.clone()));
         }
         if compared.is_empty() {
-            return Err(changed());
+            return Err(Fault::ColumnsDiffer);
         }
         if kind == Kind::Versioned {
             // History cannot be deleted by key.
@@ -78,7 +105,7 @@ impl Definition {
         target.key = source.key.iter().map(|column| counterpart(column).cloned()).collect::<Result<_, _>>()?;
         target.columns.clone_from(&compared);
         source.columns = compared;
-        Ok(Self { source, target, kind, copied, row_bytes: row_bytes.max(1) })
+        Ok(Self { source, target, kind, copied, tolerated: vec![], zoned: None, row_bytes: row_bytes.max(1) })
     }
 
     pub fn chunk_rows(&self) -> u64 {
@@ -116,21 +143,14 @@ mod tests {
         Column { name, data_type, charset, collation: None, is_nullable: true, origin }
     }
 
-    fn define(source: &[Column], target: &[Column], is_mysql: bool) -> Result<Definition, Note> {
+    fn define(source: &[Column], target: &[Column], is_mysql: bool) -> Result<Definition, Fault> {
         let table = |columns: &[Column]| Table {
             name: "t".into(),
             filter: String::new(),
             columns: columns.into(),
             key: vec![],
         };
-        Definition::new(
-            &TableId { schema: "s".into(), table: "t".into() },
-            table(source),
-            table(target),
-            Kind::Table,
-            0,
-            is_mysql,
-        )
+        Definition::new(table(source), table(target), Kind::Table, 0, is_mysql)
     }
 
     #[test]
@@ -153,15 +173,14 @@ mod tests {
     fn a_copy_that_would_lose_or_reinterpret_values_is_refused() {
         let text = |name, charset| vec![column(name, "text", Some(charset), Origin::Written)];
         let by_transaction = || vec![column("e", "bigint", None, Origin::RowEnd)];
-        let changed = Some("import-rows-definition-changed");
         for (source, target, expected) in [
             (vec![column("a", "json", None, Origin::Written)], text("a", "utf8mb4"), None),
-            (text("a", "latin1"), text("a", "utf8mb4"), changed),
-            (text("a", "latin1"), text("b", "latin1"), changed),
-            (vec![], text("a", "latin1"), changed),
-            (by_transaction(), by_transaction(), Some("import-rows-transaction-history")),
+            (text("a", "latin1"), text("a", "utf8mb4"), Some(Fault::ColumnsDiffer)),
+            (text("a", "latin1"), text("b", "latin1"), Some(Fault::ColumnsDiffer)),
+            (vec![], text("a", "latin1"), Some(Fault::ColumnsDiffer)),
+            (by_transaction(), by_transaction(), Some(Fault::TransactionHistory)),
         ] {
-            assert_eq!(define(&source, &target, false).err().map(|note| note.code).as_deref(), expected, "{source:?}");
+            assert_eq!(define(&source, &target, false).err(), expected, "{source:?}");
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Makes the staged tables equal to a snapshot of the source, chunk by chunk.
+//! Makes staged tables equal to a snapshot of a source, chunk by chunk. The source is the server that is imported, or a
+//! restored backup.
 //!
 //! The same key range may select different rows on the two servers, because a key's collation may have been converted. The
 //! chunks still partition the table on each server, and their checksums add up. A table is therefore judged by its total, and
@@ -6,7 +7,9 @@
 
 mod chunks;
 mod definition;
+mod error;
 mod table;
+pub mod target;
 mod throttle;
 mod transfer;
 mod workers;
@@ -16,22 +19,38 @@ use std::collections::BTreeMap;
 use std::iter::repeat_n;
 use std::time::Duration;
 
-use host_database::mariadb::Session;
 use host_system::Error;
-use wire::database::import::{Stage, TableId};
+use wire::database::import::TableId;
 
+pub use self::error::{CopyError, Fault};
 use self::table::TableSync;
+use self::target::Target;
 use self::workers::{Shared, Worker, in_parallel};
-use crate::control::Control;
-use crate::source;
-use crate::target::Target;
+use crate::mariadb::Session;
 
 /// Text arrives as it is stored, and a key may be an invalid date.
-const SOURCE_SETTINGS: &str = "SET character_set_results = binary, SESSION sql_mode = 'ALLOW_INVALID_DATES'";
+const SOURCE_SETTINGS: &str =
+    "SET character_set_results = binary, SESSION sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00'";
 const SOURCE_DEFAULTS: &str = "SET character_set_results = utf8mb4, SESSION sql_mode = ''";
 
+/// Receives the progress of a copy, and can cancel it.
+pub trait Monitor: Sync {
+    /// Fails once the copy is cancelled.
+    fn checkpoint(&self) -> Result<(), Error>;
+    fn advance(&self, tables: u64, bytes: u64);
+}
+
+/// What happens to a row that the target would not have accepted or computed in this form.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Policy {
+    /// The copy fails, so that the operator can correct the source.
+    Strict,
+    /// The row is copied, because the source cannot be corrected. See [`Report::recomputed`].
+    Tolerant,
+}
+
 /// A source table and its staged copy.
-pub(crate) struct Pair {
+pub struct Pair {
     pub id: TableId,
     pub staging_schema: String,
     pub data_bytes: u64,
@@ -40,38 +59,40 @@ pub(crate) struct Pair {
 }
 
 #[derive(Default)]
-pub(crate) struct Report {
+pub struct Report {
     pub rows: u64,
     /// The tables that had to be written.
     pub changed: Vec<TableId>,
+    /// The tables whose stored generated columns have other values on the target.
+    pub recomputed: Vec<TableId>,
     /// The time of one comparison, summed over the table's chunks.
     pub compare_time: BTreeMap<TableId, Duration>,
 }
 
 /// Uses one thread for each source session. All of them must see the same data.
-pub(crate) fn synchronize(
+pub fn synchronize(
     sources: &mut [Session],
     target: &Target,
     tables: &[Pair],
-    control: &Control,
-) -> Result<Report, Error> {
-    control.begin(Stage::Rows, tables.len() as u64, tables.iter().map(|pair| pair.data_bytes).sum());
+    policy: Policy,
+    monitor: &dyn Monitor,
+) -> Result<Report, CopyError> {
     if tables.is_empty() {
         return Ok(Report::default());
     }
     configure(sources, SOURCE_SETTINGS)?;
-    let shared = Shared::new(control, target);
+    let shared = Shared::new(monitor, target, policy);
     let workers: Result<Vec<_>, _> = sources.iter_mut().map(|source| Worker::new(source, target, &shared)).collect();
     let report = workers.and_then(|mut workers| run(&mut workers, tables));
     let restored = configure(sources, SOURCE_DEFAULTS);
     report.and_then(|report| restored.map(|()| report))
 }
 
-fn configure(sources: &mut [Session], settings: &str) -> Result<(), Error> {
-    sources.iter_mut().try_for_each(|session| session.change(settings).map(drop).map_err(source::error))
+fn configure(sources: &mut [Session], settings: &str) -> Result<(), CopyError> {
+    sources.iter_mut().try_for_each(|session| session.change(settings).map(drop).map_err(CopyError::source))
 }
 
-fn run(workers: &mut [Worker<'_>], pairs: &[Pair]) -> Result<Report, Error> {
+fn run(workers: &mut [Worker<'_>], pairs: &[Pair]) -> Result<Report, CopyError> {
     let mut tables = in_parallel(workers, pairs.iter(), TableSync::prepare)?;
     tables.sort_by_key(|table| Reverse(table.pair.data_bytes));
 

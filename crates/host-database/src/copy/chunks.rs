@@ -1,13 +1,12 @@
 //! Splits a table into chunks that do not overlap on either server, and decides which of them to replace.
 
-use host_database::mariadb::checksum::{Key, Table};
-use host_database::mariadb::{Session, Trouble};
-use host_system::Error;
 use wire::database::import::TableId;
 
 use super::definition::Definition;
-use super::workers::{Worker, target_error};
-use crate::source;
+use super::error::CopyError;
+use super::workers::Worker;
+use crate::mariadb::checksum::{Key, Table};
+use crate::mariadb::{Session, Trouble};
 
 /// A row count and a checksum.
 pub(super) type Sum = (u64, u128);
@@ -47,7 +46,12 @@ pub(super) struct Cursor {
 }
 
 impl Cursor {
-    pub fn next(&mut self, worker: &mut Worker<'_>, id: &TableId, tables: &Definition) -> Result<Option<Range>, Error> {
+    pub fn next(
+        &mut self,
+        worker: &mut Worker<'_>,
+        id: &TableId,
+        tables: &Definition,
+    ) -> Result<Option<Range>, CopyError> {
         if self.is_done {
             return Ok(None);
         }
@@ -55,10 +59,10 @@ impl Cursor {
         loop {
             worker.shared.checkpoint()?;
             let end = tables.source.chunk_end(worker.source, through.as_ref(), tables.chunk_rows());
-            through = end.map_err(source::error)?;
+            through = end.map_err(CopyError::source)?;
             let (Some(first), Some(last), false) = (&self.after, &through, tables.has_integer_key()) else { break };
             // Otherwise the chunk grows: on the target, its successor would overlap an earlier chunk.
-            if tables.target.is_ascending(&mut worker.target, first, last).map_err(|it| target_error(id, it))? {
+            if tables.target.is_ascending(&mut worker.target, first, last).map_err(|it| CopyError::target(id, it))? {
                 break;
             }
         }

@@ -1,23 +1,25 @@
-//! The server that receives the import: the local one, over root's socket.
+//! The server that receives an import or a restore: the local one, over root's socket.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use host_database::agent;
-use host_database::galera::writer;
-use host_database::mariadb::{SOCKET, Session, Trouble};
 use host_system::Error;
 use wire::Note;
 
+use crate::agent;
+use crate::galera::writer;
+use crate::mariadb::{SOCKET, Session, Trouble};
+
 /// The largest statement that a server accepts.
-pub(crate) const PACKET: usize = 1 << 30;
-pub(crate) const NOT_WRITER: &str = "import-job-not-writer";
+pub const PACKET: usize = 1 << 30;
+pub const NOT_WRITER: &str = "import-job-not-writer";
 const SHORT: Duration = Duration::from_secs(10);
 /// For statements that read or index a whole table.
 const LONG: Duration = Duration::from_secs(24 * 3600);
-/// Rows arrive unchanged, whatever the server's defaults are.
+/// Rows arrive unchanged, whatever the server's defaults are. The time zone stays the server's, in which Galera members read a
+/// replicated definition, and in which generated columns are computed.
 const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', \
-     time_zone = '+00:00', autocommit = 1, completion_type = 0, sql_safe_updates = 0, max_statement_time = 0, \
+     autocommit = 1, completion_type = 0, sql_safe_updates = 0, max_statement_time = 0, \
      wait_timeout = 604800, idle_transaction_timeout = 0, net_read_timeout = 3600, net_write_timeout = 3600, \
      lock_wait_timeout = 60, explicit_defaults_for_timestamp = 1, binlog_annotate_row_events = 0";
 
@@ -38,17 +40,17 @@ impl Target {
     }
 
     /// A session for short queries, on any member.
-    pub(crate) fn reader(&self) -> Result<Session, Error> {
+    pub fn reader(&self) -> Result<Session, Error> {
         self.connect(SHORT)
     }
 
     /// A session for short changes. It fails on a replica, where root could write despite `read_only`.
-    pub(crate) fn writer(&self) -> Result<Session, Error> {
+    pub fn writer(&self) -> Result<Session, Error> {
         self.require_writable(self.connect(SHORT)?)
     }
 
     /// A [`Self::writer`] for long and large statements.
-    pub(crate) fn open(&self) -> Result<Session, Error> {
+    pub fn open(&self) -> Result<Session, Error> {
         let _turn = RAISING.lock().unwrap_or_else(PoisonError::into_inner);
         let mut admin = self.writer()?;
         // A session's limit is the global one at the time of its login.
@@ -60,7 +62,7 @@ impl Target {
     }
 
     /// Whether clients write to this server.
-    pub(crate) fn is_writer(&self, session: &mut Session) -> Result<bool, Trouble> {
+    pub fn is_writer(&self, session: &mut Session) -> Result<bool, Trouble> {
         if is_galera(session)? {
             // A Galera cluster without an agreed writer has no such table.
             return match writer::read(session) {
@@ -87,6 +89,6 @@ impl Target {
     }
 }
 
-pub(crate) fn is_galera(session: &mut Session) -> Result<bool, Trouble> {
+pub fn is_galera(session: &mut Session) -> Result<bool, Trouble> {
     Ok(session.first("SELECT @@GLOBAL.wsrep_on")? == Some(true))
 }

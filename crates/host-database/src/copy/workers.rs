@@ -5,46 +5,50 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{scope, sleep};
 use std::time::Duration;
 
-use host_database::mariadb::{Session, Trouble};
 use host_system::Error;
-use wire::Note;
 use wire::database::import::TableId;
 
+use super::error::CopyError;
+use super::target::Target;
 use super::throttle::Throttle;
-use crate::control::Control;
-use crate::target::Target;
+use super::{Monitor, Policy};
+use crate::mariadb::{Session, Trouble};
 
 /// `unique_checks` stays on: without it, InnoDB may accept a duplicate.
 const SETTINGS: [&str; 2] = [
-    "SET SESSION foreign_key_checks = 0, unique_checks = 1, check_constraint_checks = 1, sql_notes = 0",
+    "SET SESSION foreign_key_checks = 0, unique_checks = 1, sql_notes = 0, time_zone = '+00:00'",
     // Gap locks would make neighbouring chunks wait for each other.
     "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
 ];
 /// A lock wait timeout, and a deadlock or Galera conflict. Both roll the statement back.
 const TRANSIENT: [&str; 2] = ["1205 ", "1213 "];
-const DUPLICATE: &str = "1062 ";
 const ATTEMPTS: u32 = 10;
 const PAUSE: Duration = Duration::from_millis(100);
 
 pub(super) struct Shared<'a> {
-    control: &'a Control,
+    monitor: &'a dyn Monitor,
+    pub policy: Policy,
     throttle: Throttle,
     /// The first one, which stops the other threads.
-    failure: Mutex<Option<Error>>,
+    failure: Mutex<Option<CopyError>>,
 }
 
 impl<'a> Shared<'a> {
-    pub fn new(control: &'a Control, target: &Target) -> Self {
-        Self { control, throttle: Throttle::for_host(&target.host), failure: Mutex::default() }
+    pub fn new(monitor: &'a dyn Monitor, target: &Target, policy: Policy) -> Self {
+        Self { monitor, policy, throttle: Throttle::for_host(&target.host), failure: Mutex::default() }
     }
 
-    pub fn checkpoint(&self) -> Result<(), Error> {
-        self.control.checkpoint()?;
-        lock(&self.failure).as_ref().map_or(Ok(()), |error| Err(Error::Noted(error.note())))
+    pub fn checkpoint(&self) -> Result<(), CopyError> {
+        self.monitor.checkpoint()?;
+        if lock(&self.failure).is_some() {
+            Err(Error::Damaged("another thread has failed".to_owned()).into())
+        } else {
+            Ok(())
+        }
     }
 
     pub fn advance(&self, tables: u64, bytes: u64) {
-        self.control.advance(tables, bytes);
+        self.monitor.advance(tables, bytes);
     }
 
     /// Runs one transaction on a staged table.
@@ -53,8 +57,8 @@ impl<'a> Shared<'a> {
         target: &mut Session,
         table: &TableId,
         transaction: impl Fn(&mut Session) -> Result<T, Trouble>,
-    ) -> Result<T, Error> {
-        self.throttle.wait(|| self.control.is_cancelled());
+    ) -> Result<T, CopyError> {
+        self.throttle.wait(|| self.monitor.checkpoint().is_err());
         let mut attempt = 1;
         loop {
             self.checkpoint()?;
@@ -63,7 +67,7 @@ impl<'a> Shared<'a> {
                     sleep(PAUSE * attempt);
                     attempt += 1;
                 }
-                result => return result.map_err(|trouble| target_error(table, trouble)),
+                result => return result.map_err(|trouble| CopyError::target(table, trouble)),
             }
         }
     }
@@ -78,12 +82,13 @@ pub(super) struct Worker<'a> {
 }
 
 impl<'a> Worker<'a> {
-    pub fn new(source: &'a mut Session, target: &Target, shared: &'a Shared<'a>) -> Result<Self, Error> {
+    pub fn new(source: &'a mut Session, target: &Target, shared: &'a Shared<'a>) -> Result<Self, CopyError> {
         let mut target = target.open()?;
-        for setting in SETTINGS {
-            target.change(setting)?;
+        let checks = format!("SET SESSION check_constraint_checks = {}", shared.policy == Policy::Strict);
+        for setting in SETTINGS.into_iter().chain([checks.as_str()]) {
+            target.change(setting).map_err(Error::from)?;
         }
-        let version: Option<String> = source.first("SELECT VERSION()").map_err(crate::source::error)?;
+        let version: Option<String> = source.first("SELECT VERSION()").map_err(CopyError::source)?;
         Ok(Self { source, is_mysql: version.is_some_and(|version| !version.contains("MariaDB")), target, shared })
     }
 }
@@ -92,8 +97,8 @@ impl<'a> Worker<'a> {
 pub(super) fn in_parallel<'a, T, R: Send>(
     workers: &mut [Worker<'a>],
     items: impl Iterator<Item = T> + Send,
-    work: impl Fn(&mut Worker<'a>, T) -> Result<R, Error> + Sync,
-) -> Result<Vec<R>, Error> {
+    work: impl Fn(&mut Worker<'a>, T) -> Result<R, CopyError> + Sync,
+) -> Result<Vec<R>, CopyError> {
     let items = Mutex::new(items);
     let next = || lock(&items).next();
     let drain = |worker: &mut Worker<'a>| {
@@ -119,16 +124,4 @@ pub(super) fn in_parallel<'a, T, R: Send>(
 
 pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-/// Names the table if the server rejected a statement.
-pub(super) fn target_error(table: &TableId, trouble: Trouble) -> Error {
-    match trouble {
-        Trouble::Refused(why) => {
-            let is_duplicate = why.starts_with(DUPLICATE);
-            let note = if is_duplicate { Note::new("import-rows-duplicate") } else { Note::new("import-rows-refused") };
-            Error::Noted(note.with("table", table).with("error", why))
-        }
-        trouble => trouble.into(),
-    }
 }

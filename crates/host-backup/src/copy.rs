@@ -1,0 +1,101 @@
+//! Copies tables from the restored server into the staging schemas of the live one, and verifies every row.
+
+use host_database::copy::target::{NOT_WRITER, PACKET, Target};
+use host_database::copy::{self, CopyError, Fault, Monitor, Pair, Policy};
+use host_database::mariadb::{SOCKET, Session, literal, quote};
+use host_system::Error;
+use wire::Note;
+use wire::database::import::TableId;
+
+use super::progress;
+use super::scratch::{STATEMENT, Scratch};
+
+/// The live server keeps serving clients meanwhile.
+const JOBS: usize = 2;
+/// The live server may hold up a result while its replicas catch up.
+const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', net_write_timeout = 3600";
+
+struct Progress;
+
+impl Monitor for Progress {
+    fn checkpoint(&self) -> Result<(), Error> {
+        Ok(())
+    }
+
+    fn advance(&self, _tables: u64, bytes: u64) {
+        progress::advance(bytes);
+    }
+}
+
+/// Copies each schema of the restored server, without its views, into the live schema that is named with it. Returns the
+/// tables whose stored generated columns now have other values.
+pub(super) fn copy(host: &str, scratch: &Scratch, schemas: &[(&str, String)]) -> Result<Vec<TableId>, Error> {
+    let target = Target { socket: SOCKET.to_owned(), host: host.to_owned() };
+    let open = |_| -> Result<Session, Error> {
+        let mut session = Session::open_with_packet(&scratch.socket(), STATEMENT, PACKET)?;
+        session.change(SETTINGS)?;
+        Ok(session)
+    };
+    let mut sources = (0..JOBS).map(open).collect::<Result<Vec<_>, _>>()?;
+    progress::stage("load");
+    let copied = create_tables(&mut sources[0], &target, schemas).map_err(CopyError::Other).and_then(|pairs| {
+        progress::stage_of("load", pairs.iter().map(|pair| pair.data_bytes).sum());
+        copy::synchronize(&mut sources, &target, &pairs, Policy::Tolerant, &Progress)
+    });
+    copied.map(|report| report.recomputed).map_err(describe)
+}
+
+/// Returns the tables that have rows of their own.
+fn create_tables(source: &mut Session, target: &Target, schemas: &[(&str, String)]) -> Result<Vec<Pair>, Error> {
+    let (mut live, mut pairs) = (target.open()?, Vec::new());
+    // Definitions are printed and read in the live server's zone, which its other members use too.
+    let zone: String = live.first("SELECT @@SESSION.time_zone")?.unwrap_or_default();
+    source.change(&format!("SET SESSION time_zone = {}", literal(&zone)))?;
+    live.change("SET SESSION foreign_key_checks = 0")?;
+    for (schema, staging_schema) in schemas {
+        live.change(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(staging_schema)))?;
+        live.change(&format!("USE {}", quote(staging_schema)))?;
+        source.change(&format!("USE {}", quote(schema)))?;
+        let tables: Vec<(String, String, Option<String>, Option<u64>)> = source.rows(&format!(
+            "SELECT table_name, table_type, engine, data_length FROM information_schema.tables \
+             WHERE table_schema = {} AND table_type <> 'VIEW'",
+            literal(schema)
+        ))?;
+        for (table, kind, engine, bytes) in tables {
+            live.change(&definition(source, &table, if kind == "SEQUENCE" { "SEQUENCE" } else { "TABLE" })?)?;
+            // A MERGE table only shows the rows of others.
+            if engine.as_deref() != Some("MRG_MyISAM") {
+                let id = TableId { schema: (*schema).to_owned(), table };
+                let (staging_schema, data_bytes) = (staging_schema.clone(), bytes.unwrap_or(0));
+                pairs.push(Pair { id, staging_schema, data_bytes, is_stable: true });
+            }
+        }
+    }
+    Ok(pairs)
+}
+
+fn definition(source: &mut Session, table: &str, keyword: &str) -> Result<String, Error> {
+    let name = quote(table);
+    let (_, create): (Vec<u8>, Vec<u8>) = source.first(&format!("SHOW CREATE {keyword} {name}"))?.unwrap_or_default();
+    let query = |sql: &str| source.first::<Option<String>>(sql).map(Option::flatten);
+    Ok(import::restore_literals(String::from_utf8_lossy(&create).into_owned(), &name, query)?)
+}
+
+fn describe(error: CopyError) -> Error {
+    let (table, fault) = match error {
+        CopyError::Table(table, fault) => (table, fault),
+        CopyError::Source(trouble) => return trouble.into(),
+        CopyError::Other(error) if error.note().code == NOT_WRITER => {
+            return Error::Noted(Note::new("backup-load-not-writable"));
+        }
+        CopyError::Other(error) => return error,
+    };
+    let differs = |names: &[String]| Note::new("restore-rows-differ").with("names", names.join(", "));
+    let note = match fault {
+        Fault::Rejected(error) => Note::new("restore-rows-rejected").with("error", error),
+        Fault::TransactionHistory => Note::new("restore-rows-transaction-history"),
+        Fault::ValuesDiffer { columns: names, .. } | Fault::IndexesDiffer(names) => differs(&names),
+        Fault::ColumnsDiffer | Fault::Uncovered { .. } => differs(&["-".to_owned()]),
+    };
+    Error::Noted(note.with("table", table))
+}

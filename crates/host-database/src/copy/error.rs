@@ -1,0 +1,58 @@
+//! Why a copy failed. An import and a restore word each cause for their operator.
+
+use host_system::Error;
+use wire::database::import::TableId;
+
+use crate::mariadb::Trouble;
+
+#[derive(Debug)]
+pub enum CopyError {
+    /// A query on the source failed.
+    Source(Trouble),
+    /// The copy of this table is not the source's.
+    Table(TableId, Fault),
+    /// The target is unavailable, or the copy was cancelled.
+    Other(Error),
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// The target's error, which begins with its number.
+    Rejected(String),
+    ColumnsDiffer,
+    /// The table's history refers to the source's transaction IDs.
+    TransactionHistory,
+    /// The first warning of the inserts may explain it.
+    ValuesDiffer {
+        columns: Vec<String>,
+        warning: Option<String>,
+    },
+    /// The chunks hold `rows` rows, but a table has another number.
+    Uncovered {
+        rows: u64,
+        source: u64,
+        target: u64,
+    },
+    /// These indexes disagree with the generated columns that they cover.
+    IndexesDiffer(Vec<String>),
+}
+
+impl CopyError {
+    /// Names the table if the target rejected a statement.
+    pub(super) fn target(table: &TableId, trouble: Trouble) -> Self {
+        match trouble {
+            Trouble::Refused(why) => Self::Table(table.clone(), Fault::Rejected(why)),
+            trouble => Self::Other(trouble.into()),
+        }
+    }
+
+    pub(super) fn source(trouble: impl Into<Trouble>) -> Self {
+        Self::Source(trouble.into())
+    }
+}
+
+impl From<Error> for CopyError {
+    fn from(error: Error) -> Self {
+        Self::Other(error)
+    }
+}

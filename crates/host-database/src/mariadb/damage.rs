@@ -1,0 +1,72 @@
+//! Finds damage that a comparison of rows cannot see: earlier releases loaded tables in UTC, whatever the server's zone was.
+
+use wire::Note;
+use wire::database::replication::Verification;
+
+use super::zoned::ZonedTable;
+use super::{Session, Trouble, literal, quote};
+
+/// The checks of a large table exceed the session's `max_statement_time`.
+const TIME_LIMIT: &str = "1969 ";
+
+/// Checks the generated columns on one server, which reads the whole table if they depend on the time zone. The session's zone
+/// must be UTC.
+pub fn check_generated(
+    session: &mut Session,
+    schema: &str,
+    table: &str,
+    result: &mut Verification,
+) -> Result<(), Trouble> {
+    let Some(zoned) = ZonedTable::read(session, schema, table)? else { return Ok(()) };
+    let name = format!("{}.{}", quote(schema), quote(table));
+    let report = |notes: &mut Vec<Note>, note: Note, names: &[String]| {
+        let note = note.with("table", &name).with("names", names.join(", "));
+        if !names.is_empty() && !notes.contains(&note) {
+            notes.push(note);
+        }
+    };
+    match zoned.wrong_indexes(session).and_then(|indexes| Ok((indexes, zoned.foreign_columns(session)?))) {
+        Ok((indexes, columns)) => {
+            report(&mut result.damaged, Note::new("db-verify-index-zone"), &indexes);
+            // Clients whose sessions use another zone have the same effect.
+            report(&mut result.warnings, Note::new("db-verify-stored-zone"), &columns);
+        }
+        Err(Trouble::Refused(why)) if why.starts_with(TIME_LIMIT) => {
+            result.warnings.push(Note::new("db-verify-zone-too-large").with("table", &name));
+        }
+        Err(trouble) => return Err(trouble),
+    }
+    Ok(())
+}
+
+/// Compares the constant defaults of TIMESTAMP columns between servers. Different versions print other parts of a definition
+/// differently. A difference takes no server out of service, because the majority may have the wrong default.
+pub(crate) fn compare_defaults<'s>(
+    sessions: impl IntoIterator<Item = &'s mut Session>,
+    schema: &str,
+    table: &str,
+    result: &mut Verification,
+) -> Result<(), Trouble> {
+    let query = format!(
+        "SELECT COLUMN_NAME, COLUMN_DEFAULT FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = {} AND TABLE_NAME = {} \
+         AND DATA_TYPE = 'timestamp' AND COLUMN_DEFAULT LIKE '''%'",
+        literal(schema),
+        literal(table)
+    );
+    let mut sessions = sessions.into_iter();
+    let Some(first) = sessions.next() else { return Ok(()) };
+    let mut own: Vec<(String, String)> = first.rows(&query)?;
+    for session in sessions {
+        if own.is_empty() {
+            break;
+        }
+        for (column, other) in session.rows::<(String, String)>(&query)? {
+            let Some(index) = own.iter().position(|(name, value)| *name == column && *value != other) else { continue };
+            let note = Note::new("db-verify-default").with("table", format!("{}.{}", quote(schema), quote(table)));
+            result
+                .damaged
+                .push(note.with("column", quote(&column)).with("own", own.remove(index).1).with("other", other));
+        }
+    }
+    Ok(())
+}

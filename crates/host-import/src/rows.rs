@@ -1,0 +1,56 @@
+//! Copies rows from the source into the staged tables, and words a failure for the import's operator.
+
+use host_database::copy::{self, CopyError, Fault, Monitor, Pair, Policy, Report};
+use host_database::mariadb::Session;
+use host_system::Error;
+use wire::Note;
+use wire::database::import::Stage;
+
+use crate::control::Control;
+use crate::source;
+use crate::target::Target;
+
+const DUPLICATE: &str = "1062 ";
+
+pub(crate) fn synchronize(
+    sources: &mut [Session],
+    target: &Target,
+    tables: &[Pair],
+    control: &Control,
+) -> Result<Report, Error> {
+    control.begin(Stage::Rows, tables.len() as u64, tables.iter().map(|pair| pair.data_bytes).sum());
+    copy::synchronize(sources, target, tables, Policy::Strict, control).map_err(|error| match error {
+        CopyError::Source(trouble) => source::error(trouble),
+        CopyError::Table(table, fault) => Error::Noted(describe(fault).with("table", table)),
+        CopyError::Other(error) => error,
+    })
+}
+
+fn describe(fault: Fault) -> Note {
+    match fault {
+        Fault::Rejected(why) if why.starts_with(DUPLICATE) => Note::new("import-rows-duplicate").with("error", why),
+        Fault::Rejected(why) => Note::new("import-rows-refused").with("error", why),
+        Fault::ColumnsDiffer => Note::new("import-rows-definition-changed"),
+        Fault::TransactionHistory => Note::new("import-rows-transaction-history"),
+        Fault::ValuesDiffer { columns, warning } => {
+            let columns = if columns.is_empty() { "-".to_owned() } else { columns.join(", ") };
+            Note::new("import-rows-mismatch")
+                .with("columns", columns)
+                .with("warning", warning.as_deref().unwrap_or("-"))
+        }
+        Fault::Uncovered { rows, source, target } => {
+            Note::new("import-rows-uncovered").with("rows", rows).with("source", source).with("target", target)
+        }
+        Fault::IndexesDiffer(indexes) => Note::new("import-rows-indexes").with("indexes", indexes.join(", ")),
+    }
+}
+
+impl Monitor for Control {
+    fn checkpoint(&self) -> Result<(), Error> {
+        self.checkpoint()
+    }
+
+    fn advance(&self, tables: u64, bytes: u64) {
+        self.advance(tables, bytes);
+    }
+}

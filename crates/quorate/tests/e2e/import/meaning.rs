@@ -1,0 +1,154 @@
+//! Imports and restores outside UTC are compared with their source, independently of Quorate's own verification.
+
+use std::fs::File;
+use std::net::Ipv4Addr;
+
+use host_import::{answer_for, serve};
+use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase};
+
+use super::LIMIT;
+use super::cluster::{Cluster, Member, status_of};
+use super::contents::{Contents, Sql};
+use super::generated::{BERLIN, Generator, SHANGHAI, Zone};
+use super::source::ROOT_PASSWORD;
+use crate::messages::{Says, msg};
+use crate::support::sql_server::{Engine, MYSQL_8_0, SqlServer};
+use crate::support::{Demo, Ended, HOSTS, eventually};
+
+const BACKUP: &str = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
+
+fn start_server(engine: Engine, address: Ipv4Addr, zone: &Zone) -> SqlServer {
+    let mut server = SqlServer::initialize(engine, address);
+    server.zone = zone.rule;
+    server.restart(&["--log-bin=log", "--server-id=1", "--binlog-format=ROW", "--innodb-flush-log-at-trx-commit=0"]);
+    let mover = format!("CREATE USER mover IDENTIFIED BY '{}'", ROOT_PASSWORD.replace('\'', "''"));
+    server.execute([mover.as_str(), "GRANT ALL ON *.* TO mover"]);
+    server
+}
+
+#[test]
+fn a_followed_import_keeps_its_meaning() {
+    for (engine, zone) in [(Engine::MariaDb, &BERLIN), (MYSQL_8_0, &SHANGHAI)] {
+        let [source, server] = [engine, Engine::MariaDb].map(|engine| start_server(engine, Ipv4Addr::LOCALHOST, zone));
+        let mut generator = Generator::new(zone);
+        generator.create(&source);
+        let ask = |request| match answer_for(&server.as_target(), request, &|| false).unwrap() {
+            ImportReply::Status { status: Some(status), .. } => *status,
+            other => panic!("{other:?}"),
+        };
+        let reach = |phase| {
+            eventually("the import proceeds", LIMIT, || {
+                let status = ask(ImportRequest::Status);
+                assert_eq!(status.error, None);
+                status.phase == phase
+            });
+        };
+        let (login, target) = (source.as_source("mover", ROOT_PASSWORD), server.as_target());
+        let options = Options { skip_accounts: true, ..Options::default() };
+        let id = ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
+        let served = id.clone();
+        std::thread::spawn(move || serve(&target, &served, Some(&login)));
+        reach(Phase::Following);
+        generator.write(&source);
+        // These rows are found by a comparison, and replace others.
+        source
+            .query("SET sql_log_bin = 0, time_zone = DEFAULT; DELETE FROM app.t0 LIMIT 1; DELETE FROM app.t2 LIMIT 1");
+        let expected = generator.observe(&source, "app");
+        ask(ImportRequest::Order { id, order: Order::Cutover { verify_all: true } });
+        reach(Phase::Done);
+        generator.observe(&server, "app").assert_equals(&expected);
+        generator.assert_intact(&server, "app");
+    }
+}
+
+#[test]
+fn galera_members_agree_with_the_source_after_imports_and_restores() {
+    let demo = deploy(Demo::fresh("e2e-meaning-galera"), &BERLIN);
+    let writer = demo.galera_writer();
+    let cluster = Cluster::new(demo, &writer);
+    import_and_restore(&cluster, &BERLIN);
+    // As earlier releases created it. The other members read the default in their own zone.
+    cluster.query("CREATE TABLE app.early (id INT PRIMARY KEY, at TIMESTAMP NULL DEFAULT '2030-01-01 00:00:00')");
+    let repair = "ALTER TABLE app.early ALTER COLUMN at SET DEFAULT '2030-01-01 01:00:00'";
+    damage_is_found(&cluster, &["db-verify-default"], repair);
+}
+
+#[test]
+fn replicas_agree_with_the_source_after_imports_and_restores() {
+    let example = include_str!("../../../../../examples/replication.yaml");
+    let demo = deploy(Demo::with("e2e-meaning-repl", example, 3), &SHANGHAI);
+    let writer = demo.pair().0;
+    let cluster = Cluster::new(demo, &writer);
+    import_and_restore(&cluster, &SHANGHAI);
+    damage_is_found(&cluster, &[], "DO 0");
+}
+
+fn deploy(demo: Demo, zone: &Zone) -> Demo {
+    demo.add_backups("    schemas:", BACKUP);
+    demo.edit("    schemas:", &format!("    timeZone: {}\n    schemas:", zone.name));
+    demo.sh("node3", "mkdir /mnt/backup");
+    demo.apply().expect(0);
+    demo
+}
+
+fn import_and_restore(cluster: &Cluster, zone: &Zone) {
+    let source = start_server(MYSQL_8_0, cluster.demo.lab.operator(), zone);
+    let mut generator = Generator::new(zone);
+    generator.create(&source);
+    cluster.import_until_following(&format!("mover@{}", source.address), &["--skip-accounts"]);
+    generator.write(&source);
+    let expected = generator.observe(&source, "app");
+    assert_eq!(status_of(cluster.run(&["cutover", "--yes"])).phase, Phase::Done);
+    assert_everywhere(cluster, &generator, "app", &expected);
+
+    let path = cluster.demo.directory().join("app.sql");
+    let mut dump = source.program("mysqldump");
+    dump.args(["--user=root", "--socket", &source.socket(), "app"]).stdout(File::create(&path).unwrap());
+    Ended::from(dump.output().unwrap()).expect(0);
+    cluster.run(&["import", "--yes", "--dump", path.to_str().unwrap(), "--as", "dumped"]).expect(0);
+    assert_everywhere(cluster, &generator, "dumped", &expected);
+
+    cluster.demo.run(&["db", "backup"]).expect(0);
+    let restored = cluster.demo.run(&["db", "restore", "latest", "--schema", "app", "--as", "copy", "--yes"]).expect(0);
+    assert!(!restored.stdout.says(msg!("restore-recomputed")), "{restored:?}");
+    assert_everywhere(cluster, &generator, "copy", &expected);
+}
+
+#[track_caller]
+fn assert_everywhere(cluster: &Cluster, generator: &Generator, schema: &str, expected: &Contents) {
+    cluster.demo.wait_for_recovery("the cluster is healthy");
+    // This also waits until every host has all changes.
+    let verified = cluster.run(&["verify"]).expect(0);
+    assert!(!verified.stdout.contains("db-verify-"), "{verified:?}");
+    for host in HOSTS {
+        let member = Member(&cluster.demo, host);
+        generator.observe(&member, schema).assert_equals(expected);
+        generator.assert_intact(&member, schema);
+    }
+}
+
+/// Writes a row in UTC, as earlier releases did. `db verify` names the damage, and its advice repairs it.
+fn damage_is_found(cluster: &Cluster, additional: &[&str], repair: &str) {
+    cluster.query(
+        "CREATE TABLE app.loaded (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)), KEY (day), \
+         kept DATE AS (DATE(at)) STORED); INSERT INTO app.loaded (id, at) VALUES (1, '2026-01-01 23:30:00')",
+    );
+    let found = cluster.run(&["verify"]).expect(3).stdout;
+    for code in ["db-verify-index-zone", "db-verify-stored-zone"].iter().chain(additional) {
+        assert!(found.contains(code), "{code}: {found}");
+    }
+    cluster.demo.status().expect(0);
+
+    cluster.demo.run(&["db", "backup"]).expect(0);
+    let restored =
+        cluster.demo.run(&["db", "restore", "latest", "--schema", "app", "--as", "repaired", "--yes"]).expect(0);
+    assert!(
+        restored.stdout.says(msg!("restore-recomputed")) && restored.stdout.contains("repaired.loaded"),
+        "{restored:?}"
+    );
+
+    cluster.query(&format!("SET time_zone = DEFAULT; ALTER TABLE app.loaded FORCE, ALGORITHM=COPY; {repair}"));
+    cluster.demo.wait_for_recovery("the cluster is healthy");
+    let verified = cluster.run(&["verify"]).expect(0);
+    assert!(!verified.stdout.contains("db-verify-"), "{verified:?}");
+}
