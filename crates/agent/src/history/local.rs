@@ -10,6 +10,14 @@ use crate::metrics::STALE_MS;
 
 /// A restarted agent needs this long to find its roles again.
 const WARM_UP_MS: i64 = 3000;
+/// For one round of probes.
+const SHORT_WARM_UP_MS: i64 = 500;
+
+/// Meanwhile, recorders use the previous agent's last snapshot. If that one saw no commits and this one does, the snapshot
+/// prolongs an outage that has ended.
+pub fn is_warming_up(running_ms: i64, has_resumed_commits: bool) -> bool {
+    running_ms < if has_resumed_commits { SHORT_WARM_UP_MS } else { WARM_UP_MS }
+}
 
 /// Behind MaxScale, no client follows the Galera agents' election.
 pub fn has_writer(config: &Config) -> bool {
@@ -17,10 +25,10 @@ pub fn has_writer(config: &Config) -> bool {
     config.writers.len() < 2 || choices.any(|choice| choice.name == history::WRITER)
 }
 
-/// `None` while the agent is starting. `stalled` says whether the heartbeat is overdue.
-pub fn snapshot(config: &Config, board: &Board, running_ms: i64, stalled: bool) -> Option<Snapshot> {
+/// `None` until the probes have run. `stalled` says whether the heartbeat is overdue.
+pub fn snapshot(config: &Config, board: &Board, stalled: bool) -> Option<Snapshot> {
     let all = board.all();
-    if running_ms < WARM_UP_MS || all.iter().all(|(name, ..)| *name != "others") {
+    if all.iter().all(|(name, ..)| *name != "others") {
         return None;
     }
     let mut snapshot = Snapshot::default();

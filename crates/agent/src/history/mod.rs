@@ -97,6 +97,7 @@ async fn run(
     let mut heartbeats = HeartbeatTracker::default();
     let (rebooted, paused) = (tracker.is_new_boot(&boot.id), host_system::pause::current().is_some());
     let mut interruption = position.and_then(|position| interrupted(position.heartbeat?, rebooted, paused));
+    let was_committing = position.is_none_or(|position| position.heartbeat.is_some());
     let mut waiting: Vec<String> = Vec::new();
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -116,7 +117,9 @@ async fn run(
             Some(now_ms) if local::has_writer(config) => writes::poll(&mut heartbeats, board, now_ms - uptime_ms),
             _ => vec![],
         };
-        let snapshot = local::snapshot(config, board, uptime_ms - started_ms, heartbeats.is_stalled());
+        let has_resumed_commits = !was_committing && heartbeats.latest_ms().is_some();
+        let is_ready = !local::is_warming_up(uptime_ms - started_ms, has_resumed_commits);
+        let snapshot = is_ready.then(|| local::snapshot(config, board, heartbeats.is_stalled())).flatten();
         let snapshot = snapshot.map(|snapshot| shared.lock().publish(snapshot));
         let Some(now_ms) = now_ms else { continue };
         let (correction_ms, offset_ms) = (now_ms - clock::now_ms(), now_ms - uptime_ms);

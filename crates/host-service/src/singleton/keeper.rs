@@ -1,5 +1,7 @@
 //! The keeper of one service: it looks, asks [`Keeper`] what to do, and does that.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
@@ -14,7 +16,7 @@ use wire::singleton::SITE;
 use super::release::release;
 use super::server::Unit;
 use super::state::{self, State};
-use super::{Link, ROUND, address, records};
+use super::{Link, ROUND, address, impairment, records};
 
 /// After an order: the next one may follow.
 const SOON: Duration = Duration::from_millis(100);
@@ -25,6 +27,7 @@ struct Driver<'a> {
     keeper: Keeper,
     unit: Unit<'a>,
     vip: Option<IpNet>,
+    is_impaired: Arc<AtomicBool>,
 }
 
 /// Runs until its unit is told to end. `stop`: how long the server may take for that.
@@ -36,7 +39,8 @@ pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> 
     let link = Link::new(SITE.into())?;
     let before = State::read(service).and_then(|state| state.term);
     let keeper = Keeper::new(&link.site.host, stop, before, clock::now());
-    let mut driver = Driver { service, link, keeper, unit: Unit::new(service, server), vip };
+    let mut driver =
+        Driver { service, link, keeper, unit: Unit::new(service, server), vip, is_impaired: impairment::watch() };
     let (mut announced, mut said) = (None, None);
     loop {
         let _ = sd_notify::notify(&[NotifyState::Watchdog]);
@@ -84,7 +88,9 @@ impl Driver<'_> {
     fn decide(&mut self, records: Option<&Records>) -> Option<Order> {
         // No time is spent on a check while the lease runs out.
         let server = self.unit.look(records.is_some() && self.keeper.may_run().is_some());
-        let (storage, maintenance) = (shared_mount::probe().ok, maintained().has(&self.link.site.host));
+        let storage = shared_mount::probe().ok;
+        // An impaired host also hands the service over, and runs it only if no other host does.
+        let maintenance = maintained().has(&self.link.site.host) || self.is_impaired.load(Ordering::Relaxed);
         let isolated = records.is_some() && self.vip.is_some_and(|vip| address::is_isolated(vip, &self.link.site));
         let (sets, ending) = (&self.link.site.sets, state::ending(self.service));
         self.keeper.step(KeeperFacts {

@@ -2,6 +2,7 @@
 
 mod address;
 pub mod fence;
+mod impairment;
 pub mod keeper;
 pub mod release;
 mod server;

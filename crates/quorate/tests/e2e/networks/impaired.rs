@@ -1,4 +1,4 @@
-//! One host with packet loss, an MTU black hole or a flapping link does not disrupt virtual IPs, etcd or storage.
+//! One host with packet loss, an MTU black hole or a flapping link does not disrupt virtual IPs, etcd, storage or singletons.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -25,6 +25,10 @@ spec:
   storage:
     glusterfs: { replicas: 3 }
     mounts: [{ path: /grdata }]
+  services:
+    - name: job
+      role: control
+      run: { once: true, storage: true, user: root, command: [/bin/sleep, infinity] }
 ";
 /// It has the highest VRRP priority.
 const SICK: &str = "node1";
@@ -49,6 +53,7 @@ fn an_impaired_host_is_named_and_leaves_its_roles() {
         (Impairment::Loss { percent: 30 }, "network-loss"),
         (Impairment::Flap, "network-flapping"),
     ] {
+        move_singleton_to_sick_host(&demo);
         demo.give_etcds_lead_to(SICK);
         let (holder, users) = (demo.holders(&HEALTHY, &vip), Users::start(&demo, code, &HEALTHY));
         let session = (!holder.is_empty()).then(|| use_one_connection(&vip));
@@ -74,17 +79,31 @@ fn an_impaired_host_is_named_and_leaves_its_roles() {
 }
 
 fn leaves_its_roles_without_an_agent(demo: &mut Demo) {
+    move_singleton_to_sick_host(demo);
     demo.give_etcds_lead_to(SICK);
     let users = Users::start(demo, "agentless", &HEALTHY);
     demo.sh(SICK, "systemctl stop quorate-agent");
     demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment: Impairment::Loss { percent: 30 } }).unwrap();
     eventually("the brick is stopped", LIMIT, || demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
     eventually("a healthy host leads etcd", LIMIT, || HEALTHY.iter().any(|host| demo.leads_etcd(host)));
+    eventually("a healthy host runs the singleton", LIMIT, || HEALTHY.iter().any(|host| runs_singleton(demo, host)));
     users.go_on(demo, SICK);
     users.stop(demo, SICK);
     demo.lab.heal().unwrap();
     demo.sh(SICK, "systemctl start quorate-agent");
     demo.wait_for_recovery("the host returns by itself");
+}
+
+fn runs_singleton(demo: &Demo, host: &str) -> bool {
+    demo.try_sh(host, "systemctl is-active quorate-service-job").0 == 0
+}
+
+fn move_singleton_to_sick_host(demo: &Demo) {
+    let keepers = |verb: &str| HEALTHY.map(|host| demo.sh(host, &format!("systemctl {verb} quorate-keeper-job")));
+    keepers("stop");
+    eventually("the singleton moves", LIMIT, || runs_singleton(demo, SICK));
+    keepers("start");
+    demo.wait_for_recovery("the standbys are back");
 }
 
 fn await_withdrawal(demo: &Demo, code: &str) {
@@ -105,6 +124,7 @@ fn await_withdrawal(demo: &Demo, code: &str) {
     );
     step("the brick is stopped", &|| demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
     step("a healthy host leads etcd", &|| HEALTHY.iter().any(|host| demo.leads_etcd(host)));
+    step("a healthy host runs the singleton", &|| HEALTHY.iter().any(|host| runs_singleton(demo, host)));
     step("status names the fault", &|| {
         let status = demo.status();
         let has = |code: &&str| status.stdout.contains(&format!("\"{code}\""));

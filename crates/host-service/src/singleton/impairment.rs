@@ -1,0 +1,39 @@
+//! Whether this host's network is impaired. The queries can take a second, which a keeper cannot spare from its lease.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread;
+use std::time::Duration;
+
+use components::OnceSite;
+use host_system::json_file::read;
+use host_system::network_quality;
+use wire::singleton::SITE;
+
+const INTERVAL: Duration = Duration::from_secs(1);
+/// Rounds without a report after which the last verdict ends. A faulty link loses many of the peers' reports.
+const MAX_UNANSWERED: u32 = 10;
+
+/// Starts a thread that keeps the result current.
+pub(super) fn watch() -> Arc<AtomicBool> {
+    let is_impaired = Arc::new(AtomicBool::new(false));
+    let verdict = Arc::clone(&is_impaired);
+    thread::spawn(move || {
+        let mut unanswered = 0_u32;
+        loop {
+            let report = read::<OnceSite>(SITE).and_then(|site| {
+                let etcd = site.etcd.endpoints.iter().map(std::net::SocketAddr::ip);
+                let peers =
+                    || site.addresses.values().copied().chain(etcd).collect::<BTreeSet<_>>().into_iter().collect();
+                network_quality::own(&site.host, peers)
+            });
+            unanswered = if report.is_some() { 0 } else { unanswered.saturating_add(1) };
+            if report.is_some() || unanswered > MAX_UNANSWERED {
+                verdict.store(report.is_some_and(|report| report.own_impairment().is_some()), Ordering::Relaxed);
+            }
+            thread::sleep(INTERVAL);
+        }
+    });
+    is_impaired
+}
