@@ -2,6 +2,7 @@
 
 use std::io::{self, Read, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpStream};
+use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
@@ -12,6 +13,8 @@ use wire::AGENT_PORT;
 use wire::network::{BRICK, NetworkReport, ROUTE};
 
 const LIMIT: Duration = Duration::from_millis(500);
+/// A request that loses a packet rarely completes within [`LIMIT`], and writes stall until one does.
+const REQUESTS_PER_PEER: usize = 3;
 const LONGEST: usize = 64 * 1024;
 /// Counted from the first retransmission, so the kernel sends the segment about three times.
 const UNACKNOWLEDGED_MS: u32 = 200;
@@ -37,15 +40,18 @@ pub fn own(host: &str, peers: impl FnOnce() -> Vec<IpAddr>) -> Option<NetworkRep
 
 /// `None` if no peer responds, which is common over a faulty link.
 pub fn from_peers(host: &str, peers: &[IpAddr]) -> Option<NetworkReport> {
-    let reports = thread::scope(|scope| {
-        let requests = Vec::from_iter(peers.iter().map(|peer| scope.spawn(|| reported_by((*peer, AGENT_PORT).into()))));
-        Vec::from_iter(requests.into_iter().filter_map(|request| request.join().ok().flatten()))
-    });
+    let (sender, reports) = mpsc::channel();
+    for agent in peers.iter().flat_map(|peer| [SocketAddr::from((*peer, AGENT_PORT)); REQUESTS_PER_PEER]) {
+        let sender = sender.clone();
+        // The first report counts. The other requests end by their own timeout.
+        thread::spawn(move || reported_by(agent).map(|report| sender.send(report).is_ok()));
+    }
+    drop(sender);
     stand_in(host, reports)
 }
 
 /// Turns a peer's report into the one that the agent of `host` would give. A peer of another group does not measure it.
-fn stand_in(host: &str, reports: Vec<NetworkReport>) -> Option<NetworkReport> {
+fn stand_in(host: &str, reports: impl IntoIterator<Item = NetworkReport>) -> Option<NetworkReport> {
     let peer = reports.into_iter().find(|peer| peer.paths.contains_key(host))?;
     let serves = peer.fit.contains(BRICK) && peer.own_impairment().is_none();
     let bricks = peer.bricks.into_iter().chain(serves.then_some(peer.host)).filter(|brick| brick != host).collect();
