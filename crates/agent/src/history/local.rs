@@ -71,3 +71,17 @@ impl Boot {
         Self { id: format!("{}+{at_ms}", kernel.trim()), at_ms }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn resumed_commits_shorten_the_warm_up() {
+        for (running_ms, has_resumed_commits, expected) in
+            [(0, true, true), (1000, true, false), (1000, false, true), (3000, false, false)]
+        {
+            assert_eq!(is_warming_up(running_ms, has_resumed_commits), expected, "{running_ms} {has_resumed_commits}");
+        }
+    }
+}
