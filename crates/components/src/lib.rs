@@ -86,6 +86,7 @@ pub use etcd::{
 pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, configuration as gateway_configuration};
 pub use kubernetes::manifests::attach as attach_manifests;
+pub use kubernetes::runtime::binary_directories;
 pub use link::primary_link_probe;
 pub use model::places;
 pub use overview::{

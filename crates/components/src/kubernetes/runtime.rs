@@ -26,6 +26,11 @@ declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;
 
+/// The directories outside the engine image and Quorate's own from which the cluster's binaries run.
+pub fn binary_directories(cluster: &Cluster) -> &'static [&'static str] {
+    if cluster.kubernetes.is_some() { &[wire::kubernetes::RELEASES, "/opt/cni/bin"] } else { &[] }
+}
+
 /// The modules of containerd and kube-proxy. Cloud images of RHEL 10 lack all but the first.
 fn kernel_modules() -> query::Query<Option<Note>> {
     query::kernel((3, 10), ["overlay", "br_netfilter", "nft_compat", "xt_conntrack"].map(str::to_owned).into())

@@ -47,10 +47,8 @@ fn noexec(table: &str) -> Option<Note> {
 /// A warning with the rules that a running fapolicyd needs, unless it has all of them.
 pub(super) fn fapolicyd(cluster: &Cluster, facts: &Facts) -> Option<Note> {
     facts.get(&query::unit(FAPOLICYD)).filter(|unit| unit.active == "active")?;
-    let mut directories = vec![ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR];
-    if cluster.kubernetes.is_some() {
-        directories.extend([wire::kubernetes::RELEASES, "/opt/cni/bin"]);
-    }
+    let directories =
+        [&[ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR], components::binary_directories(cluster)].concat();
     let rules = facts.get(&query::file(FAPOLICYD_RULES)).and_then(Option::as_deref).unwrap_or_default();
     if directories.iter().all(|directory| rules.contains(&format!("dir={directory}/"))) {
         return None;
