@@ -5,7 +5,6 @@
 //! `AddKeysToAgent confirm`.
 
 use std::collections::HashMap;
-use std::fs::Metadata;
 use std::io::{ErrorKind, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -125,7 +124,10 @@ impl Config {
     /// The file in a form that OpenSSH accepts, and whether that took a conversion, such as removing a byte order mark.
     fn read(&self, local_user: &str) -> Result<(Vec<u8>, bool), Note> {
         // It can run commands, and `ssh` skips its own check for a file that is named with -F.
-        if others_can_modify(&self.path.metadata().map_err(foreign)?, local_user) {
+        let file = self.path.metadata().map_err(foreign)?;
+        let groups = std::fs::read_to_string("/etc/group").unwrap_or_default();
+        let user = (local_user, rustix::process::getuid().as_raw());
+        if others_can_modify((file.uid(), file.gid(), file.mode()), user, &groups) {
             return Err(Note::new("ssh-config-writable").with("path", self.path.display()));
         }
         let bytes = std::fs::read(&self.path).map_err(foreign)?;
@@ -167,14 +169,11 @@ impl Config {
 }
 
 /// OpenSSH's check. As in Debian's build, the user's private group may write: a umask of 002 is common there.
-fn others_can_modify(file: &Metadata, user: &str) -> bool {
-    let is_foreign = ![0, rustix::process::getuid().as_raw()].contains(&file.uid());
-    let has_private_group = || {
-        let entry = format!("{user}:x:{}:", file.gid());
-        let groups = std::fs::read_to_string("/etc/group").unwrap_or_default();
-        groups.lines().filter_map(|line| line.strip_prefix(&entry)).any(|members| ["", user].contains(&members))
-    };
-    is_foreign || file.mode() & 0o002 != 0 || (file.mode() & 0o020 != 0 && !has_private_group())
+pub(super) fn others_can_modify((owner, group, mode): (u32, u32, u32), (user, uid): (&str, u32), groups: &str) -> bool {
+    let entry = format!("{user}:x:{group}:");
+    let has_private_group =
+        groups.lines().filter_map(|line| line.strip_prefix(&entry)).any(|members| ["", user].contains(&members));
+    ![0, uid].contains(&owner) || mode & 0o002 != 0 || (mode & 0o020 != 0 && !has_private_group)
 }
 
 /// Whether the file has a `Match final` block, whose settings come after those of all other blocks.

@@ -131,24 +131,20 @@ async fn an_unusable_file_supplies_nothing_and_is_named() {
     assert_eq!(open.offer(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
 }
 
-/// Needs root, like the `loopback` test.
 #[rstest]
-#[case::private_group(0, 0, 0o664, true)]
-#[case::shared_group(0, 4242, 0o664, false)]
-#[case::shared_group_reads(0, 4242, 0o644, true)]
-#[case::foreign_owner(4242, 0, 0o600, false)]
-#[tokio::test]
-async fn a_file_that_others_can_modify_is_ignored(
+#[case::private_group(1000, 1000, 0o664, true)]
+#[case::shared_group(1000, 4242, 0o664, false)]
+#[case::shared_group_reads(1000, 4242, 0o644, true)]
+#[case::foreign_owner(4242, 1000, 0o600, false)]
+#[case::root_owns(0, 0, 0o644, true)]
+fn a_file_that_others_can_modify_is_ignored(
     #[case] uid: u32,
     #[case] gid: u32,
     #[case] mode: u32,
     #[case] is_used: bool,
 ) {
-    let (_home, fallback) = fallback("User ops\n", ALL);
-    std::os::unix::fs::chown(&fallback.config.path, Some(uid), Some(gid)).unwrap();
-    fs::set_permissions(&fallback.config.path, fs::Permissions::from_mode(mode)).unwrap();
-    let error = fallback.config.settings("node1", None).await.err().map(|note| note.code);
-    assert_eq!(error.as_deref(), (!is_used).then_some("ssh-config-writable"));
+    let groups = "root:x:0:\nann:x:1000:\nstaff:x:4242:ann,ops\n";
+    assert_eq!(super::query::others_can_modify((uid, gid, mode), ("ann", 1000), groups), !is_used);
 }
 
 #[tokio::test]
