@@ -56,7 +56,7 @@ restore-recomputed = 以下表的存储生成列已按本数据库的时区重�
 note-restore-rows-rejected = 无法复制 { $table }：数据库返回错误 { $error }。请排除原因后重新运行命令
 note-restore-rows-differ = { $table } 的副本与备份不一致（列或索引：{ $names }）。请用 --table 恢复其他表，并报告此问题
 note-restore-rows-transaction-history = 无法复制 { $table }：其历史版本引用了事务 ID。请用 --table 恢复其他表
-note-db-verify-index-zone = { $table } 的索引是在其他时区下建立的，查询会漏掉行：{ $names }。请在写节点上运行：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
-note-db-verify-stored-zone = { $table } 中部分行的存储生成列是在其他时区下计算的：{ $names }。除非客户端使用该时区，否则请在写节点上运行：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
-note-db-verify-zone-too-large = 无法在 30 秒内检查完 { $table } 的生成列。如果该表由旧版本恢复或导入，请在写节点上运行：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
+note-db-verify-index-zone = { $table } 的索引是在其他时区下建立的，查询会漏掉行：{ $names }。请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
+note-db-verify-stored-zone = { $table } 中部分行的存储生成列是在其他时区下计算的：{ $names }。除非客户端使用该时区，否则请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
+note-db-verify-zone-too-large = 无法在 30 秒内检查完 { $table } 的生成列。如果该表由旧版本恢复或导入，请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-default = { $table } 中 { $column } 的默认值在本机为 { $own }，在另一台主机上为 { $other }（UTC）。请在写节点上运行以下语句，并按数据库时区填写正确的值：ALTER TABLE { $table } ALTER COLUMN { $column } SET DEFAULT '…'
