@@ -10,7 +10,7 @@ use wire::maintenance::Maintenance;
 use wire::reach::ReachReport;
 use wire::{Note, ProbeReport};
 
-use crate::choice::{Judged, Opinion};
+use crate::choice::{Judged, Opinion, isolation_note};
 use crate::clock;
 use crate::election::Grant;
 use crate::grants::Told;
@@ -292,6 +292,7 @@ impl Board {
             Opinion::Yields(host) => {
                 Some(wire::reach::yields(choice, host, judged.maintenance, judged.handicap.as_ref()))
             }
+            Opinion::Isolated => Some(isolation_note(choice)),
             Opinion::Unknown | Opinion::Stands => {
                 judged.successor.as_ref().map(|host| Note::new("galera-writer-hands-over").with("host", host))
             }
@@ -320,6 +321,7 @@ impl Board {
             Opinion::Yields(host) => {
                 no(wire::reach::yields(choice, &host, judged.maintenance, judged.handicap.as_ref()))
             }
+            Opinion::Isolated => no(isolation_note(choice)),
             Opinion::Unknown if !judged.address.is_some_and(host_system::probes::holds) => {
                 no(Note::new("agent-starting"))
             }
@@ -416,6 +418,7 @@ mod tests {
         assert_eq!(chosen(Opinion::Stands, ""), (true, String::new()));
         assert_eq!(chosen(Opinion::Yields("node2".into()), ""), (false, "reach-yields".to_owned()));
         assert_eq!(board.yields("vip-platform").unwrap().args["host"], "node2");
+        assert_eq!(chosen(Opinion::Isolated, "192.0.2.1"), (false, "reach-isolated".to_owned()));
         // Not known yet: who holds the address keeps it.
         assert_eq!(chosen(Opinion::Unknown, "192.0.2.1"), starting());
         assert_eq!(chosen(Opinion::Unknown, "127.0.0.1"), (true, String::new()));

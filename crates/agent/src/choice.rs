@@ -2,16 +2,26 @@
 
 use std::net::IpAddr;
 
+use wire::Note;
+
 /// What this host makes of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Opinion {
     /// Since the agent's start nobody has told anything. Who has the address keeps it; who has it not waits a moment, for a
     /// host behind a filter does not hear that another one has it.
     Unknown,
+    /// Since its start, the agent has received no report, but another host serves the address. That host cannot be
+    /// heard either, so keepalived would claim the address too. A replaced host that boots again is in this state.
+    Isolated,
     /// It answers if it is chosen.
     Stands,
     /// It leaves that to this host.
     Yields(String),
+}
+
+/// Explains [`Opinion::Isolated`].
+pub fn isolation_note(choice: &str) -> Note {
+    Note::new("reach-isolated").with("choice", choice)
 }
 
 /// What of a choice the board answers by.

@@ -3,7 +3,7 @@
 //! Only a comparison counts. Where nobody reaches any candidate, such as where packet filters admit clients alone, or where
 //! this host hears nobody, an address would be lost for nothing: everything stays as it is. "Reached wherever this one is,
 //! and elsewhere too" orders the candidates strictly, so no two can leave an address to each other. Of those that are reached
-//! alike, hosts in maintenance come last.
+//! alike, hosts in maintenance come last. A host that starts without any report waits while the address is in service.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -21,6 +21,8 @@ const PATIENCE: Duration = Duration::from_secs(3);
 pub enum Evidence {
     /// Nobody else tells, or nothing listens here that could be tried.
     Nothing,
+    /// No other agent reports, but another host accepts connections at the choice's address.
+    ServedElsewhere,
     /// No other candidate is reached better.
     Reached,
     /// This one is, and could answer.
@@ -34,6 +36,9 @@ pub fn judge(choice: &Choice, me: &str, told: &[ReachReport], avoided: &BTreeSet
     let reaches =
         |by: &ReachReport, of: &Candidate, door: usize| of.doors.get(door).and_then(|d| by.tried.get(d)) == Some(&true);
     let own = told.iter().find(|t| t.host == me);
+    if told.len() == 1 && own.is_some_and(|own| is_served_elsewhere(choice, own)) {
+        return Evidence::ServedElsewhere;
+    }
     // Where nothing listens at the own address, others cannot tell a filter from that.
     let listens = |door: &usize| choice.by_ports || own.is_some_and(|own| reaches(own, mine, *door));
     // While a change is rolled out, the others may not know of a port yet.
@@ -56,6 +61,10 @@ pub fn judge(choice: &Choice, me: &str, told: &[ReachReport], avoided: &BTreeSet
         candidate.host != me && fit && there.is_superset(&here) && (there.len() > here.len() || preferred)
     };
     choice.candidates.iter().find(better).map_or(Evidence::Reached, |c| Evidence::Outdone(c.host.clone()))
+}
+
+fn is_served_elsewhere(choice: &Choice, own: &ReachReport) -> bool {
+    !own.leads.contains(&choice.name) && own.tried.iter().any(|(door, open)| *open && Some(door.ip()) == choice.address)
 }
 
 /// The generation of a newer cluster file by which this host may not hold the choice's address, if another agent tells of
@@ -161,10 +170,16 @@ impl Resolve {
     /// Takes in the evidence of one round.
     pub fn take(&mut self, evidence: Evidence, now: Duration) {
         let next = match (&self.opinion, evidence) {
-            (Opinion::Unknown, Evidence::Reached) => {
+            (Opinion::Unknown | Opinion::Isolated, Evidence::Reached) => {
                 self.opinion = Opinion::Stands;
                 None
             }
+            (Opinion::Unknown, Evidence::ServedElsewhere) => {
+                self.opinion = Opinion::Isolated;
+                None
+            }
+            // A standby keeps standing: the last probe of a dying holder must not delay the failover.
+            (_, Evidence::ServedElsewhere) => None,
             (Opinion::Yields(_), Evidence::Outdone(host)) => {
                 self.opinion = Opinion::Yields(host);
                 None

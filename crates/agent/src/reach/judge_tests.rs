@@ -175,6 +175,30 @@ fn an_opinion_changes_once_the_evidence_has_lasted() {
 }
 
 #[test]
+fn a_host_that_starts_without_reports_waits_while_another_serves_the_address() {
+    use Evidence::{Nothing, Reached, ServedElsewhere};
+    use Opinion::{Isolated, Stands, Unknown};
+    let place: SocketAddr = "10.0.0.100:80".parse().unwrap();
+    let choice = Choice { address: Some(place.ip()), ..choice(&HOSTS) };
+    for (reporting, is_open, holds, expected) in [
+        (&HOSTS[..1], true, false, ServedElsewhere),
+        (&HOSTS[..1], false, false, Nothing),
+        (&HOSTS[..1], true, true, Nothing),
+        (&HOSTS[..2], true, false, Reached),
+    ] {
+        let mut reports = told(reporting, &|_, _, _| false);
+        reports[0].tried.insert(place, is_open);
+        reports[0].leads.extend(holds.then(|| choice.name.clone()));
+        assert_eq!(judge(&choice, "a", &reports), expected, "{reporting:?} {is_open} {holds}");
+    }
+    let fails_over = [(0, Nothing), (1, ServedElsewhere), (9, Nothing), (11, ServedElsewhere), (12, Nothing)];
+    assert_eq!(opinions(&fails_over), [Unknown, Isolated, Isolated, Isolated, Isolated]);
+    assert_eq!(opinions(&[(0, ServedElsewhere), (9, Nothing), (12, Nothing)]), [Isolated, Isolated, Stands]);
+    assert_eq!(opinions(&[(0, ServedElsewhere), (1, Reached)]), [Isolated, Stands]);
+    assert_eq!(opinions(&[(0, Reached), (1, ServedElsewhere), (9, ServedElsewhere)]), [Stands, Stands, Stands]);
+}
+
+#[test]
 fn what_spoke_against_a_host_in_maintenance_is_forgotten_when_it_returns() {
     let mut resolve = Resolve::new(&choice(&HOSTS));
     let mut take = |at, returns| {

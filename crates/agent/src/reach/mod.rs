@@ -24,7 +24,7 @@ use handover::Handover;
 use judge::{Evidence, Resolve, judge};
 
 use crate::board::{Answer, Board, DATABASE};
-use crate::choice::{Judged, Opinion};
+use crate::choice::{Judged, Opinion, isolation_note};
 use crate::{Error, client, worker};
 
 /// The choice of the database host that may be written.
@@ -175,7 +175,7 @@ impl Work {
         }
         match judge(choice, &self.me, reports, &BTreeSet::from([self.me.clone()])) {
             Evidence::Outdone(host) => Some(host),
-            Evidence::Nothing | Evidence::Reached => None,
+            Evidence::Nothing | Evidence::ServedElsewhere | Evidence::Reached => None,
         }
     }
 
@@ -236,7 +236,7 @@ impl Work {
     fn yields(&self) -> impl Iterator<Item = (String, String)> {
         self.mine.iter().filter_map(|(resolve, choice)| match &resolve.opinion {
             Opinion::Yields(host) => Some((choice.name.clone(), host.clone())),
-            Opinion::Unknown | Opinion::Stands => None,
+            Opinion::Unknown | Opinion::Isolated | Opinion::Stands => None,
         })
     }
 
@@ -305,7 +305,7 @@ impl Work {
         let addressed = self.mine.iter().filter(|(_, choice)| choice.address.is_some());
         reports.extend(addressed.map(|(resolve, choice)| {
             let outdated = self.outdated.as_ref().is_some_and(|o| o.contains_key(&choice.name));
-            let stands = !outdated && !matches!(resolve.opinion, Opinion::Yields(_));
+            let stands = !outdated && !matches!(resolve.opinion, Opinion::Yields(_) | Opinion::Isolated);
             report("vip", &format!("reached-{}", choice.name), stands)
         }));
         let newer = self.outdated.iter().flatten().next();
@@ -314,6 +314,8 @@ impl Work {
                 wire::reach::yields(&c, &other, self.maintenance.has(&self.me), self.handicaps.get(&c))
             })
         });
+        let isolated = self.mine.iter().find(|(resolve, _)| resolve.opinion == Opinion::Isolated);
+        let note = note.or_else(|| isolated.map(|(_, choice)| isolation_note(&choice.name)));
         Answer { ok: note.is_none(), note, reports, ..Answer::default() }
     }
 }

@@ -7,6 +7,7 @@ note-endpoint-missed = { $hosts } cannot reach { $endpoint } (port { $ports }) o
 note-endpoint-not-from-here = this machine cannot reach { $endpoint } (port { $ports }) on { $holder }, but the cluster hosts can. It may be on another network or blocked by a firewall
 note-endpoint-hosts-only = clients cannot reach { $endpoint } (port { $ports }): the firewall on { $holder } only allows cluster hosts. Allow your clients; the commands below allow all sources
 note-endpoint-standby-hosts-only = { $holder } cannot take over { $endpoint }: its firewall allows cluster hosts but blocks clients
+note-reach-isolated = this host cannot reach the other agents, so it does not claim a virtual IP that is in service ({ $choice }). Check the firewalls. If the host was replaced, run `quorate node clean`
 note-reach-yields = other hosts cannot reach this host ({ $choice }) but can reach { $host }, which takes over. Check the firewall on this host (`nft list ruleset`). If this persists after the firewall is fixed, run `systemctl restart quorate-agent` there
 note-port-silent = nothing is listening on { $address } ({ $error })
 note-no-host-reached = all hosts are unreachable from this machine, so the cluster state is unknown; it may still be healthy. See the errors below

@@ -7,6 +7,7 @@ note-endpoint-missed = { $hosts } 无法连接 { $holder } 上的 { $endpoint }�
 note-endpoint-not-from-here = 本机无法连接 { $holder } 上的 { $endpoint }（端口 { $ports }），集群主机可以。本机可能在其他网络，或防火墙规则未放行本机
 note-endpoint-hosts-only = 没有客户端能访问 { $endpoint }（端口 { $ports }）：{ $holder } 上的防火墙规则只放行集群主机。请放行您的客户端；下面的命令放行所有来源
 note-endpoint-standby-hosts-only = { $holder } 不能接管 { $endpoint }：它的防火墙规则只放行集群主机，不放行客户端
+note-reach-isolated = 本机无法连接其他主机上的 agent，因此不占用正在提供服务的虚拟 IP（{ $choice }）。请检查防火墙。如果本机已被替换，请运行 `quorate node clean`
 note-reach-yields = 其他主机无法连接本机（{ $choice }），但能连到 { $host }，由它接管。请检查本机的防火墙规则（`nft list ruleset`）。如果规则删除后仍有此提示，请在该主机上运行 `systemctl restart quorate-agent`
 note-port-silent = { $address } 上没有进程监听（{ $error }）
 note-no-host-reached = 从本机无法连接任何主机，因此无法得知集群状况，它可能仍在正常工作：原因见下

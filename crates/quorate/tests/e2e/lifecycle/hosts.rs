@@ -48,6 +48,7 @@ pub fn replace_lost_and_running(site: &mut Site) {
     site.run("status");
 
     site.demo.lab.start("node2").unwrap();
+    assert_claims_no_address(site, "node2");
     site.run(&format!("node clean node2={} --delete-data --yes", site.address("node2")));
     assert_uninstalled(site, "node2");
     site.demo.sh("node2", WIPE);
@@ -63,6 +64,15 @@ pub fn destroy(site: &mut Site) {
     for host in HOSTS {
         site.demo.sh(host, "test -s /var/lib/mysql/platform/written.ibd && test -s /srv/glusterfs/brick/kept");
     }
+}
+
+/// The host has booted with its old configuration, and the others no longer send it VRRP advertisements.
+fn assert_claims_no_address(site: &Site, host: &str) {
+    let verdict = || site.demo.try_sh(host, "/usr/local/lib/quorate/quorate verdict vip-platform 2>&1").1;
+    eventually("the agent decides", LIMIT, || {
+        ["reach-isolated", "reach-outdated"].iter().any(|it| verdict().contains(it))
+    });
+    assert_eq!(site.demo.try_sh(host, "journalctl -b -u keepalived | grep 'Entering MASTER'").1, "");
 }
 
 #[track_caller]
