@@ -80,6 +80,12 @@ pub fn alter_slowly(scene: &mut Scene) {
     };
     // A sample shows how many rows take this machine about 12 s.
     alter(30 * 12_000 / alter(30));
+    if scene.mode == Mode::Galera {
+        // Each member runs the statement itself, and the slowest one blocks writes again until it has finished.
+        for host in HOSTS {
+            scene.sql(host, "SET wsrep_sync_wait = 1; SELECT COUNT(n) FROM altered");
+        }
+    }
 }
 
 /// A rolling schema upgrade blocks only its own member. It is cancelled, so that the tables stay identical.
