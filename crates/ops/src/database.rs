@@ -145,6 +145,8 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     let (before, _) = statuses(&cluster, &fleet).await;
     let host = Replicas::new(&cluster, &before).reinit(host)?;
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
+    // Writes would wait for a synchronous replica while it restarts. The clone is safe even if the role cannot move.
+    let _ = session.cancellable(runner::database::relieve(&cluster, &fleet, &host)).await?;
     order(&fleet, &host, Ask::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
     let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
@@ -162,7 +164,11 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     if is_abandoned.into_inner() {
         return Err(Note::new("db-reinit-abandoned").with("host", &host).into());
     }
-    Ok(change.reported(session, Note::new("db-reinitialised")))
+    let change = change.reported(session, Note::new("db-reinitialised"));
+    if let Some(record) = Replicas::new(&cluster, &before).record() {
+        warn_unless_synchronous(session, &cluster, &fleet, &HostName::from(record.primary.as_str())).await;
+    }
+    Ok(change)
 }
 
 fn is_being_cloned(status: &wire::database::replication::Status) -> bool {

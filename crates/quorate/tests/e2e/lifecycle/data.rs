@@ -75,7 +75,12 @@ pub fn import(site: &mut Site) {
 pub fn switch_over_and_rebuild(site: &mut Site) {
     site.run(&format!("db switchover --to {}", site.member));
     assert_eq!(site.demo.primary(), site.member);
+    // The former primary is now the synchronous replica. Its role must move before its server stops.
+    let lapses =
+        |site: &Site| site.demo.try_sh(site.member, "journalctl -u quorate-agent | grep -c 'SemiPrimary(false)'");
+    let before = lapses(site);
     site.run(&format!("db reinit {} --yes", site.writer));
+    assert_eq!(lapses(site), before, "the primary was without a synchronous replica");
     site.demo.sh(site.writer, "test -d /var/lib/mysql/.quorate-old/platform");
 }
 
