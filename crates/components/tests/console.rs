@@ -90,3 +90,46 @@ fn its_only_credentials_are_its_password_and_a_server_certificate() {
     }
     assert_eq!(credentials, [format!("console.node1.{}", cluster.name), "console/password".to_owned()]);
 }
+
+const TLS: &str = "{ tls: { certificateFile: site.pem, keyFile: site.key } }";
+
+#[test]
+fn the_key_of_a_site_certificate_is_readable_only_by_the_console() {
+    let (cluster, console) = (with("three-node", TLS).unwrap(), components::by_id("console").unwrap());
+    let host = &cluster.hosts[0];
+    let resources = console.desired(At { cluster: &cluster, host, facts: &common::facts(host) });
+    let files = resources.iter().filter_map(|resource| match resource {
+        Resource::SecretFile { secret, group, mode, touches, .. } if secret.starts_with("tls/") => {
+            Some((secret.as_str(), group.as_str(), *mode, touches.len()))
+        }
+        _ => None,
+    });
+    let expected = [
+        ("tls/spec.console/certificate, tls/spec.console/key", "quorate-console", 0o640, 1),
+        ("tls/spec.console/certificate", "root", 0o644, 0),
+    ];
+    assert_eq!(files.collect::<Vec<_>>(), expected);
+    // Agents still need the certificate of the cluster's CA, but no external client gets it.
+    assert!(resources.iter().any(|resource| matches!(resource, Resource::Certificate(_))));
+    assert!(!cluster.is_trusted_outside() && with("three-node", "{}").unwrap().is_trusted_outside());
+}
+
+#[test]
+fn the_expiry_of_a_site_certificate_is_monitored_but_blocks_no_step() {
+    let monitoring = components::by_id("console").unwrap().monitoring();
+    for (console, expected) in [(TLS, true), ("{ tls: {} }", false), ("{}", false)] {
+        let cluster = with("three-node", console).unwrap();
+        let has_expiry = |probes: Vec<wire::Probe>| probes.iter().any(|probe| probe.name == "certificate");
+        assert_eq!(has_expiry(monitoring.probes(&cluster, &cluster.hosts[0])), expected, "{console}");
+        assert_eq!(monitoring.alert_rules(&cluster).iter().any(|rule| rule.name == "certificate"), expected);
+        assert!(!has_expiry(monitoring.readiness_probes(&cluster, &cluster.hosts[0])));
+    }
+}
+
+#[test]
+fn the_configuration_of_a_released_console_is_unchanged() {
+    let released = r#"{"port":9350,"endpoint":"platform"}"#;
+    let console: model::Console = serde_json::from_str(released).unwrap();
+    assert_eq!(serde_json::to_string(&console).unwrap(), released);
+    assert_eq!(Some(console), with("three-node", "{}").unwrap().console);
+}

@@ -1,5 +1,7 @@
 //! The read-only web console on the control hosts.
 
+use std::path::PathBuf;
+
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -7,6 +9,9 @@ pub struct Console {
     pub port: u16,
     /// The endpoint at whose virtual IP the console is also served. All its candidates are control hosts.
     pub endpoint: Option<String>,
+    /// Certificate and key on the operator's machine. With `None`, browsers get a certificate of the cluster's CA.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<(PathBuf, PathBuf)>,
 }
 
 impl Console {

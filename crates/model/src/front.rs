@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use crate::types::{Endpoint, HostName};
+use crate::types::HostName;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tls {
@@ -55,15 +55,5 @@ impl Scheduler {
             Self::Wlc => "wlc",
             Self::Sh => "sh",
         }
-    }
-}
-
-impl Endpoint {
-    /// What the names of the operator's certificates and their keys begin with, among the cluster's secrets.
-    pub const SECRETS: &str = "tls/";
-
-    /// The names of its certificate and of its key among them.
-    pub fn tls_secrets(&self) -> [String; 2] {
-        ["certificate", "key"].map(|what| format!("{}{}/{what}", Self::SECRETS, self.name))
     }
 }

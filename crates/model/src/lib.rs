@@ -33,6 +33,7 @@ mod scanner;
 mod schema;
 mod service;
 mod service_network;
+mod site_certificate;
 mod storage;
 mod suggest;
 mod template;
@@ -71,6 +72,7 @@ pub use service::{
     ServicePlace,
 };
 pub use service_network::ServiceLink;
+pub use site_certificate::SiteCertificate;
 pub use storage::{Export, Glusterfs, Mount, NfsServer, NfsVersion, ReplicaSet, Storage};
 pub use template::{Part, Template, Variable};
 pub use time::Time;

@@ -619,10 +619,11 @@ impl Cluster {
         self.hosts.iter().find(|other| other.replaces.as_ref() == Some(host))
     }
 
-    /// Whether machines that Quorate does not reach are given the cluster's root authority to trust.
+    /// Whether external clients get certificates of the cluster's CA. Programs may then verify them with its root.
+    /// Browsers must not trust that root, because it has no name constraints.
     pub fn is_trusted_outside(&self) -> bool {
         self.bootstrap.is_some()
-            || self.console.is_some()
+            || self.console.as_ref().is_some_and(|console| console.tls.is_none())
             || self.endpoints.iter().any(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_none()))
     }
 

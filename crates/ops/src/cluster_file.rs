@@ -32,11 +32,6 @@ impl ClusterFile {
         Ok(Self { path: path.to_owned(), text, cluster, directory, targets: Arc::default() })
     }
 
-    /// The path of the root certificate that clients must trust, as of this machine's last `apply`.
-    pub fn root_certificate(&self) -> Option<PathBuf> {
-        runner::keyring::client_root_file(&self.directory)
-    }
-
     /// Validates a text that is not saved yet. `path` names it in errors.
     pub fn validate(path: &Path, text: &str) -> Result<Cluster, Failure> {
         parse(path, text, false)

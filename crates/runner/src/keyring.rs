@@ -103,11 +103,6 @@ pub(crate) fn keep_client_root(directory: &Path, certificate: &str) -> Result<()
     Ok(())
 }
 
-/// The file with the root that clients must trust, as of this machine's last run.
-pub fn client_root_file(directory: &Path) -> Option<PathBuf> {
-    [CURRENT_ROOT, ROOT_CERTIFICATE].into_iter().map(|name| directory.join(name)).find(|path| path.exists())
-}
-
 /// The root authority with this certificate, where its key is here, also among those that made room.
 pub fn root(directory: &Path, certificate: &str) -> Option<pki::Root> {
     let keys = key_files(directory, "root-ca").into_iter().filter_map(|path| fs::read_to_string(path).ok());
@@ -289,7 +284,7 @@ mod tests {
         let text = |name: &str| fs::read_to_string(directory.join(name)).unwrap();
         let check = |current: &pki::Root, name: &str| {
             keep_client_root(directory, &current.certificate).unwrap();
-            assert_eq!(client_root_file(directory), Some(directory.join(name)));
+            assert_eq!(directory.join(CURRENT_ROOT).exists(), name == CURRENT_ROOT);
             assert_eq!(text(name), current.certificate);
         };
         check(&old, CURRENT_ROOT);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use components::authorities;
-use model::{Cluster, DatabaseMode};
+use model::{Cluster, DatabaseMode, SiteCertificate};
 use rand::RngExt;
 use secret::Secret;
 use time::OffsetDateTime;
@@ -46,10 +46,9 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
     secrets.passwords.retain(|name, _| stays(name));
     let wanted = of_channels.into_iter().filter_map(|(name, _)| given.get_key_value(&name));
     secrets.passwords.extend(wanted.map(|(name, secret)| (name.clone(), secret.clone())));
-    let own = cluster.endpoints.iter().filter(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_some()));
-    let own: Vec<String> = own.flat_map(model::Endpoint::tls_secrets).collect();
-    secrets.passwords.retain(|name, _| !name.starts_with(model::Endpoint::SECRETS) || own.contains(name));
-    let certificates = given.iter().filter(|(name, _)| name.starts_with(model::Endpoint::SECRETS));
+    let own: Vec<String> = cluster.site_certificates().flat_map(|site| site.secrets()).collect();
+    secrets.passwords.retain(|name, _| !name.starts_with(SiteCertificate::SECRETS) || own.contains(name));
+    let certificates = given.iter().filter(|(name, _)| name.starts_with(SiteCertificate::SECRETS));
     secrets.passwords.extend(certificates.map(|(name, secret)| (name.clone(), secret.clone())));
     let of_registries: Vec<_> = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets).collect();
     secrets
@@ -88,12 +87,16 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
 
 /// Why clients may reject the operator's certificates. These are warnings, because the clients' trust is not known.
 pub fn certificate_warnings(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Note> {
-    let mut warnings = other_names(cluster, given);
-    for endpoint in &cluster.endpoints {
-        let files = endpoint.tls.as_ref().and_then(|tls| tls.files.as_ref());
-        let Some(((path, _), chain)) = files.zip(given.get(&endpoint.tls_secrets()[0])) else { continue };
-        for why in pki::client_problems(chain.expose(), OffsetDateTime::now_utc()) {
-            let warning = Note::new("plan-tls-clients").with("certificate", path.display()).with_note("why", &why);
+    let mut warnings = Vec::new();
+    for site in cluster.site_certificates() {
+        let Some(chain) = given.get(&site.secrets()[0]).map(Secret::expose) else { continue };
+        warnings.extend(match site.endpoint {
+            Some(endpoint) => uncovered_names(cluster, endpoint, chain),
+            None => uncovered_console(cluster, chain),
+        });
+        for why in pki::client_problems(chain, OffsetDateTime::now_utc()) {
+            let warning =
+                Note::new("plan-tls-clients").with("certificate", site.certificate.display()).with_note("why", &why);
             if !warnings.contains(&warning) {
                 warnings.push(warning);
             }
@@ -102,18 +105,22 @@ pub fn certificate_warnings(cluster: &Cluster, given: &BTreeMap<String, Secret>)
     warnings
 }
 
-/// Names of endpoints that the operator's certificates are not for. No refusal: some may be for the hosts alone.
-fn other_names(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Note> {
-    let of = |endpoint: &model::Endpoint| {
-        let certificate = given.get(&endpoint.tls_secrets()[0])?;
-        let routed =
-            cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name).flat_map(|(_, route)| &route.hosts);
-        let names: BTreeSet<&str> = endpoint.names.iter().chain(routed).map(String::as_str).collect();
-        let lacking: Vec<_> = names.into_iter().filter(|name| !pki::covers(certificate.expose(), name)).collect();
-        (!lacking.is_empty())
-            .then(|| Note::new("plan-tls-names").with("endpoint", &endpoint.name).with("names", lacking.join(", ")))
-    };
-    cluster.endpoints.iter().filter_map(of).collect()
+/// Names of an endpoint that its certificate is not for. No refusal: some may be for the hosts alone.
+fn uncovered_names(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -> Option<Note> {
+    let routed =
+        cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name).flat_map(|(_, route)| &route.hosts);
+    let names: BTreeSet<&str> = endpoint.names.iter().chain(routed).map(String::as_str).collect();
+    let lacking: Vec<_> = names.into_iter().filter(|name| !pki::covers(chain, name)).collect();
+    (!lacking.is_empty())
+        .then(|| Note::new("plan-tls-names").with("endpoint", &endpoint.name).with("names", lacking.join(", ")))
+}
+
+/// One name of the console's endpoint is enough, because the others may belong to applications.
+fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
+    let endpoint = cluster.endpoint(cluster.console.as_ref()?.endpoint.as_ref()?)?;
+    let names = &endpoint.names;
+    (!names.is_empty() && !names.iter().any(|name| pki::covers(chain, name)))
+        .then(|| Note::new("console-tls-names").with("endpoint", &endpoint.name).with("names", names.join(", ")))
 }
 
 /// Under which names [`complete`] is given the keys of an S3-compatible store; no account can be called so.

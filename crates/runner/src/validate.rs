@@ -65,15 +65,13 @@ pub(crate) fn on_host(host: &HostName, warning: &Note) -> Note {
 /// for which HAProxy reports only that it cannot load the certificate.
 fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, why: Note) -> Note {
     let rejected = cluster.endpoints.iter().find(|e| why.args.get("file") == Some(&components::gateway_certificate(e)));
-    let Some((certificate, key)) = rejected.and_then(|endpoint| endpoint.tls.as_ref()?.files.as_ref()) else {
-        return why;
-    };
-    let chain = rejected.and_then(|endpoint| secrets.passwords.get(&endpoint.tls_secrets()[0]));
+    let Some(site) = rejected.and_then(model::Endpoint::site_certificate) else { return why };
+    let chain = secrets.passwords.get(&site.secrets()[0]);
     let problems = chain.map(|pem| pki::client_problems(pem.expose(), OffsetDateTime::now_utc())).unwrap_or_default();
     let note =
         match problems.iter().find(|it| matches!(it.code.as_str(), code::TLS_WEAK_SIGNATURE | code::TLS_WEAK_KEY)) {
             Some(weakness) => Note::new("tls-refused-weak").with_note("weakness", weakness),
             None => Note::new(code::TLS_REFUSED),
         };
-    note.with("certificate", certificate.display()).with("key", key.display()).with_note("why", &why)
+    note.with("certificate", site.certificate.display()).with("key", site.key.display()).with_note("why", &why)
 }

@@ -32,6 +32,8 @@ pub struct Guard {
     /// The lowercase names and addresses of this server. Refusing others prevents DNS rebinding. The port is not
     /// compared, because a tunnel may change it.
     pub hosts: BTreeSet<String>,
+    /// The operator's certificate, as PEM. The names that it covers are accepted too: no other site controls them.
+    pub site_chain: Option<String>,
 }
 
 pub(crate) fn is_api(uri: &Uri) -> bool {
@@ -39,13 +41,17 @@ pub(crate) fn is_api(uri: &Uri) -> bool {
 }
 
 impl Guard {
+    fn serves(&self, name: &str) -> bool {
+        self.hosts.contains(name) || self.site_chain.as_ref().is_some_and(|chain| pki::covers(chain, name))
+    }
+
     /// Returns the limit for the request's body.
     fn admit(&self, method: &Method, uri: &Uri, headers: &HeaderMap) -> Result<usize, ApiError> {
         let value = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or_default());
         let host = value("host").unwrap_or_default();
         let authority = host.parse::<Authority>().ok().filter(|_| !host.contains('@'));
         let name = authority.map(|authority| authority.host().trim_matches(['[', ']']).to_lowercase());
-        if !name.is_some_and(|name| self.hosts.contains(&name)) {
+        if !name.is_some_and(|name| self.serves(&name)) {
             return Err(ApiError::new(StatusCode::MISDIRECTED_REQUEST, Note::new("console-foreign-host")));
         }
         // Other sites may link to a page.

@@ -55,7 +55,8 @@ impl Console {
             move || watched_runs.running().is_some(),
         );
         let monitor = Monitor::start(source, workspace.settings.operator.clone());
-        let guard = Guard { sessions: Arc::clone(&sessions), hosts: ["127.0.0.1", "localhost"].map(Into::into).into() };
+        let hosts = ["127.0.0.1", "localhost"].map(Into::into).into();
+        let guard = Guard { sessions: Arc::clone(&sessions), hosts, site_chain: None };
         let router = server::router(guard, monitor, Some(OperatorParts { workspace, runs: Arc::clone(&runs) }));
         let router = router.layer(Extension(texts));
         Ok(Self { address, sessions, runs, server: tokio::spawn(listen::serve(listener, router, None)) })

@@ -1,7 +1,7 @@
 //! The read-only web console on the control hosts.
 //!
-//! It has no rules and feeds no health check, so it counts towards no capability and never moves a virtual IP. Its only
-//! key belongs to a server certificate, which etcd and the database do not accept from a client.
+//! It has no rules and feeds no health check, so it counts towards no capability and never moves a virtual IP. Its
+//! keys belong to server certificates, which etcd and the database do not accept from a client.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -17,7 +17,7 @@ use crate::component::*;
 use crate::shared::ids::{self, CONSOLE as ID};
 use crate::shared::{
     Catalog, addresses, agent_config, credentials, directory, own_unit, plain_file, probe, render, secret_resource,
-    touch,
+    site_certificate, touch,
 };
 use crate::{identity, notify};
 
@@ -29,17 +29,28 @@ const ACCOUNT: &str = "quorate-console";
 const DIRECTORY: &str = "/etc/quorate/console";
 const CONFIGURATION: &str = "/etc/quorate/console/config.json";
 pub const PASSWORD: &str = "/etc/quorate/console/password";
+/// The console's identity towards agents. Browsers get it too, unless the operator supplies a certificate.
 pub const CERTIFICATE: &str = "/etc/quorate/console/console.crt";
 pub const KEY: &str = "/etc/quorate/console/console.key";
+/// The operator's certificate for browsers, with its key.
+pub const SITE_CERTIFICATE: &str = "/etc/quorate/console/site.pem";
+/// The same without the key.
+pub const SITE_CHAIN: &str = "/etc/quorate/console/site-public.pem";
 /// Agents recognise a console's certificate by this start of its common name.
 pub const COMMON_NAME_PREFIX: &str = "console.";
+
+const SITE_SECONDS_LEFT: Metric = Metric {
+    name: "quorate_console_certificate_seconds",
+    help: "Seconds until the user-provided certificate of this web console expires.",
+    reading: site_certificate::SECONDS_LEFT,
+};
 
 /// The server's configuration. It is world-readable.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Config {
     pub host: HostName,
     pub port: u16,
-    /// The names and addresses at which this host serves the console.
+    /// The names and addresses at which this host serves the console, besides those in the operator's certificate.
     pub names: BTreeSet<String>,
     pub cluster: Cluster,
 }
@@ -97,6 +108,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     // agent. Instead, the server restarts itself when the binary changes.
     order: Order { after: &[ids::IDENTITY, ids::AGENT], ..Order::ANY },
     processes: &["quorate"],
+    metrics: &[SITE_SECONDS_LEFT],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -122,8 +134,11 @@ impl Component for Console {
             directory(DIRECTORY, "root", "root", 0o755),
             Resource::Certificate(Certificate { subjects, serves_only: true, ..certificate }),
             secret_resource(PASSWORD, ACCOUNT, 0o640, model::Console::PASSWORD, vec![], restart()),
-            plain_file(CONFIGURATION, agent_config::text(&config), restart()),
         ];
+        if let Some(site) = at.cluster.console_certificate() {
+            resources.extend(site_certificate::files(site, (SITE_CERTIFICATE, SITE_CHAIN), Some(ACCOUNT), restart()));
+        }
+        resources.push(plain_file(CONFIGURATION, agent_config::text(&config), restart()));
         resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
         resources
     }
@@ -167,6 +182,12 @@ impl Membership for Console {
 
 impl Monitoring for Console {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
+        let expiry = |_| probe(ID, "certificate", ProbeKind::Expiry { certificate: SITE_CHAIN.into() });
+        self.readiness_probes(cluster, host).into_iter().chain(cluster.console_certificate().map(expiry)).collect()
+    }
+
+    /// Without the expiry: an expired certificate must not block the replacement of a host.
+    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         vec![
             probe(ID, "runs", ProbeKind::Unit { unit: UNIT.to_owned() }),
             probe(ID, "listens", ProbeKind::Listens { address: SocketAddr::new(host.address, port(cluster)) }),
@@ -184,6 +205,12 @@ impl Monitoring for Console {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("quorate_probe_ok{{component=\"{ID}\",name=\"runs\"}} == 0");
         let rule = AlertRule { name: "down", expression, hold_s: 120, critical: false };
-        cluster.console.as_ref().map(|_| rule).into_iter().collect()
+        let expiry = cluster.console_certificate().map(|_| site_certificate::alert(&SITE_SECONDS_LEFT));
+        cluster.console.as_ref().map(|_| rule).into_iter().chain(expiry).collect()
+    }
+
+    fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        let own = reports.values().flatten().filter(|report| report.component == ID);
+        own.filter_map(|report| site_certificate::expiring(report, Note::new("console-tls-expiring"))).collect()
     }
 }

@@ -2,25 +2,22 @@
 
 use model::{Cluster, Endpoint};
 use wire::resource::Certificate;
-use wire::service::{Escape, Piece};
 use wire::{Note, ProbeKind, ProbeReport, Resource, Touch};
 
 use super::placement;
 use crate::component::{AlertRule, At, Metric};
-use crate::shared::{addresses, credentials, directory, secret_resource};
+use crate::shared::{addresses, credentials, directory, site_certificate};
 
 pub(super) const LEFT: Metric = Metric {
     name: "quorate_gateway_certificate_seconds",
     help: "Seconds until the user-provided certificate on this gateway expires.",
-    reading: "secondsLeft",
+    reading: site_certificate::SECONDS_LEFT,
 };
 
-/// Time enough to order another one.
-const SOON_S: u64 = 14 * 86_400;
 pub(super) const DIRECTORY: &str = "/etc/quorate/gateway";
 
 fn is_given(endpoint: &Endpoint) -> bool {
-    endpoint.tls.as_ref().is_some_and(|tls| tls.files.is_some())
+    endpoint.site_certificate().is_some()
 }
 
 /// The file that HAProxy is told of. Of an issued one it finds the key beside it.
@@ -42,39 +39,23 @@ pub(super) fn probe(endpoint: &Endpoint) -> Option<ProbeKind> {
 }
 
 pub(super) fn watch(cluster: &Cluster) -> Option<AlertRule> {
-    let expression = format!("{} < {SOON_S}", LEFT.name);
-    cluster.endpoints.iter().any(is_given).then_some(AlertRule {
-        name: "certificate",
-        expression,
-        hold_s: 60,
-        critical: false,
-    })
+    cluster.endpoints.iter().any(is_given).then(|| site_certificate::alert(&LEFT))
 }
 
-/// A word on one that ends soon, and no more: no run could repair it.
 pub(super) fn ending(report: &ProbeReport) -> Option<Note> {
-    let left_s: u64 = report.readings.get(LEFT.reading)?.parse().ok()?;
-    (left_s < SOON_S).then_some(Note::new("tls-ends").with("until", report.readings.get("until")?))
+    site_certificate::expiring(report, Note::new("tls-ends"))
 }
 
 pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
     let secured = placement::endpoints(at.cluster, at.host).filter(|e| e.tls.is_some() && !e.former);
-    let (given, issued): (Vec<_>, Vec<_>) = secured.partition(|endpoint| is_given(endpoint));
-    let mut resources = Vec::new();
-    for endpoint in given {
-        let secrets = endpoint.tls_secrets();
-        let file = |path: String, mode, of: &[String], touches| {
-            secret_resource(
-                path,
-                "root",
-                mode,
-                &of.join(", "),
-                of.iter().map(|name| Piece::Secret(name.clone(), Escape::None)).collect(),
-                touches,
-            )
-        };
-        resources.push(file(self::file(endpoint), 0o600, &secrets, vec![reload.clone()]));
-        resources.push(file(public(endpoint), 0o644, &secrets[..1], vec![]));
+    let (mut resources, mut issued) = (Vec::new(), Vec::new());
+    for endpoint in secured {
+        if let Some(site) = endpoint.site_certificate() {
+            let (private, public) = (file(endpoint), public(endpoint));
+            resources.extend(site_certificate::files(site, (&private, &public), None, vec![reload.clone()]));
+        } else {
+            issued.push(endpoint);
+        }
     }
     if !issued.is_empty() {
         let dir = format!("{DIRECTORY}/issued");

@@ -17,6 +17,7 @@ mod probes;
 mod render;
 pub(crate) mod room;
 pub(crate) mod services;
+pub(crate) mod site_certificate;
 pub(crate) mod units;
 
 pub(crate) use catalog::Catalog;

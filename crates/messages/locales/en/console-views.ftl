@@ -26,6 +26,8 @@ console-certificate-identity = Cluster certificates (first to expire)
     .remedy = Run `quorate apply`, which renews certificates that expire soon.
 console-certificate-gateway = Gateway certificate of { $endpoint }
     .remedy = Replace the files that `tls` names in the cluster file, then run `quorate apply`.
+console-certificate-console = Web console certificate
+    .remedy = Replace the files that `console.tls` names in the cluster file, then run `quorate apply`.
 console-certificate-kubernetes = Kubernetes API server certificate
     .remedy = It is renewed automatically. If it expires soon, check `journalctl -u quorate-kube-keeper` on this host, then run `quorate apply`.
 

@@ -75,6 +75,8 @@ dashboard-certificate-cluster = Cluster certificates expire in
     .about = Time until the first of the cluster's certificates on each host, or its CA, expires.
 dashboard-certificate-gateway = Gateway certificate expires in
     .about = Time until the first of your own certificates on each gateway expires.
+dashboard-certificate-console = Console certificate expires in
+    .about = Time until your own certificate of each web console expires.
 dashboard-certificate-kubernetes = API server certificate expires in
     .about = Time until the certificate of each Kubernetes API server expires.
 

@@ -26,6 +26,8 @@ console-certificate-identity = 集群证书（最早到期）
     .remedy = 运行 `quorate apply`，它会续期即将到期的证书。
 console-certificate-gateway = { $endpoint } 的网关证书
     .remedy = 替换集群文件中 `tls` 指定的文件，然后运行 `quorate apply`。
+console-certificate-console = Web 控制台证书
+    .remedy = 替换集群文件中 `console.tls` 指定的文件，然后运行 `quorate apply`。
 console-certificate-kubernetes = Kubernetes API server 证书
     .remedy = 该证书会自动续期。如果即将到期，请在该主机上查看 `journalctl -u quorate-kube-keeper`，然后运行 `quorate apply`。
 

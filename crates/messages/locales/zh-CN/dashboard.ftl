@@ -75,6 +75,8 @@ dashboard-certificate-cluster = 集群证书剩余有效期
     .about = 各主机上最早过期的集群证书或其 CA 的剩余有效期。
 dashboard-certificate-gateway = 网关证书剩余有效期
     .about = 各网关上最早过期的自有证书的剩余有效期。
+dashboard-certificate-console = 控制台证书剩余有效期
+    .about = 各 Web 控制台的自有证书的剩余有效期。
 dashboard-certificate-kubernetes = API server 证书剩余有效期
     .about = 各 Kubernetes API server 证书的剩余有效期。
 

@@ -1,9 +1,9 @@
-//! The console's port, and the virtual IP that it shares.
+//! The console's port and certificate, and the virtual IP that it shares.
 
 use std::cmp::Reverse;
 
 use super::hosts::Checked as Host;
-use super::{Findings, owners};
+use super::{Findings, front, owners};
 use crate::types::{CONTROL, DATABASE, DATABASE_READ, Endpoint, EndpointKind, HostName, Owner, Role};
 use crate::yaml::At;
 use crate::{Console, codes, raw};
@@ -31,7 +31,9 @@ pub(super) fn check(
             found.add(codes::CONSOLE_PORT.at(span).arg("port", port).arg("endpoint", &endpoint.name));
         }
     }
-    Console { port, endpoint: endpoint.map(|endpoint| endpoint.name.clone()) }
+    let tls =
+        raw.tls.as_ref().and_then(|tls| front::tls_files(tls.certificate_file.as_ref(), tls.key_file.as_ref(), found));
+    Console { port, endpoint: endpoint.map(|endpoint| endpoint.name.clone()), tls }
 }
 
 fn candidates(endpoint: &Endpoint) -> Option<&[HostName]> {

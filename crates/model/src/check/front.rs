@@ -1,6 +1,7 @@
 //! TLS and directors of an endpoint, and whether gateways can serve it at all.
 
 use std::net::IpAddr;
+use std::path::PathBuf;
 
 use super::hosts::Checked as Host;
 use super::platform::unknown;
@@ -39,15 +40,22 @@ pub(super) fn tls(at: &At<raw::Tls>, of_endpoint: &[u16], found: &mut Findings) 
     if let Some(port) = ports.iter().find(|port| !of_endpoint.contains(port)) {
         found.add(codes::TLS_PORT.at(Span { len: 0, ..at.span }).arg("port", port));
     }
-    let files = match (&raw.certificate_file, &raw.key_file) {
-        (Some(certificate), Some(key)) => Some((paths::here(certificate, found), paths::here(key, found))),
-        (certificate, key) => {
-            only_with("keyFile", [("certificateFile", certificate.as_ref().map(|at| at.span))], found);
-            only_with("certificateFile", [("keyFile", key.as_ref().map(|at| at.span))], found);
-            None
-        }
-    };
+    let files = tls_files(raw.certificate_file.as_ref(), raw.key_file.as_ref(), found);
     Tls { ports, files, redirect: raw.redirect.unwrap_or(true) }
+}
+
+/// `certificateFile` and `keyFile`, each of which needs the other.
+pub(super) fn tls_files(
+    certificate: Option<&At<String>>,
+    key: Option<&At<String>>,
+    found: &mut Findings,
+) -> Option<(PathBuf, PathBuf)> {
+    if let (Some(certificate), Some(key)) = (certificate, key) {
+        return Some((paths::here(certificate, found), paths::here(key, found)));
+    }
+    only_with("keyFile", [("certificateFile", certificate.map(|at| at.span))], found);
+    only_with("certificateFile", [("keyFile", key.map(|at| at.span))], found);
+    None
 }
 
 pub(super) fn lvs(

@@ -19,6 +19,28 @@ pub(crate) struct Console {
     /// Default: a suitable endpoint, if there is one
     /// Example: `platform`
     pub endpoint: Option<At<String>>,
+    /// Your own certificate for browsers.
+    ///
+    /// Default: none
+    /// Example: `{ certificateFile: console.pem, keyFile: console.key }`
+    /// See: docs/console.md#use-your-own-certificate
+    pub tls: Option<ConsoleTls>,
+}
+
+/// The certificate that the console presents to browsers.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct ConsoleTls {
+    /// Local PEM file with the certificate, followed by its chain.
+    ///
+    /// Default: issued by the cluster CA
+    /// Example: `~/tls/console.pem`
+    pub certificate_file: Option<At<String>>,
+    /// Local PEM file with the unencrypted private key.
+    ///
+    /// Default: required with `certificateFile`
+    /// Example: `~/tls/console.key`
+    pub key_file: Option<At<String>>,
 }
 
 impl Console {

@@ -308,6 +308,9 @@ fn unusable_console_settings() {
         ("three-node", "{ endpoint: platfrom }", "console-endpoint-unknown"),
         ("three-node", "{ port: 443 }", "out-of-range"),
         ("three-node", "{ endpoint: database, port: 3306 }", "console-port"),
+        ("three-node", "{ tls: { certificateFile: site.pem } }", "key-needs"),
+        ("three-node", "{ tls: { keyFile: site.key } }", "key-needs"),
+        ("three-node", "{ tls: { certificateFile: ~ann/site.pem, keyFile: site.key } }", "path-home"),
         ("dce-5", "{ endpoint: platform }", "console-needs-vip"),
         ("replication-balanced", "{ endpoint: platform }", "console-candidates"),
     ] {

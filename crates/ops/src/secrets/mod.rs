@@ -105,10 +105,9 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
             (format!("platform.registries[{}].caFile", registry.address), Source::Ca(registry.ca_file.as_ref()?));
         Some(Reference { cluster: &cluster.name, key, names: vec![registry.ca_secret()], source })
     }));
-    all.extend(cluster.endpoints.iter().filter_map(|endpoint| {
-        let (certificate, key) = endpoint.tls.as_ref()?.files.as_ref()?;
-        let (names, source) = (endpoint.tls_secrets().into(), Source::Tls { certificate, key });
-        Some(Reference { cluster: &cluster.name, key: format!("endpoints[{}].tls", endpoint.name), names, source })
+    all.extend(cluster.site_certificates().map(|site| {
+        let source = Source::Tls { certificate: site.certificate, key: site.key };
+        Reference { cluster: &cluster.name, key: site.file_key(), names: site.secrets().into(), source }
     }));
     all
 }
@@ -351,6 +350,7 @@ spec:
           bucket: backups
           accessKeyFrom: { env: QUORATE_UNSET_ACCESS }
           secretKeyFrom: { env: QUORATE_UNSET_SECRET }
+  console: { tls: { certificateFile: /nonexistent/console.crt, keyFile: /nonexistent/console.key } }
   notify: { webhook: { urlFrom: { env: QUORATE_UNSET_URL } } }
   services:
     - name: web
@@ -381,7 +381,7 @@ spec:
     #[test]
     fn unavailable_secrets_keep_their_deployed_values() {
         let (values, warnings) = resolve(Some(&applied(FILE))).unwrap();
-        assert_eq!(values.iter().filter(|(name, value)| value.expose() == name.as_str()).count(), 7);
+        assert_eq!(values.iter().filter(|(name, value)| value.expose() == name.as_str()).count(), 9);
         let expected = [
             "database.schemas[shop].passwordFrom",
             "backup.to.s3.accessKeyFrom",
@@ -389,6 +389,7 @@ spec:
             "notify.webhook.urlFrom",
             "services[web].run.secrets[token].passwordFrom",
             "endpoints[platform].tls",
+            "console.tls",
         ];
         assert_eq!(warnings.iter().map(|note| &note.args[FILE_KEY]).collect::<Vec<_>>(), expected);
     }

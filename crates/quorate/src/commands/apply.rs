@@ -73,7 +73,7 @@ fn suggest_next(report: &Report, file: &Path, texts: &Texts) {
 }
 
 fn describe_console(file: &ClusterFile, texts: &Texts) {
-    let lines = report::console::access(&file.cluster, &file.path, file.root_certificate().as_deref(), texts);
+    let lines = report::console::access(&file.cluster, &file.path, texts);
     for (index, line) in lines.iter().enumerate() {
         println!("{}{line}", if index == 0 { "" } else { "  " });
     }

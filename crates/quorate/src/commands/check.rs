@@ -82,7 +82,7 @@ async fn check_hosts(
 fn foreseen(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<String>) {
     let clash = components::service_clash(cluster).or_else(|| components::console_clash(cluster));
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
-    let certificates = read_local(session, cluster, model::Endpoint::SECRETS);
+    let certificates = read_local(session, cluster, model::SiteCertificate::SECRETS);
     let given = certificates.as_ref().cloned().unwrap_or_default();
     let of_clients = runner::secrets::certificate_warnings(cluster, &given);
     let certificate = certificates.err().and_then(|failure| Some(texts.note(failure.note()?)));

@@ -14,9 +14,10 @@ use crate::Tone;
 const DAY_S: f64 = 86_400.0;
 
 /// The title and the metric of each kind of certificate.
-const CERTIFICATES: [(&str, &str); 3] = [
+const CERTIFICATES: [(&str, &str); 4] = [
     ("dashboard-certificate-cluster", "quorate_certificate_seconds_left"),
     ("dashboard-certificate-gateway", "quorate_gateway_certificate_seconds"),
+    ("dashboard-certificate-console", "quorate_console_certificate_seconds"),
     ("dashboard-certificate-kubernetes", "quorate_kubernetes_certificate_seconds_left"),
 ];
 

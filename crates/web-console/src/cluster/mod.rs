@@ -16,7 +16,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use components::console::{Config, PASSWORD};
+use components::console::{Config, PASSWORD, SITE_CHAIN};
 use ops::Failure;
 use secret::Secret;
 use tokio::net::TcpListener;
@@ -48,7 +48,8 @@ pub fn run(configuration: &Path) -> Result<(), Failure> {
 }
 
 async fn serve(Config { host, port, names, cluster }: Config, password: &Secret) -> Result<(), Failure> {
-    let (acceptor, connector) = tls::load()?;
+    let site_chain = cluster.console_certificate().map(|_| read(Path::new(SITE_CHAIN))).transpose()?;
+    let (acceptor, connector) = tls::load(site_chain.is_some())?;
     // A wildcard address also receives a virtual IP that arrives later.
     let has_ipv6 = names.iter().any(|name| name.parse::<Ipv6Addr>().is_ok());
     let any: IpAddr = if has_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() };
@@ -57,7 +58,7 @@ async fn serve(Config { host, port, names, cluster }: Config, password: &Secret)
     })?;
     let version = env!("CARGO_PKG_VERSION").to_owned();
     let info = SessionInfo { mode: Mode::Cluster, version, served_by: host.to_string(), file: None };
-    let guard = Guard { sessions: Arc::new(Sessions::with_password(info, password)), hosts: names };
+    let guard = Guard { sessions: Arc::new(Sessions::with_password(info, password)), hosts: names, site_chain };
     let monitor = Monitor::start(Arc::new(AgentSource::start(cluster, host.clone(), connector)), host.to_string());
     tracing::info!(port, "serving the console");
     tokio::select! {

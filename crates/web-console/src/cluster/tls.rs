@@ -1,9 +1,9 @@
-//! The console's certificate, which it presents to browsers and to agents. `apply` restarts the server to renew it.
+//! The certificates that the console presents to browsers and to agents. `apply` restarts the server to renew them.
 
 use std::path::Path;
 use std::sync::Arc;
 
-use components::console::{CERTIFICATE, KEY, trusted_roots};
+use components::console::{CERTIFICATE, KEY, SITE_CERTIFICATE, trusted_roots};
 use ops::Failure;
 use tokio_rustls::rustls::crypto::ring::default_provider;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
@@ -14,14 +14,16 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 use super::unusable;
 
 /// Returns the configuration for browsers, and a source of that for agents.
-pub fn load() -> Result<(TlsAcceptor, Connector), Failure> {
-    let chain = certificates(Path::new(CERTIFICATE))?;
-    let key = PrivateKeyDer::from_pem_file(KEY).map_err(|error| unusable(KEY, error))?;
+pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, Connector), Failure> {
+    let (certificate, key) =
+        if has_site_certificate { (SITE_CERTIFICATE, SITE_CERTIFICATE) } else { (CERTIFICATE, KEY) };
+    let (chain, key) = (certificates(Path::new(certificate))?, private_key(key)?);
     let server = ServerConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()
-        .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain.clone(), key.clone_key()))
-        .map_err(|error| unusable(CERTIFICATE, error))?;
-    let connector = Connector { chain, key };
+        .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
+        .map_err(|error| unusable(certificate, error))?;
+    // Agents accept only a certificate of the cluster's CA.
+    let connector = Connector { chain: certificates(Path::new(CERTIFICATE))?, key: private_key(KEY)? };
     connector.current()?;
     Ok((Arc::new(server).into(), connector))
 }
@@ -43,4 +45,8 @@ impl Connector {
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, Failure> {
     CertificateDer::pem_file_iter(path).and_then(Iterator::collect).map_err(|error| unusable(path, error))
+}
+
+fn private_key(path: &str) -> Result<PrivateKeyDer<'static>, Failure> {
+    PrivateKeyDer::from_pem_file(path).map_err(|error| unusable(path, error))
 }

@@ -208,10 +208,8 @@ pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Resu
 }
 
 fn describe_console(Context { file, run, .. }: &Context) {
-    let (cluster, path, root) = (file.cluster.clone(), file.path.clone(), file.root_certificate());
-    run.write(|transcript| {
-        transcript.add_lines(move |texts| report::console::access(&cluster, &path, root.as_deref(), texts));
-    });
+    let (cluster, path) = (file.cluster.clone(), file.path.clone());
+    run.write(|transcript| transcript.add_lines(move |texts| report::console::access(&cluster, &path, texts)));
 }
 
 async fn connect(Context { session, file, run }: &Context) -> Result<Outcome, Failure> {

@@ -1,5 +1,8 @@
 component-console = web console
 watch-console-down = the web console is not running on this host. Check `journalctl -u quorate-console`, then run `quorate apply`
+watch-console-certificate = the web console's certificate expires within 14 days. Replace the files configured under `console.tls`, then run `quorate apply`
+note-console-tls-expiring = the web console's certificate expires on { $until }. Replace the files configured under `console.tls`, then run `quorate apply`
+note-console-tls-names = the web console's certificate covers none of the names of { $endpoint } ({ $names }): browsers that use them will reject it. Use a certificate for one of them, or add the console's name to the endpoint's `names`
 note-console-no-vip = the console is served only at each control host's own address, because no virtual IP is restricted to control hosts. For an address that survives the loss of a host, give the control hosts the role `gateway` and list only them under the `candidates` of a `platform` endpoint with a `vip`
 note-console-vip-needs-quorum = the console shares the virtual IP of `{ $endpoint }`, which can go down when the cluster loses its quorum. In that case, open the console at a control host's own address
 note-console-port-clash = the console's port { $port } is also used by { $component }. Set `console.port` to a free port
@@ -11,4 +14,5 @@ note-console-no-agent = no agent responds to the console on { $host }. Open the 
 note-console-history-failed = cannot read the history from { $host }: { $error }. Try again, or run `quorate history`
 console-deployed = Console: { $urls }
 console-deployed-password = To show its password, run `quorate secret show console/password{ $file }`
-console-deployed-ca = Browsers must trust the cluster's root CA: { $path }
+console-deployed-tls = It presents your certificate. Open it under a name in that certificate, which must resolve to one of these addresses
+console-deployed-exception = Browsers will warn about its certificate. Set `console.tls` to your own, or accept an exception after comparing the SHA-256 fingerprint with that of the serving host: `{ $command }`

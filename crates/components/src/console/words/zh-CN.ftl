@@ -1,5 +1,8 @@
 component-console = Web 控制台
 watch-console-down = 此主机上的 Web 控制台未运行。请查看 `journalctl -u quorate-console`，然后运行 `quorate apply`
+watch-console-certificate = Web 控制台的证书将在 14 天内到期。请替换 `console.tls` 指定的文件，然后运行 `quorate apply`
+note-console-tls-expiring = Web 控制台的证书将于 { $until } 到期。请替换 `console.tls` 指定的文件，然后运行 `quorate apply`
+note-console-tls-names = Web 控制台的证书不包含 { $endpoint } 的任何域名（{ $names }）：使用这些域名的浏览器会拒绝此证书。请改用包含其中某个域名的证书，或把控制台的域名加入该端点的 `names`
 note-console-no-vip = 没有仅限于控制主机的虚拟 IP，因此只能通过各控制主机自己的地址访问控制台。如需在主机故障后仍然可用的地址，请为控制主机添加 `gateway` 角色，并在带有 `vip` 的 `platform` 端点的 `candidates` 中只列出这些主机
 note-console-vip-needs-quorum = 控制台共用 `{ $endpoint }` 的虚拟 IP，集群失去法定人数时该地址可能不可用。此时请通过控制主机自己的地址打开控制台
 note-console-port-clash = 控制台的端口 { $port } 也被 { $component } 使用。请把 `console.port` 设为空闲端口
@@ -11,4 +14,5 @@ note-console-no-agent = 没有任何 agent 响应 { $host } 上的控制台。�
 note-console-history-failed = 无法从 { $host } 读取历史记录：{ $error }。请重试，或运行 `quorate history`
 console-deployed = 控制台：{ $urls }
 console-deployed-password = 运行 `quorate secret show console/password{ $file }` 可查看其密码
-console-deployed-ca = 浏览器须信任集群的根 CA：{ $path }
+console-deployed-tls = 控制台使用您的证书。请通过该证书中的域名访问，该域名须解析到上述地址之一
+console-deployed-exception = 浏览器会对其证书发出警告。请用 `console.tls` 指定自己的证书，或先与提供页面的主机核对 SHA-256 指纹，再添加例外：`{ $command }`

@@ -69,7 +69,7 @@ note-handover-rancher2-ca = Copy the generated files to { $host } or another con
 note-handover-rancher2-air-gapped = Rancher will use its bundled system charts. In an air-gapped site, add the images in its release's rancher-images.txt to your registry or bundle, download the chart elsewhere with `helm pull`, and pass its file in the next step.
 note-handover-rancher2-install = Install Rancher:
 note-handover-rancher2-forward = Forward TCP port 443 of { $address } to port 443 of the control plane nodes. Do not terminate TLS on the load balancer.
-note-handover-rancher2-after = Trust rancher-ca.crt in your browser, and open https://{ $hostname }. Log in as admin with the bootstrapPassword in rancher-values.yaml, change the password, and confirm this URL as the server URL.
+note-handover-rancher2-after = Open https://{ $hostname }. Do not import rancher-ca.crt into a browser, because that CA can sign for any site. Accept an exception if the fingerprint matches the output of `openssl s_client -connect { $hostname }:443 -CAfile rancher-ca.crt -verify_return_error </dev/null | openssl x509 -noout -fingerprint -sha256`. Log in as admin with the bootstrapPassword in rancher-values.yaml, change the password, and confirm this URL as the server URL.
 note-handover-grctl = Copy database-password to the directory of grctl on { $host }{ $path ->
         [guessed] . The cluster file sets no `export` for the NFS server, so correct the path below
        *[known] {""}

@@ -69,7 +69,7 @@ note-handover-rancher2-ca = 把生成的文件复制到 { $host }（或另一个
 note-handover-rancher2-air-gapped = Rancher 将使用内置的系统 chart。离线环境中，请把该版本 rancher-images.txt 中的镜像加入镜像仓库或离线包，在别处用 `helm pull` 下载 chart，并在下一步改用其文件。
 note-handover-rancher2-install = 安装 Rancher：
 note-handover-rancher2-forward = 把 { $address } 的 TCP 443 端口转发到各控制平面节点的 443 端口。不要在负载均衡器上终止 TLS。
-note-handover-rancher2-after = 在浏览器中信任 rancher-ca.crt，然后打开 https://{ $hostname }。以 admin 和 rancher-values.yaml 中的 bootstrapPassword 登录，修改密码，并确认以该地址作为服务器 URL。
+note-handover-rancher2-after = 打开 https://{ $hostname }。不要把 rancher-ca.crt 导入浏览器，因为该 CA 可以为任意网站签发证书。如果指纹与 `openssl s_client -connect { $hostname }:443 -CAfile rancher-ca.crt -verify_return_error </dev/null | openssl x509 -noout -fingerprint -sha256` 的输出一致，请添加例外。以 admin 和 rancher-values.yaml 中的 bootstrapPassword 登录，修改密码，并确认以该地址作为服务器 URL。
 note-handover-grctl = 把 database-password 复制到 { $host } 上 grctl 所在的目录{ $path ->
         [guessed] 。文件指定了 NFS 服务器却没有写 `export`，请修改下面的路径
        *[known] {""}

@@ -1,17 +1,38 @@
 //! `console: {}`: the read-only console on the control hosts, used over HTTPS by a client that verifies certificates.
 
 use std::io::Write;
+use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use ureq::tls::{RootCerts, TlsConfig};
+use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
 const KEY: &str = "  console: {}\n  endpoints:\n";
 const UNIT: &str = "quorate-console";
 const PASSWORD: &str = "console/password";
+
+/// Resolves every name to the console at this address.
+#[derive(Debug)]
+struct FixedAddress(IpAddr);
+
+impl Resolver for FixedAddress {
+    fn resolve(
+        &self,
+        _: &ureq::http::Uri,
+        _: &ureq::config::Config,
+        _: NextTimeout,
+    ) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let mut addresses = self.empty();
+        addresses.push(SocketAddr::new(self.0, 9350));
+        Ok(addresses)
+    }
+}
 
 pub struct Client {
     agent: ureq::Agent,
@@ -21,9 +42,13 @@ pub struct Client {
 impl Client {
     /// Trusts only the root CA in the operator's state directory.
     fn new(demo: &Demo) -> Self {
+        let root = std::fs::read_to_string(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
+        Self::trusting(&root, DefaultResolver::default())
+    }
+
+    fn trusting(root: &str, resolver: impl Resolver) -> Self {
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let pem = std::fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
-        let roots = RootCerts::new_with_certs(&net::mtls::certificates(&pem).unwrap());
+        let roots = RootCerts::new_with_certs(&net::mtls::certificates(root.as_bytes()).unwrap());
         let config = ureq::Agent::config_builder()
             .tls_config(TlsConfig::builder().root_certs(roots).build())
             .proxy(None)
@@ -31,7 +56,7 @@ impl Client {
             .max_idle_connections(0)
             .timeout_connect(Some(Duration::from_secs(1)))
             .timeout_global(Some(Duration::from_secs(20)));
-        Self { agent: config.build().into(), token: String::new() }
+        Self { agent: ureq::Agent::with_parts(config.build(), DefaultConnector::new(), resolver), token: String::new() }
     }
 
     pub fn signed_in(demo: &Demo) -> Self {
@@ -41,7 +66,8 @@ impl Client {
     }
 
     fn sign_in(&mut self, address: &str, password: &str) -> u16 {
-        let request = self.agent.post(format!("https://{address}:9350/api/session"));
+        let origin = format!("https://{address}:9350");
+        let request = self.agent.post(format!("{origin}/api/session")).header("origin", &origin);
         let mut response = request.send_json(json!({ "secret": password })).unwrap();
         if let Some(token) = response.body_mut().read_json::<Value>().unwrap()["token"].as_str() {
             token.clone_into(&mut self.token);
@@ -95,6 +121,7 @@ fn with_console(name: &str) -> (Demo, Client) {
     let output = demo.apply().expect(0).stdout;
     let url = format!("https://{}:9350", demo.platform_vip());
     assert!(output.contains(&url) && output.contains(PASSWORD), "{output}");
+    assert!(output.says(msg!("console-deployed-exception")), "{output}");
     let client = Client::signed_in(&demo);
     client.await_health_everywhere(&demo);
     (demo, client)
@@ -149,6 +176,71 @@ fn every_host_serves_without_privileges_until_the_key_is_removed() {
     for name in HOSTS {
         let files = format!("ls -d /etc/quorate/console /etc/systemd/system/{UNIT}.service");
         assert_eq!(demo.try_sh(name, &format!("{files}; ps -o pid= -u {UNIT}; ss -Hltn sport = :9350")).1, "");
+    }
+}
+
+/// Writes `STEM.pem` and `STEM.key` for `name`, issued `age_days` ago by a new CA. Returns the root of that CA.
+fn site_certificate(demo: &Demo, stem: &str, name: &str, age_days: i64) -> String {
+    let then = time::OffsetDateTime::now_utc() - time::Duration::days(age_days);
+    let root = pki::new_root("site", then).unwrap();
+    let issuer = pki::new_intermediate("site", &root, then).unwrap();
+    let issued = pki::issue_server(&issuer, name, &[name.to_owned()], then).unwrap();
+    std::fs::write(demo.directory().join(format!("{stem}.pem")), &issued.chain).unwrap();
+    std::fs::write(demo.directory().join(format!("{stem}.key")), issued.key.expose()).unwrap();
+    root.certificate
+}
+
+#[test]
+fn a_site_certificate_is_served_under_its_name_renewed_and_removed() {
+    // The cluster file does not have this name.
+    const NAME: &str = "ops.site.example";
+    const PLAIN: &str = "console: {}";
+    const TLS: &str = "console: { tls: { certificateFile: ~/site.pem, keyFile: ~/site.key } }";
+    let (demo, cluster_client) = with_console("e2e-console-tls");
+    let vip = demo.platform_vip();
+    let browser = |root: &str, address: &str| Client::trusting(root, FixedAddress(address.parse().unwrap()));
+    let assert_served = |root: &str| {
+        for address in HOSTS.map(|name| address(&demo, name)).iter().chain([&vip]) {
+            let mut client = browser(root, address);
+            assert_eq!(client.sign_in(NAME, &demo.password(PASSWORD)), 200);
+            // The agents still accept the console.
+            client.await_status(NAME, |live| live["stage"] == "observed" && live["cluster"]["state"] == "healthy");
+        }
+    };
+
+    let first = site_certificate(&demo, "site", NAME, 360);
+    site_certificate(&demo, "other", NAME, 0);
+    demo.edit(PLAIN, &TLS.replace("site.key", "other.key"));
+    assert!(demo.apply().expect(2).stderr.says(msg!("note-tls-other-key")));
+    demo.edit("other.key", "site.key");
+    let applied = demo.apply().expect(0);
+    assert!(applied.stdout.says(msg!("console-deployed-tls")));
+    assert!((applied.stdout + &applied.stderr).says(msg!("note-console-tls-names")));
+    demo.assert_converged();
+    assert_served(&first);
+    assert_eq!(cluster_client.get(&vip, "session").0, 0);
+    let foreign = browser(&first, &vip).agent.get(format!("https://{NAME}:9350/")).header("host", "other.example");
+    assert_eq!(foreign.call().unwrap().status().as_u16(), 421);
+    assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-console-tls-expiring")));
+
+    let renewed = site_certificate(&demo, "site", NAME, 0);
+    demo.apply().expect(0);
+    assert_served(&renewed);
+    assert_eq!(browser(&first, &vip).get(NAME, "session").0, 0);
+    assert!(!demo.run(&["status"]).expect(0).stdout.says(msg!("note-console-tls-expiring")));
+
+    // A machine without the files restores a host's copy from the cluster state.
+    std::fs::remove_file(demo.directory().join("site.key")).unwrap();
+    demo.sh("node2", &format!("rm {}", components::console::SITE_CERTIFICATE));
+    demo.apply().expect(0);
+    assert_served(&renewed);
+
+    demo.edit(TLS, PLAIN);
+    demo.apply().expect(0);
+    cluster_client.await_health_everywhere(&demo);
+    assert_eq!(demo.run(&["secret", "show", "tls/spec.console/key"]).code, 2);
+    for name in HOSTS {
+        assert_eq!(demo.sh(name, "find /etc/quorate/console -name 'site*'"), "");
     }
 }
 

@@ -1,0 +1,51 @@
+//! Certificates that the operator supplies, for endpoints and for the console.
+
+use std::path::{Path, PathBuf};
+
+use crate::types::{Cluster, Endpoint};
+
+/// A certificate and its key on the operator's machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SiteCertificate<'c> {
+    /// `None` for the console's.
+    pub endpoint: Option<&'c Endpoint>,
+    pub certificate: &'c Path,
+    pub key: &'c Path,
+}
+
+impl<'c> SiteCertificate<'c> {
+    /// The prefix of their names among the cluster's secrets.
+    pub const SECRETS: &'static str = "tls/";
+
+    fn new(endpoint: Option<&'c Endpoint>, (certificate, key): &'c (PathBuf, PathBuf)) -> Self {
+        Self { endpoint, certificate, key }
+    }
+
+    /// The names of the certificate and of the key among the cluster's secrets.
+    pub fn secrets(&self) -> [String; 2] {
+        // An endpoint may be called `console`, but its name has no dot.
+        let owner = self.endpoint.map_or("spec.console", |endpoint| endpoint.name.as_str());
+        ["certificate", "key"].map(|what| format!("{}{owner}/{what}", Self::SECRETS))
+    }
+
+    /// The key of the cluster file that refers to it.
+    pub fn file_key(&self) -> String {
+        self.endpoint.map_or_else(|| "console.tls".to_owned(), |endpoint| format!("endpoints[{}].tls", endpoint.name))
+    }
+}
+
+impl Endpoint {
+    pub fn site_certificate(&self) -> Option<SiteCertificate<'_>> {
+        Some(SiteCertificate::new(Some(self), self.tls.as_ref()?.files.as_ref()?))
+    }
+}
+
+impl Cluster {
+    pub fn console_certificate(&self) -> Option<SiteCertificate<'_>> {
+        Some(SiteCertificate::new(None, self.console.as_ref()?.tls.as_ref()?))
+    }
+
+    pub fn site_certificates(&self) -> impl Iterator<Item = SiteCertificate<'_>> {
+        self.endpoints.iter().filter_map(Endpoint::site_certificate).chain(self.console_certificate())
+    }
+}
