@@ -1,20 +1,20 @@
-//! The change of places: loaded tables come to where clients look for them, and the live ones go.
+//! Publishes the tables that a restore has staged, with [`host_database::swap`].
 //!
-//! The server renames any number of tables in one statement, wholly or not at all, on every copy of the data and
-//! through the loss of any host. So clients see the old tables or the new ones. What cannot move with a table is recreated
-//! right after: triggers, views, routines, events, and foreign keys of tables that stay. All of that is written down
-//! beforehand in the database itself; whoever finds a change that was cut off finishes it, or takes it back.
+//! Triggers, views, routines, events and the foreign keys of other tables cannot move with a table, so they are recreated
+//! after the swap. The whole change is recorded in the database first, so any host can complete it or roll it back.
 
 use std::time::{Duration, Instant};
 
 use host_database::mariadb::keys::Key;
-use host_database::mariadb::{SOCKET, Session, Trouble, literal, quote};
+use host_database::mariadb::{SOCKET, Session, literal, quote};
+use host_database::swap::{self, Name, Swap};
 use host_system::Error;
 use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::backup::{Load, Restored, Until};
+use wire::sql::quoted_string;
 
-use super::code::{Code, Place};
+use super::code::{Code, Kind, Place};
 use super::live;
 use super::staged::{Left, Phase, Staged};
 
@@ -25,8 +25,6 @@ pub(super) const END_S: u32 = 60;
 const PAUSE: Duration = Duration::from_secs(2);
 /// How long it is tried.
 const PATIENCE: Duration = Duration::from_secs(90);
-/// What the server says when others hold a lock for too long, or got in the way.
-const HELD: [&str; 2] = ["1205 ", "1213 "];
 
 /// A table's live name, and the one that it has among those that wait or have gone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,16 +38,9 @@ pub(super) struct Move {
 }
 
 impl Move {
-    pub fn live(&self) -> String {
-        format!("{}.{}", quote(&self.schema), quote(&self.table))
-    }
-
-    fn loaded(&self, staged: &Staged) -> String {
-        format!("{}.{}", quote(&staged.loading(self.place)), quote(&self.aside))
-    }
-
-    fn replaced(&self, staged: &Staged) -> String {
-        format!("{}.{}", quote(&staged.replaced(self.place)), quote(&self.aside))
+    /// `schema` is the staging schema of its place.
+    fn with_aside(&self, schema: &str) -> swap::Move {
+        swap::Move { live: Name::new(&self.schema, &self.table), aside: Name::new(schema, &self.aside) }
     }
 }
 
@@ -73,7 +64,7 @@ impl Home {
     /// As they stand behind the schema's name.
     fn options(&self) -> String {
         let charset = self.charset.as_ref().map(character_set).unwrap_or_default();
-        let comment = self.comment.as_ref().map(|text| format!(" COMMENT {}", literal(text))).unwrap_or_default();
+        let comment = self.comment.as_ref().map(|text| format!(" COMMENT {}", quoted_string(text))).unwrap_or_default();
         charset + &comment
     }
 
@@ -129,6 +120,12 @@ pub(super) struct Change {
     pub numbered: Vec<Numbered>,
     /// Statements that let accounts into a schema that is new.
     pub grants: Vec<String>,
+    /// Empty in the records of releases up to 5afc82c0, which dropped the old triggers first.
+    #[serde(default)]
+    pub swap: Swap,
+    /// The swap in the other direction, once a rollback has begun.
+    #[serde(default)]
+    pub rollback: Option<Swap>,
 }
 
 impl Change {
@@ -138,59 +135,58 @@ impl Change {
         keys || !self.numbered.is_empty() || self.homes.iter().any(|h| h.before.differs(&h.after))
     }
 
-    /// Carries it out. Where it fails, everything is as it was.
-    pub fn carry_out(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        staged.note(session, self)?;
+    /// If this fails, [`recover`] completes the change or rolls it back.
+    pub fn carry_out(&mut self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
+        let mut incomplete = self.with_triggers(&self.come, |home| &home.after);
+        incomplete.extend(self.numbered.iter().map(|column| Name::new(&column.schema, &column.table)));
+        incomplete.extend(self.own_keys.iter().flat_map(ends));
+        self.swap = Swap::plan(session, self.loaded(staged), self.replaced(staged), incomplete)?;
+        staged.note(session, false, self)?;
         for place in 0..self.homes.len().max(1) {
             session.change(&format!("CREATE DATABASE {}", quote(&staged.replaced(place))))?;
         }
         for home in self.homes.iter().filter(|h| h.made) {
             session.change(&format!("CREATE DATABASE IF NOT EXISTS {}{}", quote(&home.schema), home.options()))?;
         }
+        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {END_S}"))?;
+        self.swap.prepare(session)?;
         if self.disturbs() {
             staged.enter(session, false, Phase::Changing)?;
         }
-        self.exchange(session, staged)?;
+        commit(session, &self.swap, (staged.mark(false), staged.mark(true)))?;
         let now: Vec<Code> = self.homes.iter().map(|h| h.before.clone().without_triggers()).collect();
+        self.swap.clear(session)?;
         self.complete(session, staged, &now)
     }
 
-    /// The tables change places, once clients let go of them for a moment.
-    fn exchange(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {TRY_S}"))?;
-        let in_the_way = |home: &Home| home.before.in_the_way(&home.schema, &tables(&self.come, &home.schema));
-        let mut statements: Vec<String> = self.homes.iter().flat_map(in_the_way).collect();
-        let go = self.go.iter().map(|m| (m.live(), m.replaced(staged)));
-        let come = self.come.iter().map(|m| (m.loaded(staged), m.live()));
-        statements.push(rename(go.chain(come).chain([(staged.mark(false), staged.mark(true))])));
-        let begun = Instant::now();
-        loop {
-            let tried = statements.iter().try_for_each(|s| session.change(s).map(|_| ()));
-            let Err(trouble) = tried else { break };
-            let held = matches!(&trouble, Trouble::Refused(why) if HELD.iter().any(|h| why.starts_with(h)));
-            if !held {
-                return Err(trouble.into());
-            }
-            // Nobody shall miss a trigger for longer than a try.
-            self.complete_code(session)?;
-            if begun.elapsed() > PATIENCE {
-                return Err(Error::Noted(Note::new("backup-load-held").with("seconds", PATIENCE.as_secs())));
-            }
-            std::thread::sleep(PAUSE);
-        }
-        Ok(())
+    fn loaded(&self, staged: &Staged) -> Vec<swap::Move> {
+        self.come.iter().map(|table| table.with_aside(&staged.loading(table.place))).collect()
     }
 
-    /// What could not move with the tables. `now`: what each schema has of it.
+    fn replaced(&self, staged: &Staged) -> Vec<swap::Move> {
+        self.go.iter().map(|table| table.with_aside(&staged.replaced(table.place))).collect()
+    }
+
+    /// Those of `tables` that have triggers in the code of their schema.
+    fn with_triggers(&self, tables: &[Move], code: impl Fn(&Home) -> &Code) -> Vec<Name> {
+        let has_triggers = |table: &&Move| {
+            self.homes.iter().any(|home| home.schema == table.schema && code(home).has_triggers_on(&table.table))
+        };
+        tables.iter().filter(has_triggers).map(|table| Name::new(&table.schema, &table.table)).collect()
+    }
+
+    /// Creates what could not move with the tables. `now` is the present code of each schema.
     fn complete(&self, session: &mut Session, staged: &Staged, now: &[Code]) -> Result<(), Error> {
-        session.change(&format!("SET SESSION lock_wait_timeout = {END_S}"))?;
         // A view may call a function as an account that must have its rights by then.
         self.grants.iter().try_for_each(|grant| session.change(grant).map(drop))?;
         self.numbered.iter().try_for_each(|column| column.ensure(session))?;
-        self.let_go(session, staged)?;
+        self.keys.iter().chain(&self.own_keys).try_for_each(|key| key.ensure(session))?;
         let nothing = Code::default();
         // Views may look into other schemas, whose functions must be there by then.
         for kinds in Code::ROUNDS {
+            if kinds == [Kind::Events] {
+                self.swap.release(session)?;
+            }
             for (home, now) in self.homes.iter().zip(now) {
                 // Beside loaded tables everything stays that was there; in place of a schema comes the restored one.
                 let given_up = if self.asked.load.replace { &home.before } else { &nothing };
@@ -203,39 +199,34 @@ impl Change {
                 session.change(&format!("ALTER DATABASE {}{options}", quote(&home.schema)))?;
             }
         }
-        self.keys.iter().chain(&self.own_keys).try_for_each(|key| key.ensure(session))?;
         staged.enter(session, true, Phase::Done)
     }
 
-    /// Takes off the keys by which replaced tables still hold rows of live ones.
-    fn let_go(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        if self.gone_keys.is_empty() {
-            return Ok(());
-        }
-        let places: Vec<String> = (0..self.homes.len()).map(|place| staged.replaced(place)).collect();
-        for (place, schema) in places.iter().enumerate() {
-            let asides: Vec<String> = self.go.iter().filter(|m| m.place == place).map(|m| m.aside.clone()).collect();
-            let keys = if asides.is_empty() { vec![] } else { Key::of(session, schema, &asides)? };
-            keys.iter().filter(|k| !places.contains(&k.to_schema)).try_for_each(|key| key.drop_from(session))?;
-        }
-        Ok(())
-    }
-
-    /// Ends what was cut off, or what failed: forwards where the tables have changed places and the rest can follow,
-    /// otherwise back. Whether what was loaded serves now.
+    /// Ends a change that failed or was interrupted: it is completed if the tables were swapped and the rest can follow,
+    /// and otherwise rolled back. Returns whether the restored tables are live.
     pub fn settle(&self, session: &mut Session, left: &Left) -> Result<bool, Error> {
         let staged = &left.staged;
-        if left.changed {
-            if matches!(left.phase, Phase::Done | Phase::Kept) {
-                return Ok(true);
+        if left.changed && matches!(left.phase, Phase::Done | Phase::Kept) {
+            return Ok(true);
+        }
+        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {END_S}"))?;
+        match (left.changed, &self.rollback) {
+            (true, None) => {
+                self.swap.clear(session)?;
+                match self.codes(session).and_then(|now| self.complete(session, staged, &now)) {
+                    Ok(()) => return Ok(true),
+                    Err(error) => tracing::warn!(%error, "cannot finalize the loaded data; rolling back"),
+                }
+                let rollback = self.begin_rollback(session, staged)?;
+                self.roll_back(session, left, &rollback)?;
             }
-            match self.codes(session).and_then(|now| self.complete(session, staged, &now)) {
-                Ok(()) => return Ok(true),
-                Err(error) => tracing::warn!(%error, "cannot finalize the loaded data; rolling back"),
+            (_, Some(rollback)) => self.roll_back(session, left, rollback)?,
+            (false, None) => {
+                self.swap.cancel(session)?;
+                if left.phase == Phase::Changing && self.swap == Swap::default() {
+                    self.recreate_dropped(session)?;
+                }
             }
-            self.reverse(session, staged)?;
-        } else if left.phase == Phase::Changing {
-            self.complete_code(session)?;
         }
         staged.enter(session, false, Phase::Loading)?;
         for home in self.homes.iter().filter(|h| h.made) {
@@ -254,32 +245,58 @@ impl Change {
         self.homes.iter().map(|home| home.code(session)).collect()
     }
 
-    /// Makes what was taken out of the tables' way.
-    fn complete_code(&self, session: &mut Session) -> Result<(), Error> {
+    /// Recreates the triggers and views that an earlier release dropped before its swap.
+    fn recreate_dropped(&self, session: &mut Session) -> Result<(), Error> {
         for home in self.homes.iter().filter(|h| h.before.differs(&h.after)) {
             home.code(session)?.complete_in(&home.schema, &home.before)?;
         }
         Ok(())
     }
 
-    /// The tables change places again, and all that belongs to them.
-    fn reverse(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        session.change("SET SESSION foreign_key_checks = 0")?;
-        for home in &self.homes {
-            for statement in home.code(session)?.in_the_way(&home.schema, &tables(&self.go, &home.schema)) {
-                session.change(&statement)?;
-            }
+    fn begin_rollback(&self, session: &mut Session, staged: &Staged) -> Result<Swap, Error> {
+        let mut incomplete = self.with_triggers(&self.go, |home| &home.before);
+        incomplete.extend(self.gone_keys.iter().flat_map(ends));
+        let rollback = Swap::plan(session, self.replaced(staged), self.loaded(staged), incomplete)?;
+        staged.note(session, true, &Self { rollback: Some(rollback.clone()), ..self.clone() })?;
+        Ok(rollback)
+    }
+
+    /// Swaps the tables back, with everything that belongs to them.
+    fn roll_back(&self, session: &mut Session, left: &Left, rollback: &Swap) -> Result<(), Error> {
+        if left.changed {
+            rollback.prepare(session)?;
+            commit(session, rollback, (left.staged.mark(true), left.staged.mark(false)))?;
         }
-        let come = self.come.iter().map(|m| (m.live(), m.loaded(staged)));
-        let go = self.go.iter().map(|m| (m.replaced(staged), m.live()));
-        session.change(&rename(come.chain(go).chain([(staged.mark(true), staged.mark(false))])))?;
+        rollback.clear(session)?;
+        self.keys.iter().chain(&self.gone_keys).try_for_each(|key| key.ensure(session))?;
         for kinds in Code::ROUNDS {
+            if kinds == [Kind::Events] {
+                rollback.release(session)?;
+            }
             for home in &self.homes {
                 home.code(session)?.become_in(session, (&home.schema, kinds), &home.before, &home.after)?;
             }
         }
-        Ok(self.keys.iter().chain(&self.gone_keys).try_for_each(|key| key.ensure(session))?)
+        Ok(())
     }
+}
+
+/// Tries the swap until clients release the tables for a moment.
+fn commit(session: &mut Session, swap: &Swap, marker: (String, String)) -> Result<(), Error> {
+    let begun = Instant::now();
+    loop {
+        match swap.commit(session, marker.clone(), TRY_S) {
+            Err(trouble) if trouble.is_lock_conflict() && begun.elapsed() > PATIENCE => {
+                return Err(Error::Noted(Note::new("backup-load-held").with("seconds", PATIENCE.as_secs())));
+            }
+            Err(trouble) if trouble.is_lock_conflict() => std::thread::sleep(PAUSE),
+            committed => return Ok(committed?),
+        }
+    }
+}
+
+fn ends(key: &Key) -> [Name; 2] {
+    [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)]
 }
 
 /// Ends a change that failed as one that was cut off is ended, over a connection of its own: the one in which it failed may
@@ -296,14 +313,4 @@ pub(super) fn recover(staged: &Staged, change: &Change) -> Result<bool, Error> {
 /// As it stands behind a schema's name.
 pub(super) fn character_set((charset, collation): &(String, String)) -> String {
     format!(" CHARACTER SET {charset} COLLATE {collation}")
-}
-
-/// Those of one schema.
-fn tables<'m>(moves: &'m [Move], schema: &str) -> Vec<&'m str> {
-    moves.iter().filter(|m| m.schema == schema).map(|m| m.table.as_str()).collect()
-}
-
-fn rename(pairs: impl Iterator<Item = (String, String)>) -> String {
-    let pairs: Vec<_> = pairs.map(|(from, to)| format!("{from} TO {to}")).collect();
-    format!("RENAME TABLE {}", pairs.join(", "))
 }

@@ -34,6 +34,9 @@ impl Kind {
 struct Part {
     /// As in SQL: `VIEW` and its name.
     names: BTreeSet<(String, String)>,
+    /// The tables of the triggers. Releases up to 5afc82c0 did not record them.
+    #[serde(default)]
+    tables: BTreeSet<String>,
     /// The script's bytes, each as the character of its number: texts of old clients need not be UTF-8.
     script: String,
 }
@@ -50,8 +53,8 @@ pub(super) struct Place<'a> {
 }
 
 impl Code {
-    /// What is made in all schemas before the next is begun.
-    pub const ROUNDS: [&[Kind]; 2] = [&[Kind::Triggers, Kind::Routines], &[Kind::Views, Kind::Events]];
+    /// Each round is created in all schemas before the next begins. Writes are allowed before the last.
+    pub const ROUNDS: [&[Kind]; 3] = [&[Kind::Triggers, Kind::Routines], &[Kind::Views], &[Kind::Events]];
 
     /// Reads it. The views that refer to what is not there cannot be recreated by anybody: their names.
     pub fn read(session: &mut Session, place: &Place<'_>) -> Result<(Self, Vec<String>), Error> {
@@ -76,7 +79,8 @@ impl Code {
                 }
             }
             let script = if names.is_empty() { String::new() } else { script(kind, place, &names)? };
-            parts.push((kind, Part { names, script }));
+            let tables = if kind == Kind::Triggers { trigger_tables(session, place)? } else { BTreeSet::new() };
+            parts.push((kind, Part { names, tables, script }));
         }
         Ok((Self(parts), unsound))
     }
@@ -85,13 +89,27 @@ impl Code {
         self.0.iter().find(|(k, _)| *k == kind).map(|(_, part)| part.clone()).unwrap_or_default()
     }
 
-    /// The statements that take its triggers away: a table that has some cannot leave its schema. And the views whose names
-    /// are wanted for tables.
-    pub fn in_the_way(&self, schema: &str, tables: &[&str]) -> Vec<String> {
-        let triggers = self.part(Kind::Triggers).names;
-        let mut views = self.part(Kind::Views).names;
-        views.retain(|(_, name)| tables.contains(&name.as_str()));
-        triggers.iter().chain(&views).map(|one| drop_statement(schema, one)).collect()
+    /// A table with triggers cannot leave its schema.
+    pub fn drop_triggers(&self, session: &mut Session, schema: &str) -> Result<(), Error> {
+        self.part(Kind::Triggers).names.iter().try_for_each(|trigger| drop_in(session, schema, trigger))
+    }
+
+    /// A trigger in the schema, as its name and its table, that has the name of one of these but is on none of `tables`.
+    pub fn conflicting_trigger(
+        &self,
+        session: &mut Session,
+        schema: &str,
+        tables: &[String],
+    ) -> Result<Option<(String, String)>, Error> {
+        let query =
+            "SELECT trigger_name, event_object_table FROM information_schema.triggers WHERE event_object_schema";
+        let live: Vec<(String, String)> = session.rows(&format!("{query} = {}", literal(schema)))?;
+        let names = self.part(Kind::Triggers).names;
+        Ok(live.into_iter().find(|(name, table)| !tables.contains(table) && names.iter().any(|(_, own)| own == name)))
+    }
+
+    pub fn has_triggers_on(&self, table: &str) -> bool {
+        self.0.iter().any(|(_, part)| part.tables.contains(table))
     }
 
     /// Whether a schema with the one lacks something of the other until that was made: always, where there are triggers,
@@ -177,6 +195,12 @@ fn names(session: &mut Session, kind: Kind, place: &Place<'_>) -> Result<BTreeSe
         }
     };
     Ok(session.rows::<(String, String)>(&query)?.into_iter().collect())
+}
+
+fn trigger_tables(session: &mut Session, place: &Place<'_>) -> Result<BTreeSet<String>, Error> {
+    let query = "SELECT event_object_table FROM information_schema.triggers WHERE event_object_schema";
+    let tables: Vec<String> = session.column(&format!("{query} = {}", literal(place.schema)))?;
+    Ok(tables.into_iter().filter(|table| place.tables.is_none_or(|selected| selected.contains(table))).collect())
 }
 
 fn script(kind: Kind, place: &Place<'_>, names: &BTreeSet<(String, String)>) -> Result<String, Error> {

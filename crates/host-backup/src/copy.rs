@@ -95,7 +95,7 @@ fn describe(error: CopyError) -> Error {
         Fault::Rejected(error) => Note::new("restore-rows-rejected").with("error", error),
         Fault::TransactionHistory => Note::new("restore-rows-transaction-history"),
         Fault::ValuesDiffer { columns: names, .. } | Fault::IndexesDiffer(names) => differs(&names),
-        Fault::ColumnsDiffer | Fault::Uncovered { .. } => differs(&["-".to_owned()]),
+        Fault::ColumnsDiffer | Fault::Uncovered { .. } => Note::new("restore-rows-incomplete"),
     };
     Error::Noted(note.with("table", table))
 }

@@ -6,6 +6,7 @@
 use host_database::mariadb::keys::Key;
 use host_database::mariadb::{SOCKET, Session, literal, quote};
 use host_database::replication::restore_events;
+use host_database::swap::{self, Swap};
 use host_system::Error;
 use wire::Note;
 use wire::backup::{Load, Piece, Restored};
@@ -141,6 +142,7 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
     // All are looked at before the first is touched.
     let charsets: Vec<_> = schemas.iter().map(|(schema, _)| charset(server, schema)).collect::<Result<_, _>>()?;
     for (place, ((schema, under), charset)) in schemas.iter().copied().zip(charsets).enumerate() {
+        swap::discard_remains(server, schema)?;
         // Events act on their own: in a copy beside the live schema they would change what somebody wants to look at.
         ready.events_off.extend(restore_events(server, schema, schema != under)?);
         let (after, left_out) = Code::read(server, &Place { socket: &scratch.socket(), schema, tables: None })?;
@@ -206,6 +208,8 @@ fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<C
         gone_keys: vec![],
         numbered: ready.numbered.clone(),
         grants: vec![],
+        swap: Swap::default(),
+        rollback: None,
     };
     for (place, home) in change.homes.iter_mut().enumerate() {
         let present = tables::names(session, &home.schema)?;
@@ -231,6 +235,11 @@ fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<C
         }
         let goes = |table: &String| home.tables.as_ref().is_none_or(|these| these.contains(table));
         let going: Vec<String> = present.into_iter().filter(goes).collect();
+        // Creating the restored trigger would drop the live one.
+        if let Some((trigger, table)) = home.after.conflicting_trigger(session, &home.schema, &going)? {
+            let note = Note::new("restore-trigger-name-taken").with("trigger", trigger);
+            return Err(Error::Noted(note.with("table", format!("{}.{table}", home.schema))));
+        }
         change.keys.extend(Key::into(session, &home.schema, &going)?);
         change.gone_keys.extend(Key::of(session, &home.schema, &going)?);
         for table in going {

@@ -123,17 +123,21 @@ impl Staged {
         format!("{}.{}", quote(&schema), quote(MARK))
     }
 
-    /// Writes down what another host must know to go on with it.
-    pub fn note(&self, session: &mut Session, what: &impl Serialize) -> Result<(), Error> {
+    /// Records what another host needs to continue, all or nothing.
+    pub fn note(&self, session: &mut Session, changed: bool, what: &impl Serialize) -> Result<(), Error> {
         let text = serde_json::to_string(what).map_err(|e| Error::Damaged(e.to_string()))?;
         let characters: Vec<char> = text.chars().collect();
-        let mark = self.mark(false);
-        session.change(&format!("DELETE FROM {mark} WHERE part > 0"))?;
-        for (index, piece) in characters.chunks(PIECE).enumerate() {
+        let mark = self.mark(changed);
+        let insert = |(index, piece): (usize, &[char])| {
             let piece = literal(&piece.iter().collect::<String>());
-            session.change(&format!("INSERT INTO {mark} (part, text) VALUES ({}, {piece})", index + 1))?;
-        }
-        Ok(())
+            format!("INSERT INTO {mark} (part, text) VALUES ({}, {piece})", index + 1)
+        };
+        let begin = ["BEGIN".to_owned(), format!("DELETE FROM {mark} WHERE part > 0")];
+        let mut statements = begin.into_iter().chain(characters.chunks(PIECE).enumerate().map(insert));
+        let written = statements.try_for_each(|statement| session.change(&statement).map(drop));
+        // An open transaction would block the cleanup, which uses another session.
+        let ended = session.change(if written.is_ok() { "COMMIT" } else { "ROLLBACK" });
+        Ok(written.and(ended.map(drop))?)
     }
 
     pub fn enter(&self, session: &mut Session, changed: bool, phase: Phase) -> Result<(), Error> {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use host_database::mariadb::keys::Key;
 use host_database::mariadb::{Session, literal, quote};
+use host_database::swap;
 use host_system::Error;
 use wire::Note;
 use wire::backup::LoadTable;
@@ -89,6 +90,7 @@ pub(super) fn ready(
     }
     let socket = scratch.socket();
     for (schema, tables) in &schemas {
+        swap::discard_remains(server, schema)?;
         // In its own place alone a table has its triggers and foreign keys.
         let whole: Vec<String> =
             tables.iter().filter(|t| replace && t.table == t.under).map(|t| t.table.clone()).collect();
@@ -116,9 +118,7 @@ pub(super) fn ready(
             key.drop_from(server)?;
         }
         let (all, _) = Code::read(server, &Place { socket: &socket, schema, tables: Some(&names) })?;
-        for statement in all.in_the_way(schema, &[]) {
-            server.change(&statement)?;
-        }
+        all.drop_triggers(server, schema)?;
         for one in tables {
             let aside = free_name(&one.under, &ready.come);
             let (from, to) = (quote(&one.table), quote(&aside));

@@ -6,3 +6,4 @@ pub mod copy;
 pub mod galera;
 pub mod mariadb;
 pub mod replication;
+pub mod swap;

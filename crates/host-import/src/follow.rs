@@ -26,8 +26,6 @@ const BATCH_BYTES: usize = 1 << 20;
 const BATCH_TIME: Duration = Duration::from_millis(200);
 /// The log is purged or damaged, or has no such position.
 const LOG_UNAVAILABLE: u16 = 1236;
-/// Lock timeouts and deadlocks say nothing about the event.
-const CONFLICTS: [&str; 2] = ["1205 ", "1213 "];
 /// MariaDB's annotation, checkpoint, GTID, GTID list and encryption events, and MySQL's second heartbeat and tagged GTID.
 const WITHOUT_ROWS: [u8; 7] = [160, 161, 162, 163, 164, 41, 42];
 
@@ -182,7 +180,7 @@ impl Run<'_> {
                 position.offset = position.offset.max(header.log_pos().into());
                 follower.has_format = true;
                 match self.session.change(&row_event::format_statement(event)?) {
-                    Err(Trouble::Refused(error)) => return Err(Setback::LogLost(error)),
+                    Err(Trouble::Refused(error)) => return Err(Setback::LogLost(error.to_string())),
                     result => result.map(drop)?,
                 }
             }
@@ -251,11 +249,10 @@ impl Run<'_> {
         }
         self.unverified.insert(table.clone());
         match self.session.change(&row_event::rows_statement(map, event)?) {
-            Err(Trouble::Refused(error) | Trouble::Missing(error))
-                if !CONFLICTS.iter().any(|code| error.starts_with(code)) =>
-            {
-                Err(Setback::Rejected(table.clone(), error))
-            }
+            // A lock conflict says nothing about the event.
+            Err(trouble) if trouble.is_lock_conflict() => Err(trouble.into()),
+            Err(Trouble::Refused(error)) => Err(Setback::Rejected(table.clone(), error.to_string())),
+            Err(Trouble::Missing(error)) => Err(Setback::Rejected(table.clone(), error)),
             result => Ok(result.map(drop)?),
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, Trouble, code};
 use host_system::Error;
 use wire::Note;
 
@@ -140,14 +140,14 @@ fn end_clients(session: &mut Session) -> Result<(), Trouble> {
     for id in &clients {
         match session.change(&format!("KILL CONNECTION {id}")) {
             // It has ended by itself.
-            Err(Trouble::Refused(error)) if error.starts_with("1094 ") => {}
+            Err(Trouble::Refused(error)) if error.code == code::UNKNOWN_CONNECTION => {}
             result => result.map(drop)?,
         }
     }
     let started = Instant::now();
     while session.column::<u64>(CLIENTS)?.iter().any(|id| clients.contains(id)) {
         if started.elapsed() > PATIENCE {
-            return Err(Trouble::Refused("a client's transaction is still rolling back".to_owned()));
+            return Err(Trouble::unexpected("a client's transaction is still rolling back"));
         }
         sleep(Duration::from_millis(10));
     }

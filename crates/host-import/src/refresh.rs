@@ -102,6 +102,7 @@ impl Run<'_> {
         self.save_stale(stale)?;
         record::write(&mut self.session, self.token, PLAN, &plan)?;
         self.job.status.schemas.clone_from(&plan.check.schemas);
+        self.job.status.login_warnings = import::login_warnings(&plan.check);
         (self.staging, self.tables, self.plan) = (Staging::new(&self.job.status.id, &plan), tables, plan);
         self.defer(self.plan.check.deferred.clone())?;
 

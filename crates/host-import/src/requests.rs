@@ -10,13 +10,21 @@ use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Status
 use crate::job::Job;
 use crate::lease::Holder;
 use crate::target::Target;
-use crate::{catalog, load, record, source, unit};
+use crate::{catalog, load, record, rehearsal, source, unit};
 
 /// `is_abandoned` tells whether the CLI has gone meanwhile.
 pub fn answer(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result<ImportReply, Error> {
-    answer_for(&Target::local()?, request, is_abandoned)
+    let target = Target::local()?;
+    let ImportRequest::Check { origin, options } = &request else { return answer_for(&target, request, is_abandoned) };
+    let plan = plan(&target, origin, options)?;
+    let rehearsed = rehearsal::on_this_host(&target, &plan);
+    let mut check = plan.check;
+    check.findings.extend(rehearsed);
+    check.findings.sort_by_key(|finding| finding.severity);
+    Ok(ImportReply::Checked(Box::new(check)))
 }
 
+/// For any server. Its check omits the rehearsal, which needs a database host.
 pub fn answer_for(
     target: &Target,
     request: ImportRequest,
@@ -54,7 +62,7 @@ fn status(target: &Target) -> Result<ImportReply, Error> {
     Ok(ImportReply::Status { status, is_writer: target.is_writer(&mut session)? })
 }
 
-fn plan(target: &Target, origin: &Origin, options: &Options) -> Result<Plan, Error> {
+pub fn plan(target: &Target, origin: &Origin, options: &Options) -> Result<Plan, Error> {
     match origin {
         Origin::Server(server) => {
             let catalog = catalog::read(&mut source::open(server)?, server, options)?;
@@ -80,6 +88,7 @@ fn begin(target: &Target, origin: &Origin, options: Options, plan: &Plan) -> Res
         schemas: plan.check.schemas.clone(),
         deferred: import::connected(plan, plan.check.deferred.clone()).into_iter().collect(),
         downtime_seconds: plan.check.downtime_seconds,
+        login_warnings: import::login_warnings(&plan.check),
         ..Status::default()
     };
     let loader = is_dump.then(|| Holder::new(target, true));

@@ -1,7 +1,7 @@
 //! Copies rows from the source into the staged tables, and words a failure for the import's operator.
 
 use host_database::copy::{self, CopyError, Fault, Monitor, Pair, Policy, Report};
-use host_database::mariadb::Session;
+use host_database::mariadb::{Session, code};
 use host_system::Error;
 use wire::Note;
 use wire::database::import::Stage;
@@ -9,8 +9,6 @@ use wire::database::import::Stage;
 use crate::control::Control;
 use crate::source;
 use crate::target::Target;
-
-const DUPLICATE: &str = "1062 ";
 
 pub(crate) fn synchronize(
     sources: &mut [Session],
@@ -28,7 +26,9 @@ pub(crate) fn synchronize(
 
 fn describe(fault: Fault) -> Note {
     match fault {
-        Fault::Rejected(why) if why.starts_with(DUPLICATE) => Note::new("import-rows-duplicate").with("error", why),
+        Fault::Rejected(why) if why.code == code::DUPLICATE_KEY => {
+            Note::new("import-rows-duplicate").with("error", why)
+        }
         Fault::Rejected(why) => Note::new("import-rows-refused").with("error", why),
         Fault::ColumnsDiffer => Note::new("import-rows-definition-changed"),
         Fault::TransactionHistory => Note::new("import-rows-transaction-history"),

@@ -7,7 +7,7 @@ mod snapshot;
 use std::time::Duration;
 
 use host_database::mariadb::external::{Limits, connect_within};
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, Trouble, code};
 use host_system::Error;
 use wire::database::external::ExternalServer;
 use wire::database::import::Position;
@@ -94,7 +94,7 @@ pub(crate) fn cursor(session: &mut Session) -> Result<Option<Cursor>, Error> {
 fn position(session: &mut Session) -> Result<Option<Position>, Error> {
     // MySQL 8.4 knows only the second form.
     let rows = session.named("SHOW MASTER STATUS").or_else(|first| match first {
-        Trouble::Refused(why) if why.starts_with("1064 ") => session.named("SHOW BINARY LOG STATUS"),
+        Trouble::Refused(why) if why.code == code::SYNTAX => session.named("SHOW BINARY LOG STATUS"),
         first => Err(first),
     });
     Ok(rows

@@ -256,6 +256,9 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         Request::VerifyTables => {
             Reply::Verified(host_database::galera::verify(&|| connection.ended.load(Ordering::SeqCst)))
         }
+        Request::InspectTables => {
+            Reply::Verified(host_database::mariadb::damage::inspect(&|| connection.ended.load(Ordering::SeqCst)))
+        }
         Request::Backup(request) => {
             let alone = || connection.ended.load(Ordering::SeqCst);
             Reply::Backup(Box::new(host_backup::answer(

@@ -1,5 +1,7 @@
 //! Splits SQL into tokens, so that conversions never touch the contents of a string or a comment.
 
+pub use wire::sql::quote;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A keyword, an unquoted identifier or a number.
@@ -83,10 +85,6 @@ pub fn rename_schemas(sql: &str, rename: impl Fn(&str) -> Option<String>) -> Str
         }
     }
     result + &sql[copied..]
-}
-
-pub fn quote(name: &str) -> String {
-    format!("`{}`", name.replace('`', "``"))
 }
 
 impl Tokens<'_> {

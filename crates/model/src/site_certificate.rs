@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use crate::types::{Cluster, Endpoint};
 
 /// A certificate and its key on the operator's machine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct SiteCertificate<'c> {
     /// `None` for the console's.
     pub endpoint: Option<&'c Endpoint>,

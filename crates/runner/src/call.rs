@@ -115,6 +115,7 @@ calls! {
     pub database_order(order: replication::Ask): Database[order] => Database(replication::Told::Accepted);
     pub pause(pause: Option<wire::database::pause::Pause>): Pause[pause] => Noted;
     pub verify_tables(): VerifyTables => Verified(verification) -> Verification = verification;
+    pub inspect_tables(): InspectTables => Verified(verification) -> Verification = verification;
     pub sql(statement: Statement): Sql[statement] => Rows(rows) -> Option<Rows> = rows;
     pub backup(request: BackupRequest): Backup[request] => Backup(reply) -> BackupReply = *reply;
     pub import(request: ImportRequest): Import[request] => Import(reply) -> ImportReply = *reply;

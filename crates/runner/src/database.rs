@@ -50,7 +50,12 @@ async fn ask_members<R: Send + 'static>(
 /// Has every member of a multi-primary database compare its tables with the others'.
 pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostName, Verification> {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
-    let request = |host: &HostName| members.contains(host).then(call::verify_tables);
+    let call = if cluster.database.as_ref().is_some_and(|it| it.mode == model::DatabaseMode::Single) {
+        call::inspect_tables
+    } else {
+        call::verify_tables
+    };
+    let request = |host: &HostName| members.contains(host).then(call);
     let mut answers = fleet::ask(&fleet.links, VERIFY, request).await;
     let verification = |host: HostName| {
         let error = match answers.remove(&host) {

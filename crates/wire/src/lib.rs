@@ -36,6 +36,7 @@ pub mod resource;
 mod secrets;
 pub mod service;
 pub mod singleton;
+pub mod sql;
 pub mod state;
 pub mod storage;
 pub mod text;

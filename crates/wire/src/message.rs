@@ -111,6 +111,8 @@ pub enum Request {
     Pause(Option<Pause>),
     /// Compare this Galera member's tables with the other members'.
     VerifyTables,
+    /// Check the generated columns of a server that has no copies.
+    InspectTables,
     /// Make, list or restore backups of the database.
     Backup(BackupRequest),
     /// Check, start or control an import into the database.

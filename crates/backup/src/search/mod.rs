@@ -21,6 +21,8 @@ pub const MAX_MATCHES: usize = 1000;
 
 /// Quorate's restores create and drop these schemas themselves.
 const STAGING_SCHEMAS: [&str; 2] = ["quorate_loading_", "quorate_replaced_"];
+/// The temporary triggers and views of a table swap.
+const SWAP_OBJECTS: [&str; 2] = ["quorate_guard_", "quorate_old_"];
 
 /// Identifies a statement across the logs of all hosts, and sorts by time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -150,8 +152,12 @@ fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
             Some(schema) => same(schema, &object.schema),
             None => !STAGING_SCHEMAS.iter().any(|prefix| object.schema.starts_with(prefix)),
         };
+        let is_own =
+            object.name.as_ref().is_some_and(|name| SWAP_OBJECTS.iter().any(|prefix| name.starts_with(prefix)));
         // Dropping a schema drops every table in it.
-        in_schema && filter.table.as_ref().zip(object.name.as_ref()).is_none_or(|(table, name)| same(table, name))
+        in_schema
+            && !is_own
+            && filter.table.as_ref().zip(object.name.as_ref()).is_none_or(|(table, name)| same(table, name))
     };
     let mut statement = Statement::parse(query.sql, query.schema, query.quoting)?;
     statement.objects.retain(selected);

@@ -5,6 +5,8 @@
 
 use std::iter::Peekable;
 
+use wire::sql::quote;
+
 use super::tokens::{Quoting, Token, Tokens};
 
 /// The most objects or clauses that are shown of one statement.
@@ -64,10 +66,6 @@ impl Statement {
 fn shorten(items: impl ExactSizeIterator<Item = String>) -> String {
     let more = (items.len() > SHOWN).then(|| "…".to_owned());
     items.take(SHOWN).chain(more).collect::<Vec<_>>().join(", ")
-}
-
-fn quote(name: &str) -> String {
-    format!("`{}`", name.replace('`', "``"))
 }
 
 fn is_keyword(token: &Token, keyword: &str) -> bool {

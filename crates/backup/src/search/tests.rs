@@ -43,7 +43,7 @@ fn example() -> Vec<u8> {
     file(&[
         transaction(170, 7, 23, &statement(170, 99, "DROP TABLE in_a_row")),
         transaction(170, 8, 160, b"DROP TABLE in_an_annotation"),
-        statement(170, 9, "DROP TABLE orders, shop.items"),
+        statement(170, 9, "DROP TABLE orders, shop.items, shop.quorate_old_1"),
         statement(171, 10, "CREATE USER u IDENTIFIED BY 'DROP TABLE s3cret'"),
         statement(172, 11, "TRUNCATE \"Carts\""),
         transaction(173, 12, 165, &query(&compressed.finish().unwrap())),

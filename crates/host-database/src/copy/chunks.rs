@@ -25,7 +25,7 @@ impl Range {
 
     pub fn sum(&self, session: &mut Session, table: &Table) -> Result<Sum, Trouble> {
         let query = table.checksum_query(self.after.as_ref(), self.through.as_ref());
-        session.first(&query)?.ok_or_else(|| Trouble::Refused("the checksum query returned no row".to_owned()))
+        session.first(&query)?.ok_or_else(|| Trouble::unexpected("the checksum query returned no row"))
     }
 }
 

@@ -3,7 +3,7 @@
 use host_system::Error;
 use wire::database::import::TableId;
 
-use crate::mariadb::Trouble;
+use crate::mariadb::{ServerError, Trouble};
 
 #[derive(Debug)]
 pub enum CopyError {
@@ -17,8 +17,7 @@ pub enum CopyError {
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// The target's error, which begins with its number.
-    Rejected(String),
+    Rejected(ServerError),
     ColumnsDiffer,
     /// The table's history refers to the source's transaction IDs.
     TransactionHistory,

@@ -20,8 +20,6 @@ const SETTINGS: [&str; 2] = [
     // Gap locks would make neighbouring chunks wait for each other.
     "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
 ];
-/// A lock wait timeout, and a deadlock or Galera conflict. Both roll the statement back.
-const TRANSIENT: [&str; 2] = ["1205 ", "1213 "];
 const ATTEMPTS: u32 = 10;
 const PAUSE: Duration = Duration::from_millis(100);
 
@@ -63,7 +61,7 @@ impl<'a> Shared<'a> {
         loop {
             self.checkpoint()?;
             match transaction(target) {
-                Err(Trouble::Refused(why)) if attempt < ATTEMPTS && TRANSIENT.iter().any(|it| why.starts_with(it)) => {
+                Err(trouble) if attempt < ATTEMPTS && trouble.is_lock_conflict() => {
                     sleep(PAUSE * attempt);
                     attempt += 1;
                 }

@@ -9,7 +9,7 @@ use components::server::OWN_SCHEMA;
 use wire::database::import::STAGING_PREFIX;
 
 use super::columns::{Column, Origin};
-use super::{SYSTEM_SCHEMAS, Session, Trouble, literal, quote};
+use super::{SYSTEM_SCHEMAS, Session, Trouble, code, literal, quote};
 
 pub(crate) const CHUNK_ROWS: u64 = 2000;
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(40);
@@ -22,7 +22,6 @@ const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', time_zone = '+
 pub(crate) const ATTEMPTS: u32 = 5;
 /// Larger chunks, which occur in tables without a primary key, would block writers for too long.
 pub(crate) const MAX_LOCKED_ROWS: u64 = 50_000;
-const UNKNOWN_COLUMN: &str = "1054 ";
 
 /// Row count and checksum; `None` if the table or a column is missing.
 pub(crate) type Checksum = Option<(u64, u128)>;
@@ -49,7 +48,7 @@ pub(crate) fn list_tables(column: &str, engines: &str) -> String {
 pub(crate) fn read(session: &mut Session, query: &str) -> Result<Checksum, Trouble> {
     match session.first(query) {
         Err(Trouble::Missing(_)) => Ok(None),
-        Err(Trouble::Refused(error)) if error.starts_with(UNKNOWN_COLUMN) => Ok(None),
+        Err(Trouble::Refused(error)) if error.code == code::UNKNOWN_COLUMN => Ok(None),
         checksum => checksum,
     }
 }

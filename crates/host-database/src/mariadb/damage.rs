@@ -4,10 +4,28 @@ use wire::Note;
 use wire::database::replication::Verification;
 
 use super::zoned::ZonedTable;
-use super::{Session, Trouble, literal, quote};
+use super::{Session, Trouble, checksum, code, literal, quote};
 
-/// The checks of a large table exceed the session's `max_statement_time`.
-const TIME_LIMIT: &str = "1969 ";
+/// Checks all application tables of a server that has no copies.
+pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> Verification {
+    let mut result = Verification::default();
+    result.error = inspect_tables(is_cancelled, &mut result).err().map(|trouble| trouble.note());
+    result
+}
+
+fn inspect_tables(is_cancelled: &dyn Fn() -> bool, result: &mut Verification) -> Result<(), Trouble> {
+    let mut session = Session::open(checksum::TIMEOUT)?;
+    checksum::prepare(&mut session)?;
+    let tables: Vec<(String, String, u8)> = session.rows(&checksum::list_tables("0", "'InnoDB', 'Aria', 'MyISAM'"))?;
+    for (schema, table, _) in tables.into_iter().take_while(|_| !is_cancelled()) {
+        match check_generated(&mut session, &schema, &table, result) {
+            Ok(()) => result.identical += 1,
+            Err(Trouble::Refused(_) | Trouble::Missing(_)) => result.skipped.push(format!("{schema}.{table}")),
+            Err(trouble) => return Err(trouble),
+        }
+    }
+    Ok(())
+}
 
 /// Checks the generated columns on one server, which reads the whole table if they depend on the time zone. The session's zone
 /// must be UTC.
@@ -31,7 +49,7 @@ pub fn check_generated(
             // Clients whose sessions use another zone have the same effect.
             report(&mut result.warnings, Note::new("db-verify-stored-zone"), &columns);
         }
-        Err(Trouble::Refused(why)) if why.starts_with(TIME_LIMIT) => {
+        Err(Trouble::Refused(why)) if why.code == code::STATEMENT_TIMEOUT => {
             result.warnings.push(Note::new("db-verify-zone-too-large").with("table", &name));
         }
         Err(trouble) => return Err(trouble),

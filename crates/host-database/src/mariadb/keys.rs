@@ -42,7 +42,9 @@ impl Key {
     /// The keys of these tables of a schema.
     pub fn of(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Trouble> {
         let (schema, tables) = (literal(schema), list(tables));
-        Self::read(session, &format!("k.table_schema = {schema} AND k.table_name IN ({tables})"))
+        // Without a condition on `r` too, the server opens every table of every schema.
+        let condition = format!("k.table_schema = {schema} AND r.constraint_schema = {schema}");
+        Self::read(session, &format!("{condition} AND k.table_name IN ({tables}) AND r.table_name IN ({tables})"))
     }
 
     /// The keys that refer to these tables of a schema.
@@ -76,6 +78,12 @@ impl Key {
             rule("DELETE", &self.on_delete)
         ))?;
         Ok(())
+    }
+
+    #[cfg(test)]
+    pub(crate) fn between(name: &str, schema: &str, table: &str, to_table: &str) -> Self {
+        let column = [schema, table, name, "id", schema, to_table, "id", "RESTRICT", "RESTRICT"].map(str::to_owned);
+        joined(vec![column.into()]).remove(0)
     }
 
     pub fn drop_from(&self, session: &mut Session) -> Result<(), Trouble> {

@@ -5,101 +5,21 @@
 //! status.
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use components::agent_config::Reserve;
-use host_system::store::hex;
 use mysql::prelude::{FromRow, FromValue, Queryable};
 use mysql::{ClientIdentity, Conn, FromRowError, OptsBuilder, SslOpts};
 use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 
+use super::error::{TIMED_OUT, Trouble, is_timeout};
 use super::{SOCKET, not_started, root_login};
-
-/// What a server says to an account that it does not know (1045, 1698) or that may not do this (1044, 1142, 1143).
-const DENIED: [u16; 5] = [1044, 1045, 1142, 1143, 1698];
-/// A Galera member that is not in the primary component.
-const NOT_PREPARED: u16 = 1047;
-/// All connections are taken (1040), or all of this account's (1203, 1226).
-const TOO_MANY: [u16; 3] = [1040, 1203, 1226];
-/// There is no such database or table.
-const MISSING: [u16; 2] = [1049, 1146];
-
-const TIMED_OUT: &str = "no answer in time";
 
 /// So many times a kept connection is used before another one takes its place. The library writes what it reads ever
 /// further into a buffer of 4 MiB, which would all become resident: by looks at a replica, of some 5 KiB each, in minutes.
 const USES: u32 = 100;
-
-/// Why the server did not do what it was asked.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
-    /// Nobody answers, or not in time. The session is over.
-    #[error("the server is not responding: {0}")]
-    Silent(String),
-    /// The account is not there yet, or may not do this.
-    #[error("access denied: {0}")]
-    Denied(String),
-    /// Clients have taken all connections.
-    #[error("all server connections are in use")]
-    TooMany,
-    /// The member has no quorum.
-    #[error("the member is not in the primary component")]
-    NotPrepared,
-    /// The table is not there yet.
-    #[error("there is no such table: {0}")]
-    Missing(String),
-    #[error("the server returned an error: {0}")]
-    Refused(String),
-}
-
-impl Trouble {
-    pub fn is_timeout(&self) -> bool {
-        matches!(self, Self::Silent(why) if why == TIMED_OUT)
-    }
-
-    /// The trouble in the operator's catalogue.
-    pub fn note(&self) -> Note {
-        match self {
-            Self::Silent(error) => Note::new("database-silent").with("error", error),
-            Self::Denied(_) => Note::new("database-no-account").with("account", account().unwrap_or_default()),
-            Self::TooMany => Note::new("database-connections-used-up"),
-            Self::NotPrepared => Note::new("galera-not-primary"),
-            Self::Missing(_) => Note::new("database-no-table"),
-            Self::Refused(error) => Note::new("database-refuses").with("error", error),
-        }
-    }
-}
-
-impl From<mysql::Error> for Trouble {
-    fn from(error: mysql::Error) -> Self {
-        match error {
-            mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => Self::Denied(e.message),
-            mysql::Error::MySqlError(e) if TOO_MANY.contains(&e.code) => Self::TooMany,
-            mysql::Error::MySqlError(e) if e.code == NOT_PREPARED => Self::NotPrepared,
-            mysql::Error::MySqlError(e) if MISSING.contains(&e.code) => Self::Missing(e.message),
-            mysql::Error::MySqlError(e) => Self::Refused(format!("{} {}", e.code, e.message)),
-            error if is_timeout(&error) => Self::Silent(TIMED_OUT.to_owned()),
-            mysql::Error::IoError(e) => Self::Silent(e.to_string()),
-            mysql::Error::DriverError(e) => Self::Silent(e.to_string()),
-            mysql::Error::CodecError(e) => Self::Silent(e.to_string()),
-            mysql::Error::FromRowError(_) => Self::Refused("cannot parse the server's response".to_owned()),
-            other => Self::Silent(other.to_string()),
-        }
-    }
-}
-
-fn is_timeout(error: &mysql::Error) -> bool {
-    let cause = match error {
-        mysql::Error::IoError(e) => Some(e),
-        // A timeout while reading a packet arrives in this form.
-        mysql::Error::CodecError(e) => std::error::Error::source(e).and_then(|e| e.downcast_ref::<std::io::Error>()),
-        _ => None,
-    };
-    cause.is_some_and(|e| matches!(e.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut))
-}
 
 /// A connection to the local server. Blocking; every wait for the server is bounded by the limit given at opening.
 pub struct Session {
@@ -207,6 +127,25 @@ impl Session {
         Ok(self.connection.affected_rows())
     }
 
+    /// Sets session variables to SQL values for the duration of `work`. Nested calls must name other variables.
+    pub fn with_settings<T, E: From<Trouble>>(
+        &mut self,
+        settings: &[(&str, &str)],
+        work: impl FnOnce(&mut Self) -> Result<T, E>,
+    ) -> Result<T, E> {
+        let set = |assignment: fn(&str, &str) -> String| {
+            let assignments: Vec<_> = settings.iter().map(|(name, value)| assignment(name, value)).collect();
+            format!("SET {}", assignments.join(", "))
+        };
+        self.change(&set(|name, _| format!("@quorate_{name} = @@SESSION.{name}")))?;
+        self.change(&set(|name, value| format!("SESSION {name} = {value}")))?;
+        let result = work(self);
+        let restored = self.change(&set(|name, _| format!("SESSION {name} = @quorate_{name}")));
+        let value = result?;
+        restored?;
+        Ok(value)
+    }
+
     fn run<T>(&mut self, query: impl FnOnce(&mut Conn) -> mysql::Result<T>) -> Result<T, Trouble> {
         if self.has_timed_out {
             return Err(Trouble::Silent(TIMED_OUT.to_owned()));
@@ -298,7 +237,7 @@ pub(crate) fn found<R>(answer: mysql::Result<Option<Result<R, FromRowError>>>) -
 ///
 /// Read from the file, as the server finds it there too: the C library's look-up loads code at run time, which a
 /// static program should not.
-fn account() -> Option<String> {
+pub(super) fn account() -> Option<String> {
     let own = rustix::process::geteuid().as_raw();
     let users = std::fs::read_to_string("/etc/passwd").ok()?;
     users.lines().find_map(|line| {
@@ -306,20 +245,6 @@ fn account() -> Option<String> {
         let name = fields.next()?;
         (fields.nth(1)?.parse() == Ok(own)).then(|| name.to_owned())
     })
-}
-
-/// A name as SQL reads it back.
-pub fn quote(name: &str) -> String {
-    format!("`{}`", name.replace('`', "``"))
-}
-
-/// Text as an SQL literal, whatever the server's `sql_mode` makes of a backslash.
-pub fn literal(text: &str) -> String {
-    if text.contains('\\') {
-        format!("_utf8mb4 x'{}'", hex(text.as_bytes()))
-    } else {
-        format!("'{}'", text.replace('\'', "''"))
-    }
 }
 
 pub fn writable() -> ProbeResult {
@@ -342,44 +267,14 @@ pub fn writable_by(session: &mut Session) -> Result<ProbeResult, Trouble> {
     session.writable().map(|w| judge(Ok(w)))
 }
 
-impl From<Trouble> for host_system::Error {
-    fn from(trouble: Trouble) -> Self {
-        Self::Noted(trouble.note())
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn error(code: u16) -> Trouble {
-        mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code }).into()
-    }
-
-    #[test]
-    fn the_servers_refusals_are_told_apart() {
-        assert_eq!(error(1698), Trouble::Denied("no".into()));
-        assert_eq!(error(1047), Trouble::NotPrepared);
-        assert_eq!(error(1040), Trouble::TooMany);
-        assert_eq!(error(1146), Trouble::Missing("no".into()));
-        assert_eq!(error(1213), Trouble::Refused("1213 no".into()));
-        let timeout = || std::io::Error::from(std::io::ErrorKind::WouldBlock);
-        for timed_out in [mysql::Error::IoError(timeout()), mysql::Error::CodecError(timeout().into())] {
-            assert_eq!(Trouble::from(timed_out), Trouble::Silent("no answer in time".into()));
-        }
-    }
 
     #[test]
     fn read_only_is_a_number_or_a_word() {
         let open = ["0", "1", "OFF", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN", ""].map(takes_writes);
         assert_eq!(open, [true, false, true, false, false, false, false]);
-    }
-
-    #[test]
-    fn a_literal_cannot_be_left() {
-        assert_eq!(literal("node1"), "'node1'");
-        assert_eq!(literal("o'x"), "'o''x'");
-        assert_eq!(literal("o'x\\"), "_utf8mb4 x'6f27785c'");
     }
 
     #[test]

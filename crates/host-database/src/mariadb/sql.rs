@@ -8,6 +8,7 @@ use host_system::store::{Before, Store, hex};
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
 use sha1::{Digest, Sha1};
+use wire::sql::quoted_string;
 use wire::{Difference, Grant, SqlAuth};
 
 use super::{SOCKET, SYSTEM_SCHEMAS, first, found, quote, rows};
@@ -43,11 +44,6 @@ fn sql(e: mysql::Error) -> Error {
         mysql::Error::CodecError(e) => e.to_string(),
         other => other.to_string(),
     })
-}
-
-/// Quotes a text.
-fn literal(text: &str) -> String {
-    format!("'{}'", text.replace('\\', "\\\\").replace('\'', "''"))
 }
 
 /// A character set, or what a collation begins with, by its one name: servers call Unicode's first plane by two.
@@ -259,7 +255,7 @@ pub fn observe_account(
         // Neither hash is shown: it is as good as the password to whoever wants to guess it.
         changes.push(change("authentication", "another", "the cluster's"));
     }
-    let account = format!("{}@{}", literal(user), literal(host));
+    let account = format!("{}@{}", quoted_string(user), quoted_string(host));
     let wanted: BTreeSet<_> = grants.iter().map(|g| canonical(&g.privileges, &g.on)).collect();
     let present = present_grants(&mut connection, &account, within)?;
     let present: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
@@ -286,12 +282,12 @@ pub fn apply_account(
 ) -> Result<(), Error> {
     store.own(cluster, &format!("account:{user}@{host}"), || Ok(Before::Nothing))?;
     let (plugin, hash) = identified(auth)?;
-    let account = format!("{}@{}", literal(user), literal(host));
-    let using = if hash.is_empty() { String::new() } else { format!(" USING {}", literal(&hash)) };
+    let account = format!("{}@{}", quoted_string(user), quoted_string(host));
+    let using = if hash.is_empty() { String::new() } else { format!(" USING {}", quoted_string(&hash)) };
     // In the same statement: an account without its requirement never exists.
     let requires = match auth {
         SqlAuth::Certificate => " REQUIRE X509".to_owned(),
-        SqlAuth::Subject(subject) => format!(" REQUIRE SUBJECT {}", literal(subject)),
+        SqlAuth::Subject(subject) => format!(" REQUIRE SUBJECT {}", quoted_string(subject)),
         SqlAuth::Socket | SqlAuth::Password { .. } => String::new(),
     };
     let mut connection = connected()?;
@@ -388,6 +384,5 @@ mod tests {
     #[test]
     fn quoting_leaves_no_way_out() {
         assert_eq!(quote("a`b"), "`a``b`");
-        assert_eq!(literal(r"a'b\"), r"'a''b\\'");
     }
 }

@@ -43,6 +43,6 @@ pub(super) fn restart_after(session: &mut Session, sequence: u64) -> Result<(), 
 pub(super) fn positions(session: &mut Session) -> Result<(Position, Position), Trouble> {
     let (logged, applied): (String, String) =
         session.first("SELECT @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_slave_pos")?.unwrap_or_default();
-    let parse = |text: String| text.parse::<Position>().map_err(|error| Trouble::Refused(error.to_string()));
+    let parse = |text: String| text.parse::<Position>().map_err(|error| Trouble::unexpected(error.to_string()));
     Ok((parse(logged)?, parse(applied)?))
 }

@@ -99,7 +99,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
             }
             Err(Trouble::Refused(why)) => {
                 known.left.insert(event.name.clone());
-                tracing::warn!(event = ?event.name, status, why, "cannot restore the state of a scheduled event");
+                tracing::warn!(event = ?event.name, status, %why, "cannot restore the state of a scheduled event");
             }
             Err(trouble) => return Err(trouble),
         }

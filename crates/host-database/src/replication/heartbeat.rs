@@ -8,13 +8,12 @@ use std::time::Duration;
 use host_system::pause;
 
 use super::{COMPONENT, Site, accounts};
-use crate::mariadb::{Session, Trouble, blocker, literal, root_login};
+use crate::mariadb::{Session, Trouble, blocker, code, literal, root_login};
 
 /// A heartbeat is not abandoned, because the next one would wait for its row lock, and mistake it for a client.
 const LIMIT: Duration = Duration::from_secs(3600);
-const LOCK_WAIT_TIMEOUT: &str = "1205 ";
 /// Errors of files, storage engines and the binary log.
-const STORAGE_ERRORS: [&str; 9] = ["3 ", "1021 ", "1026 ", "1030 ", "1036 ", "1114 ", "1180 ", "1534 ", "1598 "];
+const STORAGE_ERRORS: [u16; 9] = [3, 1021, 1026, 1030, 1036, 1114, 1180, 1534, 1598];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Beat {
@@ -77,8 +76,8 @@ fn create_tables(session: &mut Session, site: &Site) -> Result<(), Trouble> {
 fn classify(trouble: Trouble) -> Beat {
     match trouble {
         Trouble::Silent(_) => Beat::Failed,
-        Trouble::Refused(error) if error.starts_with(LOCK_WAIT_TIMEOUT) => Beat::Locked,
-        Trouble::Refused(error) if STORAGE_ERRORS.iter().any(|code| error.starts_with(code)) => Beat::Failed,
+        Trouble::Refused(error) if error.code == code::LOCK_WAIT_TIMEOUT => Beat::Locked,
+        Trouble::Refused(error) if STORAGE_ERRORS.contains(&error.code) => Beat::Failed,
         other => Beat::Rejected(net::tame(&other.to_string())),
     }
 }
@@ -89,11 +88,11 @@ mod tests {
 
     #[test]
     fn only_a_storage_error_or_silence_is_a_failure() {
-        let refused = |error: &str| classify(Trouble::Refused(error.to_owned()));
-        assert_eq!(refused("1205 Lock wait timeout exceeded"), Beat::Locked);
-        assert_eq!(refused("1030 Got error 5 from storage engine"), Beat::Failed);
+        let refused = |code, message: &str| classify(Trouble::refused(code, message));
+        assert_eq!(refused(1205, "Lock wait timeout exceeded"), Beat::Locked);
+        assert_eq!(refused(1030, "Got error 5 from storage engine"), Beat::Failed);
         assert_eq!(classify(Trouble::Silent("no answer in time".into())), Beat::Failed);
-        assert!(matches!(refused("1792 Cannot execute statement in a READ ONLY transaction"), Beat::Rejected(_)));
+        assert!(matches!(refused(1792, "Cannot execute statement in a READ ONLY transaction"), Beat::Rejected(_)));
         assert!(matches!(classify(Trouble::TooMany), Beat::Rejected(_)));
     }
 }

@@ -1,7 +1,7 @@
 //! Reads the source's accounts and roles.
 
 use host_database::mariadb::sql::native_hash;
-use host_database::mariadb::{Session, Trouble, quote};
+use host_database::mariadb::{Session, Trouble, code, quote};
 use secret::Secret;
 use wire::database::external::ExternalServer;
 use wire::database::import::{Account, Flavor, SourceServer};
@@ -74,7 +74,7 @@ pub(super) fn read(
 
 /// A server with `skip_name_resolve` lists the accounts with host names, but ignores them and knows no grants for them.
 fn grants(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, Trouble> {
-    let is_ignored = |trouble: &Trouble| matches!(trouble, Trouble::Refused(why) if why.starts_with("1141 "));
+    let is_ignored = |trouble: &Trouble| trouble.code() == Some(code::NO_SUCH_GRANT);
     match batch(session, statements) {
         Err(trouble) if is_ignored(&trouble) => {}
         result => return result,
@@ -102,6 +102,7 @@ fn parse(row: &Row) -> Account {
         is_role: field(row, "is_role") == "Y",
         plugin: plugin.to_owned(),
         authentication: hash.filter(|_| plugin.is_empty() || plugin == NATIVE).map(|hash| Secret::new(hash.to_owned())),
+        has_secondary_password: field(row, "user_attributes").contains("\"additional_password\""),
         is_locked: field(row, "account_locked") == "Y",
         grants: Vec::new(),
         default_roles: default_role.map(|role| (role.to_owned(), String::new())).into_iter().collect(),
@@ -112,9 +113,10 @@ fn parse(row: &Row) -> Account {
 fn clauses(row: &Row) -> String {
     let value =
         |column: &str| Some(field(row, column)).filter(|value| !value.is_empty() && value.parse() != Ok(0.0_f64));
-    let text = |value: &str| format!("'{}'", value.replace('\\', "\\\\").replace('\'', "''"));
-    let tls: Vec<String> =
-        TLS.into_iter().filter_map(|(column, word)| Some(format!("{word} {}", text(value(column)?)))).collect();
+    let tls: Vec<String> = TLS
+        .into_iter()
+        .filter_map(|(column, word)| Some(format!("{word} {}", wire::sql::quoted_string(value(column)?))))
+        .collect();
     let limits: Vec<String> =
         LIMITS.into_iter().filter_map(|(column, word)| Some(format!("{word} {}", value(column)?))).collect();
     let require = match field(row, "ssl_type") {

@@ -88,7 +88,7 @@ fn batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, 
     if answers.len() == statements.len() {
         Ok(answers)
     } else {
-        Err(Trouble::Refused(format!("{} results for {} statements", answers.len(), statements.len())))
+        Err(Trouble::unexpected(format!("{} results for {} statements", answers.len(), statements.len())))
     }
 }
 

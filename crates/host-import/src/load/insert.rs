@@ -1,14 +1,12 @@
 //! Inserts one batch, and proves that the server has stored its values unchanged.
 
 use host_database::mariadb::zoned::ZonedTable;
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, Trouble, code, literal, quote};
 use host_system::Error;
 use wire::Note;
 use wire::database::import::{Batch, InsertHead};
 use wire::text::printable;
 
-/// The transaction was rolled back, and can be repeated.
-const DEADLOCK: &str = "1213 ";
 const ATTEMPTS: u32 = 10;
 const DATA_TRUNCATED: u16 = 1265;
 
@@ -19,7 +17,7 @@ pub(super) fn run(session: &mut Session, table: &str, zoned: Option<&ZonedTable>
         Error::Noted(note.with("table", &head.table).with("line", line).with("error", printable(error)))
     };
     let rejected = |trouble: Trouble| match trouble {
-        Trouble::Refused(error) => failure(Note::new("import-dump-rows-rejected"), &error),
+        Trouble::Refused(error) => failure(Note::new("import-dump-rows-rejected"), &error.to_string()),
         trouble => trouble.into(),
     };
     let columns: Vec<_> = head.columns.iter().map(|column| quote(column)).collect();
@@ -30,7 +28,7 @@ pub(super) fn run(session: &mut Session, table: &str, zoned: Option<&ZonedTable>
         zoned.copy_defaults(session, &columns).map_err(rejected)?;
     }
     let statement = statement(buffer.as_deref().unwrap_or(table), &head, values)
-        .map_err(|error| rejected(Trouble::Refused(error.to_string())))?;
+        .map_err(|error| rejected(Trouble::unexpected(error.to_string())))?;
     let time_zone = head.time_zone.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
     session.change(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
     for statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
@@ -71,7 +69,7 @@ fn statement(table: &str, head: &InsertHead, mut values: Vec<u8>) -> Result<Stri
 fn execute(session: &mut Session, statement: &str) -> Result<(), Trouble> {
     for _ in 1..ATTEMPTS {
         match session.change(statement) {
-            Err(Trouble::Refused(error)) if error.starts_with(DEADLOCK) => {}
+            Err(Trouble::Refused(error)) if error.code == code::DEADLOCK => {}
             outcome => return outcome.map(drop),
         }
     }

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use host_database::mariadb::zoned::ZonedTable;
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, Trouble, code, literal, quote};
 use host_system::Error;
 use import::Plan;
 use wire::Note;
@@ -23,7 +23,6 @@ const HOLD_PAUSE: Duration = Duration::from_millis(100);
 /// notes stay enabled, because a rounded number causes only a note.
 const SETTINGS: &str = "SET SESSION foreign_key_checks = 0, unique_checks = 1, check_constraint_checks = 1, \
      sql_notes = 1, max_error_count = 65535";
-const SYNTAX_ERROR: &str = "1064 ";
 
 /// The load of this process's connection, which spans many requests.
 static LOAD: Mutex<Option<Arc<Load>>> = Mutex::new(None);
@@ -170,7 +169,7 @@ fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Pl
             let sql_mode = object.sql_mode.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
             session.change(&format!("SET @definition = {}, SESSION sql_mode = {sql_mode}", literal(&object.create)))?;
             match session.change("PREPARE definition FROM @definition") {
-                Err(Trouble::Refused(error)) if error.starts_with(SYNTAX_ERROR) => {
+                Err(Trouble::Refused(error)) if error.code == code::SYNTAX => {
                     let note = Note::new("import-dump-object-syntax").with("error", error);
                     return Err(Error::Noted(note.with("name", format!("{}.{}", schema.name, object.name))));
                 }

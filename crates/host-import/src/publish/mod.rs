@@ -1,38 +1,42 @@
-//! Gives the staged tables their final names, and creates everything that belongs to them.
-//!
-//! A table with triggers cannot be renamed into another schema, but it can within one. So a table that needs triggers or
-//! sequence defaults first moves to its destination under a hidden name and gets them there. One `RENAME TABLE` then reveals
-//! all tables, and no client can write to an incomplete one.
+//! Gives the staged tables their final names with [`host_database::swap`], and creates everything that belongs to them.
 //!
 //! Each step looks at what exists and does only the rest, so any host can repeat an interrupted publication.
 
-pub(crate) mod replaced;
+pub(crate) mod record;
+mod replaced;
 mod tasks;
 
-use std::collections::BTreeSet;
-
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::Session;
 use host_database::replication::remember_events;
+use host_database::swap::{Move, Name, Swap};
 use host_system::Error;
 use import::{Plan, PlannedSchema};
 use wire::Note;
 use wire::database::import::ObjectKind;
 
-use self::replaced::Replaced;
+use self::record::Record;
+use self::replaced::ReplacedSchema;
 use self::tasks::Task;
-use crate::staging::contents::Contents;
-use crate::staging::execute::{qualified, rename_tables, with_settings, without_key_checks};
+use crate::staging::contents::{Contents, schemas_with_prefix};
+use crate::staging::execute::without_key_checks;
 use crate::staging::state::State;
-use crate::staging::{self, Staging, hidden_name, rewrite};
+use crate::staging::{self, Staging, rewrite};
 
-/// How long the first change waits for transactions that use the replaced tables. The source's writes are stopped meanwhile.
-const LOCK_WAIT_SECONDS: &str = "10";
+/// How long the swap waits for transactions that use the replaced tables. The source's writes are stopped meanwhile.
+const LOCK_WAIT_SECONDS: u32 = 10;
 
-/// Returns remarks for the operator. After the first live change, a rejected object or grant is one of them and no error.
+/// Returns remarks for the operator. After the swap, a rejected object or grant is one of them and no error.
 pub fn publish(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -> Result<Vec<Note>, Error> {
     let notes = without_key_checks(session, |session| {
         if !has_begun(session, staging)? {
-            begin(session, staging, plan, replace)?;
+            Record::discard(session, staging.id())?;
+            if let Err(error) = begin(session, staging, plan, replace) {
+                // The import continues to follow its source. After a lost connection, the next attempt cleans up.
+                if let Err(error) = Record::discard(session, staging.id()) {
+                    tracing::warn!(%error, "cannot undo the preparation of the publication");
+                }
+                return Err(error);
+            }
         }
         complete(session, staging, plan)
     })?;
@@ -40,20 +44,22 @@ pub fn publish(session: &mut Session, staging: &Staging, plan: &Plan, replace: b
     Ok(notes)
 }
 
-/// Until it has, nothing live has changed, and the import can be aborted.
+/// Until it has, no live table has changed, and the import can be aborted.
 pub fn has_begun(session: &mut Session, staging: &Staging) -> Result<bool, Error> {
     Ok(State::published(staging.id()).exists(session)?)
 }
 
-/// Checks everything that can refuse the publication, and then takes the replaced tables out of service.
+/// Checks everything that can refuse the publication, and then swaps the tables.
 fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -> Result<(), Error> {
     if let Some(table) = staging.missing(session, plan)?.first() {
         return Err(Error::Noted(Note::new("import-publish-not-staged").with("table", table)));
     }
     staging.raise_counters(session, plan)?;
-    let mut occupied = Vec::new();
+    let (mut record, mut occupied) = (Record::default(), Vec::new());
+    let present = schemas_with_prefix(session, "")?;
     for schema in &plan.schemas {
         let contents = Contents::of(session, &schema.name)?;
+        record.created.extend((!present.contains(&contents.fold(&schema.name))).then(|| schema.name.clone()));
         if contents.is_empty() {
             continue;
         }
@@ -62,31 +68,54 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
         }
         occupied.push((schema, contents));
     }
-    let mut moves = replaced::prepare(session, staging.id(), &occupied)?;
-    moves.push((State::staged(staging.id()).name(), State::published(staging.id()).name()));
-    match with_settings(session, &[("lock_wait_timeout", LOCK_WAIT_SECONDS)], |session| rename_tables(session, &moves))
-    {
-        Err(Trouble::Refused(reason)) if reason.starts_with("1205 ") => {
+    record.incoming_keys = replaced::incoming_keys(session, &occupied)?;
+    let mut outgoing = Vec::new();
+    for (schema, contents) in &occupied {
+        let kept = ReplacedSchema::save(session, staging.id(), &schema.name, contents)?;
+        outgoing.extend(contents.tables.iter().map(|table| moved(&kept.name, &kept.kept_in, table)));
+        record.schemas.push(kept);
+    }
+    let incoming = plan.tables().map(|(id, _)| moved(&id.schema, &staging.name_of(&id.schema), &id.table)).collect();
+    let swap = Swap::plan(session, incoming, outgoing, plan.schemas.iter().flat_map(incomplete_tables))?;
+    record.swap = Some(swap.clone());
+    let state = State::staged(staging.id());
+    record.store(session, &state)?;
+
+    for schema in plan.schemas.iter().filter(|schema| record.created.contains(&schema.name)) {
+        staging::set_defaults(session, &schema.name, schema)?;
+    }
+    swap.prepare(session)?;
+    match swap.commit(session, (state.name(), State::published(staging.id()).name()), LOCK_WAIT_SECONDS) {
+        Err(trouble) if trouble.is_lock_conflict() => {
             Err(Error::Noted(Note::new("import-publish-locked").with("seconds", LOCK_WAIT_SECONDS)))
         }
-        renamed => Ok(renamed?),
+        committed => Ok(committed?),
     }
 }
 
+fn moved(schema: &str, aside: &str, table: &str) -> Move {
+    Move { live: Name::new(schema, table), aside: Name::new(aside, table) }
+}
+
+/// The tables that get triggers or sequence defaults.
+fn incomplete_tables(schema: &PlannedSchema) -> impl Iterator<Item = Name> {
+    let with_triggers = schema.objects.iter().filter_map(|object| rewrite::trigger_table(schema, object));
+    let with_defaults =
+        schema.tables.iter().filter(|table| !rewrite::split_sequence_defaults(&table.create).1.is_empty());
+    with_triggers.chain(with_defaults).map(|table| Name::new(&schema.name, &table.name))
+}
+
 fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec<Note>, Error> {
-    let replaced = Replaced::finish(session, staging.id())?;
+    let state = State::published(staging.id());
+    let mut record =
+        Record::read(session, &state)?.ok_or_else(|| Error::Damaged(format!("{} is empty", state.name())))?;
+    record.clear(session, staging, plan)?;
     let mut work = Work::default();
     for account in &plan.accounts {
-        for statement in &account.statements {
-            // A grant on a table needs its final name.
-            let is_creation = statement.expose().starts_with("CREATE ");
-            let tasks = if is_creation { &mut work.before_reveal } else { &mut work.after_reveal };
-            tasks.push(Task::Account { account, statement });
-        }
+        work.for_writes.extend(account.statements.iter().map(|statement| Task::Account { account, statement }));
     }
     for schema in &plan.schemas {
         staging::set_defaults(session, &schema.name, schema)?;
-        let staged = Contents::tables_of(session, &staging.name_of(&schema.name))?;
         let mut live = Contents::of(session, &schema.name)?;
         // Created by an earlier writer, which may have died before it recorded whether they are enabled.
         for event in std::mem::take(&mut live.replicated_events) {
@@ -95,15 +124,13 @@ fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec
                 live.objects.retain(|object| *object != event);
             }
         }
-        work.add_schema(schema, &staging.name_of(&schema.name), &staged, &live);
+        work.add_schema(schema, &live);
     }
-    work.after_reveal.extend(replaced.incoming_keys.iter().map(Task::ForeignKey));
+    work.for_writes.extend(record.incoming_keys.iter().map(Task::ForeignKey));
 
-    let mut notes = replaced.notes();
-    rename_tables(session, &work.hide)?;
-    notes.extend(tasks::run(session, work.before_reveal)?);
-    rename_tables(session, &work.reveal)?;
-    notes.extend(tasks::run(session, work.after_reveal)?);
+    let mut notes: Vec<_> = record.schemas.iter().map(ReplacedSchema::note).collect();
+    notes.extend(tasks::run(session, work.for_writes)?);
+    record.swap.iter().try_for_each(|swap| swap.release(session))?;
     notes.extend(tasks::run(session, work.events)?);
     remember_events(session)?;
     Ok(notes)
@@ -112,47 +139,21 @@ fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec
 /// What remains to be done, in order.
 #[derive(Default)]
 struct Work<'p> {
-    hide: Vec<(String, String)>,
-    before_reveal: Vec<Task<'p>>,
-    reveal: Vec<(String, String)>,
-    after_reveal: Vec<Task<'p>>,
+    /// A trigger needs its definer's grants, and may use any routine or view.
+    for_writes: Vec<Task<'p>>,
     /// Last, because they begin to act.
     events: Vec<Task<'p>>,
 }
 
 impl<'p> Work<'p> {
-    fn add_schema(&mut self, schema: &'p PlannedSchema, staging_schema: &str, staged: &Contents, live: &Contents) {
-        let triggers = schema.objects.iter().filter_map(|object| rewrite::trigger_table(schema, object));
-        let with_triggers: BTreeSet<_> = triggers.map(|table| &table.name).collect();
-        let mut hidden = BTreeSet::new();
+    fn add_schema(&mut self, schema: &'p PlannedSchema, live: &Contents) {
         for table in &schema.tables {
-            let (_, defaults) = rewrite::split_sequence_defaults(&table.create);
-            let (from, to) = (qualified(staging_schema, &table.name), qualified(&schema.name, &table.name));
-            let stopover = qualified(&schema.name, &hidden_name(&table.name));
-            if staged.has_table(&table.name) {
-                if defaults.is_empty() && !with_triggers.contains(&table.name) {
-                    // A default can be set only once its sequence has the final name.
-                    let moves = if rewrite::is_sequence(&table.create) { &mut self.hide } else { &mut self.reveal };
-                    moves.push((from, to));
-                    continue;
-                }
-                self.hide.push((from, stopover.clone()));
-            } else if !live.has_table(&hidden_name(&table.name)) {
-                continue;
-            }
-            hidden.insert(&table.name);
-            self.reveal.push((stopover, to));
             let task = |default| Task::SequenceDefault { schema: &schema.name, table: &table.name, default };
-            self.before_reveal.extend(defaults.into_iter().map(task));
+            self.for_writes.extend(rewrite::split_sequence_defaults(&table.create).1.into_iter().map(task));
         }
         for object in schema.objects.iter().filter(|object| !live.has_object(object)) {
-            let table = rewrite::trigger_table(schema, object)
-                .map(|table| if hidden.contains(&table.name) { hidden_name(&table.name) } else { table.name.clone() });
-            let tasks = match object.kind {
-                ObjectKind::Function | ObjectKind::Procedure | ObjectKind::Trigger => &mut self.before_reveal,
-                ObjectKind::View => &mut self.after_reveal,
-                ObjectKind::Event => &mut self.events,
-            };
+            let table = rewrite::trigger_table(schema, object).map(|table| table.name.as_str());
+            let tasks = if object.kind == ObjectKind::Event { &mut self.events } else { &mut self.for_writes };
             tasks.push(Task::Object { schema: &schema.name, object, table });
         }
     }

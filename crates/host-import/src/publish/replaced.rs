@@ -1,79 +1,43 @@
 //! Sets aside what `--replace` replaces. The tables of each schema move to a schema of their own, in which one more table
 //! holds the definitions of the views, routines, triggers and events. Only the operator ever drops that schema.
 
-use std::collections::BTreeSet;
-
 use host_database::mariadb::keys::Key;
 use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::swap::digest;
 use host_system::Error;
 use import::PlannedSchema;
 use serde::{Deserialize, Serialize};
 use wire::Note;
 
 use crate::staging::contents::{Contents, StoredObject, schemas_with_prefix};
-use crate::staging::digest;
-use crate::staging::execute::{qualified, rejection, rename_tables};
-use crate::staging::state::State;
+use crate::staging::execute::{qualified, rejection};
 
 const DEFINITIONS: &str = "quorate_definitions";
-const STATE_KEY: &str = "replaced";
 const MAX_NAME: usize = 64;
-
-/// Recorded before the first live change, because afterwards old and new contents cannot be told apart.
-#[derive(Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub(super) struct Replaced {
-    schemas: Vec<ReplacedSchema>,
-    /// Foreign keys of tables that stay, into tables that are replaced.
-    pub incoming_keys: Vec<Key>,
-    /// Nothing old is left in the destinations.
-    is_finished: bool,
-}
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct ReplacedSchema {
-    name: String,
-    kept_in: String,
-    objects: Vec<StoredObject>,
+pub(super) struct ReplacedSchema {
+    pub name: String,
+    pub kept_in: String,
+    pub objects: Vec<StoredObject>,
 }
 
 impl ReplacedSchema {
-    fn tables_with_triggers(&self) -> BTreeSet<&String> {
-        self.objects.iter().filter_map(|object| object.table.as_ref()).collect()
-    }
-}
-
-/// Saves the definitions without changing anything live, and returns the renames that take the old tables out of service.
-pub(super) fn prepare(
-    session: &mut Session,
-    id: &str,
-    occupied: &[(&PlannedSchema, Contents)],
-) -> Result<Vec<(String, String)>, Error> {
-    discard_preparation(session, id)?;
-    let mut replaced = Replaced { incoming_keys: incoming_keys(session, occupied)?, ..Replaced::default() };
-    let mut moves = Vec::new();
-    for (planned, contents) in occupied {
-        let name = &planned.name;
-        let schema =
-            ReplacedSchema { name: name.clone(), kept_in: kept_name(id, name), objects: contents.objects.clone() };
+    /// Creates the schema for the old tables, and saves the definitions in it.
+    pub fn save(session: &mut Session, id: &str, name: &str, contents: &Contents) -> Result<Self, Error> {
+        let schema = Self { name: name.to_owned(), kept_in: kept_name(id, name), objects: contents.objects.clone() };
         save_definitions(session, &schema)?;
-        // Dropping their triggers first would let clients write without them, and could not be undone after a crash.
-        let with_triggers = schema.tables_with_triggers();
-        moves.extend(contents.tables.iter().map(|table| {
-            let is_hidden = with_triggers.contains(table);
-            let to = if is_hidden { qualified(name, &hidden_name(table)) } else { qualified(&schema.kept_in, table) };
-            (qualified(name, table), to)
-        }));
-        replaced.schemas.push(schema);
+        Ok(schema)
     }
-    replaced.is_finished = occupied.is_empty();
-    replaced.store(session, &State::staged(id))?;
-    Ok(moves)
+
+    pub fn note(&self) -> Note {
+        Note::new("import-publish-kept").with("schema", &self.name).with("kept", &self.kept_in)
+    }
 }
 
-/// Undoes [`prepare`] for a publication that has not begun.
-pub(crate) fn discard_preparation(session: &mut Session, id: &str) -> Result<(), Error> {
+/// Undoes [`ReplacedSchema::save`] for a publication that has not begun.
+pub(super) fn discard(session: &mut Session, id: &str) -> Result<(), Error> {
     for schema in schemas_with_prefix(session, &kept_prefix(id))? {
         if Contents::tables_of(session, &schema)?.tables.iter().all(|table| table == DEFINITIONS) {
             session.change(&format!("DROP DATABASE {}", quote(&schema)))?;
@@ -82,49 +46,8 @@ pub(crate) fn discard_preparation(session: &mut Session, id: &str) -> Result<(),
     Ok(())
 }
 
-impl Replaced {
-    /// Removes the rest of the old contents from the destinations, once the publication has begun.
-    pub fn finish(session: &mut Session, id: &str) -> Result<Self, Error> {
-        let state = State::published(id);
-        let stored = state.read(session)?.remove(STATE_KEY).unwrap_or_default();
-        let mut replaced: Self = serde_json::from_str(&stored)
-            .map_err(|error| Error::Damaged(format!("{} is damaged: {error}", state.name())))?;
-        if replaced.is_finished {
-            return Ok(replaced);
-        }
-        let mut moves = Vec::new();
-        for schema in &replaced.schemas {
-            schema.objects.iter().try_for_each(|object| object.drop_from(session, &schema.name))?;
-            let live = Contents::tables_of(session, &schema.name)?;
-            for table in schema.tables_with_triggers().into_iter().filter(|table| live.has_table(&hidden_name(table))) {
-                moves.push((qualified(&schema.name, &hidden_name(table)), qualified(&schema.kept_in, table)));
-            }
-        }
-        rename_tables(session, &moves)?;
-        // A kept row must not stop clients from deleting the live row that it refers to.
-        let kept: Vec<_> = replaced.schemas.iter().map(|schema| literal(&schema.kept_in)).collect();
-        let outgoing = format!("k.table_schema IN ({0}) AND k.referenced_table_schema NOT IN ({0})", kept.join(", "));
-        Key::read(session, &outgoing)?.iter().try_for_each(|key| key.drop_from(session))?;
-        replaced.is_finished = true;
-        replaced.store(session, &state)?;
-        Ok(replaced)
-    }
-
-    pub fn notes(&self) -> Vec<Note> {
-        let note = |schema: &ReplacedSchema| {
-            Note::new("import-publish-kept").with("schema", &schema.name).with("kept", &schema.kept_in)
-        };
-        self.schemas.iter().map(note).collect()
-    }
-
-    fn store(&self, session: &mut Session, state: &State) -> Result<(), Error> {
-        let text = serde_json::to_string(self).map_err(|error| Error::Damaged(error.to_string()))?;
-        Ok(state.write(session, [(STATE_KEY.to_owned(), text)])?)
-    }
-}
-
 /// Fails if one of the keys would be left without its table.
-fn incoming_keys(session: &mut Session, occupied: &[(&PlannedSchema, Contents)]) -> Result<Vec<Key>, Error> {
+pub(super) fn incoming_keys(session: &mut Session, occupied: &[(&PlannedSchema, Contents)]) -> Result<Vec<Key>, Error> {
     if occupied.is_empty() {
         return Ok(vec![]);
     }
@@ -178,7 +101,7 @@ fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Res
     let statement = shown
         .get(&format!("create {}", object.kind.to_ascii_lowercase()))
         .or_else(|| shown.get("sql original statement"))
-        .ok_or_else(|| Trouble::Refused("the definition is not valid UTF-8".to_owned()))?;
+        .ok_or_else(|| Trouble::unexpected("the definition is not valid UTF-8"))?;
     let settings = ["sql_mode", "time_zone", "collation_connection"]
         .map(|name| shown.get(name).map_or_else(|| "NULL".to_owned(), |value| literal(value)));
     Ok(format!("{}, {}, {}, {}", literal(&object.kind), literal(&object.name), literal(statement), settings.join(", ")))
@@ -195,13 +118,10 @@ fn kept_name(id: &str, schema: &str) -> String {
     if is_plain && prefix.len() + schema.len() <= MAX_NAME { prefix + schema } else { prefix + &digest(schema) }
 }
 
-/// The name that an old table has while its triggers are dropped.
-fn hidden_name(table: &str) -> String {
-    format!("quorate_old_{}", digest(table))
-}
-
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
 
     #[test]

@@ -8,8 +8,7 @@ use secret::Secret;
 use wire::Note;
 use wire::database::import::Object;
 
-use crate::staging::execute::{create_object, qualified, rejection, run_until_stable, with_settings};
-use crate::staging::hidden_name;
+use crate::staging::execute::{create_object, qualified, rejection, run_until_stable};
 use crate::staging::rewrite::{self, SequenceDefault};
 
 pub(super) enum Task<'p> {
@@ -20,10 +19,9 @@ pub(super) enum Task<'p> {
     Object {
         schema: &'p str,
         object: &'p Object,
-        /// The current name of a trigger's table.
-        table: Option<String>,
+        /// The table of a trigger.
+        table: Option<&'p str>,
     },
-    /// For a table that still has its hidden name.
     SequenceDefault {
         schema: &'p str,
         table: &'p str,
@@ -43,16 +41,15 @@ impl Task<'_> {
     fn attempt(&self, session: &mut Session) -> Result<(), Trouble> {
         match self {
             // In any other mode, a grant to an account that could not be created would create it without a password.
-            Self::Account { statement, .. } => {
-                with_settings(session, &[("sql_mode", "'NO_AUTO_CREATE_USER'")], |session| {
+            Self::Account { statement, .. } => session
+                .with_settings(&[("sql_mode", "'NO_AUTO_CREATE_USER'")], |session| {
                     session.change(statement.expose()).map(drop)
-                })
-            }
+                }),
             Self::Object { schema, object, table } => {
-                create_object(session, schema, object, rewrite::in_default_schema(object, table.as_deref()).as_deref())
+                create_object(session, schema, object, rewrite::in_default_schema(object, *table).as_deref())
             }
             Self::SequenceDefault { schema, table, default: SequenceDefault { column, expression } } => {
-                let (table, column) = (qualified(schema, &hidden_name(table)), quote(column));
+                let (table, column) = (qualified(schema, table), quote(column));
                 session.change(&format!("USE {}", quote(schema)))?;
                 session
                     .change(&format!("ALTER TABLE {table} ALTER COLUMN {column} SET DEFAULT ({expression})"))

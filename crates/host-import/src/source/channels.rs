@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, Trouble, code};
 use wire::database::import::Position;
 
 /// A row of `SHOW REPLICA STATUS`, with the column names of MySQL 8.4.
@@ -13,7 +13,7 @@ impl Channel {
         let forms = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
         // Only a form that this server does not know is skipped. A missing privilege must not hide a channel.
         let mut answers = forms.iter().map(|form| session.named(form));
-        let answer = answers.find(|answer| !matches!(answer, Err(Trouble::Refused(why)) if why.starts_with("1064 ")));
+        let answer = answers.find(|answer| !matches!(answer, Err(Trouble::Refused(why)) if why.code == code::SYNTAX));
         Ok(answer.transpose()?.unwrap_or_default().into_iter().map(Self::new).collect())
     }
 

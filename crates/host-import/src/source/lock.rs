@@ -4,7 +4,7 @@ use std::sync::mpsc;
 use std::thread::{scope, sleep};
 use std::time::Duration;
 
-use host_database::mariadb::{Session, Trouble, quote};
+use host_database::mariadb::{Session, Trouble, code, quote};
 use host_system::Error;
 use wire::database::external::ExternalServer;
 use wire::database::import::Options;
@@ -15,8 +15,7 @@ use super::{error, open_short};
 const LOCK_WAIT: Duration = Duration::from_millis(600);
 /// If this host stalls or loses its connection, the source ends the session and so the lock.
 const TIMEOUTS: &str = "SET SESSION lock_wait_timeout = 1, wait_timeout = 1";
-/// A lock wait timeout, a deadlock, a killed statement and a killed connection.
-const CONTENTION: [&str; 4] = ["1205 ", "1213 ", "1317 ", "1927 "];
+const CONTENTION: [u16; 4] = [code::LOCK_WAIT_TIMEOUT, code::DEADLOCK, code::STATEMENT_KILLED, code::CONNECTION_KILLED];
 const SAMPLES: u32 = 50;
 const SAMPLE_PAUSE: Duration = Duration::from_millis(10);
 /// Without the statements that only wait for a timer or a named lock.
@@ -91,7 +90,7 @@ fn hold<T>(
     match locked {
         Some(Ok(_)) => {}
         None | Some(Err(Trouble::Silent(_) | Trouble::Missing(_))) => return Ok(Attempt::Blocked),
-        Some(Err(Trouble::Refused(why))) if CONTENTION.iter().any(|code| why.starts_with(code)) => {
+        Some(Err(Trouble::Refused(why))) if CONTENTION.contains(&why.code) => {
             return Ok(Attempt::Blocked);
         }
         Some(Err(trouble)) => return Ok(Attempt::Refused(trouble)),

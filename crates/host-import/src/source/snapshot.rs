@@ -105,7 +105,7 @@ fn snapshot_position(session: &mut Session) -> Result<Position, Error> {
     let file = value("binlog_snapshot_file").and_then(|path| path.rsplit('/').next()).filter(|file| !file.is_empty());
     let offset = value("binlog_snapshot_position").and_then(|offset| offset.parse().ok());
     let position = file.zip(offset).map(|(file, offset)| Position { file: file.to_owned(), offset });
-    position.ok_or_else(|| error(Trouble::Refused("the snapshot has no position in the binary log".to_owned())))
+    position.ok_or_else(|| error(Trouble::unexpected("the snapshot has no position in the binary log")))
 }
 
 fn begin_on_mysql(

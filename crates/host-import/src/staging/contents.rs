@@ -6,7 +6,7 @@ use host_database::mariadb::{Session, Trouble, literal};
 use serde::{Deserialize, Serialize};
 use wire::database::import::Object;
 
-use super::execute::{qualified, with_settings};
+use super::execute::qualified;
 use super::rewrite::keyword;
 
 /// A view or a stored program on the target.
@@ -32,7 +32,7 @@ impl StoredObject {
         work: impl FnOnce(&mut Session) -> Result<T, Trouble>,
     ) -> Result<T, Trouble> {
         if self.kind.starts_with("PACKAGE") {
-            with_settings(session, &[("sql_mode", "'ORACLE'")], work)
+            session.with_settings(&[("sql_mode", "'ORACLE'")], work)
         } else {
             work(session)
         }

@@ -1,43 +1,21 @@
 //! Runs the DDL of staging and publication.
 
+pub(crate) use host_database::mariadb::qualified;
 use host_database::mariadb::{Session, Trouble, literal, quote};
 use host_system::Error;
 use wire::database::import::{Object, ObjectKind};
 
 /// Errors that say nothing about the statement: a full disk (1021, 1114), no memory (1037, 1041), a shutdown or a kill
 /// (1053, 1317, 1927), a failed commit (1180), a lock conflict (1205, 1213) and a read-only server (1290).
-const TRANSIENT: [&str; 11] =
-    ["1021 ", "1037 ", "1041 ", "1053 ", "1114 ", "1180 ", "1205 ", "1213 ", "1290 ", "1317 ", "1927 "];
-
-pub(crate) fn qualified(schema: &str, name: &str) -> String {
-    format!("{}.{}", quote(schema), quote(name))
-}
+const TRANSIENT: [u16; 11] = [1021, 1037, 1041, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927];
 
 /// The server's reason for rejecting a statement, or the error if another attempt might succeed.
 pub(crate) fn rejection(trouble: Trouble) -> Result<String, Error> {
     match trouble {
         Trouble::Denied(reason) | Trouble::Missing(reason) => Ok(reason),
-        Trouble::Refused(reason) if !TRANSIENT.iter().any(|code| reason.starts_with(code)) => Ok(reason),
+        Trouble::Refused(reason) if !TRANSIENT.contains(&reason.code) => Ok(reason.to_string()),
         trouble => Err(trouble.into()),
     }
-}
-
-/// Sets session variables to SQL values for the duration of `work`. Nested calls must name other variables.
-pub(crate) fn with_settings<T, E: From<Trouble>>(
-    session: &mut Session,
-    settings: &[(&str, &str)],
-    work: impl FnOnce(&mut Session) -> Result<T, E>,
-) -> Result<T, E> {
-    let set = |assignment: fn(&str, &str) -> String| {
-        format!("SET {}", settings.iter().map(|(name, value)| assignment(name, value)).collect::<Vec<_>>().join(", "))
-    };
-    session.change(&set(|name, _| format!("@quorate_{name} = @@SESSION.{name}")))?;
-    session.change(&set(|name, value| format!("SESSION {name} = {value}")))?;
-    let result = work(session);
-    let restored = session.change(&set(|name, _| format!("SESSION {name} = @quorate_{name}")));
-    let value = result?;
-    restored?;
-    Ok(value)
 }
 
 /// Lets tables be created and dropped in any order, and keys be added without reading rows.
@@ -45,7 +23,7 @@ pub(crate) fn without_key_checks<T>(
     session: &mut Session,
     work: impl FnOnce(&mut Session) -> Result<T, Error>,
 ) -> Result<T, Error> {
-    with_settings(session, &[("foreign_key_checks", "0")], work)
+    session.with_settings(&[("foreign_key_checks", "0")], work)
 }
 
 /// Runs `statement`, a form of the object's definition, in `schema` and with the settings that the object keeps.
@@ -55,7 +33,7 @@ pub(crate) fn create_object(
     object: &Object,
     statement: Option<&str>,
 ) -> Result<(), Trouble> {
-    let statement = statement.ok_or_else(|| Trouble::Refused("unrecognized CREATE statement".to_owned()))?;
+    let statement = statement.ok_or_else(|| Trouble::unexpected("unrecognized CREATE statement"))?;
     let value = |setting: Option<&str>| setting.map_or_else(|| "DEFAULT".to_owned(), literal);
     let (sql_mode, time_zone) = (value(object.sql_mode.as_deref()), value(object.time_zone.as_deref()));
     let collation = object.collation_connection.as_deref().map(literal);
@@ -66,7 +44,7 @@ pub(crate) fn create_object(
         settings.push(("sql_mode", sql_mode.as_str()));
     }
     session.change(&format!("USE {}", quote(schema)))?;
-    with_settings(session, &settings, |session| session.change(statement).map(drop))
+    session.with_settings(&settings, |session| session.change(statement).map(drop))
 }
 
 /// Attempts the tasks in order, and the rejected ones again for as long as that helps, because they may depend on each other.
@@ -91,15 +69,6 @@ pub(crate) fn run_until_stable<T>(
     }
 }
 
-/// Renames tables by their qualified names, all or none.
-pub(crate) fn rename_tables(session: &mut Session, moves: &[(String, String)]) -> Result<(), Trouble> {
-    let moves: Vec<_> = moves.iter().map(|(from, to)| format!("{from} TO {to}")).collect();
-    if !moves.is_empty() {
-        session.change(&format!("RENAME TABLE {}", moves.join(", ")))?;
-    }
-    Ok(())
-}
-
 pub(crate) fn drop_tables<'t>(
     session: &mut Session,
     schema: &str,
@@ -119,11 +88,11 @@ mod tests {
     #[test]
     fn only_a_fault_of_the_statement_is_a_rejection() {
         for (trouble, is_rejection) in [
-            (Trouble::Refused("1064 syntax".into()), true),
+            (Trouble::refused(1064, "syntax"), true),
             (Trouble::Missing("no table".into()), true),
             (Trouble::Denied("the definer may not".into()), true),
-            (Trouble::Refused("1205 lock wait".into()), false),
-            (Trouble::Refused("1927 killed".into()), false),
+            (Trouble::refused(1205, "lock wait"), false),
+            (Trouble::refused(1927, "killed"), false),
             (Trouble::Silent("reset".into()), false),
             (Trouble::NotPrepared, false),
         ] {

@@ -2,7 +2,7 @@
 
 pub(crate) mod contents;
 pub(crate) mod execute;
-mod rehearse;
+pub(crate) mod rehearse;
 pub(crate) mod rewrite;
 pub(crate) mod state;
 mod timestamps;
@@ -10,11 +10,10 @@ mod timestamps;
 use std::collections::{BTreeMap, BTreeSet};
 
 use host_database::mariadb::{Session, literal, quote};
+use host_database::swap::digest;
 use host_system::Error;
-use host_system::store::hex;
 use import::lexer::rename_schemas;
 use import::{Plan, PlannedSchema, PlannedTable};
-use sha2::{Digest, Sha256};
 use wire::Note;
 use wire::database::import::{STAGING_PREFIX, TableId};
 
@@ -22,7 +21,7 @@ use self::contents::Contents;
 use self::execute::{qualified, rejection, without_key_checks};
 use self::state::State;
 use self::timestamps::Ambiguous;
-use crate::publish::replaced;
+use crate::publish::record::Record;
 
 #[derive(Clone, Debug)]
 pub struct Staging {
@@ -57,6 +56,7 @@ impl Staging {
         }
         state.create(session)?;
         without_key_checks(session, |session| {
+            Record::discard(session, &self.id)?;
             let missing = self.missing(session, plan)?;
             // Before the tables change, so that an interruption cannot leave a fingerprint on another definition.
             state.delete(session, missing.iter().map(fingerprint_key))?;
@@ -164,10 +164,15 @@ impl Staging {
 /// Drops an import's staging schemas. Data that its publication has replaced stays.
 pub fn remove(session: &mut Session, id: &str) -> Result<(), Error> {
     let schemas = contents::schemas_with_prefix(session, &prefix(id))?;
-    without_key_checks(session, |session| drop_schemas(session, &schemas))?;
     let state = State::staged(id);
-    if state.exists(session)? {
-        replaced::discard_preparation(session, id)?;
+    let is_unpublished = state.exists(session)?;
+    without_key_checks(session, |session| {
+        if is_unpublished {
+            Record::discard(session, id)?;
+        }
+        drop_schemas(session, &schemas)
+    })?;
+    if is_unpublished {
         state.remove(session)?;
     }
     Ok(())
@@ -195,14 +200,9 @@ pub(crate) fn set_defaults(session: &mut Session, name: &str, planned: &PlannedS
     Ok(())
 }
 
-/// The name that a table has while its triggers are created.
+/// The name of the empty copy on which a table's triggers are rehearsed.
 pub(crate) fn hidden_name(table: &str) -> String {
     format!("quorate_new_{}", digest(table))
-}
-
-/// Short and plain enough to be a part of any identifier.
-pub(crate) fn digest(text: &str) -> String {
-    hex(&Sha256::digest(text)[..8])
 }
 
 fn prefix(id: &str) -> String {

@@ -1,8 +1,8 @@
-//! Proves, long before the cutover, that the target accepts the views, routines, triggers and events.
+//! Proves, long before the cutover, that the target accepts the definitions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, Trouble, code};
 use host_system::Error;
 use import::lexer::{self, Kind};
 use import::{Plan, PlannedSchema};
@@ -11,28 +11,78 @@ use wire::database::import::{Object, ObjectKind};
 
 use super::contents::Contents;
 use super::execute::{create_object, drop_tables, qualified, rejection, run_until_stable};
-use super::{Staging, hidden_name, rewrite};
+use super::{Staging, hidden_name, rewrite, set_defaults};
 
 /// An unknown column, and a view or definer outside the import that is broken or missing.
-const DANGLING: [&str; 3] = ["1054 ", "1356 ", "1449 "];
-const UNKNOWN_FUNCTION: &str = "1305 ";
+const DANGLING: [u16; 3] = [code::UNKNOWN_COLUMN, 1356, 1449];
 
 /// The names of the tables, views and routines in each schema.
 type Names<'p> = BTreeMap<&'p str, BTreeSet<&'p str>>;
 
+type Placed<'p> = (&'p PlannedSchema, &'p Object);
+
+/// A definition that the server does not accept.
+pub(crate) struct Rejection {
+    pub kind: &'static str,
+    /// `SCHEMA.NAME`.
+    pub name: String,
+    pub cause: Cause,
+}
+
+pub(crate) enum Cause {
+    Invalid { code: Option<u16>, error: String },
+    /// A stored program needs a table that does not exist.
+    Missing(String),
+    /// See [`is_dangling_view`].
+    Dangling(String),
+    /// A complete message with its own remedy.
+    Explained(Note),
+}
+
 impl Staging {
+    /// Creates all definitions on an empty server as the staging does, and continues after a rejection.
+    pub(crate) fn try_definitions(&self, session: &mut Session, plan: &Plan) -> Result<Vec<Rejection>, Error> {
+        // A syntax error quotes lines of the statement.
+        let readable = |error: &str| {
+            let error = error.split_whitespace().collect::<Vec<_>>().join(" ");
+            self.schemas.iter().fold(error, |error, schema| error.replace(&self.name_of(schema), schema))
+        };
+        session.change("SET SESSION foreign_key_checks = 0")?;
+        for schema in &plan.schemas {
+            set_defaults(session, &self.name_of(&schema.name), schema)?;
+        }
+        let mut rejections = Vec::new();
+        for (id, table) in plan.tables() {
+            let Err(error) = self.create_table(session, &id, table) else { continue };
+            let note = error.note();
+            let cause = match (note.code.as_str(), note.args.get("error")) {
+                ("import-publish-table-rejected", Some(error)) => {
+                    let code = error.split_once(' ').and_then(|(code, _)| code.parse().ok());
+                    Cause::Invalid { code, error: readable(error) }
+                }
+                ("import-publish-ambiguous-time", _) => Cause::Explained(note),
+                _ => return Err(error),
+            };
+            rejections.push(Rejection { kind: "TABLE", name: id.to_string(), cause });
+        }
+        for ((schema, object), trouble) in self.try_objects(session, plan)? {
+            let error = readable(&rejection(trouble.clone())?);
+            let cause = match trouble {
+                _ if is_dangling_view(object, &trouble) => Cause::Dangling(error),
+                Trouble::Missing(_) => Cause::Missing(error),
+                _ => Cause::Invalid { code: trouble.code(), error },
+            };
+            let name = format!("{}.{}", schema.name, object.name);
+            rejections.push(Rejection { kind: rewrite::keyword(object.kind), name, cause });
+        }
+        Ok(rejections)
+    }
+
     /// Creates each object in the staging schemas, and drops it again. Triggers are created on empty copies of their tables,
     /// and events disabled, so that an interruption leaves nothing that could fire.
     pub fn rehearse(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
-        let mut objects: Vec<_> =
-            plan.schemas.iter().flat_map(|schema| schema.objects.iter().map(move |object| (schema, object))).collect();
-        objects.sort_by_key(|(_, object)| object.kind);
-        let names: Names<'_> = plan.schemas.iter().map(|schema| (schema.name.as_str(), names_in(schema))).collect();
-
         self.clear_rehearsal(session, plan)?;
-        let rejected = run_until_stable(session, objects, |session, (schema, object)| {
-            self.try_object(session, &names, schema, object)
-        });
+        let rejected = self.try_objects(session, plan);
         let cleared = self.clear_rehearsal(session, plan);
         let fatal = rejected?.into_iter().find(|((_, object), trouble)| !is_dangling_view(object, trouble));
         let Some(((schema, object), trouble)) = fatal else { return cleared };
@@ -40,6 +90,15 @@ impl Staging {
             .with("kind", rewrite::keyword(object.kind))
             .with("name", format!("{}.{}", schema.name, object.name));
         Err(Error::Noted(note.with("error", rejection(trouble)?.replace(&self.name_of(&schema.name), &schema.name))))
+    }
+
+    /// Returns the rejected ones.
+    fn try_objects<'p>(&self, session: &mut Session, plan: &'p Plan) -> Result<Vec<(Placed<'p>, Trouble)>, Error> {
+        let mut objects: Vec<_> =
+            plan.schemas.iter().flat_map(|schema| schema.objects.iter().map(move |object| (schema, object))).collect();
+        objects.sort_by_key(|(_, object)| object.kind);
+        let names: Names<'_> = plan.schemas.iter().map(|schema| (schema.name.as_str(), names_in(schema))).collect();
+        run_until_stable(session, objects, |session, (schema, object)| self.try_object(session, &names, schema, object))
     }
 
     fn try_object(
@@ -97,8 +156,8 @@ fn is_dangling_view(object: &Object, trouble: &Trouble) -> bool {
     object.kind == ObjectKind::View
         && match trouble {
             Trouble::Missing(_) | Trouble::Denied(_) => true,
-            Trouble::Refused(reason) if reason.starts_with(UNKNOWN_FUNCTION) => names_stored_function(reason),
-            Trouble::Refused(reason) => DANGLING.iter().any(|code| reason.starts_with(code)),
+            Trouble::Refused(reason) if reason.code == code::UNKNOWN_ROUTINE => names_stored_function(&reason.message),
+            Trouble::Refused(reason) => DANGLING.contains(&reason.code),
             _ => false,
         }
 }
@@ -109,14 +168,14 @@ mod tests {
 
     #[test]
     fn a_broken_view_is_tolerated_and_an_incompatible_one_is_not() {
-        let refused = |reason: &str| Trouble::Refused(reason.to_owned());
+        let refused = |code, message: &str| Trouble::refused(code, message);
         for (kind, trouble, is_tolerated) in [
             (ObjectKind::View, Trouble::Missing("Table 'other.t' doesn't exist".into()), true),
-            (ObjectKind::View, refused("1054 Unknown column 'a'"), true),
-            (ObjectKind::View, refused("1305 FUNCTION shop.gone does not exist"), true),
-            (ObjectKind::View, refused("1305 FUNCTION shop.regexp_like does not exist"), false),
-            (ObjectKind::View, refused("1064 You have an error in your SQL syntax"), false),
-            (ObjectKind::Trigger, refused("1054 Unknown column 'a'"), false),
+            (ObjectKind::View, refused(1054, "Unknown column 'a'"), true),
+            (ObjectKind::View, refused(1305, "FUNCTION shop.gone does not exist"), true),
+            (ObjectKind::View, refused(1305, "FUNCTION shop.regexp_like does not exist"), false),
+            (ObjectKind::View, refused(1064, "You have an error in your SQL syntax"), false),
+            (ObjectKind::Trigger, refused(1054, "Unknown column 'a'"), false),
         ] {
             let create = "CREATE VIEW `v` AS select `gone`(1), regexp_like(`a`,'b') AS `regexp_like`".to_owned();
             let object =

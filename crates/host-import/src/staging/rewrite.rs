@@ -26,10 +26,6 @@ pub(crate) fn keyword(kind: ObjectKind) -> &'static str {
     }
 }
 
-pub(crate) fn is_sequence(create: &str) -> bool {
-    tokens(create).find(|token| token.is("TABLE") || token.is("SEQUENCE")).is_some_and(|token| token.is("SEQUENCE"))
-}
-
 /// Separates the defaults that use a sequence: the server stores the sequence's schema, and `RENAME` does not update it.
 pub(crate) fn split_sequence_defaults(create: &str) -> (String, Vec<SequenceDefault>) {
     let code = code(create);
@@ -260,7 +256,6 @@ mod tests {
         assert_eq!(create, rest);
         let defaults: Vec<_> = defaults.iter().map(|it| (it.column.as_str(), it.expression.as_str())).collect();
         assert_eq!(defaults, [("a", "nextval(`s`.`q`)"), ("b", "(nextval(q) + 1)")]);
-        assert!(is_sequence("CREATE SEQUENCE `q`") && !is_sequence("CREATE TABLE sequence (a int)"));
     }
 
     #[test]

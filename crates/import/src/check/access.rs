@@ -1,10 +1,10 @@
 //! Checks that the import's account sees everything. A server hides objects from other accounts without an error.
 
 use wire::database::import::{Options, SourceServer};
+use wire::sql::quoted_string;
 
 use super::context::release;
 use super::grants::{Grants, schema_pattern};
-use super::statement::literal;
 
 const READING: [&str; 4] = ["SELECT", "SHOW VIEW", "TRIGGER", "EVENT"];
 
@@ -28,7 +28,7 @@ pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &O
         missing.push(grant(server, &["SHOW DATABASES"], "*.*"));
     }
     // Before MySQL 8, routine bodies are in the schema `mysql`, like the accounts.
-    let has_dictionary = release(&server.version).0 == 8;
+    let has_dictionary = matches!(release(&server.version), (8 | 9, _));
     if has_dictionary && !reads_all && !grants.has_global("SHOW_ROUTINE") {
         missing.push(grant(server, &["SHOW_ROUTINE"], "*.*"));
     }
@@ -40,5 +40,5 @@ pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &O
 
 pub(super) fn grant(server: &SourceServer, privileges: &[&str], on: &str) -> String {
     let (user, host) = server.account.rsplit_once('@').unwrap_or((&server.account, "%"));
-    format!("GRANT {} ON {on} TO {}@{};", privileges.join(", "), literal(user), literal(host))
+    format!("GRANT {} ON {on} TO {}@{};", privileges.join(", "), quoted_string(user), quoted_string(host))
 }

@@ -1,8 +1,10 @@
 //! Recovers the literals that `SHOW CREATE TABLE` cannot print. Servers replace emoji and binary bytes in default values and
 //! in `ENUM` and `SET` members with `?`, and a table with such members could not hold its rows.
 
+use wire::sql::quoted_string;
+
 use super::columns::suspect_literals;
-use super::statement::{Statement, literal};
+use super::statement::Statement;
 use crate::lexer::{Kind, quote};
 
 /// `table` is the quoted name. `query` returns the only value of a query on the source, if it has one. A literal that no
@@ -32,7 +34,7 @@ pub fn restore_literals<E>(
             } else {
                 let position = (index - element.start - 3) / 2;
                 let is_set = statement.is(element.start + 1, "set");
-                query(&member_query(table, &column, position, is_set))?.as_deref().map(literal)
+                query(&member_query(table, &column, position, is_set))?.as_deref().map(quoted_string)
             };
             if let (Some(token), Some(restored)) = (statement.token(index), restored) {
                 result.extend([&create[copied..token.start], &restored]);

@@ -122,8 +122,3 @@ impl<'s> Statement<'s> {
         pieces.collect::<String>().trim().to_owned()
     }
 }
-
-/// A string literal for a session that interprets backslashes.
-pub(super) fn literal(text: &str) -> String {
-    format!("'{}'", text.replace('\\', "\\\\").replace('\'', "''"))
-}

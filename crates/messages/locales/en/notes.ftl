@@ -244,7 +244,7 @@ note-db-declined = the operation was not confirmed
 note-db-order-not-done = the request was accepted but has not completed after { $seconds } s; { $host } may still be retrying. Check `quorate db status`
 note-db-order-lags = { $host } is still { $lag } s behind after { $seconds } s, so { $primary } remains the primary. Check { $host } for long transactions or locks (`SHOW PROCESSLIST`), and retry when `quorate db status` shows no lag
 note-db-not-replicated = this command requires a database with primary/replica replication (`database: replication`). For the state of this database, run `quorate status`
-note-db-verify-no-copies = this command requires a database with several copies (`database: galera` or `database: replication`)
+note-db-verify-no-copies = this command requires a database that Quorate deploys (`single`, `galera` or `replication`)
 
 note-restore-declined = loading into the live database requires confirmation: answer yes, or pass --yes
 note-block-without-end = cannot update { $path }: the end marker of Quorate's block is missing. Restore `{ $line }` above any lines of your own

@@ -11,9 +11,9 @@ restore-dangling = { $rows } rows of { $table } refer to missing rows in { $refe
 
 plan-differs = { $key } differs from the cluster file and keeps the application's settings: { $differences }. To change it, set the character set explicitly in the file
 
-note-restore-cut-off = lost the connection to { $host } during the restore. { $what } has all of either its previous or its restored rows, but triggers, views, routines or foreign keys may be missing. Check the database with `quorate status`, then rerun this command to complete or restart the restore. If the backups are on { $host }, bring it online first
+note-restore-cut-off = lost the connection to { $host } during the restore. { $what } has all of either its previous or its restored rows, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Check the database with `quorate status`, then rerun this command to complete or restart the restore. If the backups are on { $host }, bring it online first
 note-restore-trial-cut-off = lost the connection to { $host } during the restore. The live database was not changed. Rerun this command
-note-restore-half-changed = the restore of { $what } was interrupted while replacing its tables: all rows are present, but triggers, views, routines or foreign keys may be missing. Rerun the same `quorate db restore` to complete or roll back the restore
+note-restore-half-changed = the restore of { $what } was interrupted while replacing its tables: all rows are present, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Rerun the same `quorate db restore` to complete or roll back the restore
 note-restore-left-loading = The restore of { $what } was interrupted before it changed the live database. The partial data uses disk space until the next `quorate db restore` that loads data.
 note-restore-left-empty = An interrupted restore left empty staging schemas: { $what }. The next `quorate db restore` that loads data drops them.
 note-restore-under-way = { $what } is being restored. Wait for it to finish; another `quorate db restore` would start over.
@@ -55,7 +55,10 @@ note-search-bad-name = invalid name '{ $value }': the name of a schema or a tabl
 restore-recomputed = stored generated columns were computed again in this database's time zone, and now differ from the backup: { $tables }
 note-restore-rows-rejected = cannot copy { $table }: the database returned the error { $error }. Fix the cause, and run the command again
 note-restore-rows-differ = the copy of { $table } differs from the backup (columns or indexes: { $names }). Restore the other tables with --table, and report this fault
+note-restore-rows-incomplete = the copy of { $table } has other columns or another number of rows than the backup. Restore the other tables with --table, and report this fault
+note-restore-trigger-name-taken = cannot restore the trigger { $trigger }: the live table { $table } has a trigger with that name. Rename that trigger, or restore that table too
 note-restore-rows-transaction-history = cannot copy { $table }, because its history refers to transaction IDs. Restore the other tables with --table
+note-db-verify-inspected = a single server has no copies to compare. Tables checked for time zone damage: { $count }
 note-db-verify-index-zone = indexes of { $table } were built in another time zone, so queries miss rows: { $names }. Rebuild the table on the writer. This blocks its writes, and with Galera all writes, until it ends: ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-stored-zone = stored generated columns of { $table } were computed in another time zone for some rows: { $names }. Unless your clients use that zone, rebuild the table on the writer. This blocks its writes, and with Galera all writes, until it ends: ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-zone-too-large = cannot check the generated columns of { $table } within 30 s. If an earlier release restored or imported it, rebuild the table on the writer. This blocks its writes, and with Galera all writes, until it ends: ALTER TABLE { $table } FORCE, ALGORITHM=COPY

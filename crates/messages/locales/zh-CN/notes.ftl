@@ -244,7 +244,7 @@ note-db-declined = 操作未得到确认
 note-db-order-not-done = 命令已被接受，但 { $seconds } 秒后仍未完成；{ $host } 仍在尝试或已放弃：请查看 `quorate db status`
 note-db-order-lags = { $seconds } 秒后 { $host } 仍落后 { $lag } 秒，因此 { $primary } 继续担任主库。请在 { $host } 上检查长事务或锁（`SHOW PROCESSLIST`），待 `quorate db status` 不再显示延迟后重新运行此命令
 note-db-not-replicated = 此命令仅适用于主从复制模式（`database: replication`）：请用 `quorate status` 查看
-note-db-verify-no-copies = 此命令仅适用于有多个副本的数据库（`database: galera` 或 `database: replication`）
+note-db-verify-no-copies = 此命令仅适用于由 Quorate 部署的数据库（`single`、`galera` 或 `replication`）
 
 note-restore-declined = 导入线上数据库需要确认，或加 --yes
 note-block-without-end = { $path } 中 Quorate 的区块缺少结束行，因此没有改动该文件：请把 `{ $line }` 放回去，位置在您自己添加的行之前

@@ -11,9 +11,9 @@ restore-dangling = { $table } 中有 { $rows } 行引用了 { $refers } 中不�
 
 plan-differs = { $key } 与文件不同，保留应用的设置：{ $differences }。若要更改，请在文件中写明字符集
 
-note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 的数据行都在：要么是原来的，要么是恢复后的。但可能缺少触发器、视图、存储过程或外键。请重新运行此命令：它会完成这次恢复，或撤销后重新开始。如果备份就在 { $host } 上，须先等它恢复；数据库的状况请查看 `quorate status`
+note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 的数据行都在：要么是原来的，要么是恢复后的。但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新运行此命令：它会完成这次恢复，或撤销后重新开始。如果备份就在 { $host } 上，须先等它恢复；数据库的状况请查看 `quorate status`
 note-restore-trial-cut-off = 恢复结束之前与 { $host } 失去连接。线上数据库未受影响：请重新运行此命令
-note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中断：数据行都在，但触发器、视图、存储过程或外键可能缺失。请重新执行同一 `quorate db restore`：它会完成或撤销这次恢复
+note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中断：数据行都在，但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新执行同一 `quorate db restore`：它会完成或撤销这次恢复
 note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已导入的部分会占用空间，直到下一次导入数据的 `quorate db restore`。
 note-restore-left-empty = 被中断的恢复遗留了空的暂存库：{ $what }。下一次导入数据的 `quorate db restore` 会将其删除。
 note-restore-under-way = 正在恢复 { $what }。请等待完成；再次执行 `quorate db restore` 会重新开始。
@@ -55,7 +55,10 @@ note-search-bad-name = 名称 '{ $value }' 无效：库名和表名应为 1 到 
 restore-recomputed = 以下表的存储生成列已按本数据库的时区重新计算，与备份中的值不同：{ $tables }
 note-restore-rows-rejected = 无法复制 { $table }：数据库返回错误 { $error }。请排除原因后重新运行命令
 note-restore-rows-differ = { $table } 的副本与备份不一致（列或索引：{ $names }）。请用 --table 恢复其他表，并报告此问题
+note-restore-rows-incomplete = { $table } 的副本与备份的列或行数不一致。请用 --table 恢复其他表，并报告此问题
+note-restore-trigger-name-taken = 无法恢复触发器 { $trigger }：线上的表 { $table } 已有同名触发器。请重命名该触发器，或一并恢复该表
 note-restore-rows-transaction-history = 无法复制 { $table }：其历史版本引用了事务 ID。请用 --table 恢复其他表
+note-db-verify-inspected = 单机数据库没有可供比较的副本。已检查时区损坏的表：{ $count } 个
 note-db-verify-index-zone = { $table } 的索引是在其他时区下建立的，查询会漏掉行：{ $names }。请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-stored-zone = { $table } 中部分行的存储生成列是在其他时区下计算的：{ $names }。除非客户端使用该时区，否则请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-zone-too-large = 无法在 30 秒内检查完 { $table } 的生成列。如果该表由旧版本恢复或导入，请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY

@@ -1,4 +1,5 @@
-//! Compares the tables of every replica with the primary's, or of every Galera member with the majority's.
+//! Compares the tables of every replica with the primary's, or of every Galera member with the majority's. A single server
+//! is checked only for damage.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -28,6 +29,9 @@ pub enum Comparison {
         replicas: BTreeMap<HostName, Option<Verification>>,
     },
     Galera {
+        members: BTreeMap<HostName, Verification>,
+    },
+    Single {
         members: BTreeMap<HostName, Verification>,
     },
 }
@@ -66,6 +70,9 @@ impl Comparison {
             (Self::Galera { .. }, Some(result)) => {
                 describe(result, Note::new("galera-verify-identical"), Note::new(GALERA_ROWS_DIFFER))
             }
+            (Self::Single { .. }, Some(result)) => {
+                describe(result, Note::new("db-verify-inspected"), Note::new(ROWS_DIFFER).with("host", host))
+            }
         };
         let mut notes = Vec::new();
         for (host, result) in self.results() {
@@ -80,7 +87,9 @@ impl Comparison {
     fn results(&self) -> Vec<(&HostName, Option<&Verification>)> {
         match self {
             Self::Replication { replicas, .. } => replicas.iter().map(|(host, it)| (host, it.as_ref())).collect(),
-            Self::Galera { members } => members.iter().map(|(host, it)| (host, Some(it))).collect(),
+            Self::Galera { members } | Self::Single { members } => {
+                members.iter().map(|(host, it)| (host, Some(it))).collect()
+            }
         }
     }
 }
@@ -91,6 +100,7 @@ pub async fn verify(session: &Session, file: &ClusterFile) -> Result<Comparison,
     match cluster.database.as_ref().map(|database| &database.mode) {
         Some(DatabaseMode::Replication(_)) => verify_replicas(&cluster, &fleet).await,
         Some(DatabaseMode::Galera(_)) => Ok(Comparison::Galera { members: verify_members(&cluster, &fleet).await }),
+        Some(DatabaseMode::Single) => Ok(Comparison::Single { members: verify_members(&cluster, &fleet).await }),
         _ => Err(Failure::input(Note::new("db-verify-no-copies"))),
     }
 }

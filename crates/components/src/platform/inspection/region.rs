@@ -76,7 +76,7 @@ impl Tied {
     /// The region, with the statement as somebody would type it.
     pub fn note(&self, code: &str) -> Note {
         let (text, values) = self.parts();
-        let quoted = values.iter().map(|value| format!("'{}'", plain(value).replace('\\', r"\\").replace('\'', "''")));
+        let quoted = values.iter().map(|value| wire::sql::quoted_string(&plain(value)));
         let typed: String =
             text.split('?').zip(quoted.chain([";".to_owned()])).map(|(text, value)| text.to_owned() + &value).collect();
         Note::new(code).with("region", plain(&self.region)).with("to", &self.host).with("lines", typed)

@@ -6,6 +6,7 @@ mod files_backup;
 mod load;
 mod snapshots;
 mod total_loss;
+mod triggers;
 
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;

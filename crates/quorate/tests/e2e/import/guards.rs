@@ -84,6 +84,7 @@ impl Import {
         assert!(status.is_cutover_cancelled);
         assert_eq!((status.phase, status.error.map(|error| error.code).as_deref()), (Phase::Following, Some(code)));
         self.source.execute(["UPDATE shop.items SET price = price + 1 WHERE id = 1"]);
+        eventually("the status shows the lag again", LIMIT, || self.status().progress.lag_seconds.is_some());
     }
 
     #[track_caller]

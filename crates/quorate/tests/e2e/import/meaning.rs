@@ -16,6 +16,8 @@ use crate::support::sql_server::{Engine, MYSQL_8_0, SqlServer};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const BACKUP: &str = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
+const LOADED_IN_UTC: &str = "CREATE TABLE app.loaded (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)), \
+     KEY (day), kept DATE AS (DATE(at)) STORED); INSERT INTO app.loaded (id, at) VALUES (1, '2026-01-01 23:30:00')";
 
 fn start_server(engine: Engine, address: Ipv4Addr, zone: &Zone) -> SqlServer {
     let mut server = SqlServer::initialize(engine, address);
@@ -83,6 +85,18 @@ fn replicas_agree_with_the_source_after_imports_and_restores() {
     damage_is_found(&cluster, &[], "DO 0");
 }
 
+#[test]
+fn damage_is_found_on_a_single_server() {
+    let demo = Demo::with("e2e-meaning-single", include_str!("../../../../../examples/single.yaml"), 1);
+    demo.edit("    schemas:", &format!("    timeZone: {}\n    schemas:", SHANGHAI.name));
+    demo.apply().expect(0);
+    demo.sh("node1", &format!("mariadb -e \"CREATE DATABASE app; SET time_zone = '+00:00'; {LOADED_IN_UTC}\""));
+    let found = demo.run(&["db", "verify"]).expect(3).stdout;
+    assert!(found.says(msg!("note-db-verify-index-zone")), "{found}");
+    demo.sh("node1", "mariadb -e 'ALTER TABLE app.loaded FORCE, ALGORITHM=COPY'");
+    demo.run(&["db", "verify"]).expect(0);
+}
+
 fn deploy(demo: Demo, zone: &Zone) -> Demo {
     demo.add_backups("    schemas:", BACKUP);
     demo.edit("    schemas:", &format!("    timeZone: {}\n    schemas:", zone.name));
@@ -129,10 +143,7 @@ fn assert_everywhere(cluster: &Cluster, generator: &Generator, schema: &str, exp
 
 /// Writes a row in UTC, as earlier releases did. `db verify` names the damage, and its advice repairs it.
 fn damage_is_found(cluster: &Cluster, additional: &[&str], repair: &str) {
-    cluster.query(
-        "CREATE TABLE app.loaded (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)), KEY (day), \
-         kept DATE AS (DATE(at)) STORED); INSERT INTO app.loaded (id, at) VALUES (1, '2026-01-01 23:30:00')",
-    );
+    cluster.query(LOADED_IN_UTC);
     let found = cluster.run(&["verify"]).expect(3).stdout;
     for code in ["db-verify-index-zone", "db-verify-stored-zone"].iter().chain(additional) {
         assert!(found.contains(code), "{code}: {found}");

@@ -12,6 +12,7 @@ mod guards;
 mod link;
 mod locks;
 mod meaning;
+mod prediction;
 mod publication;
 mod rows;
 mod servers;

@@ -21,6 +21,9 @@ const ORDERS: &str = "CREATE TABLE `订单` (id INT PRIMARY KEY AUTO_INCREMENT, 
      FOREIGN KEY (customer) REFERENCES `crm`.`customers` (id)) CHARSET=utf8mb4";
 const ITEMS: &str = "CREATE TABLE items (id INT PRIMARY KEY DEFAULT nextval(`shop`.`ids`), parent INT, \
      CONSTRAINT fk FOREIGN KEY (parent) REFERENCES `订单` (id))";
+const ITEMS_ARE_COMPLETE: &str = "SELECT COUNT(*) FROM information_schema.columns c, information_schema.table_constraints k \
+     WHERE c.table_schema = 'shop' AND c.table_name = 'items' AND c.column_default LIKE 'nextval%' \
+     AND k.table_schema = 'shop' AND k.table_name = 'items' AND k.constraint_name = 'fk'";
 const OBJECTS: [(ObjectKind, &str, &str); 8] = [
     (ObjectKind::View, "outer", "VIEW `outer` AS select `shop`.`inner`.`n` AS `n` from `shop`.`inner`"),
     (ObjectKind::View, "inner", "VIEW `inner` AS select `shop`.`twice`(count(0)) AS `n` from `crm`.`customers`"),
@@ -173,19 +176,38 @@ fn every_step_can_be_interrupted_and_no_table_is_ever_without_its_triggers() {
     assert!(staging.reconcile(&mut root, &first).unwrap().is_empty());
 
     let mut interruptions = 0;
-    let triggers = "SELECT event_object_table FROM information_schema.triggers WHERE event_object_schema = 'shop'";
+    let triggers = "SELECT trigger_name FROM information_schema.triggers WHERE event_object_table = 'items'";
+    let mut rejections = 0;
     let check = || {
         interruptions += 1;
-        let tables = column(&mut root, "SHOW TABLES FROM shop");
-        if !has_begun(&mut root, &staging).unwrap() {
+        let has_begun = has_begun(&mut root, &staging).unwrap();
+        let mut tables = column(&mut root, "SHOW TABLES FROM shop");
+        tables.retain(|table| !table.starts_with("quorate_") && !["inner", "outer"].contains(&table.as_str()));
+        if !has_begun {
             assert_eq!(tables, ["ids", "items", "legacy"]);
-            assert_eq!(column(&mut root, triggers), ["items"]);
-        } else if tables.iter().any(|table| table == "items" || table == "订单") {
-            assert_eq!(column(&mut root, triggers), ["订单", "订单"]);
+            assert_eq!(column(&mut root, triggers), ["a"]);
+            assert_eq!(root.change("UPDATE shop.items SET owner = owner WHERE id = 41"), Ok(0));
+            return;
         }
+        assert_eq!(tables, ["ids", "items", "订单"]);
+        // A write has all of its effects, or is rejected. These leave the counter and the sequence as they are.
+        root.change("BEGIN").unwrap();
+        for (write, effect) in [
+            ("INSERT INTO shop.`订单` (id, customer) VALUES (1, 1)", "SELECT note = 'z好' FROM shop.`订单`"),
+            ("INSERT INTO shop.items (id) VALUES (1)", ITEMS_ARE_COMPLETE),
+        ] {
+            match root.change(write) {
+                Ok(_) => assert_eq!(column(&mut root, effect), ["1"], "{write}"),
+                Err(trouble) => {
+                    assert!(trouble.to_string().contains("1205 Quorate is replacing this table"), "{trouble}");
+                    rejections += 1;
+                }
+            }
+        }
+        root.change("ROLLBACK").unwrap();
     };
     let notes = interrupted(&server, |session| publish(session, &staging, &last, true), check);
-    assert!(interruptions > 25, "{interruptions}");
+    assert!(interruptions > 25 && rejections > 10, "{interruptions} {rejections}");
     let codes: Vec<_> = notes.iter().map(|note| note.code.strip_prefix("import-publish-").unwrap()).collect();
     assert_eq!(codes, ["kept", "account-failed", "account-failed", "object-failed"], "{notes:?}");
     assert_eq!(publish(&mut root, &staging, &last, true).unwrap(), notes);
@@ -199,6 +221,7 @@ fn every_step_can_be_interrupted_and_no_table_is_ever_without_its_triggers() {
         ("SELECT CONCAT(id, note) FROM shop.`订单`", &["70z好"]),
         ("SELECT id FROM shop.items", &["500"]),
         ("SELECT n FROM shop.`outer`", &["2"]),
+        ("SELECT trigger_name FROM information_schema.triggers ORDER BY action_order", &["z", "a"]),
         ("SELECT CONCAT(status, ' ', execute_at) FROM mysql.event", &["ENABLED 2037-01-01 00:00:00"]),
         ("SELECT db_collation FROM mysql.proc WHERE db = 'shop'", &["utf8mb4_bin", "utf8mb4_bin"]),
         ("SELECT user FROM mysql.user WHERE host = '%'", &["app"]),
@@ -242,10 +265,40 @@ fn a_refusal_changes_nothing_live() {
     let mut client = Session::from(server.root().unwrap());
     client.change("LOCK TABLES shop.legacy READ").unwrap();
     assert_eq!(refusal(&mut root, &plan, true), "import-publish-locked");
+    // The import can continue with its staged tables, and their keys.
+    assert!(column(&mut root, "SHOW DATABASES LIKE 'crm'").is_empty());
+    let staged_key = "SELECT referenced_table_name FROM information_schema.referential_constraints \
+                      WHERE constraint_name = 'fk' AND constraint_schema <> 'shop'";
+    assert_eq!(column(&mut root, staged_key), ["订单"]);
+    assert!(staging.reconcile(&mut root, &plan).unwrap().is_empty());
 
     host_import::remove_staging(&mut root, "1").unwrap();
     assert!(column(&mut root, "SHOW DATABASES LIKE 'quorate\\_%'").is_empty());
     assert!(column(&mut root, "SHOW TABLES FROM quorate").is_empty());
     assert_eq!(column(&mut root, "SHOW TABLES FROM shop"), ["ids", "items", "legacy"]);
     assert_eq!(column(&mut root, "SELECT trigger_name FROM information_schema.triggers"), ["a"]);
+}
+
+#[test]
+fn a_publication_that_an_earlier_release_began_is_completed() {
+    let (server, mut root) = start();
+    let plan = plan(7);
+    let staging = Staging::new("1", &plan);
+    staging.reconcile(&mut root, &plan).unwrap();
+    let record = r#"{"schemas":[{"name":"shop","keptIn":"quorate_kept_1_shop","objects":[
+        {"kind":"VIEW","name":"ids","table":null},{"kind":"TRIGGER","name":"a","table":"items"}]}],
+        "incomingKeys":[],"isFinished":false}"#;
+    server.execute([
+        "CREATE DATABASE quorate_kept_1_shop",
+        &format!("INSERT INTO quorate.import_1_staged VALUES ('replaced', '{record}')"),
+        &format!(
+            "RENAME TABLE shop.items TO shop.quorate_old_{}, shop.legacy TO quorate_kept_1_shop.legacy, \
+             quorate.import_1_staged TO quorate.import_1_published",
+            host_database::swap::digest("items")
+        ),
+    ]);
+    publish(&mut root, &staging, &plan, true).unwrap();
+    assert_eq!(column(&mut root, "SHOW TABLES FROM shop"), ["ids", "inner", "items", "outer", "订单"]);
+    assert_eq!(column(&mut root, "SELECT id FROM quorate_kept_1_shop.items"), ["41"]);
+    assert_eq!(column(&mut root, "SELECT event_object_table FROM information_schema.triggers"), ["订单", "订单"]);
 }

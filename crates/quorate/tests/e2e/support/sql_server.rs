@@ -19,6 +19,7 @@ use crate::support::{Ended, eventually, timed};
 pub const MYSQL_5_7: Engine = Engine::MySql("5.7.20");
 pub const MYSQL_8_0: Engine = Engine::MySql("8.0.33");
 pub const MYSQL_8_4: Engine = Engine::MySql("8.4.2");
+pub const MYSQL_9: Engine = Engine::MySql("9.6.0");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Engine {

@@ -1,0 +1,61 @@
+//! The triggers that reject writes to a new table until it is complete.
+
+use super::{Move, NEW, Name, OLD, digest, existing, triggers};
+use crate::mariadb::{Session, Trouble, code, qualified};
+
+const PREFIX: &str = "quorate_guard_";
+const EVENTS: [&str; 3] = ["insert", "update", "delete"];
+const MESSAGE: &str = "Quorate is replacing this table. Try again; if this error persists, run: quorate status";
+
+/// Derived from the staged name, because a rollback guards another table with the same live name.
+fn name(table: &Move, event: &str) -> String {
+    qualified(&table.live.schema, &format!("{PREFIX}{}_{event}", digest(&table.aside.sql())))
+}
+
+/// The table still has its hidden name. Clients get the error of a locked table, which rolls back only their statement, and
+/// which many of them retry.
+pub(super) fn create(session: &mut Session, table: &Move) -> Result<(), Trouble> {
+    for event in EVENTS {
+        session.change(&format!(
+            "CREATE TRIGGER IF NOT EXISTS {} BEFORE {event} ON {} FOR EACH ROW \
+             SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = {}, MESSAGE_TEXT = '{MESSAGE}'",
+            name(table, event),
+            table.live.hidden(NEW).sql(),
+            code::LOCK_WAIT_TIMEOUT
+        ))?;
+    }
+    Ok(())
+}
+
+pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), Trouble> {
+    for event in EVENTS {
+        match session.change(&format!("DROP TRIGGER IF EXISTS {}", name(table, event))) {
+            // The swap was interrupted before its schema was created.
+            Ok(_) | Err(Trouble::Missing(_)) => {}
+            Err(trouble) => return Err(trouble),
+        }
+    }
+    Ok(())
+}
+
+/// Drops the guards and hidden tables that a backup contains if it was taken during a swap. Only for a scratch server.
+pub fn discard_remains(session: &mut Session, schema: &str) -> Result<(), Trouble> {
+    let schema = [Name::new(schema, "")];
+    for (table, trigger) in triggers(session, schema.iter())? {
+        if trigger.starts_with(PREFIX) {
+            session.change(&format!("DROP TRIGGER {}", qualified(&table.schema, &trigger)))?;
+        }
+    }
+    for table in existing(session, schema.iter())?.iter().filter(|table| is_hidden(&table.table)) {
+        for kind in ["TABLE", "VIEW"] {
+            session
+                .change(&format!("SET STATEMENT foreign_key_checks = 0 FOR DROP {kind} IF EXISTS {}", table.sql()))?;
+        }
+    }
+    Ok(())
+}
+
+fn is_hidden(table: &str) -> bool {
+    let suffix = table.strip_prefix(NEW).or_else(|| table.strip_prefix(OLD));
+    suffix.is_some_and(|suffix| suffix.len() == digest("").len() && suffix.bytes().all(|byte| byte.is_ascii_hexdigit()))
+}

@@ -1,0 +1,199 @@
+//! Replaces live tables with staged ones, for restores and imports.
+//!
+//! One `RENAME TABLE` exchanges all tables, on every server and through the loss of any host. Triggers cannot be part of it:
+//! a table with triggers cannot leave its schema, and the names of triggers and foreign keys are unique in a schema. So
+//!
+//! 1. [`Swap::prepare`] moves each table that will be incomplete into its schema under a hidden name, and gives it *guards*:
+//!    triggers that reject every write. No live table changes, and [`Swap::cancel`] undoes this step.
+//! 2. [`Swap::commit`] renames the tables. An old table with triggers keeps them, and gets a hidden name.
+//! 3. [`Swap::clear`] moves those old tables out of the schema, which frees their names.
+//! 4. The caller creates the triggers, and whatever else writes depend on.
+//! 5. [`Swap::release`] drops the guards.
+//!
+//! Clients always find all old or all new tables, and no write misses a trigger. The caller stores the [`Swap`] in the
+//! database before the first step. Every step except the commit can be repeated, so any host can continue.
+
+mod guards;
+mod plan;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+pub use self::guards::discard_remains;
+pub use self::plan::Move;
+use crate::mariadb::keys::Key;
+use crate::mariadb::{Session, Trouble, literal, qualified};
+
+const NEW: &str = "quorate_new_";
+const OLD: &str = "quorate_old_";
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Name {
+    pub schema: String,
+    pub table: String,
+}
+
+impl Name {
+    pub fn new(schema: &str, table: &str) -> Self {
+        Self { schema: schema.to_owned(), table: table.to_owned() }
+    }
+
+    fn sql(&self) -> String {
+        qualified(&self.schema, &self.table)
+    }
+
+    fn hidden(&self, prefix: &str) -> Self {
+        Self { schema: self.schema.clone(), table: format!("{prefix}{}", digest(&self.table)) }
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Swap {
+    incoming: Vec<Move>,
+    outgoing: Vec<Move>,
+    /// The live names of the incoming tables that get guards.
+    guarded: BTreeSet<Name>,
+    /// The outgoing tables that have triggers.
+    with_triggers: BTreeSet<Name>,
+    /// Views whose names the incoming tables need.
+    views: BTreeSet<Name>,
+    /// Foreign keys of staged tables whose names are taken until the old tables have left.
+    deferred_keys: Vec<Key>,
+}
+
+impl Swap {
+    /// The destination schemas must exist.
+    pub fn prepare(&self, session: &mut Session) -> Result<(), Trouble> {
+        let tables = existing(session, self.guarded.iter())?;
+        let waiting = self.guarded_moves().filter(|table| !tables.contains(&table.live.hidden(NEW)));
+        let moves: Vec<_> = waiting.map(|table| (table.aside.sql(), table.live.hidden(NEW).sql())).collect();
+        if !moves.is_empty() {
+            let present = keys_of(session, self.deferred_keys.iter().map(|key| Name::new(&key.schema, &key.table)))?;
+            present.iter().filter(|key| self.deferred_keys.contains(key)).try_for_each(|key| key.drop_from(session))?;
+            rename(session, &moves)?;
+        }
+        self.guarded_moves().try_for_each(|table| guards::create(session, table))
+    }
+
+    /// Returns the tables of an uncommitted swap to their staging schemas, as they were.
+    pub fn cancel(&self, session: &mut Session) -> Result<(), Trouble> {
+        self.release(session)?;
+        let tables = existing(session, self.guarded.iter())?;
+        let hidden = self.guarded_moves().filter(|table| tables.contains(&table.live.hidden(NEW)));
+        rename(session, &hidden.map(|table| (table.live.hidden(NEW).sql(), table.aside.sql())).collect::<Vec<_>>())?;
+        self.deferred_keys.iter().try_for_each(|key| key.ensure(session))
+    }
+
+    /// Exchanges the tables. The same statement renames `marker`, a table whose name then tells whether that has happened.
+    /// Clients wait behind the statement, which waits up to `wait_seconds` for each lock.
+    pub fn commit(&self, session: &mut Session, marker: (String, String), wait_seconds: u32) -> Result<(), Trouble> {
+        let views = self.views.iter().map(|view| (view.sql(), view.hidden(OLD).sql()));
+        let outgoing = self.outgoing.iter().map(|Move { live, aside }| {
+            (live.sql(), if self.with_triggers.contains(live) { live.hidden(OLD).sql() } else { aside.sql() })
+        });
+        let incoming = self.incoming.iter().map(|Move { live, aside }| {
+            (if self.guarded.contains(live) { live.hidden(NEW).sql() } else { aside.sql() }, live.sql())
+        });
+        let moves: Vec<_> = views.chain(outgoing).chain(incoming).chain([marker]).collect();
+        session.with_settings(&[("lock_wait_timeout", &wait_seconds.to_string())], |session| rename(session, &moves))
+    }
+
+    /// Removes the rest of the old tables from the live schemas, and adds the deferred foreign keys.
+    pub fn clear(&self, session: &mut Session) -> Result<(), Trouble> {
+        for view in &self.views {
+            session.change(&format!("DROP VIEW IF EXISTS {}", view.hidden(OLD).sql()))?;
+        }
+        let hidden: BTreeSet<_> = self.with_triggers.iter().map(|table| table.hidden(OLD)).collect();
+        for (table, trigger) in triggers(session, hidden.iter())? {
+            if hidden.contains(&table) {
+                session.change(&format!("DROP TRIGGER IF EXISTS {}", qualified(&table.schema, &trigger)))?;
+            }
+        }
+        let tables = existing(session, hidden.iter())?;
+        let moves = self.outgoing.iter().map(|table| (table.live.hidden(OLD), &table.aside));
+        let moves: Vec<_> =
+            moves.filter(|(from, _)| tables.contains(from)).map(|(from, to)| (from.sql(), to.sql())).collect();
+        rename(session, &moves)?;
+
+        // An old row must not stop clients from deleting the live row that it refers to.
+        let aside: BTreeSet<_> = self.outgoing.iter().map(|table| &table.aside.schema).collect();
+        let keys = keys_of(session, self.outgoing.iter().map(|table| table.aside.clone()))?;
+        keys.iter().filter(|key| !aside.contains(&key.to_schema)).try_for_each(|key| key.drop_from(session))?;
+        self.deferred_keys.iter().try_for_each(|key| self.published(key).ensure(session))
+    }
+
+    /// Lets clients write to the new tables.
+    pub fn release(&self, session: &mut Session) -> Result<(), Trouble> {
+        self.guarded_moves().try_for_each(|table| guards::remove(session, table))
+    }
+
+    fn guarded_moves(&self) -> impl Iterator<Item = &Move> {
+        self.incoming.iter().filter(|table| self.guarded.contains(&table.live))
+    }
+
+    /// A key of a staged table, with the final names of its tables.
+    fn published(&self, key: &Key) -> Key {
+        let live = |schema: &str, table: &str| {
+            let staged = Name::new(schema, table);
+            let name = self.incoming.iter().find(|table| table.aside == staged).map_or(&staged, |table| &table.live);
+            (name.schema.clone(), name.table.clone())
+        };
+        let mut key = key.clone();
+        (key.schema, key.table) = live(&key.schema, &key.table);
+        (key.to_schema, key.to_table) = live(&key.to_schema, &key.to_table);
+        key
+    }
+}
+
+/// Short and plain enough to be a part of any identifier.
+pub fn digest(text: &str) -> String {
+    host_system::store::hex(&Sha256::digest(text)[..8])
+}
+
+/// Renames tables by their qualified names, all or none.
+pub fn rename(session: &mut Session, moves: &[(String, String)]) -> Result<(), Trouble> {
+    let moves: Vec<_> = moves.iter().map(|(from, to)| format!("{from} TO {to}")).collect();
+    if !moves.is_empty() {
+        session.change(&format!("RENAME TABLE {}", moves.join(", ")))?;
+    }
+    Ok(())
+}
+
+/// Runs a query once for the schema of each name. A query that names one schema makes the server open no other.
+fn in_schemas<'n>(
+    session: &mut Session,
+    names: impl Iterator<Item = &'n Name>,
+    query: &str,
+) -> Result<Vec<(Name, String)>, Trouble> {
+    let mut found = Vec::new();
+    for schema in names.map(|name| &name.schema).collect::<BTreeSet<_>>() {
+        let rows: Vec<(String, String)> = session.rows(&format!("{query} = {}", literal(schema)))?;
+        found.extend(rows.into_iter().map(|(table, value)| (Name { schema: schema.clone(), table }, value)));
+    }
+    Ok(found)
+}
+
+/// All tables and views in the schemas of `names`.
+fn existing<'n>(session: &mut Session, names: impl Iterator<Item = &'n Name>) -> Result<BTreeSet<Name>, Trouble> {
+    let query = "SELECT table_name, '' FROM information_schema.tables WHERE table_schema";
+    Ok(in_schemas(session, names, query)?.into_iter().map(|(table, _)| table).collect())
+}
+
+/// All triggers in the schemas of `names`, each with its table.
+fn triggers<'n>(session: &mut Session, names: impl Iterator<Item = &'n Name>) -> Result<Vec<(Name, String)>, Trouble> {
+    let query = "SELECT event_object_table, trigger_name FROM information_schema.triggers WHERE event_object_schema";
+    in_schemas(session, names, query)
+}
+
+fn keys_of(session: &mut Session, tables: impl Iterator<Item = Name>) -> Result<Vec<Key>, Trouble> {
+    let mut by_schema = BTreeMap::<_, Vec<_>>::new();
+    tables.for_each(|name| by_schema.entry(name.schema).or_default().push(name.table));
+    let mut keys = Vec::new();
+    for (schema, tables) in by_schema {
+        keys.extend(Key::of(session, &schema, &tables)?);
+    }
+    Ok(keys)
+}

@@ -1,0 +1,120 @@
+//! Decides which tables of a swap need guards, and which foreign keys must wait.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Name, Swap, in_schemas, keys_of, triggers};
+use crate::mariadb::keys::Key;
+use crate::mariadb::{Session, Trouble};
+
+/// The two names of a table that enters or leaves a live schema.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Move {
+    pub live: Name,
+    /// In a schema that clients do not use.
+    pub aside: Name,
+}
+
+impl Swap {
+    /// `incomplete` has the live names of the incoming tables that get triggers, defaults or keys after the commit.
+    pub fn plan(
+        session: &mut Session,
+        incoming: Vec<Move>,
+        outgoing: Vec<Move>,
+        incomplete: impl IntoIterator<Item = Name>,
+    ) -> Result<Self, Trouble> {
+        let ignores_case = session.first("SELECT @@GLOBAL.lower_case_table_names <> 0")? == Some(true);
+        let fold = |name: Name| {
+            if ignores_case {
+                Name { schema: name.schema.to_lowercase(), table: name.table.to_lowercase() }
+            } else {
+                name
+            }
+        };
+        let fold_all = |moves: Vec<Move>| -> Vec<Move> {
+            moves.into_iter().map(|table| Move { live: fold(table.live), aside: fold(table.aside) }).collect()
+        };
+        let (incoming, outgoing) = (fold_all(incoming), fold_all(outgoing));
+        let live = |moves: &[Move]| moves.iter().map(|table| table.live.clone()).collect::<BTreeSet<_>>();
+        let (new, old) = (live(&incoming), live(&outgoing));
+
+        let with_triggers = triggers(session, old.iter())?.into_iter().map(|(table, _)| fold(table));
+        let query = "SELECT table_name, '' FROM information_schema.views WHERE table_schema";
+        let views = in_schemas(session, new.iter(), query)?.into_iter().map(|(view, _)| view);
+        let mut swap = Self {
+            guarded: incomplete.into_iter().map(fold).filter(|table| new.contains(table)).collect(),
+            with_triggers: with_triggers.filter(|table| old.contains(table)).collect(),
+            views: views.filter(|view| new.contains(view)).collect(),
+            deferred_keys: vec![],
+            incoming,
+            outgoing,
+        };
+        if !(old.is_empty() || swap.guarded.is_empty() && swap.with_triggers.is_empty()) {
+            let old_keys = keys_of(session, old.into_iter())?;
+            let staged_keys = keys_of(session, swap.incoming.iter().map(|table| table.aside.clone()))?;
+            swap.defer_conflicting(staged_keys, &old_keys);
+        }
+        Ok(swap)
+    }
+
+    /// Two keys with one name conflict if their tables are ever in the schema together: a guarded table arrives before the
+    /// commit, and an old one with triggers leaves after it. Both tables of a deferred key are guarded, which can cause
+    /// more conflicts.
+    fn defer_conflicting(&mut self, mut staged_keys: Vec<Key>, old_keys: &[Key]) {
+        loop {
+            let conflicts = |staged: &Key| {
+                let key = self.published(staged);
+                let is_early = self.guarded.contains(&Name::new(&key.schema, &key.table));
+                old_keys.iter().any(|old| {
+                    old.schema == key.schema
+                        && old.name.to_lowercase() == key.name.to_lowercase()
+                        && (is_early || self.with_triggers.contains(&Name::new(&old.schema, &old.table)))
+                })
+            };
+            let deferred: Vec<_> = staged_keys.extract_if(.., |key| conflicts(key)).collect();
+            if deferred.is_empty() {
+                return;
+            }
+            for key in deferred {
+                let ends = [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)];
+                let tables = self.incoming.iter().filter(|table| ends.contains(&table.aside));
+                self.guarded.extend(tables.map(|table| table.live.clone()));
+                self.deferred_keys.push(key);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_waits_only_if_its_name_is_taken_and_then_both_of_its_tables_are_guarded() {
+        let names = |tables: &[&str]| tables.iter().map(|table| Name::new("shop", table)).collect::<BTreeSet<_>>();
+        let keys = |schema| {
+            [("a", "items", "orders"), ("b", "orders", "users"), ("c", "notes", "items")]
+                .map(|(name, table, parent)| Key::between(name, schema, table, parent))
+        };
+        let moved = |table| Move { live: Name::new("shop", table), aside: Name::new("staged", table) };
+        let cases: [[&[&str]; 4]; 4] = [
+            // Incomplete tables, old tables with triggers; deferred keys, guarded tables.
+            [&[], &[], &[], &[]],
+            [&["users"], &["users"], &[], &["users"]],
+            [&["items"], &[], &["a", "b"], &["items", "orders", "users"]],
+            [&[], &["orders"], &["b"], &["orders", "users"]],
+        ];
+        for [incomplete, with_triggers, deferred, guarded] in cases {
+            let mut swap = Swap {
+                incoming: ["items", "orders", "users", "notes"].map(moved).to_vec(),
+                guarded: names(incomplete),
+                with_triggers: names(with_triggers),
+                ..Swap::default()
+            };
+            swap.defer_conflicting(keys("staged").to_vec(), &keys("shop"));
+            assert_eq!(swap.deferred_keys.iter().map(|key| &key.name).collect::<Vec<_>>(), deferred);
+            assert_eq!(swap.guarded, names(guarded));
+        }
+    }
+}
