@@ -1,5 +1,7 @@
 //! What an import creates in the cluster's database.
 
+use std::collections::BTreeSet;
+
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 use wire::database::import::{Check, Object, TableId};
@@ -12,6 +14,9 @@ pub struct Plan {
     pub schemas: Vec<PlannedSchema>,
     /// Roles come first.
     pub accounts: Vec<PlannedAccount>,
+    /// All names that the check's errors refer to. A stored plan has no errors.
+    #[serde(skip)]
+    pub refused: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -50,6 +55,12 @@ pub struct PlannedAccount {
 }
 
 impl Plan {
+    /// Whether an error of the check names this `SCHEMA.OBJECT`, or one of its columns or indexes.
+    pub fn refuses(&self, name: &str) -> bool {
+        let mut rests = self.refused.iter().filter_map(|refused| refused.strip_prefix(name));
+        rests.any(|rest| rest.is_empty() || rest.starts_with('.'))
+    }
+
     pub fn tables(&self) -> impl Iterator<Item = (TableId, &PlannedTable)> {
         self.schemas.iter().flat_map(|schema| {
             let id = |table: &PlannedTable| TableId { schema: schema.name.clone(), table: table.name.clone() };

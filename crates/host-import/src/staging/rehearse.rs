@@ -30,7 +30,10 @@ pub(crate) struct Rejection {
 }
 
 pub(crate) enum Cause {
-    Invalid { code: Option<u16>, error: String },
+    Invalid {
+        code: Option<u16>,
+        error: String,
+    },
     /// A stored program needs a table that does not exist.
     Missing(String),
     /// See [`is_dangling_view`].

@@ -9,6 +9,7 @@ use wire::database::import::{Account, Catalog, Options, Schema};
 
 use super::context::{Context, abbreviate};
 use super::grants::{ALL, AccountId, Grants, account_sql, schema_pattern};
+use super::logins::{self, LOCAL_HOSTS};
 use super::privileges::{GLOBAL, Privileges};
 use crate::PlannedAccount;
 use crate::lexer::quote;
@@ -19,7 +20,6 @@ pub(super) const SUBSTITUTE_DEFINER: (&str, &str) = ("quorate_definer", "localho
 const NO_PASSWORD: &str = "*THISISNOTAVALIDPASSWORDTHATCANBEUSEDHERE";
 const SYSTEM_USERS: [&str; 7] = ["", "PUBLIC", "debian-sys-maint", "mariadb.sys", "mysql", "quorate", "rdsadmin"];
 const SYSTEM_PREFIXES: [&str; 4] = ["mysql.", "mysql_innodb_", "quorate-", "quorate_"];
-const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 
 struct Source<'c> {
     catalog: &'c Catalog,
@@ -56,6 +56,10 @@ pub(super) fn convert(
             continue;
         }
         report_changes(context, &reachable, &subject);
+        if !account.is_role && !account.is_locked {
+            let equivalents = source.equivalent_hosts(account, &reachable);
+            logins::check_host(context, &account.host, &equivalents, &options.proxy_addresses, &subject);
+        }
 
         let statements = if account.is_role {
             new_roles.insert(id, quote(&name.0));
@@ -91,6 +95,16 @@ impl Source<'_> {
             }
         }
         privileges
+    }
+
+    /// The hosts from which the account's user logs in with the same password, and has the same privileges.
+    fn equivalent_hosts(&self, account: &Account, privileges: &Privileges) -> Vec<String> {
+        let equivalents = self.accounts.iter().filter(|(id, (other, grants))| {
+            (&other.user, &other.authentication) == (&account.user, &account.authentication)
+                && !other.is_locked
+                && self.privileges(id, &grants.roles).statements("") == privileges.statements("")
+        });
+        equivalents.map(|((_, host), _)| host_pattern(host)).collect()
     }
 
     /// MariaDB has one default role, and activates none for a definer. A role that already exists on the target may have
@@ -162,9 +176,8 @@ fn create_user(context: &mut Context<'_>, account: &Account, grantee: &str, subj
         };
         context.warn(note, subject);
     }
-    let host = account.host.as_str();
-    if LOCAL_HOSTS.contains(&host) || !host.contains(':') && host.contains(char::is_alphabetic) {
-        context.warn(Note::new("import-check-account-host"), subject);
+    if account.has_secondary_password && !account.is_locked {
+        context.warn(Note::new("import-check-secondary-password"), subject);
     }
     if account.clauses.starts_with("REQUIRE") && !account.clauses.starts_with("REQUIRE SSL") {
         context.warn(Note::new("import-check-client-certificate"), subject);

@@ -5,6 +5,7 @@ use std::ops::Range;
 use wire::Note;
 
 use super::context::Context;
+use super::differences;
 use super::statement::Statement;
 use crate::lexer::{Kind, quote};
 
@@ -47,6 +48,10 @@ pub(super) fn convert(
         is_binary_json: statement.is(kind, "json") && context.is_from_mysql(),
     };
 
+    differences::check_column(context, statement, at.clone(), &subject);
+    if statement.is(kind, "vector") && context.is_from_mysql() {
+        context.refuse(Note::new("import-check-vector"), &subject);
+    }
     if column.is_binary_json {
         statement.replace(kind, "longtext CHARACTER SET utf8mb4 COLLATE utf8mb4_bin");
         if !has_check {

@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use wire::Note;
 use wire::database::import::{Finding, Flavor, Severity, SourceServer, TableId};
 
+use super::logins;
+
 /// A derived variable: the default time zone's offsets in January and July, in minutes, such as `60 120`.
 pub const UTC_OFFSETS: &str = "utc_offsets";
 /// A derived variable: `1` if the time zone tables are loaded.
@@ -74,10 +76,19 @@ impl<'a> Context<'a> {
         self.findings.entry((severity, note)).or_default().insert(name.to_owned());
     }
 
+    pub fn refused(&self) -> BTreeSet<String> {
+        let errors = self.findings.iter().filter(|((severity, _), _)| *severity == Severity::Error);
+        errors.flat_map(|(_, names)| names).cloned().collect()
+    }
+
     /// One finding per cause, ordered by severity.
     pub fn into_findings(self) -> Vec<Finding> {
         let finding = |((severity, note), names): ((Severity, Note), BTreeSet<String>)| match names.len() {
             0 => Finding { severity, note },
+            // Each of these accounts needs the operator's action.
+            count if logins::is_about_login(&note) => {
+                Finding { severity, note: note.with("count", count).with("names", Vec::from_iter(names).join(", ")) }
+            }
             count => Finding { severity, note: note.with("count", count).with("names", abbreviate(&names)) },
         };
         self.findings.into_iter().map(finding).collect()

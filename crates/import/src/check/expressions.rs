@@ -19,7 +19,7 @@ const NEW_IN_8: [&str; 7] =
     ["bin_to_uuid", "is_uuid", "regexp_instr", "regexp_like", "regexp_replace", "regexp_substr", "uuid_to_bin"];
 const NEVER: (u32, u32) = (u32::MAX, 0);
 /// Functions and operators, with the first release of MariaDB that has them.
-const MISSING: [(&str, (u32, u32)); 14] = [
+const MISSING: [(&str, (u32, u32)); 17] = [
     ("any_value (", NEVER),
     ("bin_to_uuid (", NEVER),
     ("grouping (", NEVER),
@@ -33,7 +33,10 @@ const MISSING: [(&str, (u32, u32)); 14] = [
     ("regexp_like (", NEVER),
     ("st_latitude (", NEVER),
     ("st_longitude (", NEVER),
+    ("string_to_vector (", NEVER),
     ("uuid_to_bin (", NEVER),
+    ("vector_dim (", NEVER),
+    ("vector_to_string (", NEVER),
 ];
 
 /// `is_program`: the server resolves its functions only when it runs.

@@ -134,7 +134,7 @@ fn check_retention(context: &mut Context<'_>) {
 fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
     let source = context.source;
     let needed: &[&[&str]] = match release(&source.version) {
-        (8, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"], &["REPLICATION CLIENT", "SUPER"], &["PROCESS"]],
+        (8 | 9, _) => &[&["SYSTEM_VARIABLES_ADMIN", "SUPER"], &["REPLICATION CLIENT", "SUPER"], &["PROCESS"]],
         release if release < (10, 11) => &[&["SUPER"], &["PROCESS"]],
         (10, _) => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"]],
         _ => &[&["SUPER"], &["PROCESS"], &["READ_ONLY ADMIN"], &["CONNECTION ADMIN"], &["SLAVE MONITOR"]],

@@ -125,7 +125,7 @@ fn privilege(line: &Statement<'_>, range: Range<usize>) -> (String, Vec<String>)
 }
 
 /// SQL's `LIKE`.
-fn matches(pattern: &str, name: &str) -> bool {
+pub(super) fn matches(pattern: &str, name: &str) -> bool {
     let (mut pattern, mut rest) = (pattern.chars(), name.chars());
     let is_equal = match pattern.next() {
         None => return name.is_empty(),

@@ -5,11 +5,13 @@ mod accounts;
 mod collations;
 mod columns;
 mod context;
+mod differences;
 mod expressions;
 mod following;
 mod grants;
 mod introducers;
 mod literals;
+mod logins;
 mod privileges;
 mod programs;
 mod schemas;
@@ -27,6 +29,7 @@ pub use context::{NAMED_TIME_ZONES, TargetFacts, UTC_OFFSETS};
 pub use following::{connected, downtime_seconds};
 pub use grants::without_credentials;
 pub use literals::restore_literals;
+pub use logins::login_warnings;
 pub use schemas::is_application_schema;
 pub use settings::{is_supported, variable_names};
 use wire::database::import::{Catalog, Check, Options, Schema, TableId};
@@ -64,6 +67,7 @@ pub fn plan(catalog: &Catalog, target: &TargetFacts, options: &Options) -> Plan 
     if catalog.server.is_live {
         following::decide(&mut context, &mut plan, options, unfollowable);
     }
+    plan.refused = context.refused();
     plan.check.findings = context.into_findings();
     plan
 }

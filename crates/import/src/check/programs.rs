@@ -51,6 +51,10 @@ pub(super) fn convert(
         statement.remove(clause);
         context.converted(Note::new("import-check-definer").with("account", format!("{user}@{host}")), &subject);
     }
+    let is_routine = matches!(object.kind, ObjectKind::Function | ObjectKind::Procedure);
+    if is_routine && statement.find(statement.all(), "LANGUAGE JAVASCRIPT").is_some() {
+        context.refuse(Note::new("import-check-javascript"), &subject);
+    }
     collations::rewrite(context, &mut statement, &subject, false);
     expressions::rewrite(context, &mut statement, &subject, object.kind != ObjectKind::View);
     if let Some(collation) = object.collation_connection.as_deref().filter(|_| object.kind == ObjectKind::View) {

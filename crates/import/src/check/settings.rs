@@ -6,6 +6,7 @@ use wire::Note;
 use wire::database::import::{Flavor, Severity, SourceServer};
 
 use super::context::{Context, NAMED_TIME_ZONES, UTC_OFFSETS, release};
+use super::differences::ROUNDING_MODE;
 
 /// Two sessions with equal values of all these are on the same server.
 const IDENTITY: &str = "bind_address datadir hostname port server_id server_uid version";
@@ -30,7 +31,7 @@ pub fn variable_names() -> impl Iterator<Item = &'static str> {
 pub fn is_supported(server: &SourceServer) -> bool {
     let is_imitation = ["TiDB", "OceanBase", "Vitess"].iter().any(|name| server.version.contains(name));
     match server.flavor {
-        Flavor::MySql => matches!(release(&server.version), (5, 7) | (8, _)) && !is_imitation,
+        Flavor::MySql => matches!(release(&server.version), (5, 7) | (8 | 9, _)) && !is_imitation,
         Flavor::MariaDb => release(&server.version) >= (10, 1),
     }
 }
@@ -80,8 +81,12 @@ pub(super) fn compare(context: &mut Context<'_>) {
     let changed = BEHAVIOUR.split_whitespace().filter(differs).chain(LIMITS.split_whitespace().filter(is_lower));
     let mut settings: Vec<String> = changed.map(|name| format!("{name}: {}", values(name).0)).collect();
 
-    let (modes, _) = split_sql_mode(context, values("sql_mode").0);
+    let (mut modes, _) = split_sql_mode(context, values("sql_mode").0);
     let target_modes: Vec<&str> = values("sql_mode").1.split(',').collect();
+    // MySQL rounds without having this mode.
+    if context.is_from_mysql() && target_modes.contains(&ROUNDING_MODE) {
+        modes.push(ROUNDING_MODE);
+    }
     if noticeable(&modes) != noticeable(&target_modes) {
         settings.push(format!("sql_mode: \"{}\"", modes.join(",")));
     }

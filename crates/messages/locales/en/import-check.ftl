@@ -7,7 +7,7 @@ note-import-check-object-kind = cannot import { $name }: objects of the kind { $
 ## The source server
 
 note-import-check-same-cluster = the source is this cluster's own database. Pass the address of the server to import to `--from`
-note-import-check-version = cannot import from a running server of version { $version }: only MySQL 5.7 and 8, and MariaDB 10.1 or later, are supported. Create a dump with mysqldump, and import it with `--dump`
+note-import-check-version = cannot import from a running server of version { $version }: only MySQL 5.7, 8 and 9, and MariaDB 10.1 or later, are supported. Create a dump with mysqldump, and import it with `--dump`
 note-import-check-unencrypted = the connection to the source is not encrypted, so rows and password hashes cross the network in plain text. Unless the network is trusted, enable TLS on the source and pass `--tls required`
 note-import-check-settings = some of the source's settings differ from the cluster's. If applications rely on them, add them under `database` in the cluster file and run `quorate apply` before you import: `settings: { $settings }`
 note-import-check-connections = the source allows { $source } connections, and the cluster { $target }. If applications need more, raise `maxConnections` under `galera` or `replication`, or `max_connections` under `database.settings` for a single server
@@ -41,7 +41,11 @@ note-import-check-generated-primary-key = MariaDB allows no generated column in 
 note-import-check-generated-not-null = MariaDB does not allow NOT NULL on generated columns, so it is removed from these objects ({ $count }): { $names }. To enforce it, add `CHECK (column IS NOT NULL)` after the import
 note-import-check-json = JSON columns are stored as text, with unchanged contents ({ $count }): { $names }. MariaDB compares and sorts them as text, has no -> and ->> operators, and its JSON functions return NULL beyond 31 levels of nesting. Test the applications' JSON queries
 note-import-check-invisible-column = invisible NOT NULL columns without a default become visible, as MariaDB requires ({ $count }): { $names }. To keep them out of `SELECT *`, give them a default on the source
-note-import-check-srid = spatial columns lose their SRID restriction ({ $count }): { $names }. MariaDB calculates on a plane, so check queries for distances and areas
+note-import-check-srid = spatial columns lose their SRID restriction ({ $count }): { $names }. MariaDB calculates on a plane, and reads SRID 4326 with the longitude first, so check queries for coordinates, distances and areas
+note-import-check-axis-order = spatial columns that may hold geographic coordinates ({ $count }): { $names }. With an SRID such as 4326, MySQL puts the latitude first in ST_X, ST_AsText and ST_GeomFromText, and MariaDB the longitude. MariaDB also calculates on a plane. If `SELECT DISTINCT ST_SRID(column)` shows an SRID other than 0, adapt the applications' queries
+note-import-check-fractional-seconds = time columns in which MySQL rounds excess fractions of a second, and the cluster truncates them ({ $count }): { $names }. Existing values are unchanged, but a new 23:59:59.7 no longer becomes midnight. To keep rounding, set `sql_mode: "{ $modes }"` under `database.settings` in the cluster file, and run `quorate apply`
+note-import-check-generated-json = generated columns that convert a JSON value without unquoting it ({ $count }): { $names }. MySQL converts true to 1 and "7" to 7, and MariaDB converts both to 0. If rows hold such values, the import fails its verification, and later rows get wrong values. Unless the values are always JSON numbers, change the expression on the source to `column->>'$.path'`, or to `column->>'$.path' = 'true'` for a boolean
+note-import-check-vector = MySQL's VECTOR columns cannot be imported ({ $count }): { $names }. Change them to BLOB on the source, or select other schemas with `--schema`
 note-import-check-lost-characters = columns and tables whose defaults, expressions, or ENUM or SET members contain `?`, which servers also print for emoji and binary bytes ({ $count }): { $names }. Unless it is a real question mark, correct it in the dump, or with ALTER TABLE after importing from a server
 note-import-check-functional-index = MariaDB has no functional or multi-valued indexes, so these are omitted ({ $count }): { $names }. If queries need them, index a generated column instead
 note-import-check-unique-functional-index = MariaDB has no functional indexes, and omitting a unique one would allow duplicates ({ $count }): { $names }. On the source, replace each with a unique index on a generated column
@@ -55,6 +59,7 @@ note-import-check-storage-options = options for the source's storage, such as TA
 note-import-check-expression = MySQL's own functions and operators are replaced with MariaDB's equivalents in these objects ({ $count }): { $names }
 note-import-check-function = MariaDB lacks { $function } in the form used by these objects ({ $count }): { $names }. Rewrite or drop these definitions on the source
 note-import-check-function-in-program = MariaDB lacks { $function }, so these stored programs fail when they call it ({ $count }): { $names }. Rewrite them, or create a stored function of that name
+note-import-check-javascript = MariaDB cannot run routines in JavaScript ({ $count }): { $names }. Rewrite them in SQL, or drop them on the source
 note-import-check-sql-mode = the SQL mode { $mode } is missing or different in MariaDB, and is removed from these objects ({ $count }): { $names }
 note-import-check-definer = objects whose definer is not imported ({ $count }): { $names }. They will run as { $account }, an account that cannot log in and has all privileges on the imported schemas. If they use other schemas, grant that account privileges on those too
 note-import-check-event-scheduler = enabled events will not run, because the cluster's event scheduler is off ({ $count }): { $names }. Add `settings: {"{"} event_scheduler: ON {"}"}` under `database` in the cluster file, and run `quorate apply`
@@ -69,7 +74,9 @@ note-import-check-password = accounts that cannot log in until they get a passwo
 note-import-check-empty-password = accounts that cannot log in until they get a password, because they have none or an obsolete hash ({ $count }): { $names }. Set one on the source, or run `ALTER USER 'NAME'@'HOST' IDENTIFIED BY 'PASSWORD'` on the writer after the import
 note-import-check-privileges-narrowed = accounts whose privileges are narrowed to the imported schemas ({ $count }): { $names }. If they use or create other schemas, grant those privileges after the import
 note-import-check-privileges-dropped = administrative and unsupported privileges are not imported, because some of them bypass a replica's write protection ({ $count }): { $names }. Administer the database as root on the writer, and declare monitoring accounts under `database.accounts`
-note-import-check-account-host = accounts that are limited to localhost or to a host name ({ $count }): { $names }. Clients of the cluster connect over the network and are matched by address, so these accounts cannot log in. Change their hosts with `RENAME USER` after the import
+note-import-check-account-host = accounts that are limited to localhost or to a host name ({ $count }): { $names }. Clients connect to the cluster over the network, and it does not resolve their names, so these accounts cannot log in. Change their hosts to addresses with `RENAME USER` after the import
+note-import-check-account-proxy = accounts that cannot log in through the cluster's proxies ({ $count }): { $names }. The database sees a proxy's address instead of the client's: { $addresses }. Before the cutover, create each user on the source for these addresses too, with the same password and grants, or declare it under `database.accounts` and run `quorate apply`. Any client that reaches the proxies can then use that account, so restrict clients with a firewall
+note-import-check-secondary-password = accounts whose secondary password (RETAIN CURRENT PASSWORD) stops working ({ $count }): { $names }. Move all their clients to the primary password before the cutover
 note-import-check-client-certificate = accounts that require a particular cipher or a client certificate ({ $count }): { $names }. The cluster trusts only its own CA: change the requirement with `ALTER USER … REQUIRE SSL` after the import
 
 ## Following and cutover
@@ -86,3 +93,15 @@ note-import-check-cannot-stop-writes = the import's account may not stop writes 
 note-import-check-replica = the source is a replica or half of a dual-master pair, and receives writes from { $names }. Before the cutover, stop writes there, let the source catch up, and run `STOP SLAVE` (MySQL 8.4: `STOP REPLICA`) on the source
 note-import-check-stopped-replica = the source has stopped replicating from { $names }, so it lacks any later writes on those servers. The cutover refuses a source with unapplied transactions or a replication error. Check `SHOW SLAVE STATUS` (MySQL 8.4: `SHOW REPLICA STATUS`) on the source
 note-import-check-clustered = the source is a member of a Galera or Group Replication cluster, and the cutover cannot stop writes on the other members. Shut them down before the cutover
+
+## The rehearsal on a scratch server
+
+note-import-check-rejected = MariaDB cannot create { $kind } { $name }: { $error }. { $remedy }
+note-import-check-remedy-row-size = MariaDB assumes that all columns are full, whereas MySQL rejects only the rows that are too large. For the same behaviour, set `innodb_strict_mode: OFF` under `database.settings` in the cluster file and run `quorate apply`. Alternatively, change some columns to TEXT
+note-import-check-remedy-generated = MariaDB does not store or index a value that depends on session settings. In the source or the dump, apply RTRIM() to CHAR columns in the expression, replace DATE_FORMAT() with functions such as YEAR() and LEFT(), or make the column VIRTUAL without an index
+note-import-check-remedy-syntax = In the source or the dump, put backticks around names that MariaDB reserves, such as `offset`, and rewrite clauses that only MySQL has, such as the default value of LAG() and JSON_VALUE(), for which `->>` works
+note-import-check-remedy-other = Change or drop it in the source or the dump, or select other schemas with `--schema`
+note-import-check-dangling-view = the view { $name } refers to something that is missing or not imported: { $error }. It is created only if the cluster has that object. Select its schema too, or fix the view
+note-import-check-not-rehearsed = the definitions were not tried on a scratch server, so the import may still fail on one of them, before it publishes anything. To try them, fix this cause and repeat the check: { $error }
+note-import-check-scratch-failed = the scratch server did not start: { $error }
+note-import-check-scratch-space = { $directory } on the writer has less than { $needed } MiB free

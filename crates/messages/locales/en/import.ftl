@@ -128,6 +128,7 @@ note-import-awaits-replica-lag = waiting for the synchronous replica, which is {
 note-import-no-replica = No synchronous replica has caught up, so a failover would be slow or impossible. Check `quorate db status`, and consider waiting.
 note-import-will-cut-over = The cutover compares all tables while { $source } still accepts writes. It then makes the source read-only, copies the last changes and publishes the schemas in this cluster.
 note-import-cutover-warning = { $source } stays read-only, including its other schemas, and its clients may be disconnected. Applications cannot write until you point them to this cluster.
+note-import-login-warning = Unless you have fixed this since the check, applications will lose access: { $warning }
 note-import-compares-before-stop = Comparing all tables. The applications can keep writing until you are asked to stop them…
 note-import-manual-not-ready = the cutover has not begun, and the applications can keep using the source. To try again, run `quorate db cutover --manual-stop`
 note-import-will-cut-over-manually = The cutover copies the last changes from { $source }, checks that the imported schemas stay unchanged there for 5 seconds, and publishes them in this cluster.

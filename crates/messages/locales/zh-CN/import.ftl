@@ -122,6 +122,7 @@ note-import-awaits-replica-lag = 正在等待同步从库，它落后 { $seconds
 note-import-no-replica = 没有已追平的同步从库，故障切换会很慢或无法进行。请查看 `quorate db status`，并考虑稍后再割接。
 note-import-will-cut-over = 割接先在 { $source } 仍可写入时比较所有表，然后将源库设为只读，复制最后的变更，并在此集群中发布这些库。
 note-import-cutover-warning = { $source } 将保持只读（包括其上的其他库），其客户端可能被断开。在您把应用指向此集群之前，应用无法写入。
+note-import-login-warning = 如果检查之后尚未处理以下问题，应用将无法访问数据库：{ $warning }
 note-import-compares-before-stop = 正在比较所有表。在提示您停止应用之前，应用可以继续写入…
 note-import-manual-not-ready = 割接尚未开始，应用可以继续使用源库。如需重试，请运行 `quorate db cutover --manual-stop`
 note-import-will-cut-over-manually = 割接将从 { $source } 复制最后的变更，确认所导入的库在 5 秒内没有变化，然后在此集群中发布这些库。

@@ -137,6 +137,8 @@ fn preview(status: &Status, options: CutoverOptions) -> Preview {
     let schemas = wire::text::printable(&status.schemas.join(", ")).into_owned();
     preview.add(Level::Info, Note::new("import-schemas").with("names", schemas));
     deferred_tables(&status.deferred).into_iter().for_each(|note| preview.add(Level::Info, note));
+    let repeated = |warning| Note::new("import-login-warning").with_note("warning", warning);
+    preview.add_cautions(status.login_warnings.iter().map(repeated));
     let naming_source = |note: Note| note.with("source", &status.source);
     if options.source_lost {
         preview.add(Level::Paragraph, naming_source(Note::new("import-will-publish")));
@@ -225,6 +227,16 @@ mod tests {
             (dump(Phase::Publishing), usual, Step::Attach),
         ] {
             assert_eq!(next_step(&status, options), expected, "{status:?} {options:?}");
+        }
+    }
+
+    #[test]
+    fn every_preview_repeats_the_accounts_that_cannot_log_in() {
+        let warning = Note::new("import-check-account-proxy");
+        let status = Status { login_warnings: vec![warning.clone()], ..Status::default() };
+        for options in [CutoverOptions::default(), LOST] {
+            let is_repetition = |section: &Section| matches!(section, Section::Message(it) if it.note.inner("warning").as_ref() == Some(&warning));
+            assert!(preview(&status, options).sections.iter().any(is_repetition), "{options:?}");
         }
     }
 

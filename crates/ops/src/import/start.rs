@@ -1,6 +1,9 @@
 //! Checks a source, and starts its import or attaches to it.
 
-use model::HostName;
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use model::{Cluster, EndpointKind, HostName};
 use wire::Note;
 use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
 
@@ -21,7 +24,7 @@ use crate::session::{Session, boxed};
 #[derive(Clone, Debug)]
 pub struct ImportOptions {
     pub source: Source,
-    /// The workflow fills in `declared_accounts`.
+    /// The workflow fills in `declared_accounts` and `proxy_addresses`.
     pub options: Options,
 }
 
@@ -74,7 +77,7 @@ async fn prepare<'a>(
             if address.is_loopback() {
                 session.report(Level::Notice, Note::new("import-loopback").with("host", &address.host));
             }
-            let server = address.login(session, &file.cluster.name, password, *tls)?;
+            let server = address.login(session, &file.cluster.name, password, tls)?;
             (server.place(), Origin::Server(server), None)
         }
         Source::Dump { path, schema_as } => {
@@ -86,7 +89,21 @@ async fn prepare<'a>(
     let client = Client::connect(session, file).await?;
     let logins = client.file.cluster.database.iter().flat_map(|database| database.logins());
     let declared_accounts = logins.map(|(user, _)| user.to_owned()).collect();
-    Ok((client, Job { name, origin, options: Options { declared_accounts, ..options.clone() }, dump }))
+    let options =
+        Options { declared_accounts, proxy_addresses: proxy_addresses(&client.file.cluster), ..options.clone() };
+    Ok((client, Job { name, origin, options, dump }))
+}
+
+/// HAProxy and MaxScale connect to the servers from the cluster addresses of their hosts.
+fn proxy_addresses(cluster: &Cluster) -> Vec<IpAddr> {
+    let maxscale = match cluster.endpoint(model::DATABASE).map(|endpoint| &endpoint.kind) {
+        _ if !components::uses_maxscale(cluster) => &[],
+        Some(EndpointKind::Vip(vip)) => vip.candidates.as_slice(),
+        Some(EndpointKind::Host { host }) => std::slice::from_ref(host),
+        _ => &[],
+    };
+    let hosts = cluster.balancers().into_iter().chain(maxscale.iter().filter_map(|name| cluster.host(name)));
+    hosts.map(|host| host.address).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 impl Job {

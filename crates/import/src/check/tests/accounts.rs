@@ -4,7 +4,7 @@ use secret::Secret;
 use wire::database::import::Account;
 
 use super::*;
-use crate::check::without_credentials;
+use crate::check::{login_warnings, without_credentials};
 
 const HASH: &str = "*D821809F681A40A6E379B50D0463EFAE20BDD122";
 const ON_SHOP: &str = "GRANT ALL PRIVILEGES ON `shop`.* TO `app`@`%` WITH GRANT OPTION";
@@ -124,4 +124,38 @@ fn default_roles_stay_active() {
     // The target's role of the same name may have any privileges.
     let plan = import(accounts, &[("reader", "")], &Options::default());
     assert_eq!(statements(&plan, "app")[1..], ["GRANT SELECT ON `shop`.* TO `app`@`%`", "GRANT `writer` TO `app`@`%`"]);
+}
+
+#[test]
+fn accounts_that_do_not_cover_every_proxy_are_named() {
+    let web = |host: &str| account("web", host, &[ON_SHOP]);
+    let reader = account("web", "%", &["GRANT SELECT ON `shop`.* TO a"]);
+    let proxied = Options {
+        proxy_addresses: vec!["10.1.0.11".parse().unwrap(), "10.1.0.12".parse().unwrap()],
+        ..Options::default()
+    };
+    for (accounts, expected) in [
+        (vec![web("%"), web("10.1.0.1_"), web("10.1.0.0/24"), web("10.0.0.0/255.0.0.0")], ""),
+        (vec![web("10.2.0.5")], "web@10.2.0.5"),
+        (vec![web("10.1.0.11")], "web@10.1.0.11"),
+        (vec![web("10.1.0.0/29")], "web@10.1.0.0/29"),
+        (vec![web("app.example.com")], "web@app.example.com"),
+        (vec![web("10.2.0.5"), web("10.1.0.11"), web("10.1.0.12")], ""),
+        (vec![web("10.2.0.5"), reader], "web@10.2.0.5"),
+        (vec![web("10.2.0.5"), Account { is_locked: true, ..web("%") }], "web@10.2.0.5"),
+        (
+            ["1", "2", "3", "4", "5", "6"].map(|net| web(&format!("{net}.%"))).to_vec(),
+            "web@1.%, web@2.%, web@3.%, web@4.%, web@5.%, web@6.%",
+        ),
+    ] {
+        let warnings = login_warnings(&import(accounts, &[], &proxied).check);
+        assert!(warnings.iter().all(|note| note.code == "import-check-account-proxy"), "{warnings:?}");
+        assert_eq!(warnings.first().map_or("", |note| note.args["names"].as_str()), expected);
+    }
+
+    let rotating = Account { has_secondary_password: true, ..web("10.2.0.5") };
+    let direct = import(vec![rotating, web("localhost")], &[], &Options::default());
+    assert_eq!(login_warnings(&direct.check).len(), 2);
+    assert_eq!(argument(&direct, "secondary-password", "names"), "web@10.2.0.5");
+    assert_eq!(argument(&direct, "account-host", "names"), "web@localhost");
 }

@@ -124,6 +124,8 @@ fn definitions_without_a_safe_conversion_are_refused() {
         ("CREATE PROCEDURE p() SELECT 1 MEMBER OF ('[1]')", "function"),
         ("CREATE PROCEDURE p() SELECT regexp_replace(a, 'b', 'c', 2)", "function"),
         ("CREATE VIEW v AS select regexp_substr(a, 'b', 1, 2) from t", "function"),
+        ("CREATE TABLE t (`e` vector(3) DEFAULT NULL)", "vector"),
+        ("CREATE FUNCTION f(a int) RETURNS int LANGUAGE JAVASCRIPT AS $$ return a $$", "javascript"),
         ("CREATE PROCEDURE p() SELECT any_value(a), charset FROM t", ""),
     ] {
         assert_eq!(codes(&convert("8.0.33", create, "11.8"), Severity::Error), code, "{create}");
@@ -249,4 +251,43 @@ proptest! {
         }
         prop_assert_eq!(plan(&catalog, &target("10.11"), &Options::default()).check.tables, 3);
     }
+}
+
+#[test]
+fn columns_that_behave_differently_are_named() {
+    for (version, column, expected) in [
+        ("8.0.33", "datetime", "fractional-seconds"),
+        ("5.7.20", "time(3)", "fractional-seconds"),
+        ("8.0.33", "timestamp(6)", ""),
+        ("10.6.1-MariaDB", "datetime", ""),
+        ("9.6.0", "point", "axis-order"),
+        ("8.0.33", "point /*!80003 SRID 4326 */", "srid"),
+        ("5.7.20", "point", ""),
+        ("8.0.33", "tinyint GENERATED ALWAYS AS (json_extract(`j`,_utf8mb4'$.a')) STORED", "generated-json"),
+        ("8.0.33", "int AS (if(j->'$.a' = true, 1, 0))", "generated-json"),
+        ("8.0.33", "int AS (json_unquote(json_extract(`j`,_utf8mb4'$.a')))", ""),
+        ("8.0.33", "int AS (j->>'$.a' = 'true')", ""),
+    ] {
+        let plan = convert(version, &format!("CREATE TABLE t (id int PRIMARY KEY, c {column})"), "10.11");
+        assert_eq!(codes(&plan, Severity::Warning), expected, "{version}: {column}");
+    }
+}
+
+#[test]
+fn the_rounding_mode_is_recommended_and_is_then_no_difference() {
+    let mut catalog = catalog("8.0.33", "CREATE TABLE t (at datetime PRIMARY KEY)");
+    catalog.server.variables = variables("sql_mode=NO_ZERO_DATE");
+    let with_modes = |modes: &str| {
+        let mut target = target("10.11");
+        target.variables.insert("sql_mode".into(), modes.into());
+        plan(&catalog, &target, &Options::default())
+    };
+    let before = with_modes("NO_ZERO_DATE");
+    assert_eq!(codes(&with_modes(argument(&before, "fractional-seconds", "modes")), Severity::Warning), "");
+}
+
+#[test]
+fn a_refused_column_marks_only_its_own_table() {
+    let plan = convert("9.6.0", "CREATE TABLE items (e vector(3))", "10.11");
+    assert_eq!(["shop.items", "shop.item"].map(|name| plan.refuses(name)), [true, false]);
 }

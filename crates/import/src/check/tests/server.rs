@@ -100,7 +100,7 @@ fn the_cluster_itself_and_unsupported_servers_are_refused() {
     {
         assert_eq!(codes(&with_variables(source, target), Severity::Error), expected);
     }
-    for version in ["5.6.51", "9.1.0", "10.0.38-MariaDB", "8.0.11-TiDB-v7.5.0"] {
+    for version in ["5.6.51", "26.1.0", "10.0.38-MariaDB", "8.0.11-TiDB-v7.5.0"] {
         assert_eq!(codes(&convert(version, TABLE, "11.8"), Severity::Error), "version");
     }
 }

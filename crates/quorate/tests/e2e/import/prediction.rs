@@ -113,7 +113,12 @@ fn the_remedies_of_the_check_make_the_import_and_the_logins_work() {
     let traces = "ls -d /var/lib/quorate/rehearsal 2>/dev/null; systemctl list-units -q --all 'quorate-rehearsal*'";
     assert_eq!(demo.sh("node1", traces), "");
 
-    source.execute(["USE shop", "DROP VIEW lagging, months", "DROP TABLE monthly, padded, valued", "DROP PROCEDURE paging"]);
+    source.execute([
+        "USE shop",
+        "DROP VIEW lagging, months",
+        "DROP TABLE monthly, padded, valued",
+        "DROP PROCEDURE paging",
+    ]);
     demo.edit("    schemas:", "    settings: { innodb_strict_mode: OFF }\n    schemas:");
     demo.apply().expect(0);
     let warnings = cluster.import_until_following(&origin, &[]).login_warnings;

@@ -110,6 +110,8 @@ pub struct Account {
     pub plugin: String,
     /// The hash, if it is a `mysql_native_password` one.
     pub authentication: Option<Secret>,
+    /// MySQL's `RETAIN CURRENT PASSWORD`.
+    pub has_secondary_password: bool,
     pub is_locked: bool,
     /// As `SHOW GRANTS` prints them, without password hashes.
     pub grants: Vec<String>,

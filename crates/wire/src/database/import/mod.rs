@@ -4,6 +4,8 @@ mod catalog;
 mod dump;
 mod status;
 
+use std::net::IpAddr;
+
 pub use catalog::{Account, Catalog, Flavor, Object, ObjectKind, Schema, SourceServer, Table, TableId, Upstream};
 pub use dump::{Batch, DumpRequest, InsertHead};
 use serde::{Deserialize, Serialize};
@@ -67,6 +69,8 @@ pub struct Options {
     pub skip_accounts: bool,
     /// The accounts of the cluster file, which keep their passwords and privileges.
     pub declared_accounts: Vec<String>,
+    /// The addresses that the server sees instead of its clients'. Empty if clients connect directly.
+    pub proxy_addresses: Vec<IpAddr>,
     /// Parallel connections for copying and comparing; zero chooses by the number of CPUs.
     pub jobs: usize,
 }

@@ -55,6 +55,8 @@ pub struct Status {
     pub deferred: Vec<TableId>,
     /// The expected pause at cutover, from the measured comparison speed.
     pub downtime_seconds: Option<u64>,
+    /// The last check's findings about accounts that cannot log in after the cutover.
+    pub login_warnings: Vec<Note>,
     /// Whether this import has stopped writes on the source.
     pub is_source_stopped: bool,
     /// The last failure. The worker keeps trying unless `has_failed`.

@@ -1,0 +1,62 @@
+//! Reports the columns that MariaDB accepts, but that it fills or reads differently from MySQL.
+
+use std::ops::Range;
+
+use wire::Note;
+
+use super::context::{Context, release};
+use super::statement::Statement;
+
+pub(super) const ROUNDING_MODE: &str = "TIME_ROUND_FRACTIONAL";
+const TEMPORAL_TYPES: [&str; 3] = ["datetime", "time", "timestamp"];
+const SPATIAL_TYPES: [&str; 9] = [
+    "geomcollection",
+    "geometry",
+    "geometrycollection",
+    "linestring",
+    "multilinestring",
+    "multipoint",
+    "multipolygon",
+    "point",
+    "polygon",
+];
+
+/// `at` is the column's definition.
+pub(super) fn check_column(context: &mut Context<'_>, statement: &Statement<'_>, at: Range<usize>, subject: &str) {
+    if !context.is_from_mysql() {
+        return;
+    }
+    let (kind, attributes) = (at.start + 1, at.start + 2..at.end);
+    let is_rounding_lost = !context.source_variable("sql_mode").contains("TIME_TRUNCATE_FRACTIONAL")
+        && !context.target_variable("sql_mode").contains(ROUNDING_MODE);
+    if is_rounding_lost && statement.is_any(kind, &TEMPORAL_TYPES) && !statement.is(kind + 1, "( 6") {
+        let modes = [context.target_variable("sql_mode"), ROUNDING_MODE].join(",");
+        let note = Note::new("import-check-fractional-seconds").with("modes", modes.trim_start_matches(','));
+        context.warn(note, subject);
+    }
+    // MySQL 5 calculates on a plane too. Finding the SRIDs that are in use would read the whole table.
+    let knows_axes = release(&context.source.version).0 != 5;
+    if knows_axes && statement.is_any(kind, &SPATIAL_TYPES) && statement.find(attributes.clone(), "SRID").is_none() {
+        context.warn(Note::new("import-check-axis-order"), subject);
+    }
+    if let Some(index) = statement.find(attributes, "AS (").filter(|_| !statement.is(kind, "json"))
+        && converts_json(statement, statement.inside(index + 1))
+    {
+        context.warn(Note::new("import-check-generated-json"), subject);
+    }
+}
+
+/// Whether an extracted JSON value is used as an SQL value. MySQL converts it by its JSON type, and MariaDB by its text.
+fn converts_json(statement: &Statement<'_>, expression: Range<usize>) -> bool {
+    let is_json_function = |index: usize| statement.text(index).to_ascii_lowercase().starts_with("json_");
+    let mut index = expression.start;
+    while index < expression.end {
+        if statement.is(index, "json_extract (") || statement.is(index, "- >") && !statement.is(index, "- > >") {
+            return true;
+        }
+        // The other JSON functions take their arguments as JSON.
+        let is_call = is_json_function(index) && statement.is(index + 1, "(");
+        index = if is_call { statement.inside(index + 1).end } else { index + 1 };
+    }
+    false
+}

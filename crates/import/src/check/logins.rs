@@ -1,0 +1,53 @@
+//! Finds the accounts whose host keeps their clients from logging in to the cluster.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use wire::Note;
+use wire::database::import::Check;
+
+use super::context::Context;
+use super::grants::matches;
+
+pub(super) const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
+const LOGIN_CODES: [&str; 6] = [
+    "import-check-account-host",
+    "import-check-account-proxy",
+    "import-check-client-certificate",
+    "import-check-empty-password",
+    "import-check-password",
+    "import-check-secondary-password",
+];
+
+pub(super) fn is_about_login(note: &Note) -> bool {
+    LOGIN_CODES.contains(&note.code.as_str())
+}
+
+/// The findings about logins that fail after the cutover.
+pub fn login_warnings(check: &Check) -> Vec<Note> {
+    check.findings.iter().map(|finding| &finding.note).filter(|note| is_about_login(note)).cloned().collect()
+}
+
+/// `equivalents`: the hosts of all accounts with the same user, password and privileges, including `host`.
+pub(super) fn check_host(
+    context: &mut Context<'_>,
+    host: &str,
+    equivalents: &[String],
+    proxies: &[IpAddr],
+    subject: &str,
+) {
+    if !proxies.iter().all(|&proxy| equivalents.iter().any(|host| covers(host, proxy))) {
+        let addresses: Vec<_> = proxies.iter().map(IpAddr::to_string).collect();
+        context.warn(Note::new("import-check-account-proxy").with("addresses", addresses.join(", ")), subject);
+    } else if LOCAL_HOSTS.contains(&host) || !host.contains(':') && host.contains(char::is_alphabetic) {
+        context.warn(Note::new("import-check-account-host"), subject);
+    }
+}
+
+/// As a server with `skip_name_resolve` compares an account's host with a client's address.
+fn covers(host: &str, address: IpAddr) -> bool {
+    let network = host.split_once('/').map(|(base, mask)| (base.parse::<Ipv4Addr>(), mask.parse::<Ipv4Addr>()));
+    match (network, address) {
+        (Some((Ok(base), Ok(mask))), IpAddr::V4(address)) => address & mask == base,
+        _ => matches(&host.to_ascii_lowercase(), &address.to_string()),
+    }
+}
