@@ -62,7 +62,7 @@ pub use component::{
     UpgradePath, VipRoles, quorum, succession, unit_failures,
 };
 pub use database::balancer::SOCKET as BALANCER_SOCKET;
-pub use database::external::version as external_version;
+pub use database::external::{CA_FILE as EXTERNAL_CA_FILE, version as external_version};
 pub use database::galera::group::{
     FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP, node_name as galera_node_name,
 };
@@ -70,6 +70,7 @@ pub use database::galera::{
     DONORS as GALERA_DONORS, EVICTED as GALERA_EVICTED, NOT_COPIED as GALERA_UNREPLICATED, PENDING as GALERA_PENDING,
     PRESERVED as GALERA_PRESERVED, advice as galera_advice, answers_late,
 };
+pub use database::mode::fill_server;
 pub use database::mode::uses_maxscale;
 pub use database::replication::replicas::Replicas;
 pub use database::server;

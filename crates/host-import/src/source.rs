@@ -66,6 +66,11 @@ fn login_error(server: &ExternalServer, trouble: &ExternalTrouble) -> Error {
             Note::new("import-job-source-login").with("user", &server.user).with("error", why)
         }
         ExternalTrouble::TlsHandshake(why) => Note::new("import-job-source-tls").with("error", why),
+        ExternalTrouble::Certificate { .. } => {
+            let note = trouble.note(&server.place(), &server.user);
+            note.with("ca-file", "--ca-file").with("verify-ca", "--tls verify-ca")
+        }
+        ExternalTrouble::TlsNotOffered if server.verify.is_some() => Note::new("import-source-unverifiable"),
         ExternalTrouble::TlsNotOffered => Note::new("import-job-source-no-tls"),
         ExternalTrouble::AuthPlugin(_) => trouble.note(&server.place(), &server.user),
     };

@@ -16,13 +16,13 @@ macro_rules! catalogue {
     };
 }
 
-const OF_ENGLISH: [(&str, &str); 33] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics"
+const OF_ENGLISH: [(&str, &str); 34] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics"
     "drill" "engines" "firewall" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach"
-    "restore" "survive" "terminal" "typed" "dashboard"
+    "restore" "survive" "terminal" "typed" "dashboard" "database-tls"
     "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
-const OF_CHINESE: [(&str, &str); 33] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "diagnostics"
+const OF_CHINESE: [(&str, &str); 34] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "diagnostics"
     "drill" "engines" "firewall" "help" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems"
-    "reach" "restore" "survive" "terminal" "typed" "dashboard"
+    "reach" "restore" "survive" "terminal" "typed" "dashboard" "database-tls"
     "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -46,6 +46,7 @@ codes! {
     BAD_SERVER = "bad-server" ["value"];
     BAD_DATABASE_NAME = "bad-database-name" ["name"];
     BAD_DATABASE_USER = "bad-database-user" ["name"];
+    DATABASE_CA_FILE = "database-ca-file" ["mode", "why"];
     RESERVED_DATABASE_NAME = "reserved-database-name" ["name"];
     LOST_CHARACTERS = "lost-characters" ["name"];
     BAD_DOMAIN = "bad-failure-domain" ["name"];

@@ -52,7 +52,7 @@ pub use check::is_database_name;
 pub use codes::CODES;
 pub use console::Console;
 pub use control_plane::{Audit, ComponentSettings, ControlPlane, Oidc};
-pub use database_tls::DatabaseTls;
+pub use database_tls::{DatabaseTls, DatabaseTlsMode};
 pub use file_source::{FileSource, Listing, SourceContents, SourceEntry};
 pub use front::{Lvs, Scheduler, Tls};
 pub use image_registry::ImageRegistry;

@@ -93,7 +93,14 @@ fn secrets() {
 #[test]
 fn secrets_of_every_kind() {
     let secret = || Some(Secret::new("hunter2".to_owned()));
-    let server = |password| ExternalServer { host: "db".into(), port: 3306, user: "app".into(), tls: None, password };
+    let server = |password| ExternalServer {
+        host: "db".into(),
+        port: 3306,
+        user: "app".into(),
+        tls: None,
+        verify: None,
+        password,
+    };
     let file = Resource::SecretFile {
         path: "/etc/maxscale.cnf".into(),
         owner: "root".into(),

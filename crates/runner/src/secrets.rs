@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
-use components::authorities;
-use model::{Cluster, DatabaseMode, SiteCertificate};
+use components::{authorities, fill_server};
+use model::{Cluster, DatabaseMode, DatabaseTls, SiteCertificate};
 use rand::RngExt;
 use secret::Secret;
 use time::OffsetDateTime;
@@ -12,7 +12,7 @@ use wire::backup::Credentials;
 use wire::resource::Certificate;
 use wire::service::Piece;
 use wire::state::{BackupSecrets, ClusterSecrets};
-use wire::{ExternalServer, FactQuery, Note, Resource, SqlAuth};
+use wire::{FactQuery, Note, Resource, SqlAuth};
 
 use crate::{Error, outside};
 
@@ -67,6 +67,11 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
     for name in components::secrets(cluster) {
         let secret = given.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(password);
         secrets.passwords.insert(name.to_owned(), secret);
+    }
+    if cluster.external_database_ca_file().is_none() {
+        secrets.passwords.remove(DatabaseTls::CA_SECRET);
+    } else if let Some(ca) = given.get(DatabaseTls::CA_SECRET) {
+        secrets.passwords.insert(DatabaseTls::CA_SECRET.to_owned(), ca.clone());
     }
     let Some(database) = &cluster.database else { return };
     for (user, _) in database.logins() {
@@ -231,10 +236,6 @@ pub fn fill_query(mut query: FactQuery, passwords: &BTreeMap<String, Secret>) ->
         fill_server(server, passwords);
     }
     query
-}
-
-fn fill_server(server: &mut ExternalServer, passwords: &BTreeMap<String, Secret>) {
-    server.password = passwords.get(&server.user).cloned();
 }
 
 /// A resource as a host needs it to make it so: with a freshly issued certificate as well.

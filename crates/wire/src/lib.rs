@@ -47,7 +47,7 @@ pub mod watchdog;
 
 pub use architecture::{Architecture, ParseArchitectureError};
 pub use backup::{BackupReply, BackupRequest};
-pub use database::external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts};
+pub use database::external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts, Verification};
 pub use disk::Disk;
 pub use etcd::snapshot::{SnapshotReply, SnapshotRequest};
 pub use facts::{DirectoryFacts, Fact, FactQuery, Facts, Interface, UnitFacts};

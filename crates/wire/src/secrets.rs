@@ -176,7 +176,7 @@ impl Probe {
 
 impl ExternalServer {
     fn carries_secret(&self) -> bool {
-        let Self { password, host: _, port: _, user: _, tls: _ } = self;
+        let Self { password, host: _, port: _, user: _, tls: _, verify: _ } = self;
         password.is_some()
     }
 }

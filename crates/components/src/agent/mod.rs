@@ -93,8 +93,8 @@ impl Component for Agent {
                 ),
             ),
         ];
-        // The file is given to the agent's account, so it follows that account in this list.
-        resources.extend(external::password_file(at.cluster, at.host));
+        // The files are given to the agent's account, so they follow that account in this list.
+        resources.extend(external::probe_files(at.cluster, at.host));
         resources.push(Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true });
         if recovers {
             resources.extend(recovery::desired(at));

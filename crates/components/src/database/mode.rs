@@ -1,7 +1,10 @@
 //! The kind of database that the cluster file selects, and its members.
 
-use model::{Cluster, DatabaseMode, Endpoint, Host, Through};
-use wire::ExternalServer;
+use std::collections::BTreeMap;
+
+use model::{Cluster, DatabaseMode, DatabaseTls, Endpoint, Host, Through};
+use secret::Secret;
+use wire::{ExternalServer, Verification};
 
 pub(crate) fn galera(cluster: &Cluster) -> Option<&model::Galera> {
     match cluster.database.as_ref().map(|d| &d.mode) {
@@ -48,13 +51,22 @@ pub(super) fn maxscale_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
     cluster.endpoint(model::DATABASE).filter(|e| e.through == Some(Through::Maxscale))
 }
 
-/// The external server and its account, without the password; `None` where Quorate keeps the database itself.
+/// The external server and its account, without the password and the CA; `None` where Quorate keeps the database itself.
 pub(crate) fn external(cluster: &Cluster) -> Option<ExternalServer> {
     match cluster.database.as_ref().map(|d| &d.mode) {
         Some(DatabaseMode::External { host, port, user, tls, .. }) => {
+            let verify = tls.ca_file().map(|_| Verification { ca: String::new(), checks_name: tls.verifies_name() });
             let tls = tls.is_required();
-            Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), tls, password: None })
+            Some(ExternalServer { host: host.clone(), port: *port, user: user.clone(), tls, verify, password: None })
         }
         _ => None,
+    }
+}
+
+/// Adds the password and the CA from the cluster's secrets, on the way to a host.
+pub fn fill_server(server: &mut ExternalServer, secrets: &BTreeMap<String, Secret>) {
+    server.password = secrets.get(&server.user).cloned();
+    if let (Some(verification), Some(ca)) = (&mut server.verify, secrets.get(DatabaseTls::CA_SECRET)) {
+        verification.ca = ca.expose().to_owned();
     }
 }

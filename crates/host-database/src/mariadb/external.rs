@@ -1,7 +1,7 @@
 //! A database that somebody else keeps, over TCP: logging in, looking at it, and making a schema that is missing.
 //!
-//! The cluster file chooses whether the session uses TLS. A failed handshake never leads to a plain-text session. The
-//! server's certificate is not verified, because no CA is known.
+//! The operator chooses whether the session uses TLS, and whether the server's certificate is verified. A failed handshake
+//! never leads to a plain-text session.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -11,11 +11,12 @@ use std::time::{Duration, Instant};
 use host_system::{Error, command};
 use mysql::prelude::Queryable;
 use mysql::{Conn, DriverError, OptsBuilder, SslOpts};
+use net::web::TlsFailure;
 use secret::Secret;
 use wire::database::external::{Rows, Statement};
-use wire::{Difference, ExternalFacts, ExternalServer, ExternalTrouble, Grant, SchemaFacts};
+use wire::{Difference, ExternalFacts, ExternalServer, ExternalTrouble, Grant, SchemaFacts, Verification};
 
-use super::{first, found, rows, sql, takes_writes};
+use super::{first, found, rows, sql, takes_writes, verified};
 
 /// For each wait of a look.
 pub(crate) const LIMIT: Duration = Duration::from_secs(3);
@@ -38,8 +39,11 @@ const PLAIN_FOR: Duration = Duration::from_secs(600);
 
 /// Servers whose last TLS handshake failed. MySQL blocks a client host after 100 aborted handshakes in a row
 /// (`max_connect_errors`), and with it the platform on that host, so the agent must not try at every probe.
-static FAILED_HANDSHAKES: Mutex<BTreeMap<SocketAddr, FailedHandshake>> = Mutex::new(BTreeMap::new());
+static FAILED_HANDSHAKES: Mutex<BTreeMap<Handshake, FailedHandshake>> = Mutex::new(BTreeMap::new());
 const MAX_HANDSHAKE_PAUSE: Duration = Duration::from_secs(4 * 3600);
+
+/// The address, the host name and the verification. A corrected name or CA is tried at once.
+type Handshake = (SocketAddr, String, Option<Verification>);
 
 struct FailedHandshake {
     first: Instant,
@@ -72,7 +76,8 @@ pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, 
     // A name may lead to several addresses, of which the first that answers is taken.
     for address in net::web::look_up(&server.host, command::SHORT).unwrap_or_default() {
         let address = SocketAddr::new(address, server.port);
-        match with_handshake_backoff(address, Instant::now(), || log_in(server, address, limits)) {
+        let handshake = (address, server.host.clone(), server.verify.clone());
+        match with_handshake_backoff(&handshake, Instant::now(), || log_in(server, address, limits)) {
             Err(ExternalTrouble::Unreachable(why)) => failure = ExternalTrouble::Unreachable(why),
             decided => return decided,
         }
@@ -81,19 +86,24 @@ pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, 
 }
 
 fn with_handshake_backoff<T>(
-    address: SocketAddr,
+    handshake: &Handshake,
     now: Instant,
     attempt: impl FnOnce() -> Result<T, ExternalTrouble>,
 ) -> Result<T, ExternalTrouble> {
     let failures = || FAILED_HANDSHAKES.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(failure) = failures().get(&address).filter(|failure| now < failure.retry_at) {
+    if let Some(failure) = failures().get(handshake).filter(|failure| now < failure.retry_at) {
         return Err(failure.trouble.clone());
     }
     let result = attempt();
-    let first = failures().remove(&address).map_or(now, |failure| failure.first);
-    if let Err(trouble @ (ExternalTrouble::TlsNotOffered | ExternalTrouble::TlsHandshake(_))) = &result {
+    let first = failures().remove(handshake).map_or(now, |failure| failure.first);
+    if let Err(
+        trouble @ (ExternalTrouble::TlsNotOffered
+        | ExternalTrouble::TlsHandshake(_)
+        | ExternalTrouble::Certificate { .. }),
+    ) = &result
+    {
         let retry_at = now + handshake_pause(now.saturating_duration_since(first));
-        failures().insert(address, FailedHandshake { first, retry_at, trouble: trouble.clone() });
+        failures().insert(handshake.clone(), FailedHandshake { first, retry_at, trouble: trouble.clone() });
     }
     result
 }
@@ -112,6 +122,10 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
             .write_timeout(Some(limits.io))
             .max_allowed_packet(Some(limits.packet))
     };
+    if let Some(verification) = &server.verify {
+        let connection = verified::connect(options(), &server.host, address, verification).map_err(trouble)?;
+        return Ok((connection, true));
+    }
     let plain = || PLAIN.lock().unwrap_or_else(PoisonError::into_inner);
     let known_plain = plain().get(&address).is_some_and(|since| since.elapsed() < PLAIN_FOR);
     if server.tls.unwrap_or(!known_plain) {
@@ -133,6 +147,11 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
 
 fn io_trouble(error: &std::io::Error) -> ExternalTrouble {
     match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
+        Some(tls @ rustls::Error::InvalidCertificate(why)) => ExternalTrouble::Certificate {
+            cause: TlsFailure(tls.clone()).cause().to_owned(),
+            // It quotes the names in the certificate, which the server chooses.
+            error: net::tame(&why.to_string()),
+        },
         Some(tls) => ExternalTrouble::TlsHandshake(tls.to_string()),
         None if error.kind() == std::io::ErrorKind::WouldBlock => ExternalTrouble::Unreachable("timed out".to_owned()),
         None => ExternalTrouble::Unreachable(error.to_string()),
@@ -272,6 +291,7 @@ mod tests {
             port: closed.port(),
             user: "app".into(),
             tls: None,
+            verify: None,
             password: None,
         };
         assert!(matches!(look(&server, &[]), Err(ExternalTrouble::Unreachable(_))));
@@ -279,12 +299,12 @@ mod tests {
 
     #[test]
     fn a_week_of_failed_handshakes_stays_below_the_limit_of_mysql() {
-        let (address, start) = (SocketAddr::from(([192, 0, 2, 1], 3306)), Instant::now());
+        let (handshake, start) = ((SocketAddr::from(([192, 0, 2, 1], 3306)), "db".to_owned(), None), Instant::now());
         let at = |second| start + Duration::from_secs(second);
         let mut attempts = 0;
         let week = 7 * 86_400;
         for second in (0..week).step_by(2) {
-            let result: Result<(), _> = with_handshake_backoff(address, at(second), || {
+            let result: Result<(), _> = with_handshake_backoff(&handshake, at(second), || {
                 attempts += 1;
                 Err(ExternalTrouble::TlsNotOffered)
             });
@@ -292,6 +312,6 @@ mod tests {
         }
         assert!((2..100).contains(&attempts), "{attempts}");
         let repaired = at(week) + MAX_HANDSHAKE_PAUSE;
-        assert_eq!(with_handshake_backoff(address, repaired, || Ok(())), Ok(()));
+        assert_eq!(with_handshake_backoff(&handshake, repaired, || Ok(())), Ok(()));
     }
 }

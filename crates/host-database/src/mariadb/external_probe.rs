@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use components::EXTERNAL_CA_FILE;
 use net::probes::{LIMIT, ProbeResult};
 use secret::Secret;
 use wire::{ExternalServer, Note};
@@ -18,7 +19,15 @@ pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
             return ProbeResult::bad(note);
         }
     };
-    let server = ExternalServer { password: Some(password), ..server.clone() };
+    let mut server = ExternalServer { password: Some(password), ..server.clone() };
+    if let Some(verification) = &mut server.verify {
+        match fs::read_to_string(EXTERNAL_CA_FILE) {
+            Ok(ca) => verification.ca = ca,
+            Err(error) => {
+                return ProbeResult::bad(note("external-no-ca").with("path", EXTERNAL_CA_FILE).with("error", error));
+            }
+        }
+    }
     let (mut connection, encrypted) = match external::connect(&server, LIMIT) {
         Ok(session) => session,
         Err(trouble) => return ProbeResult::bad(trouble.note(&server.place(), &server.user)),

@@ -1,14 +1,15 @@
 //! Waits until the database endpoint accepts an application's login, so that services do not start before there is a writer.
 
-use std::net::IpAddr;
+use std::fs;
+use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use host_system::{Error, command};
-use mysql::{Conn, OptsBuilder, SslOpts};
+use mysql::{Conn, OptsBuilder};
 use secret::Secret;
-use wire::Note;
+use wire::{Note, Verification};
 
-use super::Trouble;
+use super::{Trouble, verified};
 
 const TIMEOUT: Duration = Duration::from_secs(180);
 const ATTEMPT_TIMEOUT: Option<Duration> = Some(Duration::from_secs(5));
@@ -25,15 +26,16 @@ pub fn wait_for_login((host, port): (&str, u16), user: &str, password: Option<&S
         .tcp_connect_timeout(ATTEMPT_TIMEOUT)
         .read_timeout(ATTEMPT_TIMEOUT)
         .write_timeout(ATTEMPT_TIMEOUT);
-    // The second attempt is for servers with `require_secure_transport`. The client knows only the address that it
-    // connects to, so it checks the certificate's issuer but not its names.
-    let tls = SslOpts::default()
-        .with_root_cert_path(Some(components::etcd_access_of_agent(&[]).ca))
-        .with_danger_skip_domain_validation(true);
+    // The second attempt is for servers with `require_secure_transport`. A proxy passes on the certificate of a member,
+    // which need not list the endpoint's name, so only the issuer is checked.
+    let with_tls = |address: IpAddr| {
+        let ca = fs::read_to_string(components::etcd_access_of_agent(&[]).ca)?;
+        let verification = Verification { ca, checks_name: false };
+        verified::connect(options.clone(), host, SocketAddr::new(address, port), &verification)
+    };
     let log_in_at = |address: IpAddr| {
-        let options = options.clone().ip_or_hostname(Some(address.to_string()));
-        Conn::new(options.clone())
-            .or_else(|error| Conn::new(options.ssl_opts(Some(tls.clone()))).map_err(|_| error))
+        Conn::new(options.clone().ip_or_hostname(Some(address.to_string())))
+            .or_else(|error| with_tls(address).map_err(|_| error))
             .map_err(Trouble::from)
     };
     // Given a name, the client would use the C library's resolver, which can crash a static binary.

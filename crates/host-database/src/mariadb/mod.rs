@@ -29,6 +29,7 @@ pub mod settings;
 mod size;
 pub mod sql;
 pub mod time_zone;
+mod verified;
 pub mod zoned;
 
 pub(crate) use complaint::{complaint, is_failed_recovery, not_started};

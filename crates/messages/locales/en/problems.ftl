@@ -142,6 +142,16 @@ problem-bad-database-name = Invalid database name `{ $name }`.
     .reason = MariaDB does not accept it, or it contains invisible characters.
     .hint = Use up to 64 characters (51, if they are Chinese), without control characters, emoji, or a space at the end.
 
+problem-database-ca-file = { $why ->
+        [missing] `tls: { $mode }` needs `caFile`.
+       *[unused] `caFile` cannot be used with `tls: { $mode }`.
+    }
+    .reason = The modes `verifyCa` and `verifyIdentity` trust only the CA in `caFile`. The other modes do not verify the server's certificate.
+    .hint = { $why ->
+        [missing] Set `caFile` to a PEM file with the certificate of the server's CA, such as a copy of MySQL's ca.pem.
+       *[unused] Set `tls: verifyCa` or `tls: verifyIdentity`, or remove `caFile`.
+    }
+
 problem-bad-database-user = Invalid database user name `{ $name }`.
     .reason = MariaDB does not accept it, or it contains invisible characters.
     .hint = Use up to 80 characters (51, if they are Chinese), without control characters, emoji, or a space at the end.

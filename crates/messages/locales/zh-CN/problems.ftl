@@ -142,6 +142,16 @@ problem-bad-database-name = `{ $name }` 不能作为数据库名。
     .reason = MariaDB 不接受它，或其中有看不见的字符。
     .hint = 请使用最多 64 个字符（中文最多 51 个），不含控制字符和表情符号，结尾不能是空格。
 
+problem-database-ca-file = { $why ->
+        [missing] `tls: { $mode }` 需要 `caFile`。
+       *[unused] `caFile` 不能与 `tls: { $mode }` 同时使用。
+    }
+    .reason = `verifyCa` 和 `verifyIdentity` 模式只信任 `caFile` 中的 CA。其他模式不校验服务器证书。
+    .hint = { $why ->
+        [missing] 请将 `caFile` 设为包含服务器 CA 证书的 PEM 文件，例如 MySQL 的 ca.pem 的副本。
+       *[unused] 请设置 `tls: verifyCa` 或 `tls: verifyIdentity`，或删除 `caFile`。
+    }
+
 problem-bad-database-user = `{ $name }` 不能作为数据库账号名。
     .reason = MariaDB 不接受它，或其中有看不见的字符。
     .hint = 请使用最多 80 个字符（中文最多 51 个），不含控制字符和表情符号，结尾不能是空格。

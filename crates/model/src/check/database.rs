@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::hosts::{Checked, lasting};
-use super::{Findings, accounts, backup, names, platform, quorum, settings, ssh};
+use super::{Findings, accounts, backup, names, paths, platform, quorum, settings, ssh};
 use crate::charset::Charset;
-use crate::database_tls::DatabaseTls;
+use crate::database_tls::{DatabaseTls, DatabaseTlsMode};
 use crate::problem::Problem;
 use crate::types::{
     DATABASE_PORT, Database, DatabaseMode, Durability, Galera, HostName, OnReplicaLoss, Replication, Role, Schema,
@@ -226,9 +226,22 @@ fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
         host: raw.host.value.clone(),
         port: raw.port.as_ref().and_then(|p| found.port(p)).unwrap_or(DATABASE_PORT),
         user: raw.user.value.clone(),
-        tls: choice("tls", raw.tls.as_ref(), &DatabaseTls::ALL, DatabaseTls::word, found),
+        tls: external_tls(raw, found),
         password_from: raw.password_from.as_ref().and_then(|p| ssh::secret(p, found)),
     }
+}
+
+fn external_tls(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseTls {
+    let mode = raw.tls.as_ref().map(|at| choice("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::word, found));
+    let tls = DatabaseTls::new(mode, raw.ca_file.as_ref().map(|at| paths::here(at, found)));
+    // An unknown mode has been reported already.
+    if let (None, Some(at), Some(mode)) = (&tls, &raw.tls, mode)
+        && at.value == mode.word()
+    {
+        let why = if raw.ca_file.is_some() { "unused" } else { "missing" };
+        found.add(codes::DATABASE_CA_FILE.at(at.span).arg("mode", &at.value).arg("why", why));
+    }
+    tls.unwrap_or_default()
 }
 
 fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {

@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use super::{Backup, Hidden, Scalar, SecretSource, forms};
 use crate::charset::Charset;
-use crate::database_tls::DatabaseTls;
+use crate::database_tls::DatabaseTlsMode;
 use crate::types::{Durability, OnReplicaLoss, Timing};
 use crate::yaml::At;
 
@@ -167,11 +167,17 @@ pub(crate) struct ExternalDatabase {
     pub port: Option<At<i64>>,
     /// TLS mode of connections to the server.
     ///
-    /// Default: `preferred`
+    /// Default: `preferred`; with `caFile`, `verifyCa`
     /// Example: `required`
     /// See: docs/database.md#configure-tls-and-authentication
-    #[schemars(with = "Option<DatabaseTls>")]
+    #[schemars(with = "Option<DatabaseTlsMode>")]
     pub tls: Option<At<String>>,
+    /// Local PEM file with the CA that must have issued the server's certificate.
+    ///
+    /// Default: none
+    /// Example: `~/tls/mysql-ca.pem`
+    /// See: docs/database.md#verify-the-servers-certificate
+    pub ca_file: Option<At<String>>,
     /// Account to connect as.
     ///
     /// Example: `rainbond`

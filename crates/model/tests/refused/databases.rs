@@ -132,6 +132,22 @@ fn settings_that_the_cluster_rests_on() {
 }
 
 #[test]
+fn a_ca_file_and_a_verifying_mode_need_each_other() {
+    for (keys, expected) in [
+        ("caFile: /ca.pem", ""),
+        ("tls: verifyIdentity, caFile: /ca.pem", ""),
+        ("tls: verifyCa", "database-ca-file mode=verifyCa why=missing"),
+        ("tls: required, caFile: /ca.pem", "database-ca-file mode=required why=unused"),
+        ("tls: verify-ca, caFile: /ca.pem", "unknown-choice"),
+    ] {
+        let text = BASE.replace("galera: {}", &format!("external: {{ host: db, user: app, {keys} }}"));
+        let found = findings(&text.replace(DATABASE, "{ name: other, dns: { name: db }, ports: [1] }"));
+        assert_eq!(found.len(), usize::from(!expected.is_empty()), "{keys}: {found:?}");
+        assert!(found.concat().contains(expected), "{keys}: {found:?}");
+    }
+}
+
+#[test]
 fn schemas_and_accounts() {
     let judged = |rest: &str, expected: &[&str]| case(&[("galera: {}", &format!("galera: {{}}, {rest}"))], expected);
     judged(

@@ -8,7 +8,9 @@ use rustls::crypto::{CryptoProvider, ring, verify_tls12_signature, verify_tls13_
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+use rustls::{
+    CertificateError, ClientConfig, ClientConnection, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
+};
 use wire::service::Trust;
 
 /// The system's CA bundle on Debian and on RPM distributions. `SSL_CERT_FILE` adds to it instead of replacing it.
@@ -25,13 +27,21 @@ pub struct TrustStore {
     certificates: OnceLock<Vec<CertificateDer<'static>>>,
     provider: Arc<CryptoProvider>,
     accepts_any: bool,
+    checks_name: bool,
 }
 
 impl TrustStore {
     /// `additional` is PEM.
     pub fn new(additional: &[u8]) -> Self {
         let provider = Arc::new(ring::default_provider());
-        Self { additional: additional.to_vec(), certificates: OnceLock::new(), provider, accepts_any: false }
+        let (additional, certificates) = (additional.to_vec(), OnceLock::new());
+        Self { additional, certificates, provider, accepts_any: false, checks_name: true }
+    }
+
+    /// Trusts these PEM certificates, and not the system's.
+    pub fn only(pem: &[u8], checks_name: bool) -> Self {
+        let certificates = OnceLock::from(CertificateDer::pem_slice_iter(pem).flatten().collect::<Vec<_>>());
+        Self { certificates, checks_name, ..Self::new(&[]) }
     }
 
     /// Trusts what HAProxy trusts with the same settings of a route, and nothing else.
@@ -41,8 +51,7 @@ impl TrustStore {
             Trust::Ca(pem) => pem.clone().into_bytes(),
             Trust::Any => Vec::new(),
         };
-        let certificates = OnceLock::from(CertificateDer::pem_slice_iter(&pem).flatten().collect::<Vec<_>>());
-        Self { certificates, accepts_any: *trust == Trust::Any, ..Self::new(&[]) }
+        Self { accepts_any: *trust == Trust::Any, ..Self::only(&pem, true) }
     }
 
     fn certificates(&self) -> &[CertificateDer<'static>] {
@@ -61,6 +70,11 @@ impl TrustStore {
         let chain: Vec<_> = chain.iter().map(|der| CertificateDer::from(der.as_slice())).collect();
         let (leaf, intermediates) = chain.split_first().ok_or(Error::NoCertificatesPresented)?;
         self.verify_server_cert(leaf, intermediates, &server_name(host)?, &[], UnixTime::now()).map(|_| ())
+    }
+
+    /// A connection to `host` that verifies the server with this store. The caller does its I/O.
+    pub fn client(self, host: &str) -> Result<ClientConnection, Error> {
+        ClientConnection::new(Arc::new(Arc::new(self).client_config()?), server_name(host)?)
     }
 
     pub(crate) fn client_config(self: Arc<Self>) -> Result<ClientConfig, Error> {
@@ -109,7 +123,10 @@ impl ServerCertVerifier for TrustStore {
             let algorithms = self.provider.signature_verification_algorithms.all;
             verify_server_cert_signed_by_trust_anchor(&parsed, &roots, intermediates, now, algorithms)?;
         }
-        verify_server_name(&parsed, name).map(|()| ServerCertVerified::assertion())
+        if self.checks_name {
+            verify_server_name(&parsed, name)?;
+        }
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(

@@ -4,11 +4,11 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::path::PathBuf;
 
 use model::{DatabaseTls, SecretSource};
-use wire::{ExternalServer, Note};
+use wire::{ExternalServer, Note, Verification};
 
 use crate::failure::Failure;
 use crate::frontend::SecretOrigin;
-use crate::secrets::read_secret;
+use crate::secrets::{read_database_ca, read_secret};
 use crate::session::Session;
 
 const DEFAULT_USER: &str = "root";
@@ -51,21 +51,23 @@ impl ServerAddress {
         self.host.eq_ignore_ascii_case("localhost") || self.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
     }
 
-    /// Reads the password, which may prompt.
+    /// Reads the CA file, and then the password, which may prompt.
     pub(super) fn login(
         &self,
         session: &Session,
         cluster: &str,
         password: &SecretSource,
-        tls: DatabaseTls,
+        tls: &DatabaseTls,
     ) -> Result<ExternalServer, Failure> {
+        let ca = tls.ca_file().map(|path| read_database_ca(session, path)).transpose()?;
+        let verify = ca.map(|ca| Verification { ca, checks_name: tls.verifies_name() });
         let origin = SecretOrigin { cluster, key: "import", repetition: 0 };
         let password = read_secret(session, password, origin).map_err(|error| match password {
             SecretSource::Prompt(_) => Failure::input(Note::new("import-needs-password")),
             _ => Failure::input(error),
         })?;
         let (host, user) = (self.host.clone(), self.user.clone());
-        Ok(ExternalServer { host, port: self.port, user, tls: tls.is_required(), password: Some(password) })
+        Ok(ExternalServer { host, port: self.port, user, tls: tls.is_required(), verify, password: Some(password) })
     }
 }
 
@@ -86,6 +88,7 @@ fn host_and_port(place: &str) -> Option<(&str, u16)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::session::tests::unattended;
 
     #[test]
     fn an_address_has_a_default_user_and_port() {
@@ -101,6 +104,26 @@ mod tests {
             let address = ServerAddress::parse(text).unwrap();
             assert_eq!(address, ServerAddress { user: user.into(), host: host.into(), port }, "{text}");
             assert_eq!(address.is_loopback(), is_loopback, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_ca_file_that_cannot_be_used_is_refused_before_the_password_is_read() {
+        let directory = tempfile::tempdir().unwrap();
+        let (address, password) = (ServerAddress::parse("db").unwrap(), SecretSource::Env("QUORATE_UNSET".into()));
+        let damaged = b"-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n".as_slice();
+        for (content, code) in [
+            (None, "ca-file-unreadable"),
+            (Some(damaged), "database-ca-invalid"),
+            (Some(b"".as_slice()), "database-ca-invalid"),
+            (Some(b"\x30\x82\x03\x00\x30\x82".as_slice()), "database-ca-invalid"),
+        ] {
+            let path = directory.path().join("ca.pem");
+            if let Some(content) = content {
+                std::fs::write(&path, content).unwrap();
+            }
+            let login = address.login(&unattended(), "demo", &password, &DatabaseTls::VerifyCa(path));
+            assert_eq!(login.unwrap_err().note().unwrap().code, code, "{content:?}");
         }
     }
 

@@ -10,7 +10,7 @@ use std::sync::PoisonError;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, SecretSource};
+use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, DatabaseTls, SecretSource};
 use runner::Fleet;
 use runner::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
 use secret::Secret;
@@ -28,6 +28,8 @@ use crate::session::Session;
 type Values = BTreeMap<String, Secret>;
 
 const CA_UNREADABLE: &str = "ca-file-unreadable";
+const REGISTRY_CA_INVALID: &str = "kubernetes-registry-ca";
+const DATABASE_CA_INVALID: &str = "database-ca-invalid";
 
 /// A key of the cluster file that refers to secrets.
 #[derive(PartialEq)]
@@ -45,6 +47,7 @@ enum Source<'c> {
     Secret(&'c SecretSource),
     Tls { certificate: &'c Path, key: &'c Path },
     Ca(&'c Path),
+    DatabaseCa(&'c Path),
 }
 
 fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
@@ -100,6 +103,12 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
             add(key, &registry.password_secret(), &account.password);
         }
     }
+    all.extend(cluster.external_database_ca_file().map(|path| Reference {
+        cluster: &cluster.name,
+        key: "database.external.caFile".to_owned(),
+        names: vec![DatabaseTls::CA_SECRET.to_owned()],
+        source: Source::DatabaseCa(path),
+    }));
     all.extend(cluster.image_registries().iter().filter_map(|registry| {
         let (key, source) =
             (format!("platform.registries[{}].caFile", registry.address), Source::Ca(registry.ca_file.as_ref()?));
@@ -121,7 +130,8 @@ impl Reference<'_> {
         let values = match self.source {
             Source::Secret(source) => self.read_once(session, source).map(|value| vec![value]).map_err(Failure::from),
             Source::Tls { certificate, key } => read_tls(session, certificate, key),
-            Source::Ca(path) => read_ca(session, path),
+            Source::Ca(path) => read_ca(session, path, REGISTRY_CA_INVALID).map(|pem| vec![Secret::new(pem)]),
+            Source::DatabaseCa(path) => read_database_ca(session, path).map(|pem| vec![Secret::new(pem)]),
         };
         let values = values.map_err(|failure| match failure.note() {
             Some(note) => Failure::new(failure.kind, note.clone().with(FILE_KEY, &self.key)),
@@ -179,7 +189,7 @@ fn is_unreadable(note: &Note) -> bool {
 fn is_invalid(failure: &Failure) -> bool {
     let Some(note) = failure.note() else { return false };
     match note.code.as_str() {
-        code::SECRET_FILE_EMPTY | code::SECRET_FILE_ENCODING | "kubernetes-registry-ca" => true,
+        code::SECRET_FILE_EMPTY | code::SECRET_FILE_ENCODING | REGISTRY_CA_INVALID | DATABASE_CA_INVALID => true,
         code::TLS_REFUSED => note.inner("why").is_some_and(|why| why.code != code::TLS_NOT_VALID),
         _ => false,
     }
@@ -202,17 +212,26 @@ fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Sec
     Ok(vec![Secret::new(chain), key])
 }
 
+/// The CA of an external database or of an import's source.
+pub(crate) fn read_database_ca(session: &Session, path: &Path) -> Result<String, Failure> {
+    // A DER file is not text, and has the same remedy as other files without PEM certificates.
+    read_ca(session, path, DATABASE_CA_INVALID).map_err(|failure| match failure.note() {
+        Some(note) if is_unreadable(note) => failure,
+        _ => Failure::input(Note::new(DATABASE_CA_INVALID).with("path", path.display())),
+    })
+}
+
 /// Only the certificates: the file may also contain a key, and hosts get a copy that every user can read.
-fn read_ca(session: &Session, path: &Path) -> Result<Vec<Secret>, Failure> {
+fn read_ca(session: &Session, path: &Path, invalid: &str) -> Result<String, Failure> {
     let text = files::saved(&runner::targets::expand(path, &session.settings.home), CA_UNREADABLE)?;
     let blocks =
         text.split("-----BEGIN ").filter_map(|block| block.split_inclusive("-----END CERTIFICATE-----").next());
     let blocks = blocks.filter(|block| block.starts_with("CERTIFICATE-----"));
     let certificates: Vec<_> = blocks.map(|block| format!("-----BEGIN {block}\n")).collect();
     if certificates.is_empty() || certificates.iter().any(|pem| pki::valid_until(pem).is_none()) {
-        return Err(Failure::input(Note::new("kubernetes-registry-ca").with("path", path.display())));
+        return Err(Failure::input(Note::new(invalid).with("path", path.display())));
     }
-    Ok(vec![Secret::new(certificates.concat())])
+    Ok(certificates.concat())
 }
 
 fn validate(cluster: &Cluster, values: &Values) -> Result<(), Failure> {

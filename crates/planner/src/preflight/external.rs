@@ -49,7 +49,10 @@ fn described(cluster: &Cluster, trouble: &ExternalTrouble) -> Note {
         ExternalTrouble::Denied(error) => (super::EXTERNAL_DENIED, error),
         ExternalTrouble::NotFromHere(error) => ("preflight-external-not-from-here", error),
         ExternalTrouble::Refused(error) => ("preflight-external-refuses", error),
-        ExternalTrouble::TlsHandshake(_) | ExternalTrouble::TlsNotOffered | ExternalTrouble::AuthPlugin(_) => {
+        ExternalTrouble::TlsHandshake(_)
+        | ExternalTrouble::Certificate { .. }
+        | ExternalTrouble::TlsNotOffered
+        | ExternalTrouble::AuthPlugin(_) => {
             let (address, user) = address_and_user(cluster);
             return trouble.note(&address, user);
         }

@@ -18,6 +18,9 @@ pub struct ExternalServer {
     /// Whether the session uses TLS; `None`: if the server offers it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<bool>,
+    /// With this, the session uses TLS whatever `tls` says.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verify: Option<Verification>,
     /// Filled in on the way to a host; never part of a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<Secret>,
@@ -28,6 +31,17 @@ impl ExternalServer {
     pub fn place(&self) -> String {
         format!("{}:{}", self.host, self.port)
     }
+}
+
+/// The conditions that the server's certificate must meet before the login is sent.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Verification {
+    /// The only trusted certificates, as PEM. Filled in with the password; while it is empty, every server is rejected.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub ca: String,
+    /// Whether the certificate must also list [`ExternalServer::host`].
+    pub checks_name: bool,
 }
 
 /// What a session with the server told.
@@ -72,6 +86,8 @@ pub enum ExternalTrouble {
     NotFromHere(String),
     /// The server offers TLS, but the handshake failed.
     TlsHandshake(String),
+    /// The certificate failed the [`Verification`]. The cause is `untrusted`, `name`, `validity` or `format`.
+    Certificate { cause: String, error: String },
     /// TLS is required, and the server does not offer it.
     TlsNotOffered,
     /// The account uses this authentication plugin, which the client does not implement.
@@ -87,6 +103,11 @@ impl ExternalTrouble {
             Self::Unreachable(error) => Note::new("external-silent").with("error", error),
             Self::Denied(error) | Self::NotFromHere(error) => Note::new("external-denied").with("error", error),
             Self::TlsHandshake(error) => Note::new("external-tls-handshake").with("error", error),
+            Self::Certificate { cause, error } => Note::new("database-certificate")
+                .with("cause", cause)
+                .with("error", error)
+                .with("ca-file", "caFile")
+                .with("verify-ca", "tls: verifyCa"),
             Self::TlsNotOffered => Note::new("external-tls-not-offered"),
             Self::AuthPlugin(plugin) => Note::new("external-auth-plugin").with("plugin", plugin),
             Self::Refused(error) => Note::new("external-refuses").with("error", error),

@@ -6,7 +6,7 @@
 
 pub mod version;
 
-use model::{Cluster, Host, Role};
+use model::{Cluster, DatabaseTls, Host, Role};
 use wire::query::{self, Query};
 use wire::{ExternalFacts, ExternalTrouble, Note, Probe, ProbeKind, Resource};
 
@@ -21,6 +21,8 @@ declare_component!(External, DESCRIPTOR, [Monitoring]);
 
 /// Read by the probe, as root and as the agent.
 const PASSWORD_FILE: &str = "/etc/quorate/external-database.password";
+/// Read by the probe if the server's certificate is verified.
+pub const CA_FILE: &str = "/etc/quorate/external-database-ca.crt";
 
 /// The state of the server as one host sees it, or why the host cannot use it.
 pub type Answer = Result<Box<ExternalFacts>, ExternalTrouble>;
@@ -33,14 +35,13 @@ pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
     here.then(|| query::external(server, schemas()))
 }
 
-/// The password for the probe, as the agent and root may read it.
-pub(crate) fn password_file(cluster: &Cluster, host: &Host) -> Option<Resource> {
-    let server = mode::external(cluster)?;
-    External
-        .hosts(cluster)
-        .iter()
-        .any(|h| h.name == host.name)
-        .then(|| secret_resource(PASSWORD_FILE, AGENT_ACCOUNT, 0o640, &server.user, vec![], vec![]))
+/// The password and the CA for the probe, as the agent and root may read them.
+pub(crate) fn probe_files(cluster: &Cluster, host: &Host) -> Vec<Resource> {
+    let is_here = || External.hosts(cluster).iter().any(|h| h.name == host.name);
+    let Some(server) = mode::external(cluster).filter(|_| is_here()) else { return vec![] };
+    let file = |path: &str, secret: &str| secret_resource(path, AGENT_ACCOUNT, 0o640, secret, vec![], vec![]);
+    let ca = server.verify.map(|_| file(CA_FILE, DatabaseTls::CA_SECRET));
+    [file(PASSWORD_FILE, &server.user)].into_iter().chain(ca).collect()
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {

@@ -27,10 +27,12 @@ pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Optio
     let facts = BTreeMap::new();
     let site = Site { cluster, passwords, facts: &facts };
     let login = site.login_to("console").ok().filter(|_| is(cluster, PlatformKind::Rainbond))?;
-    let (user, password) = (login.user.to_owned(), Some(login.password.clone()));
-    let tls = mode::external(cluster).and_then(|server| server.tls);
+    let (tls, verify) = mode::external(cluster).map_or((None, None), |server| (server.tls, server.verify));
+    let user = login.user.to_owned();
+    let mut server = ExternalServer { host: login.host, port: login.port, user, tls, verify, password: None };
+    mode::fill_server(&mut server, passwords);
     Some(Statement {
-        server: ExternalServer { host: login.host, port: login.port, user, tls, password },
+        server,
         text: format!("SELECT region_name, {} FROM console.region_info ORDER BY region_name", COLUMNS.join(", ")),
         values: vec![],
     })

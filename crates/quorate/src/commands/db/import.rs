@@ -5,9 +5,10 @@ use std::process::ExitCode;
 
 use clap::{ArgGroup, Args, ValueEnum};
 use messages::Texts;
-use model::{DatabaseTls, SecretSource};
+use model::{DatabaseTls, DatabaseTlsMode, SecretSource};
 use ops::Failure;
 use ops::import::{CutoverOptions, ImportOptions, Imported, ServerAddress, Source};
+use wire::Note;
 use wire::database::import::Options;
 
 use crate::args::FileArgs;
@@ -41,9 +42,12 @@ pub struct ImportArgs {
     /// Read the source's password from the first line of this file instead of prompting
     #[arg(long, value_name = "FILE", conflicts_with_all = WITHOUT_SERVER)]
     pub password_file: Option<PathBuf>,
-    /// Whether to use TLS to the source; by default, if the source offers it
+    /// Whether to use TLS to the source, and what to verify; by default, TLS is used if the source offers it
     #[arg(long, value_enum, value_name = "MODE", conflicts_with_all = WITHOUT_SERVER)]
     pub tls: Option<Tls>,
+    /// Trust only the CA in this local PEM file for the source's certificate; without --tls, it implies verify-ca
+    #[arg(long, value_name = "FILE", conflicts_with_all = WITHOUT_SERVER)]
+    pub ca_file: Option<PathBuf>,
     /// Import this SQL dump from this machine, plain or compressed
     #[arg(long, value_name = "PATH")]
     pub dump: Option<PathBuf>,
@@ -86,6 +90,8 @@ pub struct ImportArgs {
 pub enum Tls {
     Preferred,
     Required,
+    VerifyCa,
+    VerifyIdentity,
     Disabled,
 }
 
@@ -114,7 +120,7 @@ impl ImportArgs {
     /// `None` for `--status` and `--abort`.
     fn options(&self, texts: &Texts) -> Result<Option<ImportOptions>, Failure> {
         let source = match (&self.from, &self.dump) {
-            (Some(address), _) => self.server(ServerAddress::parse(address)?, texts),
+            (Some(address), _) => self.server(ServerAddress::parse(address)?, texts)?,
             (None, Some(path)) => Source::Dump { path: path.clone(), schema_as: self.schema_as.clone() },
             (None, None) => return Ok(None),
         };
@@ -129,7 +135,7 @@ impl ImportArgs {
         Ok(Some(ImportOptions { source, options }))
     }
 
-    fn server(&self, address: ServerAddress, texts: &Texts) -> Source {
+    fn server(&self, address: ServerAddress, texts: &Texts) -> Result<Source, Failure> {
         let password = match (&self.password_env, &self.password_file) {
             (Some(name), _) => SecretSource::Env(name.clone()),
             (None, Some(path)) => SecretSource::File(path.clone()),
@@ -138,12 +144,18 @@ impl ImportArgs {
                 SecretSource::Prompt(texts.get("import-password-question", &arguments))
             }
         };
-        let tls = match self.tls {
-            None | Some(Tls::Preferred) => DatabaseTls::Preferred,
-            Some(Tls::Required) => DatabaseTls::Required,
-            Some(Tls::Disabled) => DatabaseTls::Disabled,
-        };
-        Source::Server { address, password, tls }
+        let mode = self.tls.map(|tls| match tls {
+            Tls::Preferred => DatabaseTlsMode::Preferred,
+            Tls::Required => DatabaseTlsMode::Required,
+            Tls::VerifyCa => DatabaseTlsMode::VerifyCa,
+            Tls::VerifyIdentity => DatabaseTlsMode::VerifyIdentity,
+            Tls::Disabled => DatabaseTlsMode::Disabled,
+        });
+        match (DatabaseTls::new(mode, self.ca_file.clone()), &self.ca_file) {
+            (Some(tls), _) => Ok(Source::Server { address, password, tls }),
+            (None, None) => Err(Failure::input(Note::new("import-ca-file-missing"))),
+            (None, Some(_)) => Err(Failure::input(Note::new("import-ca-file-unused"))),
+        }
     }
 }
 
@@ -205,6 +217,8 @@ mod tests {
             ("import --from db --jobs 0", false),
             ("import --dump a.sql --once", false),
             ("import --dump a.sql --tls required", false),
+            ("import --from db --tls verify-identity --ca-file ca.pem", true),
+            ("import --dump a.sql --ca-file ca.pem", false),
             ("import --abort --check", false),
             ("import --abort --schema a", false),
             ("cutover --verify-all --source-lost", false),

@@ -139,4 +139,30 @@ fn mysql_8_4_is_followed_when_it_starts_to_require_tls() {
     });
     site.demo.edit("tls: preferred", "tls: required");
     assert!(!site.deploy());
+    the_certificate_is_verified(&site);
+}
+
+/// With the certificates that MySQL generates, which list no host name.
+fn the_certificate_is_verified(site: &Site) {
+    const REJECTED: &str = "database-certificate";
+    let ca = site.demo.directory().join("mysql-ca.pem");
+    let other = rcgen::generate_simple_self_signed(["other.test".to_owned()]).unwrap().cert.pem();
+    fs::write(&ca, &other).unwrap();
+    site.demo.edit("tls: required", &format!("tls: verifyIdentity, caFile: {}", ca.display()));
+    assert_eq!(site.assert_finding("error", REJECTED)["cause"], "untrusted");
+    site.demo.apply().expect(1);
+    fs::copy(site.server.data().join("ca.pem"), &ca).unwrap();
+    assert_eq!(site.assert_finding("error", REJECTED)["cause"], "name");
+    site.demo.edit("tls: verifyIdentity", "tls: verifyCa");
+    site.sql("DROP DATABASE region");
+    assert!(!site.deploy());
+
+    site.demo.sh("node1", &format!("echo '{other}' > /etc/quorate/external-database-ca.crt"));
+    let sample = "quorate_probe_ok{component=\"external\",name=\"writable\",cluster=\"demo\"} 0";
+    eventually("the agent rejects the server", Duration::from_secs(60), || {
+        crate::external::metrics(&site.demo).contains(sample)
+    });
+    // An operator who lacks the file restores the deployed CA.
+    fs::remove_file(&ca).unwrap();
+    assert!(!site.deploy());
 }

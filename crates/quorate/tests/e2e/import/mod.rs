@@ -1,5 +1,6 @@
 //! `db import` and `db cutover` from real servers and their dumps.
 
+mod certificates;
 mod cluster;
 mod contents;
 mod conversions;

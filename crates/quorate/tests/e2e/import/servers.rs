@@ -8,6 +8,7 @@ use super::cluster::{Cluster, status_of};
 use super::contents::{Contents, SCHEMAS, Sql};
 use super::source::Source;
 use super::workload::Workload;
+use crate::messages::{Says, msg};
 use crate::support::sql_server::{Engine, MYSQL_5_7, MYSQL_8_0, MYSQL_8_4};
 use crate::support::{Demo, eventually, on_bare_hosts, options};
 
@@ -115,6 +116,17 @@ fn replaced_tables_are_kept(cluster: &Cluster, mut previous: Contents, status: &
     kept.assert_equals(&previous);
 }
 
+/// The certificate that MySQL generates lists no host name.
+fn other_certificates_are_refused(cluster: &Cluster, source: &Source, ca: &str) {
+    let other = cluster.demo.directory().join("other-ca.pem");
+    std::fs::write(&other, rcgen::generate_simple_self_signed(["other.test".to_owned()]).unwrap().cert.pem()).unwrap();
+    for (mode, file, cause) in [("verify-ca", other.to_str().unwrap(), "untrusted"), ("verify-identity", ca, "name")] {
+        let refused = cluster.import(&source.origin(), &["--tls", mode, "--ca-file", file]).expect(1);
+        let message = msg!("note-database-certificate", cause = cause);
+        assert!(refused.stderr.says(message), "{refused:?}");
+    }
+}
+
 #[test]
 fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
     let demo = Demo::of_options(SINGLE, Options { bare: true, ..options("e2e-import-image", 1) });
@@ -132,8 +144,16 @@ fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
     {
         let source = Source::start(engine, address);
         assert_eq!(deferred(&cluster.check(&source, 0)), expected);
+        let ca = source.server.data().join("ca.pem");
+        let verified = ["--ca-file", ca.to_str().unwrap()];
+        let tls: &[&str] = if engine == MYSQL_8_4 {
+            other_certificates_are_refused(&cluster, &source, verified[1]);
+            &verified
+        } else {
+            &[]
+        };
         let workload = Workload::start(&source);
-        cluster.import_until_following(&source.origin(), &[]);
+        cluster.import_until_following(&source.origin(), tls);
         cluster.assert_follows(&source, &workload);
         let (status, _) = cluster.cut_over(&source, &workload, &[]);
         go_back(&source, &workload, &status);

@@ -96,7 +96,7 @@ impl SqlServer {
     pub fn as_source(&self, user: &str, password: &str) -> ExternalServer {
         let (host, port) = (self.address.ip().to_string(), self.address.port());
         let password = Some(Secret::new(password.to_owned()));
-        ExternalServer { host, port, user: user.to_owned(), tls: None, password }
+        ExternalServer { host, port, user: user.to_owned(), tls: None, verify: None, password }
     }
 
     /// This server as the target of an import.
