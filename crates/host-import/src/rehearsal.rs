@@ -31,6 +31,8 @@ const SMALL: [&str; 6] = [
 /// The system tables, and a reserve for the live server, which may use the same disk.
 const BASE_BYTES: u64 = 320 << 20;
 const TABLE_BYTES: u64 = 128 << 10;
+/// The lock of the state directory would make other commands wait for the rehearsal.
+const LOCK: &str = "/run/quorate-rehearsal.lock";
 const ROW_TOO_LARGE: u16 = 1118;
 const GENERATED_EXPRESSION: u16 = 1901;
 
@@ -48,8 +50,8 @@ pub(crate) fn on_this_host(target: &Target, plan: &Plan) -> Vec<Finding> {
 fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Error> {
     let directory = Path::new(wire::STATE_DIR);
     // Concurrent checks take turns, because each removes the previous instance.
-    let turn = File::open(directory).map_err(Error::file("cannot open", directory))?;
-    turn.lock().map_err(Error::file("cannot lock", directory))?;
+    let turn = File::create(LOCK).map_err(Error::file("cannot create", LOCK))?;
+    turn.lock().map_err(Error::file("cannot lock", LOCK))?;
     let instance = Instance::claim("rehearsal")?;
     let needed = BASE_BYTES + plan.check.tables as u64 * TABLE_BYTES;
     if disk::room(directory).is_some_and(|disk| disk.free < needed) {

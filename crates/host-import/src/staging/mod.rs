@@ -9,7 +9,7 @@ mod timestamps;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use host_database::mariadb::{Session, literal, quote};
+use host_database::mariadb::{Session, Trouble, literal, quote};
 use host_database::swap::digest;
 use host_system::Error;
 use import::lexer::rename_schemas;
@@ -63,7 +63,7 @@ impl Staging {
             self.prune(session, plan, &missing)?;
             let created: Vec<_> = plan.tables().filter(|(id, _)| missing.contains(id)).collect();
             for (id, table) in &created {
-                self.create_table(session, id, table)?;
+                self.create_table(session, id, table).map_err(|error| error.describe(id))?;
             }
             state.write(session, created.iter().map(|(id, table)| (fingerprint_key(id), digest(&table.create))))?;
             // Leaves fewer for the cutover's pause.
@@ -134,30 +134,41 @@ impl Staging {
         drop_schemas(session, &unused)
     }
 
-    fn create_table(&self, session: &mut Session, id: &TableId, table: &PlannedTable) -> Result<(), Error> {
+    fn create_table(&self, session: &mut Session, id: &TableId, table: &PlannedTable) -> Result<(), TableError> {
         let (create, _) = rewrite::split_sequence_defaults(&table.create);
         let create = rewrite::with_auto_increment(&create, table.auto_increment);
         let create = rename_schemas(&create, |schema| self.schema(schema));
         session.change(&format!("USE {}", quote(&self.name_of(&id.schema))))?;
-        let converted = match &table.time_zone {
-            Some(zone) => timestamps::in_server_zone(session, &create, zone),
-            None => Ok(Ok(create)),
+        let create = match &table.time_zone {
+            Some(zone) => timestamps::in_server_zone(session, &create, zone)?.map_err(|Ambiguous(value)| {
+                TableError::Ambiguous(Note::new("import-publish-ambiguous-time").with("table", id).with("value", value))
+            })?,
+            None => create,
         };
-        let trouble = match converted {
-            Ok(Ok(create)) => match session.change(&create) {
-                Ok(_) => return Ok(()),
-                Err(trouble) => trouble,
-            },
-            Ok(Err(Ambiguous(value))) => {
-                return Err(Error::Noted(
-                    Note::new("import-publish-ambiguous-time").with("table", id).with("value", value),
-                ));
-            }
-            Err(trouble) => trouble,
-        };
-        Err(Error::Noted(
-            Note::new("import-publish-table-rejected").with("table", id).with("error", rejection(trouble)?),
-        ))
+        Ok(session.change(&create).map(drop)?)
+    }
+}
+
+enum TableError {
+    Server(Trouble),
+    /// A default's time occurs twice in the server's zone.
+    Ambiguous(Note),
+}
+
+impl From<Trouble> for TableError {
+    fn from(trouble: Trouble) -> Self {
+        Self::Server(trouble)
+    }
+}
+
+impl TableError {
+    fn describe(self, id: &TableId) -> Error {
+        let rejected =
+            |error| Error::Noted(Note::new("import-publish-table-rejected").with("table", id).with("error", error));
+        match self {
+            Self::Server(trouble) => rejection(trouble).map_or_else(|error| error, rejected),
+            Self::Ambiguous(note) => Error::Noted(note),
+        }
     }
 }
 

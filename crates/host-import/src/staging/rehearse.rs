@@ -11,7 +11,7 @@ use wire::database::import::{Object, ObjectKind};
 
 use super::contents::Contents;
 use super::execute::{create_object, drop_tables, qualified, rejection, run_until_stable};
-use super::{Staging, hidden_name, rewrite, set_defaults};
+use super::{Staging, TableError, hidden_name, rewrite, set_defaults};
 
 /// An unknown column, and a view or definer outside the import that is broken or missing.
 const DANGLING: [u16; 3] = [code::UNKNOWN_COLUMN, 1356, 1449];
@@ -56,15 +56,12 @@ impl Staging {
         }
         let mut rejections = Vec::new();
         for (id, table) in plan.tables() {
-            let Err(error) = self.create_table(session, &id, table) else { continue };
-            let note = error.note();
-            let cause = match (note.code.as_str(), note.args.get("error")) {
-                ("import-publish-table-rejected", Some(error)) => {
-                    let code = error.split_once(' ').and_then(|(code, _)| code.parse().ok());
-                    Cause::Invalid { code, error: readable(error) }
+            let cause = match self.create_table(session, &id, table) {
+                Ok(()) => continue,
+                Err(TableError::Server(trouble)) => {
+                    Cause::Invalid { code: trouble.code(), error: readable(&rejection(trouble)?) }
                 }
-                ("import-publish-ambiguous-time", _) => Cause::Explained(note),
-                _ => return Err(error),
+                Err(TableError::Ambiguous(note)) => Cause::Explained(note),
             };
             rejections.push(Rejection { kind: "TABLE", name: id.to_string(), cause });
         }
