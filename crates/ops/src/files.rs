@@ -37,6 +37,13 @@ pub fn saved(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
     text(path, MOST_JSON, unreadable, textfile::decode)
 }
 
+/// The text of a PEM file. Those that MySQL generates end with a NUL byte.
+pub fn pem(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
+    text(path, MOST_JSON, unreadable, |bytes| {
+        textfile::decode(bytes.strip_suffix(b"\0").filter(|rest| !rest.contains(&0)).unwrap_or(bytes))
+    })
+}
+
 /// A value that Quorate saved as JSON.
 pub fn json<T: serde::de::DeserializeOwned>(path: &Path, unreadable: &'static str) -> Result<T, Failure> {
     let parsed = serde_json::from_str(&saved(path, unreadable)?);

@@ -32,10 +32,10 @@ pub const PASSWORD: &str = "/etc/quorate/console/password";
 /// The console's identity towards agents. Browsers get it too, unless the operator supplies a certificate.
 pub const CERTIFICATE: &str = "/etc/quorate/console/console.crt";
 pub const KEY: &str = "/etc/quorate/console/console.key";
-/// The operator's certificate for browsers, with its key.
-pub const SITE_CERTIFICATE: &str = "/etc/quorate/console/site.pem";
+/// The operator's certificate for browsers, with its key. In the directory of an issued certificate, it would never be removed.
+pub const SITE_CERTIFICATE: &str = "/etc/quorate/console-site.pem";
 /// The same without the key.
-pub const SITE_CHAIN: &str = "/etc/quorate/console/site-public.pem";
+pub const SITE_CHAIN: &str = "/etc/quorate/console-site-public.pem";
 /// Agents recognise a console's certificate by this start of its common name.
 pub const COMMON_NAME_PREFIX: &str = "console.";
 

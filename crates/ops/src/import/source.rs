@@ -128,6 +128,14 @@ mod tests {
     }
 
     #[test]
+    fn the_ca_file_that_mysql_generates_ends_with_a_nul_byte() {
+        let (directory, root) = (tempfile::tempdir().unwrap(), pki::new_root("db", time::OffsetDateTime::now_utc()));
+        let (path, pem) = (directory.path().join("ca.pem"), root.unwrap().certificate);
+        std::fs::write(&path, format!("{pem}\0")).unwrap();
+        assert_eq!(read_database_ca(&unattended(), &path).unwrap(), pem);
+    }
+
+    #[test]
     fn a_bad_address_is_refused_without_being_repeated() {
         let bad = ["", "@db", "root@", "db:", "db:0", "db:65536", "db:x", "db/shop", "a b", "[db]", "mysql://root@db"];
         let cases = bad.into_iter().map(|text| (text, "import-bad-address"));

@@ -196,7 +196,7 @@ fn is_invalid(failure: &Failure) -> bool {
 }
 
 fn read_pem(session: &Session, path: &Path) -> Result<String, Failure> {
-    files::saved(&runner::targets::expand(path, &session.settings.home), "tls-unreadable")
+    files::pem(&runner::targets::expand(path, &session.settings.home), "tls-unreadable")
 }
 
 fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
@@ -223,7 +223,7 @@ pub(crate) fn read_database_ca(session: &Session, path: &Path) -> Result<String,
 
 /// Only the certificates: the file may also contain a key, and hosts get a copy that every user can read.
 fn read_ca(session: &Session, path: &Path, invalid: &str) -> Result<String, Failure> {
-    let text = files::saved(&runner::targets::expand(path, &session.settings.home), CA_UNREADABLE)?;
+    let text = files::pem(&runner::targets::expand(path, &session.settings.home), CA_UNREADABLE)?;
     let blocks =
         text.split("-----BEGIN ").filter_map(|block| block.split_inclusive("-----END CERTIFICATE-----").next());
     let blocks = blocks.filter(|block| block.starts_with("CERTIFICATE-----"));

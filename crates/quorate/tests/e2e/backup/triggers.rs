@@ -59,7 +59,7 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     demo.run(&["db", "backup"]).expect(0);
     run(&demo, &writer, "DROP VIEW shop.rates; DROP TABLE other.rates; INSERT INTO shop.users VALUES (2)");
     let definitions = demo.sh(&writer, DEFINITIONS);
-    let undone = restore(&["--schema", "shop"]).expect(2);
+    let undone = restore(&["--schema", "shop"]).expect(1);
     assert!(undone.stderr.says(msg!("note-backup-load-undone")), "{undone:?}");
     assert_state("2\n", &definitions);
 
@@ -75,6 +75,6 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
         &writer,
         "DROP TRIGGER shop.stamp; CREATE TRIGGER shop.stamp BEFORE DELETE ON shop.users FOR EACH ROW DO 1",
     );
-    let refused = restore(&["--table", "shop.orders"]).expect(2);
+    let refused = restore(&["--table", "shop.orders"]).expect(1);
     assert!(refused.stderr.says(msg!("note-restore-trigger-name-taken")), "{refused:?}");
 }

@@ -240,7 +240,7 @@ fn a_site_certificate_is_served_under_its_name_renewed_and_removed() {
     cluster_client.await_health_everywhere(&demo);
     assert_eq!(demo.run(&["secret", "show", "tls/spec.console/key"]).code, 2);
     for name in HOSTS {
-        assert_eq!(demo.sh(name, "find /etc/quorate/console -name 'site*'"), "");
+        assert_eq!(demo.sh(name, "find /etc/quorate -name '*site*'"), "");
     }
 }
 
