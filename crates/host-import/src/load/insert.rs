@@ -1,4 +1,4 @@
-//! Inserts one batch, and proves that the server has stored its values unchanged.
+//! Inserts one batch, and proves that the server has stored its values without a warning.
 
 use host_database::mariadb::zoned::ZonedTable;
 use host_database::mariadb::{Session, Trouble, code, literal, quote};
@@ -7,12 +7,15 @@ use wire::Note;
 use wire::database::import::{Batch, InsertHead};
 use wire::text::printable;
 
+use super::duplicates::{self, COUNTER};
+
 const ATTEMPTS: u32 = 10;
 const DATA_TRUNCATED: u16 = 1265;
 
-/// `table` is the quoted name of the staged table.
-pub(super) fn run(session: &mut Session, table: &str, zoned: Option<&ZonedTable>, batch: Batch) -> Result<(), Error> {
+/// `schema` is the staging schema. Returns the number of rows that were skipped or replaced, as the dump demands.
+pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable>, batch: Batch) -> Result<u64, Error> {
     let Batch { head, line, empty_enums, values, .. } = batch;
+    let table = format!("{}.{}", quote(schema), quote(&head.table.table));
     let failure = |note: Note, error: &str| {
         Error::Noted(note.with("table", &head.table).with("line", line).with("error", printable(error)))
     };
@@ -27,17 +30,33 @@ pub(super) fn run(session: &mut Session, table: &str, zoned: Option<&ZonedTable>
     if let Some(zoned) = zoned.filter(|_| values.windows(7).any(|word| word.eq_ignore_ascii_case(b"DEFAULT"))) {
         zoned.copy_defaults(session, &columns).map_err(rejected)?;
     }
-    let statement = statement(buffer.as_deref().unwrap_or(table), &head, values)
+    let statement = statement(buffer.as_deref().unwrap_or(&table), &head, values)
         .map_err(|error| rejected(Trouble::unexpected(error.to_string())))?;
     let time_zone = head.time_zone.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
     session.change(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
-    for statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
-        execute(session, &statement).map_err(rejected)?;
+    let mut if_unproven = None;
+    for mut statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
+        match execute(session, &statement, None) {
+            Err(Trouble::Refused(error)) if error.code == code::DUPLICATE_KEY => {
+                let Some(rule) = &head.on_duplicate else {
+                    return Err(failure(Note::new("import-dump-duplicate-key"), &error.to_string()));
+                };
+                let unproven = || failure(Note::new("import-dump-duplicate-unproven"), &error.to_string());
+                statement += &duplicates::clause(session, schema, &head.table.table, rule)?.ok_or_else(unproven)?;
+                match execute(session, &statement, Some(&format!("SET {COUNTER} = 0"))) {
+                    Err(Trouble::Refused(error)) if error.code == code::DUPLICATE_KEY => return Err(unproven()),
+                    outcome => outcome.map_err(rejected)?,
+                }
+                if_unproven = Some(unproven());
+            }
+            outcome => outcome.map_err(rejected)?,
+        }
         if let Some(warning) = unexpected_warning(session, empty_enums, &head.enum_columns)? {
             return Err(failure(Note::new("import-dump-rows-altered"), &warning));
         }
     }
-    Ok(())
+    let Some(error) = if_unproven else { return Ok(0) };
+    session.first::<Option<u64>>(&format!("SELECT {COUNTER}"))?.flatten().ok_or(error)
 }
 
 /// A strict mode would reject legitimate values, so the last statement's warnings are counted instead.
@@ -66,14 +85,16 @@ fn statement(table: &str, head: &InsertHead, mut values: Vec<u8>) -> Result<Stri
     String::from_utf8(values).map_err(|error| error.utf8_error())
 }
 
-fn execute(session: &mut Session, statement: &str) -> Result<(), Trouble> {
+/// `reset` runs before each attempt, because a rollback does not restore variables.
+fn execute(session: &mut Session, statement: &str, reset: Option<&str>) -> Result<(), Trouble> {
+    let mut attempt = || reset.into_iter().chain([statement]).try_for_each(|sql| session.change(sql).map(drop));
     for _ in 1..ATTEMPTS {
-        match session.change(statement) {
+        match attempt() {
             Err(Trouble::Refused(error)) if error.code == code::DEADLOCK => {}
-            outcome => return outcome.map(drop),
+            outcome => return outcome,
         }
     }
-    session.change(statement).map(drop)
+    attempt()
 }
 
 /// Prefers a warning that no empty `ENUM` value can have caused.

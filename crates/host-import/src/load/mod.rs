@@ -1,5 +1,6 @@
 //! Loads the rows of a dump, which the CLI sends in batches, into the staging schemas.
 
+mod duplicates;
 mod insert;
 
 use std::collections::BTreeMap;
@@ -19,10 +20,12 @@ use crate::staging::Staging;
 use crate::target::Target;
 
 const HOLD_PAUSE: Duration = Duration::from_millis(100);
-/// Tables arrive in any order. Unique keys stay checked, because a converted collation may make two values equal, and
-/// notes stay enabled, because a rounded number causes only a note.
+/// Tables arrive in any order. Unique keys stay checked, because a converted collation may make two values equal. A note
+/// reports only what the source does too, even in a strict mode, such as rounding a number to the scale of its column.
 const SETTINGS: &str = "SET SESSION foreign_key_checks = 0, unique_checks = 1, check_constraint_checks = 1, \
-     sql_notes = 1, max_error_count = 65535";
+     sql_notes = 0, max_error_count = 65535";
+/// MySQL rounds the fractional seconds that a column cannot hold, but MariaDB truncates them.
+const MYSQL_SETTINGS: &str = "SET SESSION sql_mode = CONCAT(@@sql_mode, ',TIME_ROUND_FRACTIONAL')";
 
 /// The load of this process's connection, which spans many requests.
 static LOAD: Mutex<Option<Arc<Load>>> = Mutex::new(None);
@@ -74,7 +77,10 @@ struct Load {
     id: String,
     target: Target,
     staging: Staging,
+    is_from_mariadb: bool,
     tables: Vec<TableId>,
+    /// The number of rows of each table that `INSERT IGNORE` has skipped or `REPLACE` has replaced.
+    repeated: Mutex<BTreeMap<TableId, u64>>,
     zoned: BTreeMap<TableId, ZonedTable>,
     /// There are as many sessions as the CLI has had batches in progress.
     idle: Mutex<Vec<Session>>,
@@ -103,7 +109,9 @@ impl Load {
             id,
             target: target.clone(),
             staging,
+            is_from_mariadb: plan.check.version.as_ref().is_some_and(|version| version.contains("MariaDB")),
             tables,
+            repeated: Mutex::default(),
             zoned,
             idle: Mutex::default(),
             parts: Mutex::default(),
@@ -120,8 +128,9 @@ impl Load {
         let idle = lock(&self.idle).pop();
         let mut session = idle.map_or_else(|| self.connect(), Ok)?;
         control.checkpoint()?;
-        let table = &batch.head.table;
-        insert::run(&mut session, &self.staged(table)?, self.zoned.get(table), batch)?;
+        let table = batch.head.table.clone();
+        let repeated = insert::run(&mut session, &self.staged_schema(&table)?, self.zoned.get(&table), batch)?;
+        *lock(&self.repeated).entry(table).or_default() += repeated;
         control.advance(0, bytes);
         lock(&self.idle).push(session);
         Ok(())
@@ -130,19 +139,25 @@ impl Load {
     fn connect(&self) -> Result<Session, Error> {
         let mut session = self.target.open()?;
         session.change(SETTINGS)?;
+        if !self.is_from_mariadb {
+            session.change(MYSQL_SETTINGS)?;
+        }
         Ok(session)
     }
 
     fn close(&self, rows: &[(TableId, u64)], is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
         let (mut session, control) = (self.target.open()?, self.lease.control());
-        let counts: BTreeMap<_, _> = rows.iter().map(|(table, rows)| (table, *rows)).collect();
+        let repeated = |table| lock(&self.repeated).get(table).copied().unwrap_or(0);
+        let counts: BTreeMap<_, _> =
+            rows.iter().map(|(table, rows)| (table, rows.saturating_sub(repeated(table)))).collect();
         for table in &self.tables {
             if is_abandoned() {
                 control.cancel();
             }
             control.checkpoint()?;
             let expected = counts.get(table).copied().unwrap_or(0);
-            let found: u64 = session.first(&format!("SELECT COUNT(*) FROM {}", self.staged(table)?))?.unwrap_or(0);
+            let staged = format!("{}.{}", quote(&self.staged_schema(table)?), quote(&table.table));
+            let found: u64 = session.first(&format!("SELECT COUNT(*) FROM {staged}"))?.unwrap_or(0);
             if found != expected {
                 let note = Note::new("import-dump-row-count").with("table", table);
                 return Err(Error::Noted(note.with("expected", expected).with("found", found)));
@@ -152,10 +167,9 @@ impl Load {
         record::count_loaded(&mut session, &self.id, self.tables.len() as u64, counts.values().sum())
     }
 
-    /// The quoted name of a table in its staging schema.
-    fn staged(&self, table: &TableId) -> Result<String, Error> {
+    fn staged_schema(&self, table: &TableId) -> Result<String, Error> {
         let unplanned = || Error::Noted(Note::new("import-dump-no-table").with("table", table));
-        Ok(format!("{}.{}", quote(&self.staging.schema(&table.schema).ok_or_else(unplanned)?), quote(&table.table)))
+        self.staging.schema(&table.schema).ok_or_else(unplanned)
     }
 }
 

@@ -42,7 +42,7 @@ impl Doubts {
 }
 
 pub(super) fn list(state: &State<'_>, is_complete: bool, doubts: &Doubts) -> Vec<Finding> {
-    let State { contents, framing, settings } = state;
+    let State { contents, framing, settings, .. } = state;
     let (mut rounded, mut versioned) = (BTreeSet::new(), BTreeSet::new());
     for (id, table) in contents.tables().filter(|(_, table)| table.rows > 0) {
         let Structure::Table(definition) = &table.structure else { continue };

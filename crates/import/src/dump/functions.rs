@@ -40,13 +40,8 @@ pub(super) fn is_call(bytes: &[u8]) -> Result<bool, Stop> {
 
 /// Appends the call at the start of `bytes` to `out`, and returns its length.
 pub(super) fn call(bytes: &[u8], syntax: &Syntax, content: Content, out: &mut Vec<u8>) -> Result<usize, Stop> {
-    let start = out.len();
     let mut parser = Parser { bytes, index: 0, syntax, content, out };
     parser.value(0)?;
-    // Dropping the time of `NOW()` causes a note, and the load fails on notes.
-    if content == Content::Date {
-        parser.wrap(start, "DATE(", ")");
-    }
     Ok(parser.index)
 }
 

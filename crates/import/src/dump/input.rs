@@ -67,6 +67,20 @@ impl<'r> Input<'r> {
         self.hasher.digest()
     }
 
+    /// The bytes at which the last parser has failed.
+    pub fn pending(&self) -> &[u8] {
+        &self.buffer[self.start..self.end]
+    }
+
+    /// Makes `text` the next bytes, in place of consumed ones with as many lines.
+    pub fn unread(&mut self, text: &[u8]) {
+        let replaced = self.start.min(text.len());
+        self.start -= replaced;
+        self.buffer.splice(self.start..self.start + replaced, text.iter().copied());
+        self.end += text.len() - replaced;
+        self.line -= memchr::memchr_iter(b'\n', text).count() as u64;
+    }
+
     /// Consumes as many bytes as the parser returns. It gives up on a parser that needs more than `limit` bytes.
     pub fn parse<T>(
         &mut self,

@@ -3,6 +3,7 @@
 //! The file is untrusted, so none of its statements is passed on as it is. Definitions go into a catalog, rows are reduced
 //! to literals and harmless functions of them, and other statements are either known to be irrelevant or refused.
 
+mod assignments;
 mod charset;
 mod container;
 mod contents;
@@ -11,6 +12,7 @@ mod findings;
 mod framing;
 mod functions;
 mod input;
+mod lookalikes;
 mod object;
 mod reader;
 mod sequence;

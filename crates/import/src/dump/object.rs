@@ -63,6 +63,13 @@ pub(super) fn insert_trigger_table(object: &Object) -> Option<String> {
     code[..on].iter().any(|token| token.is("INSERT")).then_some(table.name)
 }
 
+/// Whether the definition ends inside a compound statement. `BEGIN` can also name a column, so this is only an indication.
+pub(super) fn has_open_block(object: &Object) -> bool {
+    let code = lexer::code(&object.create);
+    let count = |word: &str| code.windows(2).filter(|pair| pair[1].is(word) && !pair[0].is(".")).count();
+    object.kind != ObjectKind::View && count("END") < (count("BEGIN") + count("CASE")).max(count("THEN").min(1))
+}
+
 fn skip_attributes(rest: &mut Cursor<'_, '_>) -> Option<()> {
     if rest.eat("ALGORITHM =") {
         rest.name()?;

@@ -3,13 +3,14 @@
 use std::io::Read;
 
 use wire::Note;
-use wire::database::import::{Batch, Catalog, Finding, InsertHead, Severity};
+use wire::database::import::{Batch, Catalog, Finding, InsertHead, OnDuplicate, Severity};
 
 use super::contents::{Contents, DumpedSchema, Structure};
 use super::cursor::{Cursor, Name};
 use super::findings::{self, Doubts};
 use super::framing::Framing;
 use super::input::{Input, too_large};
+use super::lookalikes::Lookalikes;
 use super::settings::Settings;
 use super::split::{self, CharsetOrigin, Item};
 use super::statement::State;
@@ -26,6 +27,10 @@ const BATCH_ROWS: u64 = 20_000;
 const STATEMENT_LIMIT: usize = 16 << 20;
 /// Leaves room for the rest of a batch in the largest packet that a server accepts.
 const ROW_LIMIT: usize = 1000 << 20;
+/// How much of a refused statement or row is searched for a mistyped character.
+const SEARCH_LIMIT: usize = 64 << 10;
+/// The problems that a mistyped character or a missing `DELIMITER` can cause.
+const SYMPTOMS: [&str; 3] = ["import-dump-unsupported", "import-dump-not-literal", "import-dump-cut-statement"];
 
 /// Reads the uncompressed text to its end, and passes all rows to `sink`. Memory use depends only on the definitions and
 /// on the largest row.
@@ -59,19 +64,27 @@ fn read_input<'r>(
     selection: &'r Selection,
     sink: &'r mut dyn FnMut(Batch),
 ) -> Result<Summary, DumpError> {
-    let state = State { settings, framing: Framing::default(), contents: Contents::new(selection) };
-    let mut reader = Reader { input, state, sink, line: 1, doubts: Doubts::default() };
-    let is_complete = reader.read_all().map_err(|problem| DumpError { line: Some(reader.line), problem })?;
+    let state =
+        State { settings, framing: Framing::default(), contents: Contents::new(selection), lacks_delimiter: false };
+    let (doubts, lookalikes) = (Doubts::default(), Lookalikes::default());
+    let mut reader = Reader { input, state, sink, line: 1, doubts, lookalikes, open_block_line: None };
+    let is_complete = reader.read_all().map_err(|problem| reader.explain(problem))?;
     Ok(reader.finish(is_complete)?)
 }
 
 /// Consecutive `INSERT` statements with the same head, whose rows are merged into batches.
+#[derive(Default)]
 struct Insertion {
     text: Vec<u8>,
     /// `None` if the table is not imported.
     head: Option<InsertHead>,
     layout: Layout,
     batch: Batch,
+    /// The table's `AUTO_INCREMENT` column.
+    counter: Option<String>,
+    /// Whether every row of the batch would use up one ID on MySQL even if it were skipped, as it does here. That holds
+    /// for a statement with a single row and no ID.
+    always_uses_ids: bool,
 }
 
 struct Reader<'r> {
@@ -81,6 +94,9 @@ struct Reader<'r> {
     /// The line at which the current statement or row starts.
     line: u64,
     doubts: Doubts,
+    lookalikes: Lookalikes,
+    /// The line of the first stored program that seems to lack a `DELIMITER`.
+    open_block_line: Option<u64>,
 }
 
 impl Reader<'_> {
@@ -91,7 +107,16 @@ impl Reader<'_> {
             let line = self.input.line;
             let previous = std::mem::replace(&mut self.line, line);
             let (syntax, head) = (&self.state.settings.syntax, insertion.as_ref().map(|last| last.text.as_slice()));
-            match self.input.parse(STATEMENT_LIMIT, |bytes| split::next_item(bytes, syntax, head))? {
+            let item = self.input.parse(STATEMENT_LIMIT, |bytes| split::next_item(bytes, syntax, head));
+            let item = item.map_err(|problem| self.blame_lookalike(problem))?;
+            if let Item::InsertHead(text) | Item::Statement(text) = &item
+                && let Some((lines, problem)) = self.lookalikes.find(text, &self.state.settings)
+            {
+                self.line += lines;
+                return Err(problem);
+            }
+            match item {
+                Item::Rewritten(text) => self.input.unread(&text),
                 Item::Blank => self.line = previous,
                 Item::Comment(text) => self.state.framing.comment(&text)?,
                 Item::Delimiter(delimiter) => self.state.settings.syntax.delimiter = delimiter,
@@ -103,6 +128,7 @@ impl Reader<'_> {
                 Item::Statement(text) => {
                     self.close(insertion.take());
                     self.state.apply(&text)?;
+                    self.open_block_line = self.open_block_line.or(self.state.lacks_delimiter.then_some(line));
                 }
             }
         }
@@ -110,20 +136,37 @@ impl Reader<'_> {
         self.state.framing.is_complete(self.state.settings.is_restored)
     }
 
+    /// Replaces a parser's problem with the mistyped character that has caused it, if there is one.
+    fn blame_lookalike(&mut self, problem: Note) -> Note {
+        let pending = self.input.pending();
+        let found = self.lookalikes.find(&pending[..pending.len().min(SEARCH_LIMIT)], &self.state.settings);
+        let (lines, cause) = found.filter(|_| SYMPTOMS.contains(&problem.code.as_str())).unwrap_or((0, problem));
+        self.line += lines;
+        cause
+    }
+
+    /// Without `DELIMITER`, the rest of a stored program fails as statements of the script.
+    fn explain(&self, problem: Note) -> DumpError {
+        let is_symptom = SYMPTOMS.contains(&problem.code.as_str()) || problem.code == "import-dump-no-table";
+        match self.open_block_line.filter(|_| is_symptom) {
+            Some(line) => DumpError { line: Some(line), problem: Note::new("import-dump-no-delimiter") },
+            None => DumpError { line: Some(self.line), problem },
+        }
+    }
+
     fn read_rows_of(&mut self, text: Vec<u8>, insertion: &mut Option<Insertion>) -> Result<(), Note> {
-        let (head, layout) = self.resolve_head(&text)?.unzip();
-        let opened = Insertion { text, head, layout: layout.unwrap_or_default(), batch: Batch::default() };
-        self.read_rows(insertion.insert(opened))
+        let opened = Insertion { always_uses_ids: true, ..self.resolve_head(&text)?.unwrap_or_default() };
+        self.read_rows(insertion.insert(Insertion { text, ..opened }))
     }
 
     /// `None` if the table is not imported.
-    fn resolve_head(&mut self, text: &[u8]) -> Result<Option<(InsertHead, Layout)>, Note> {
+    fn resolve_head(&mut self, text: &[u8]) -> Result<Option<Insertion>, Note> {
         let settings = &self.state.settings;
         let (sql, is_exact) = settings.syntax.charset.decode(text);
         if !is_exact {
             return Err(settings.syntax.encoding_error());
         }
-        let (name, names) = parse_head(&sql).ok_or_else(|| unsupported(&sql))?;
+        let (name, names, on_duplicate) = parse_head(&sql).ok_or_else(|| unsupported(&sql))?;
         let Some((id, table)) = self.state.contents.table(name)? else { return Ok(None) };
         let Structure::Table(definition) = &table.structure else { return Err(unsupported(&sql)) };
         let find = |name: &String| {
@@ -147,19 +190,24 @@ impl Reader<'_> {
             columns: columns.iter().copied().chain(omitted).map(|column| column.name.clone()).collect(),
             enum_columns: enums.map(|column| column.name.clone()).collect(),
             time_zone: settings.zone(),
+            // A key that the file adds later does not apply to these rows.
+            on_duplicate: on_duplicate.map(|rule| OnDuplicate { keys: definition.unique_keys(), ..rule }),
         };
         let (columns, next_id) = (columns.into_iter().cloned().collect(), table.next_id.max(definition.first_id()));
-        Ok(Some((head, Layout { columns, omits_id: omitted.is_some(), next_id })))
+        let layout = Layout { columns, omits_id: omitted.is_some(), next_id };
+        let counter = counter.map(|column| column.name.clone());
+        Ok(Some(Insertion { head: Some(head), layout, counter, ..Insertion::default() }))
     }
 
     /// Reads the rows of one statement.
     fn read_rows(&mut self, insertion: &mut Insertion) -> Result<(), Note> {
+        let mut is_first = true;
         loop {
             // An error must name the row's own line.
             let syntax = &self.state.settings.syntax;
             self.input.parse(STATEMENT_LIMIT, |bytes| Ok((values::skip_gap(bytes, 0, syntax)?, ())))?;
             self.line = self.input.line;
-            let Insertion { head, layout, batch, .. } = &mut *insertion;
+            let Insertion { head, layout, batch, always_uses_ids, .. } = &mut *insertion;
             if batch.rows == 0 {
                 batch.line = self.line;
             } else {
@@ -169,7 +217,8 @@ impl Reader<'_> {
             let row = self.input.parse(ROW_LIMIT, |bytes| {
                 batch.values.truncate(start);
                 values::row(bytes, syntax, layout, &mut batch.values)
-            })?;
+            });
+            let row = row.map_err(|problem| self.blame_lookalike(problem))?;
             if batch.values.len() - start > ROW_LIMIT {
                 return Err(too_large(ROW_LIMIT));
             }
@@ -180,6 +229,7 @@ impl Reader<'_> {
             layout.next_id = row.next_id;
             batch.rows += 1;
             batch.empty_enums += row.empty_enums;
+            *always_uses_ids &= std::mem::take(&mut is_first) && row.is_last && layout.omits_id;
             if batch.values.len() >= BATCH_BYTES || batch.rows >= BATCH_ROWS {
                 self.flush(insertion);
             }
@@ -197,9 +247,16 @@ impl Reader<'_> {
 
     fn flush(&mut self, insertion: &mut Insertion) {
         let batch = std::mem::take(&mut insertion.batch);
-        if let Some(head) = insertion.head.as_ref().filter(|_| batch.rows > 0) {
+        let always_uses_ids = std::mem::replace(&mut insertion.always_uses_ids, true);
+        if let Some(mut head) = insertion.head.clone().filter(|_| batch.rows > 0) {
+            // Skipping a row for another key than its ID could give later rows other IDs than on MySQL.
+            if let Some(OnDuplicate { replaces: false, keys }) = &mut head.on_duplicate
+                && let Some(counter) = insertion.counter.as_ref().filter(|_| !always_uses_ids)
+            {
+                keys.retain(|key| key.contains(counter));
+            }
             self.state.contents.count(&head.table, batch.rows, batch.values.len(), insertion.layout.next_id);
-            (self.sink)(Batch { head: head.clone(), ..batch });
+            (self.sink)(Batch { head, ..batch });
         }
     }
 
@@ -232,16 +289,18 @@ impl Reader<'_> {
     }
 }
 
-/// The table and the column list. `IGNORE` and `REPLACE` are dropped, so that a duplicate key fails instead of losing a row.
-fn parse_head(sql: &str) -> Option<(Name, Option<Vec<String>>)> {
+/// The table, the column list, and the rule for duplicates without its keys.
+fn parse_head(sql: &str) -> Option<(Name, Option<Vec<String>>, Option<OnDuplicate>)> {
     let code = lexer::code(sql);
     let mut rest = Cursor(&code);
     while rest.eat_any(&["INSERT", "REPLACE", "LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "IGNORE", "INTO"]) {}
+    let (replaces, modifiers) = (Cursor(&code).sees("REPLACE"), Cursor(&code[..code.len() - rest.0.len()]));
+    let on_duplicate = (replaces || modifiers.has_outer("IGNORE")).then(|| OnDuplicate { replaces, keys: Vec::new() });
     let name = rest.qualified_name()?;
     let column = |mut part: Cursor<'_, '_>| part.name().filter(|_| part.0.is_empty());
     let columns = match rest.group() {
         Some(list) => Some(list.list().into_iter().map(column).collect::<Option<_>>()?),
         None => None,
     };
-    (rest.eat_any(&["VALUES", "VALUE"]) && rest.0.is_empty()).then_some((name, columns))
+    (rest.eat_any(&["VALUES", "VALUE"]) && rest.0.is_empty()).then_some((name, columns, on_duplicate))
 }

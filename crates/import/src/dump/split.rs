@@ -5,7 +5,7 @@ use wire::Note;
 
 use super::charset::Charset;
 use super::input::{Stop, byte_at, has_prefix, skip};
-use super::{printable, unsupported};
+use super::{assignments, printable, unsupported};
 
 /// The first words of all accepted statements. Other text is refused before its delimiter is searched for.
 const KEYWORDS: &str = "ALTER ANALYZE BEGIN CHANGE COMMIT CREATE DEALLOCATE DO DROP EXECUTE FLUSH GRANT INSERT LOCK \
@@ -65,6 +65,8 @@ pub(super) enum Item {
     InsertHead(Vec<u8>),
     /// The same head as that of the previous statement.
     RepeatedHead,
+    /// Text that is read in place of the item.
+    Rewritten(Vec<u8>),
     /// Any other statement, without its delimiter.
     Statement(Vec<u8>),
 }
@@ -100,6 +102,18 @@ pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>)
         // A file that is cut here fails as a truncated one.
         return Ok((length, delimiter.map_or(Item::Blank, |delimiter| Item::Delimiter(delimiter.to_vec()))));
     }
+    if word.eq_ignore_ascii_case(b"USE") {
+        // Like DELIMITER, it is a command of the client, which needs no delimiter.
+        let line = &bytes[..line_length(bytes)?];
+        if line.trim_ascii_end() != word && memmem::find(line, &syntax.delimiter).is_none() {
+            // If only white space is left, the file was cut inside the name.
+            skip(bytes, line.len(), |byte| byte.is_ascii_whitespace())?;
+            return Ok((line.len(), Item::Statement(line.to_vec())));
+        }
+    }
+    if has_prefix(bytes, b"<?xml")? {
+        return Err(Note::new("import-dump-xml").into());
+    }
     if first != b'/' && !KEYWORDS.split(' ').any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes())) {
         // If only white space is left, the file was cut inside the word.
         skip(bytes, word.len().max(1), |byte| byte.is_ascii_whitespace())?;
@@ -126,6 +140,11 @@ fn statement(bytes: &[u8], syntax: &Syntax, is_insert: bool) -> Result<(usize, I
             0x80.. => 1 + usize::from(syntax.charset.is_pair(byte, byte_at(rest, 1)?)),
             _ if is_insert && is_word(byte) => {
                 let length = skip(rest, 0, is_word)?;
+                let starts_word = matches!(bytes[..index].last(), Some(..=b' ' | b'`'));
+                if starts_word && rest[..length].eq_ignore_ascii_case(b"SET") {
+                    let (length, text) = assignments::rewrite(bytes, index, syntax)?;
+                    return Ok((length, Item::Rewritten(text)));
+                }
                 if ends_head(&bytes[..index], &rest[..length]) {
                     return Ok((index + length, Item::InsertHead(bytes[..index + length].to_vec())));
                 }

@@ -54,6 +54,8 @@ pub(super) struct State<'s> {
     pub settings: Settings,
     pub framing: Framing,
     pub contents: Contents<'s>,
+    /// Whether a semicolon seems to have ended a stored program early.
+    pub lacks_delimiter: bool,
 }
 
 impl State<'_> {
@@ -110,7 +112,15 @@ impl State<'_> {
     }
 
     fn use_schema(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
-        let Some(name) = rest.name().filter(|_| rest.0.is_empty()) else { return Ok(None) };
+        let Some(mut name) = rest.name() else { return Ok(None) };
+        // The client needs no quotes around a name such as my-app.
+        while rest.eat("-") {
+            let Some(part) = rest.name() else { return Ok(None) };
+            name.extend(["-", &part]);
+        }
+        if !rest.0.is_empty() {
+            return Ok(None);
+        }
         self.contents.schema(&name)?;
         self.contents.current = Some(name);
         Ok(Some(()))
@@ -187,6 +197,7 @@ impl State<'_> {
 
     fn create_object(&mut self, sql: &str) -> Outcome {
         let Some((schema, object)) = object::parse(sql, &self.settings) else { return Ok(None) };
+        self.lacks_delimiter |= self.settings.syntax.delimiter == b";" && object::has_open_block(&object);
         if let Some((_, schema)) = self.contents.resolve(Name { schema, name: object.name.clone() })? {
             schema.add_object(object);
         }

@@ -136,6 +136,25 @@ impl Definition {
         self.items.iter().filter_map(|(_, column)| column.as_ref())
     }
 
+    /// The columns of each unique key that has no expression and no generated column.
+    pub fn unique_keys(&self) -> Vec<Vec<String>> {
+        let stored = |name: String| {
+            let column = self.columns().find(|column| column.name.to_lowercase() == name.to_lowercase())?;
+            (column.role != Role::Generated).then(|| column.name.clone())
+        };
+        let key = |(text, column): &(String, Option<Column>)| {
+            let code = lexer::code(text);
+            let is_unique = Cursor(&code).has_outer("PRIMARY") || Cursor(&code).has_outer("UNIQUE");
+            if let Some(column) = column {
+                let is_key = is_unique || Cursor(&code).has_outer("KEY") || column.data_type == "serial";
+                return stored(column.name.clone()).filter(|_| is_key).map(|name| vec![name]);
+            }
+            let open = code.iter().position(|token| token.is("(")).filter(|_| is_unique)?;
+            Cursor(&code[open..]).group()?.list().into_iter().map(|mut part| stored(part.name()?)).collect()
+        };
+        self.items.iter().filter_map(key).collect()
+    }
+
     /// The `AUTO_INCREMENT` option.
     pub fn first_id(&self) -> u64 {
         find_option(&self.options, "AUTO_INCREMENT").and_then(|(_, value)| value.text.parse().ok()).unwrap_or(1)

@@ -57,6 +57,11 @@ pub(super) fn row(bytes: &[u8], syntax: &Syntax, layout: &Layout, out: &mut Vec<
         } else {
             literal(rest, syntax, content, out)?
         };
+        // MySQL rounds a fraction of a second before it drops the time, which can give the next day.
+        if content == Content::Date && out[start..].windows(3).any(|part| part == b"59.") {
+            out.splice(start..start, *b"CAST(");
+            out.extend_from_slice(b" AS DATETIME)");
+        }
         if column.is_some_and(|column| column.is_auto_increment) {
             row.next_id = assign_id(out, start, row.next_id);
         }

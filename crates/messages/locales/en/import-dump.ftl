@@ -13,6 +13,7 @@ note-import-dump-directory = it is a directory, not an SQL file. The output of m
 note-import-dump-pipe = it is a pipe or a device, but a dump is read twice: it is checked before it is loaded. Save it to a file, which may be compressed
 note-import-dump-archive = it is a { $format } file. Extract the SQL file from it. That file may be compressed once, with gzip, zstd, xz or bzip2
 note-import-dump-binary = it is a binary or encrypted file, not an SQL dump. Create a dump with `mysqldump --single-transaction --routines --events --databases NAME`
+note-import-dump-xml = it is an XML file, as `mysqldump --xml` writes it, but only SQL can be imported. Create the dump again without `--xml`: `mysqldump --single-transaction --routines --events --databases NAME`
 note-import-dump-utf16-damaged = the file is in UTF-16, but is damaged or ends in the middle of a character. Copy or create the dump again
 note-import-dump-utf16-binary = the file is in UTF-16, as PowerShell writes the output of `mysqldump > FILE`. That conversion has damaged a binary value in this row, and cannot be reversed. Create the dump again with `mysqldump --result-file=FILE`
 note-import-dump-damaged = the compressed data is damaged or truncated: { $error }. Copy or create the dump again
@@ -29,7 +30,10 @@ note-import-dump-tool-failed = the dump tool has failed, so the dump is incomple
 
 ## Statements
 
-note-import-dump-unsupported = `{ $statement }` is not a statement that a dump may contain. Remove it from the file, and run it yourself after the import if it is needed
+note-import-dump-unsupported = `{ $statement }` cannot be imported. The import reads CREATE statements, INSERT and REPLACE with literal values, and an ALTER TABLE that adds keys or constraints or uses MODIFY. It does not run other statements, such as UPDATE or ALTER TABLE … ADD COLUMN. Remove the statement, and run it after the import. To run a script unchanged, declare its schema and an account in the cluster file, and pass the script to the `mysql` client
+note-import-dump-lookalike = the character { $character } ({ $code }) is not SQL punctuation. Replace it with the ASCII character { $ascii } here and elsewhere outside strings. If it is part of a name, put the name in backticks
+note-import-dump-lookalike-space = the line contains a full-width, no-break or invisible space ({ $code }), which does not separate words in SQL. Replace it with an ASCII space. If it is part of a name, put the name in backticks
+note-import-dump-no-delimiter = the trigger, routine or event that starts here contains semicolons, but the file has no DELIMITER command, so the first semicolon ends it. Add a line `DELIMITER //` before it, end it with `//`, and add a line `DELIMITER ;` after it
 note-import-dump-not-literal = a row may contain only literals and simple functions of them, such as NOW() or UNHEX(), and no queries, variables, other expressions or additional clauses. Replace them with their values. To run an installation script unchanged, declare its schema and an account in the cluster file, and pass the script to the `mysql` client
 note-import-dump-table-query = a table definition may not contain a query, read a file or be followed by another statement. Create the dump with mysqldump, or import the server with `--from`
 note-import-dump-encoding = the text is not valid in the dump's character set, or that character set is not supported. Create the dump with `--default-character-set=utf8mb4`
@@ -70,5 +74,7 @@ note-import-check-regexp-replacement = objects with a REGEXP_REPLACE whose repla
 
 note-import-dump-object-syntax = the definition of { $name } in the dump is not a single valid MariaDB statement. Correct or remove it. The server reports: { $error }
 note-import-dump-rows-rejected = cannot load the rows of { $table } that start at line { $line } of the dump: { $error }. Correct the row or the table's definition, and import the dump again
+note-import-dump-duplicate-key = the rows of { $table } that start at line { $line } of the dump repeat a unique key: { $error }. Remove one of the rows. If their keys differ, for example in case, accents or trailing spaces, the column's collation in the cluster treats them as equal: change one key, or give the column a binary collation. Then import the dump again
+note-import-dump-duplicate-unproven = an INSERT IGNORE or REPLACE repeats a unique key in the rows of { $table } that start at line { $line } of the dump, and the result could differ from the source's. This happens if the keys are equal but not identical, if the result affects AUTO_INCREMENT values, or if REPLACE matches several rows or a table that a foreign key refers to. Remove the repeated rows, or run the script on the source and import a dump of the result. The first repeated key is: { $error }
 note-import-dump-rows-altered = the server would change a value in the rows of { $table } that start at line { $line } of the dump: { $error }. Correct the row or the table's definition, and import the dump again
 note-import-dump-row-count = the number of rows in { $table } is { $found } after the load, but { $expected } in the dump. Check that its storage engine keeps rows and that no client writes to the staging schemas, and import the dump again

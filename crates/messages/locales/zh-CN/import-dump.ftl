@@ -13,6 +13,7 @@ note-import-dump-directory = 这是目录，不是 SQL 文件。mydumper、MySQL
 note-import-dump-pipe = 这是管道或设备，而转储文件需要读取两遍：先检查，再加载。请将其保存为文件，可以压缩
 note-import-dump-archive = 这是 { $format } 文件。请从中解压出 SQL 文件。该文件可以用 gzip、zstd、xz 或 bzip2 压缩一次
 note-import-dump-binary = 这是二进制文件或加密文件，不是 SQL 转储。请用 `mysqldump --single-transaction --routines --events --databases NAME` 创建转储
+note-import-dump-xml = 这是 XML 文件（`mysqldump --xml` 的输出格式），但只能导入 SQL。请去掉 `--xml` 重新创建转储：`mysqldump --single-transaction --routines --events --databases NAME`
 note-import-dump-utf16-damaged = 文件是 UTF-16 编码，但已损坏或在字符中间结束。请重新复制或创建转储
 note-import-dump-utf16-binary = 文件是 UTF-16 编码，PowerShell 执行 `mysqldump > FILE` 时会这样写入。这种转换已损坏此行中的二进制值，且无法还原。请用 `mysqldump --result-file=FILE` 重新创建转储
 note-import-dump-damaged = 压缩数据已损坏或被截断：{ $error }。请重新复制或创建转储
@@ -29,7 +30,10 @@ note-import-dump-tool-failed = 转储工具运行失败，转储不完整。请�
 
 ## 语句
 
-note-import-dump-unsupported = `{ $statement }` 不是转储文件中允许出现的语句。请将其从文件中删除；如有需要，请在导入后自行执行
+note-import-dump-unsupported = 无法导入 `{ $statement }`。导入只读取 CREATE 语句、使用字面值的 INSERT 和 REPLACE，以及添加键或约束、或使用 MODIFY 的 ALTER TABLE，不执行 UPDATE、ALTER TABLE … ADD COLUMN 等其他语句。请删除该语句，在导入后再执行。如需原样执行脚本，请在集群文件中声明它的库和一个账号，再用 `mysql` 客户端执行该脚本
+note-import-dump-lookalike = 字符 { $character }（{ $code }）不是 SQL 标点。请将此处及字符串之外其他位置的该字符替换为半角字符 { $ascii }。如果它是名称的一部分，请用反引号括起该名称
+note-import-dump-lookalike-space = 此行含有全角空格、不换行空格或不可见空格（{ $code }），它在 SQL 中不能分隔单词。请替换为半角空格。如果它是名称的一部分，请用反引号括起该名称
+note-import-dump-no-delimiter = 从此处开始的触发器、存储例程或事件含有分号，但文件缺少 DELIMITER 命令，因此它在第一个分号处就结束了。请在它之前加一行 `DELIMITER //`，用 `//` 结束它，并在它之后加一行 `DELIMITER ;`
 note-import-dump-not-literal = 行中只能包含字面值及其简单函数（如 NOW() 或 UNHEX()），不能包含查询、变量、其他表达式或附加子句。请将它们替换为具体的值。如需原样执行安装脚本，请在集群文件中声明它的库和一个账号，再用 `mysql` 客户端执行该脚本
 note-import-dump-table-query = 表定义不能包含查询、读取文件或附带其他语句。请用 mysqldump 创建转储，或用 `--from` 导入服务器
 note-import-dump-encoding = 文本不符合转储文件的字符集，或该字符集不受支持。请使用 `--default-character-set=utf8mb4` 创建转储
@@ -70,5 +74,7 @@ note-import-check-regexp-replacement = 这些对象中 REGEXP_REPLACE 的替换�
 
 note-import-dump-object-syntax = 转储文件中 { $name } 的定义不是一条有效的 MariaDB 语句。请修正或删除它。服务器报告：{ $error }
 note-import-dump-rows-rejected = 无法加载 { $table } 从转储文件第 { $line } 行开始的数据：{ $error }。请修正该行数据或表定义，然后重新导入
+note-import-dump-duplicate-key = { $table } 从转储文件第 { $line } 行开始的数据中有重复的唯一键：{ $error }。请删除其中一行。如果两个键并不相同（例如大小写、重音或末尾空格不同），则是该列在集群中的排序规则将它们视为相等：请修改其中一个键，或为该列指定二进制排序规则。然后重新导入
+note-import-dump-duplicate-unproven = { $table } 从转储文件第 { $line } 行开始的数据中，INSERT IGNORE 或 REPLACE 遇到了重复的唯一键，其结果可能与源库不同。可能的原因有：键相等但不完全相同；结果会影响 AUTO_INCREMENT 值；REPLACE 匹配多行，或该表被外键引用。请删除重复的行，或先在源库上执行脚本，再导入其结果的转储。第一个重复的键：{ $error }
 note-import-dump-rows-altered = 服务器会改变 { $table } 从转储文件第 { $line } 行开始的数据中的某个值：{ $error }。请修正该行数据或表定义，然后重新导入
 note-import-dump-row-count = 加载后 { $table } 有 { $found } 行，而转储文件中有 { $expected } 行。请确认其存储引擎会保存数据，且没有客户端写入暂存库，然后重新导入

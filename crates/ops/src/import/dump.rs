@@ -13,6 +13,7 @@ use import::dump::{DumpError, Selection, Summary};
 use model::HostName;
 use runner::Fleet;
 use runner::transfers::Reporter;
+use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
 use wire::database::import::{Batch, Catalog, DumpRequest, Finding, ImportRequest, Options};
@@ -87,9 +88,19 @@ impl Loader<'_> {
         // Sending fails only after the load has failed, which also stops the reader.
         let sink = move |batch: Batch| drop(sender.blocking_send(batch));
         let reading = scanned.file.read(session, Note::new("import-dump-loading"), sink);
-        let batches = stream::poll_fn(move |context| receiver.poll_recv(context)).enumerate().map(Ok);
-        let sending =
-            batches.try_for_each_concurrent(scanned.jobs, |(number, batch)| self.send_batch(number as u64, batch));
+        // The result of `INSERT IGNORE` and `REPLACE` depends on the order of the rows, so such a batch takes all slots.
+        let all = u32::try_from(scanned.jobs).unwrap_or(u32::MAX);
+        let slots = &Semaphore::new(all as usize);
+        let batches = stream::poll_fn(move |context| receiver.poll_recv(context)).enumerate();
+        let admitted = batches.then(|(number, batch)| async move {
+            let permit = slots.acquire_many(if batch.head.on_duplicate.is_some() { all } else { 1 }).await;
+            Ok((number as u64, batch, permit))
+        });
+        let sending = admitted.try_for_each_concurrent(scanned.jobs, |(number, batch, permit)| async move {
+            let sent = self.send_batch(number, batch).await;
+            drop(permit);
+            sent
+        });
         let outcome = try_join(reading, sending).await;
         // A change explains any other failure.
         scanned.file.require_unchanged()?;

@@ -5,6 +5,7 @@ mod encodings;
 mod integrity;
 mod rows;
 mod scripts;
+mod typing;
 
 use wire::database::import::Batch;
 

@@ -16,7 +16,7 @@ fn known_functions_are_rebuilt() {
         ("json", "CAST('[]' AS JSON)", "'[]'"),
         ("datetime", "sysdate()", "SYSDATE()"),
         ("datetime", "current_timestamp - interval -1 day", "CURRENT_TIMESTAMP-INTERVAL -1 DAY"),
-        ("date", "date_add(now(3), interval 1 year)", "DATE(DATE_ADD(NOW(3),INTERVAL 1 YEAR))"),
+        ("date", "date_add(now(3), interval 1 year)", "DATE_ADD(NOW(3),INTERVAL 1 YEAR)"),
         ("point", "ST_GeomFromText(NULL, 4326)", "ST_GeomFromText(NULL,4326)"),
         ("point", "GeomFromText('POINT(1 2)', SRID(a))", "IFNULL(ST_GeomFromText('POINT(1 2)'),'invalid')"),
         (
@@ -93,5 +93,35 @@ fn headers_reveal_the_server() {
     ] {
         let server = accepted(format!("{header}\nCREATE TABLE t (a int);")).0.catalog.server;
         assert_eq!((server.flavor, server.version.as_str()), (flavor, version));
+    }
+}
+
+#[test]
+fn assignments_become_rows() {
+    let file = "CREATE TABLE t (value int, 名 text);\nINSERT t SET value = 1, -- ;\n 名 = 'a,\nb';\n\
+         insert t set value=-2,名=md5('x') ;\nREPLACE INTO`t`SET`value`=DEFAULT;";
+    for window in 1..file.len() {
+        let mut batches = Vec::new();
+        read_with_window(&mut file.as_bytes(), &shop(), &mut |batch| batches.push(batch), window).unwrap();
+        let found: Vec<_> = batches.iter().map(|batch| (batch.line, batch.head.columns.len(), values(batch))).collect();
+        assert_eq!(found, [(2, 2, "(1,'a,\nb')"), (5, 2, "(-2,MD5('x'))"), (6, 1, "(DEFAULT)")]);
+    }
+}
+
+#[test]
+fn a_row_may_repeat_only_the_keys_that_mysql_would_treat_alike() {
+    let table = "CREATE TABLE t (id int AUTO_INCREMENT KEY, a text, b int, c int AS (b) UNIQUE, KEY (b), \
+         CONSTRAINT u UNIQUE (A(3), b), UNIQUE ((b + 1)));";
+    for (insert, expected) in [
+        ("INSERT t (a) VALUES (1)", None),
+        ("REPLACE t (a) VALUES (1), (2)", Some((true, "id a,b"))),
+        ("INSERT IGNORE t (a) VALUES (1)", Some((false, "id a,b"))),
+        ("INSERT IGNORE t (a) VALUES (1), (2)", Some((false, "id"))),
+        ("INSERT IGNORE t (id) VALUES (1)", Some((false, "id"))),
+    ] {
+        let (_, batches) = accepted(format!("{table} {insert}; CREATE UNIQUE INDEX later ON t (b);"));
+        let keys = |keys: &[Vec<String>]| keys.iter().map(|key| key.join(",")).collect::<Vec<_>>().join(" ");
+        let found = batches[0].head.on_duplicate.as_ref().map(|rule| (rule.replaces, keys(&rule.keys)));
+        assert_eq!(found, expected.map(|(replaces, keys)| (replaces, keys.to_owned())), "{insert}");
     }
 }

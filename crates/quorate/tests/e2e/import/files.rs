@@ -7,7 +7,7 @@ use wire::database::import::{DumpRequest, ImportReply, ImportRequest, Options, O
 
 use super::LIMIT;
 use crate::support::eventually;
-use crate::support::sql_server::{Engine, SqlServer};
+use crate::support::sql_server::{Engine, MYSQL_8_0, SqlServer};
 
 const SCRIPT: &str = r"-- Adminer 4.8.1 MySQL 8.0.33 dump
 SET NAMES utf8mb4;
@@ -29,7 +29,7 @@ CREATE FUNCTION id_of(wanted varchar(40)) RETURNS int READS SQL DATA RETURN (SEL
 ";
 
 /// Loads a file as the CLI does, and returns the import's ID or the error of a batch.
-fn load(server: &SqlServer, schema: &str, file: &[u8]) -> Result<String, String> {
+pub fn load(server: &SqlServer, schema: &str, file: &[u8]) -> Result<String, String> {
     let (selection, mut batches) = (Selection { default_schema: Some(schema.into()), ..Selection::default() }, vec![]);
     let summary = dump::read(&mut dump::decompress(file).unwrap(), &selection, &mut |it| batches.push(it)).unwrap();
     let ask = |request| answer_for(&server.as_target(), request, &|| false);
@@ -41,18 +41,26 @@ fn load(server: &SqlServer, schema: &str, file: &[u8]) -> Result<String, String>
         ask(ImportRequest::Dump(DumpRequest::Insert { number, batch: Box::new(batch) })).map(drop)
     });
     let closed = ask(ImportRequest::Dump(DumpRequest::Close { rows: summary.rows }));
-    inserted.and(closed).map(|_| status.id).map_err(|error| format!("{error:?}"))
+    let outcome = inserted.and(closed).map(|_| status.id.clone()).map_err(|error| format!("{error:?}"));
+    if outcome.is_err() {
+        finish(server, status.id, Order::Abort, Phase::Aborted);
+    }
+    outcome
 }
 
-fn publish(server: &SqlServer, id: String) {
+pub fn publish(server: &SqlServer, id: String) {
+    finish(server, id, Order::Publish, Phase::Done);
+}
+
+fn finish(server: &SqlServer, id: String, order: Order, phase: Phase) {
     let target = server.as_target();
-    answer_for(&target, ImportRequest::Order { id: id.clone(), order: Order::Publish }, &|| false).unwrap();
+    answer_for(&target, ImportRequest::Order { id: id.clone(), order }, &|| false).unwrap();
     std::thread::spawn(move || serve(&target, &id, None));
-    eventually("the schema is published", LIMIT, || {
+    eventually("the import ends", LIMIT, || {
         let reply = answer_for(&server.as_target(), ImportRequest::Status, &|| false).unwrap();
         let ImportReply::Status { status: Some(status), .. } = reply else { panic!("{reply:?}") };
         assert_eq!(status.error, None);
-        status.phase == Phase::Done
+        status.phase == phase
     });
 }
 
@@ -79,4 +87,56 @@ fn a_script_in_utf16_has_the_same_effect_as_on_mysql() {
     let invalid = b"CREATE TABLE t (p point); INSERT INTO t VALUES (ST_GeomFromText('POINT(1)'));";
     let error = load(&server, "other", invalid).unwrap_err();
     assert!(error.contains("import-dump-rows-rejected"), "{error}");
+}
+
+/// Repeated keys, and values that do not fit their columns exactly.
+const INEXACT: &str = "SET time_zone = '+08:00';
+CREATE TABLE tags (id int PRIMARY KEY AUTO_INCREMENT, name varchar(9) UNIQUE, uses int DEFAULT 7);
+INSERT INTO tags SET name = 'a', uses = 1;
+INSERT IGNORE INTO tags VALUES (1, 'skipped', 2), (2, 'b', 3), (2, 'skipped', 4);
+INSERT IGNORE INTO tags (name) VALUES ('a');
+INSERT IGNORE INTO tags (name) VALUES ('c');
+REPLACE INTO tags (name) VALUES ('b'), ('d'), ('d');
+CREATE TABLE visits (id int PRIMARY KEY, at timestamp NULL, day date AS (DATE(at)));
+REPLACE INTO visits (id, at) VALUES (1, '2024-01-01 12:00:00'), (1, '2024-01-02 12:00:00');
+CREATE TABLE rounded (price decimal(5,2), at datetime, day date, span time(1), amount int, code varchar(2));
+INSERT INTO rounded VALUES (1.005, '2024-01-01 23:59:59.7', '2024-01-01 10:00:00', '10:00:00.26', '1.5', 'ab  '),
+  ('-2.675', '2024-01-01 10:00:00.4999999', '2024-01-01 23:59:59.7', '2024-01-01 10:00:00', 2.5, 'a'),
+  (1.005e0, 20240101100000.5, 20240101100000, 1.25, 2.5e0, 1);
+";
+
+#[test]
+fn repeated_keys_and_rounded_values_end_as_on_mysql_or_are_refused() {
+    let server = SqlServer::on_loopback(Engine::MariaDb, &["--character-set-server=utf8mb4"]);
+    let mysql = SqlServer::on_loopback(MYSQL_8_0, &[]);
+    let mut session = mysql.root().unwrap();
+    for statement in format!("CREATE DATABASE shop; USE shop;{INEXACT}").trim_end().split_terminator(';') {
+        session.query_drop(statement).unwrap();
+    }
+    publish(&server, load(&server, "shop", INEXACT.as_bytes()).unwrap());
+    for row in [
+        "id, name, uses) FROM shop.tags",
+        "id, UNIX_TIMESTAMP(at), day) FROM shop.visits",
+        "price, at, day, span, amount, code) FROM shop.rounded",
+    ] {
+        let query = format!("SELECT CONCAT_WS('|', {row} ORDER BY 1");
+        let rows = |server: &SqlServer| server.root().unwrap().query::<String, _>(&query).unwrap();
+        assert_eq!(rows(&server), rows(&mysql));
+    }
+
+    let table = "CREATE TABLE t (id int PRIMARY KEY AUTO_INCREMENT, name varchar(2) UNIQUE);
+         INSERT INTO t VALUES (1, 'a'), (2, 'b');";
+    for (script, problem) in [
+        ("INSERT INTO t VALUES (1, 'c');", "duplicate-key"),
+        ("INSERT IGNORE INTO t (name) VALUES ('A');", "duplicate-unproven"),
+        ("REPLACE INTO t VALUES (3, 'A'), (2, 'b');", "duplicate-unproven"),
+        ("REPLACE INTO t VALUES (1, 'b');", "duplicate-unproven"),
+        ("REPLACE INTO t VALUES (0, 'c'), (0, 'd');", "duplicate-unproven"),
+        ("INSERT IGNORE INTO t (name) VALUES ('a'), ('c');", "duplicate-unproven"),
+        ("CREATE TABLE u (t int, FOREIGN KEY (t) REFERENCES t (id)); REPLACE t VALUES (1, 'c');", "duplicate-unproven"),
+        ("INSERT IGNORE INTO t VALUES (1, 'c'), (3, 'long');", "rows-altered"),
+    ] {
+        let error = load(&server, "other", format!("{table}{script}").as_bytes()).unwrap_err();
+        assert!(error.contains(&format!("import-dump-{problem}")), "{script}: {error}");
+    }
 }

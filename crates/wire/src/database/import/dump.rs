@@ -59,4 +59,17 @@ pub struct InsertHead {
     pub enum_columns: Vec<String>,
     /// The zone of `TIMESTAMP` values; `None` is the server's.
     pub time_zone: Option<String>,
+    /// Set for `INSERT IGNORE` and `REPLACE`. Such a batch must be loaded alone, in the order of the file.
+    #[serde(default)]
+    pub on_duplicate: Option<OnDuplicate>,
+}
+
+/// What happens to a row that repeats a unique key.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct OnDuplicate {
+    /// Whether it replaces the earlier row. Otherwise it is skipped.
+    pub replaces: bool,
+    /// The columns of each key that it may repeat.
+    pub keys: Vec<Vec<String>>,
 }

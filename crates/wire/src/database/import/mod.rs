@@ -7,7 +7,7 @@ mod status;
 use std::net::IpAddr;
 
 pub use catalog::{Account, Catalog, Flavor, Object, ObjectKind, Schema, SourceServer, Table, TableId, Upstream};
-pub use dump::{Batch, DumpRequest, InsertHead};
+pub use dump::{Batch, DumpRequest, InsertHead, OnDuplicate};
 use serde::{Deserialize, Serialize};
 pub use status::{Outcome, Phase, Position, Progress, Stage, Status, UNFINISHED};
 
