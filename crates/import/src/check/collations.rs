@@ -2,13 +2,13 @@
 //! that were comparable stay comparable. Character sets never change, because that would alter rows.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use wire::Note;
 use wire::database::import::Schema;
 
 use super::context::{Context, release};
 use super::statement::Statement;
-use crate::lexer::Kind;
 
 /// The character sets whose default collation depends on the server's version.
 const UNICODE: [&str; 5] = ["utf8mb3", "utf8mb4", "ucs2", "utf16", "utf32"];
@@ -17,11 +17,8 @@ const LANGUAGES: &str = "cs:czech da:danish de_pb:german2 eo:esperanto es:spanis
     hr:croatian hu:hungarian is:icelandic la:roman lt:lithuanian lv:latvian nb:danish nn:danish pl:polish ro:romanian \
     sk:slovak sl:slovenian sv:swedish tr:turkish vi:vietnamese gl:spanish bs:croatian sr_latn:croatian";
 
-/// Functions that return text in the collation of the connection, even without a string among their arguments.
-const TEXT_FUNCTIONS: [&str; 6] = ["dayname (", "format (", "hex (", "md5 (", "monthname (", "sha1 ("];
-
 /// In lower case, and with `utf8` spelled `utf8mb3`.
-fn canonical(name: &str) -> String {
+pub(super) fn canonical(name: &str) -> String {
     let name = name.to_ascii_lowercase();
     match name.strip_prefix("utf8") {
         Some(rest) if rest.is_empty() || rest.starts_with('_') => format!("utf8mb3{rest}"),
@@ -29,7 +26,7 @@ fn canonical(name: &str) -> String {
     }
 }
 
-fn default_of(charset: &str, version: &str) -> String {
+pub(super) fn default_of(charset: &str, version: &str) -> String {
     match release(version) {
         (8 | 9, _) if charset == "utf8mb4" => "utf8mb4_0900_ai_ci".to_owned(),
         release if release >= (11, 5) => format!("{charset}_uca1400_ai_ci"),
@@ -75,7 +72,7 @@ fn check_charset(context: &mut Context<'_>, charset: &str, subject: &str) {
 }
 
 /// The collation that the source implies for a character set, if the target might imply another one.
-fn implied(context: &mut Context<'_>, charset: &str, subject: &str) -> Option<String> {
+pub(super) fn implied(context: &mut Context<'_>, charset: &str, subject: &str) -> Option<String> {
     if !UNICODE.contains(&charset) {
         return None;
     }
@@ -138,32 +135,6 @@ fn of_table(create: &str, version: &str) -> Option<String> {
     option("COLLATE").or_else(|| Some(default_of(&option("CHARSET").or_else(|| option("CHARACTER SET"))?, version)))
 }
 
-/// Warns about a view whose computed text cannot be compared with the strings of a client that has default settings.
-///
-/// Such text keeps `collation`, that of the connection that created the view, and has the same precedence as those strings.
-pub(super) fn check_view(context: &mut Context<'_>, statement: &Statement<'_>, collation: &str, subject: &str) {
-    let (original, converted) = (canonical(collation), convert(context, collation, subject));
-    let Some((charset, _)) = original.split_once('_').filter(|(charset, _)| *charset == "utf8mb4") else { return };
-    let suited_clients = converted != original || original == default_of(charset, &context.source.version);
-    let suits_clients =
-        converted.ends_with("_bin") || converted == default_of(charset, context.target_variable("version"));
-    if suited_clients && !suits_clients && computes_text(statement) {
-        context.warn(Note::new("import-check-view-collation").with("collation", converted), subject);
-    }
-}
-
-/// Whether a select list contains a string, or a function that returns one.
-fn computes_text(statement: &Statement<'_>) -> bool {
-    statement.all().filter(|&index| statement.is(index, "SELECT")).any(|select| {
-        let rest = select..statement.all().end;
-        let end = statement.outer(rest.clone()).find(|&index| statement.is_any(index, &["FROM", ")"]));
-        (select..end.unwrap_or(rest.end)).any(|index| {
-            statement.is_any(index, &TEXT_FUNCTIONS)
-                || (statement.is_kind(index, Kind::Text) && !statement.is(index - 1, "AS"))
-        })
-    })
-}
-
 /// Converts every `COLLATE` clause, and adds one to each character set that lacks it.
 pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, subject: &str, is_table: bool) {
     for index in statement.all().skip(1) {
@@ -182,20 +153,34 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
             // In a program, `charset` can be a column, and `SET CHARACTER SET` takes no collation.
             let before = statement.text(index - 1).to_ascii_lowercase();
             let follows_type = [")", "char", "text"].iter().any(|end| before.ends_with(end));
-            let is_clause = if is_table { before != "," && before != "(" } else { follows_type };
+            let table = if is_table { Some(statement.all()) } else { table_statement(statement, index) };
+            let is_option = table.clone().is_some_and(|table| statement.outer(table).any(|other| other == index));
+            let is_clause = if is_table { before != "," && before != "(" } else { follows_type || is_option };
             if !is_clause || charset.is_empty() {
                 continue;
             }
             if is_table || charset == "gb18030" {
                 check_charset(context, &charset, subject);
             }
-            let rest = statement.outer(at + 1..if is_table { statement.all().end } else { at + 2 });
-            let has_collation = rest
-                .take_while(|&next| !statement.is_any(next, &[",", ")"]))
-                .any(|next| statement.is_any(next, &["COLLATE", "BINARY"]));
+            let rest = at + 1..table.as_ref().map_or(at + 2, |table| table.end);
+            // Table options come in any order.
+            let earlier = table.filter(|_| is_option).and_then(|table| statement.find(table.start..index, "COLLATE"));
+            let has_collation = earlier.is_some_and(|start| statement.find(start..index, ",").is_none())
+                || statement
+                    .outer(rest)
+                    .take_while(|&next| !statement.is_any(next, &[",", ")"]))
+                    .any(|next| statement.is_any(next, &["COLLATE", "BINARY"]));
             if !has_collation && let Some(collation) = implied(context, &charset, subject) {
                 statement.replace(at, &format!("{charset} COLLATE {collation}"));
             }
         }
     }
+}
+
+/// The statement of a program that defines a table and contains `index`, without the query that fills the table.
+fn table_statement(statement: &Statement<'_>, index: usize) -> Option<Range<usize>> {
+    const STARTS: [&str; 3] = ["CREATE TABLE", "CREATE TEMPORARY TABLE", "ALTER TABLE"];
+    let is_inside = |at: &usize| !statement.is_any(*at, &[";", "SELECT"]);
+    let start = (0..index).rev().take_while(is_inside).find(|&at| statement.is_any(at, &STARTS))?;
+    Some(start..(index..statement.all().end).take_while(is_inside).last()? + 1)
 }

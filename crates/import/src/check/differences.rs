@@ -5,9 +5,9 @@ use std::ops::Range;
 use wire::Note;
 
 use super::context::{Context, release};
+use super::settings;
 use super::statement::Statement;
 
-pub(super) const ROUNDING_MODE: &str = "TIME_ROUND_FRACTIONAL";
 const TEMPORAL_TYPES: [&str; 3] = ["datetime", "time", "timestamp"];
 const SPATIAL_TYPES: [&str; 9] = [
     "geomcollection",
@@ -27,11 +27,9 @@ pub(super) fn check_column(context: &mut Context<'_>, statement: &Statement<'_>,
         return;
     }
     let (kind, attributes) = (at.start + 1, at.start + 2..at.end);
-    let is_rounding_lost = !context.source_variable("sql_mode").contains("TIME_TRUNCATE_FRACTIONAL")
-        && !context.target_variable("sql_mode").contains(ROUNDING_MODE);
-    if is_rounding_lost && statement.is_any(kind, &TEMPORAL_TYPES) && !statement.is(kind + 1, "( 6") {
-        let modes = [context.target_variable("sql_mode"), ROUNDING_MODE].join(",");
-        let note = Note::new("import-check-fractional-seconds").with("modes", modes.trim_start_matches(','));
+    if settings::is_rounding_lost(context) && statement.is_any(kind, &TEMPORAL_TYPES) && !statement.is(kind + 1, "( 6")
+    {
+        let note = Note::new("import-check-fractional-seconds").with("modes", settings::recommended_sql_mode(context));
         context.warn(note, subject);
     }
     // MySQL 5 calculates on a plane too. Finding the SRIDs that are in use would read the whole table.

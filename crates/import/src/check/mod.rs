@@ -4,6 +4,7 @@ mod access;
 mod accounts;
 mod collations;
 mod columns;
+mod computed_text;
 mod context;
 mod differences;
 mod expressions;

@@ -10,7 +10,7 @@ use super::accounts::SUBSTITUTE_DEFINER;
 use super::context::{Context, NAMED_TIME_ZONES};
 use super::grants::{AccountId, account_sql};
 use super::statement::Statement;
-use super::{collations, expressions, settings};
+use super::{collations, computed_text, expressions, settings};
 
 const KINDS: [&str; 7] = ["SQL SECURITY", "VIEW", "AGGREGATE", "FUNCTION", "PROCEDURE", "TRIGGER", "EVENT"];
 
@@ -57,9 +57,7 @@ pub(super) fn convert(
     }
     collations::rewrite(context, &mut statement, &subject, false);
     expressions::rewrite(context, &mut statement, &subject, object.kind != ObjectKind::View);
-    if let Some(collation) = object.collation_connection.as_deref().filter(|_| object.kind == ObjectKind::View) {
-        collations::check_view(context, &statement, collation, &subject);
-    }
+    let collation_connection = computed_text::rewrite(context, &mut statement, object, &subject);
     if object.kind == ObjectKind::Event {
         convert_event(context, &mut statement, object, &subject);
     }
@@ -77,7 +75,7 @@ pub(super) fn convert(
         create: statement.render(),
         sql_mode,
         time_zone: object.time_zone.clone(),
-        collation_connection: object.collation_connection.as_ref().map(|it| collations::convert(context, it, &subject)),
+        collation_connection,
     }
 }
 

@@ -6,7 +6,6 @@ use wire::Note;
 use wire::database::import::{Flavor, Severity, SourceServer};
 
 use super::context::{Context, NAMED_TIME_ZONES, UTC_OFFSETS, release};
-use super::differences::ROUNDING_MODE;
 
 /// Two sessions with equal values of all these are on the same server.
 const IDENTITY: &str = "bind_address datadir hostname port server_id server_uid version";
@@ -21,6 +20,7 @@ const OTHERS: &str = "activate_all_roles_on_login binlog_expire_logs_seconds bin
     max_connections partial_revokes sql_mode ssl_ca time_zone tx_isolation wsrep_cluster_address wsrep_on";
 /// MariaDB lacks the first. It rejects more queries than MySQL under the second, and changes its parser under the third.
 const MYSQL_MODES: [&str; 3] = ["TIME_TRUNCATE_FRACTIONAL", "ONLY_FULL_GROUP_BY", "ORACLE"];
+const ROUNDING_MODE: &str = "TIME_ROUND_FRACTIONAL";
 
 /// The global variables that the check reads from both servers.
 pub fn variable_names() -> impl Iterator<Item = &'static str> {
@@ -81,14 +81,8 @@ pub(super) fn compare(context: &mut Context<'_>) {
     let changed = BEHAVIOUR.split_whitespace().filter(differs).chain(LIMITS.split_whitespace().filter(is_lower));
     let mut settings: Vec<String> = changed.map(|name| format!("{name}: {}", values(name).0)).collect();
 
-    let (mut modes, _) = split_sql_mode(context, values("sql_mode").0);
-    let target_modes: Vec<&str> = values("sql_mode").1.split(',').collect();
-    // MySQL rounds without having this mode.
-    if context.is_from_mysql() && target_modes.contains(&ROUNDING_MODE) {
-        modes.push(ROUNDING_MODE);
-    }
-    if noticeable(&modes) != noticeable(&target_modes) {
-        settings.push(format!("sql_mode: \"{}\"", modes.join(",")));
+    if changed_modes(context).is_some() {
+        settings.push(format!("sql_mode: \"{}\"", recommended_sql_mode(context)));
     }
 
     let mut notes = Vec::new();
@@ -110,6 +104,33 @@ pub(super) fn compare(context: &mut Context<'_>) {
     for note in notes {
         context.report(Severity::Warning, note);
     }
+}
+
+/// MySQL rounds fractions of a second without having a mode for it.
+fn source_rounds(context: &Context<'_>) -> bool {
+    context.is_from_mysql() && !context.source_variable("sql_mode").contains("TIME_TRUNCATE_FRACTIONAL")
+}
+
+pub(super) fn is_rounding_lost(context: &Context<'_>) -> bool {
+    source_rounds(context) && !context.target_variable("sql_mode").contains(ROUNDING_MODE)
+}
+
+/// The modes of a running source, if they differ from the target's. Lost rounding is reported with the affected columns.
+fn changed_modes<'a>(context: &Context<'a>) -> Option<Vec<&'a str>> {
+    let (modes, _) = split_sql_mode(context, context.source_variable("sql_mode"));
+    let mut target: Vec<&str> = context.target_variable("sql_mode").split(',').collect();
+    target.retain(|mode| *mode != ROUNDING_MODE || !source_rounds(context));
+    (context.source.is_live && noticeable(&modes) != noticeable(&target)).then_some(modes)
+}
+
+/// The one value that all findings recommend, so that applying it resolves them all.
+pub(super) fn recommended_sql_mode(context: &Context<'_>) -> String {
+    let current = || context.target_variable("sql_mode").split(',').filter(|mode| !mode.is_empty()).collect();
+    let mut modes = changed_modes(context).unwrap_or_else(current);
+    if source_rounds(context) && !modes.contains(&ROUNDING_MODE) {
+        modes.push(ROUNDING_MODE);
+    }
+    modes.join(",")
 }
 
 /// Without the modes that only affect administration.

@@ -31,7 +31,7 @@ note-import-check-disk-low = the import needs about { $needed } MiB on each data
 ## Tables
 
 note-import-check-charset = MariaDB lacks the character set { $charset }, used by these objects ({ $count }): { $names }. Convert them on the source: `ALTER TABLE … CONVERT TO CHARACTER SET utf8mb4`, and `ALTER DATABASE` for a schema
-note-import-check-collation = the cluster lacks the collation { $from }, so the closest one, { $to }, replaces it in these objects ({ $count }): { $names }. Some characters may sort or compare differently. If a query reports an illegal mix of collations, set the client's collation to { $to }
+note-import-check-collation = the cluster lacks the collation { $from }, so the closest one, { $to }, replaces it in these objects ({ $count }): { $names }. Some characters may sort or compare differently. If a query that compares a column with a user variable, CAST or CONVERT reports an illegal mix of collations, add `COLLATE { $to }` after that operand
 note-import-check-default-collation = the source's default collation { $collation } is stated explicitly, because the cluster has another default ({ $count }): { $names }
 note-import-check-engine = { $engine } tables become InnoDB tables, which are crash-safe and replicate in every mode ({ $count }): { $names }
 note-import-check-foreign-engine = tables with the engine { $engine }, which the cluster cannot store or replicate ({ $count }): { $names }. Convert them on the source with `ALTER TABLE … ENGINE=InnoDB`, or drop them
@@ -57,6 +57,10 @@ note-import-check-storage-options = options for the source's storage, such as TA
 ## Views and stored programs
 
 note-import-check-expression = MySQL's own functions and operators are replaced with MariaDB's equivalents in these objects ({ $count }): { $names }
+note-import-check-view-strings = the strings in these views get the collation { $collation }, so that they are comparable with the text of any utf8mb4 client ({ $count }): { $names }. Columns from tables are unchanged. A client that uses utf8mb3 (utf8) with another collation must change to utf8mb4
+note-import-check-view-client = views whose strings get { $collation }, the cluster's collation for `SET NAMES utf8mb4` ({ $count }): { $names }. A client with another utf8mb4 collation can get error 1267, “Illegal mix of collations”. In that case, make it run `SET NAMES utf8mb4`
+note-import-check-view-conversion = views that use CAST or CONVERT to utf8mb4, whose result has another collation in the cluster than the imported columns ({ $count }): { $names }. Comparing or combining the result with such a column can fail with error 1267, “Illegal mix of collations”. In that case, add `COLLATE { $original }` after the call in the source or the dump, or `COLLATE { $collation }` after the import
+note-import-check-program-collation = stored programs that name utf8mb4 without a collation in a place that cannot be converted, such as dynamic SQL, CHAR(… USING) or a _utf8mb4 literal ({ $count }): { $names }. Comparing that text can fail with error 1267, “Illegal mix of collations”. After the import, add `COLLATE { $collation }` to the expression or table definition
 note-import-check-function = MariaDB lacks { $function } in the form used by these objects ({ $count }): { $names }. Rewrite or drop these definitions on the source
 note-import-check-function-in-program = MariaDB lacks { $function }, so these stored programs fail when they call it ({ $count }): { $names }. Rewrite them, or create a stored function of that name
 note-import-check-javascript = MariaDB cannot run routines in JavaScript ({ $count }): { $names }. Rewrite them in SQL, or drop them on the source

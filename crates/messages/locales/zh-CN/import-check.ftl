@@ -31,7 +31,7 @@ note-import-check-disk-low = 导入在每台数据库主机上约需 { $needed }
 ## 表
 
 note-import-check-charset = MariaDB 没有字符集 { $charset }，以下对象使用了它（{ $count } 个）：{ $names }。请在源库上转换：`ALTER TABLE … CONVERT TO CHARACTER SET utf8mb4`；库则使用 `ALTER DATABASE`
-note-import-check-collation = 集群没有排序规则 { $from }，以下对象改用最接近的 { $to }（{ $count } 个）：{ $names }。部分字符的排序或比较结果可能不同。如果查询报告排序规则冲突（illegal mix of collations），请把客户端的排序规则设为 { $to }
+note-import-check-collation = 集群没有排序规则 { $from }，以下对象改用最接近的 { $to }（{ $count } 个）：{ $names }。部分字符的排序或比较结果可能不同。如果查询在比较列与用户变量、CAST 或 CONVERT 时报告排序规则冲突（illegal mix of collations），请在该操作数后加上 `COLLATE { $to }`
 note-import-check-default-collation = 集群的默认排序规则不同，因此以下对象显式指定源库的默认排序规则 { $collation }（{ $count } 个）：{ $names }
 note-import-check-engine = 以下 { $engine } 表转换为 InnoDB 表，后者崩溃安全，且在各种模式下都能复制（{ $count } 个）：{ $names }
 note-import-check-foreign-engine = 以下表使用集群无法存储或复制的引擎 { $engine }（{ $count } 个）：{ $names }。请在源库上用 `ALTER TABLE … ENGINE=InnoDB` 转换，或删除它们
@@ -57,6 +57,10 @@ note-import-check-storage-options = 以下表省略 TABLESPACE、DATA DIRECTORY�
 ## 视图和存储程序
 
 note-import-check-expression = 以下对象中 MySQL 特有的函数和运算符被替换为 MariaDB 的等价写法（{ $count } 个）：{ $names }
+note-import-check-view-strings = 以下视图中的字符串改用排序规则 { $collation }，以便与任何 utf8mb4 客户端的文本比较（{ $count } 个）：{ $names }。来自表的列不变。使用 utf8mb3（utf8）及其他排序规则的客户端必须改用 utf8mb4
+note-import-check-view-client = 以下视图中的字符串改用 { $collation }，即集群在 `SET NAMES utf8mb4` 时使用的排序规则（{ $count } 个）：{ $names }。使用其他 utf8mb4 排序规则的客户端可能报错 1267“Illegal mix of collations”。此时请让该客户端执行 `SET NAMES utf8mb4`
+note-import-check-view-conversion = 以下视图用 CAST 或 CONVERT 转换为 utf8mb4，其结果在集群中的排序规则与导入的列不同（{ $count } 个）：{ $names }。将结果与这类列比较或合并时可能报错 1267“Illegal mix of collations”。此时请在源库或转储文件中的该调用后加上 `COLLATE { $original }`，或在导入后加上 `COLLATE { $collation }`
+note-import-check-program-collation = 以下存储程序在无法转换的位置（如动态 SQL、CHAR(… USING) 或 _utf8mb4 字面量）指定了 utf8mb4 而没有指定排序规则（{ $count } 个）：{ $names }。比较这些文本时可能报错 1267“Illegal mix of collations”。请在导入后为该表达式或表定义加上 `COLLATE { $collation }`
 note-import-check-function = MariaDB 不支持以下对象所用形式的 { $function }（{ $count } 个）：{ $names }。请在源库上改写或删除这些定义
 note-import-check-function-in-program = MariaDB 没有 { $function }，以下存储程序调用它时会失败（{ $count } 个）：{ $names }。请改写它们，或创建同名的存储函数
 note-import-check-javascript = MariaDB 无法运行 JavaScript 例程（{ $count } 个）：{ $names }。请在源库上用 SQL 重写或删除它们

@@ -213,19 +213,49 @@ fn a_dumped_schema_without_a_collation_gets_that_of_its_tables() {
 }
 
 #[test]
-fn views_whose_text_conflicts_with_default_clients_are_named() {
-    let computed = "select (case a when 1 then 'on' end) AS s from t";
-    for (version, collation, query, release, is_named) in [
-        ("8.0.33", "utf8mb4_0900_ai_ci", computed, "10.11", true),
-        ("8.0.33", "utf8mb4_0900_ai_ci", "select a from t union select monthname(b) from t", "10.11", true),
-        ("8.0.33", "utf8mb4_0900_ai_ci", "select a AS 'b' from t where c = 'on'", "10.11", false),
-        ("5.7.20", "utf8mb4_general_ci", computed, "10.11", false),
-        ("5.7.20", "utf8mb4_general_ci", computed, "11.8", true),
+fn a_view_gets_a_collation_that_suits_clients_or_is_named() {
+    let (modern, old, narrow) = ("utf8mb4_0900_ai_ci", "utf8mb4_general_ci", "utf8mb3_general_ci");
+    for (version, collation, query, release, expected, warnings) in [
+        ("8.0.33", modern, "'开'", "10.11", narrow, ""),
+        ("", modern, "'on'", "10.11", narrow, ""),
+        ("8.0.33", modern, "'on'", "11.8", "utf8mb3_uca1400_ai_ci", ""),
+        ("5.7.20", old, "cast('on' as char charset utf8mb4)", "10.11", old, ""),
+        ("5.7.20", old, "'on'", "11.8", "utf8mb3_uca1400_ai_ci", ""),
+        ("8.0.33", "utf8mb4_unicode_520_ci", "'on'", "10.11", "utf8mb4_unicode_520_ci", ""),
+        ("8.0.33", "utf8mb4_0900_as_cs", "'on'", "10.11", "utf8mb4_uca1400_nopad_as_cs", "view-collation"),
+        ("8.0.33", modern, "'😀'", "10.11", old, "view-client"),
+        ("8.0.33", modern, "'a' collate utf8mb4_bin", "10.11", old, "view-client"),
+        ("8.0.33", modern, "json_set('{}', '$.a', a)", "10.11", old, "view-client"),
+        ("8.0.33", modern, "cast(a as char(9))", "10.11", old, "view-conversion"),
+        ("8.0.33", modern, "convert(a using utf8mb4)", "10.11", narrow, "view-conversion"),
+        ("8.0.33", modern, "convert(a using utf8mb4) collate utf8mb4_bin", "10.11", old, ""),
     ] {
-        let mut catalog = catalog(version, &format!("CREATE VIEW v AS {query}"));
+        let mut catalog = catalog(version, &format!("CREATE VIEW v AS select {query}"));
+        catalog.server.is_live = false;
         catalog.schemas[0].objects[0].collation_connection = Some(collation.into());
         let plan = plan(&catalog, &target(release), &Options::default());
-        assert_eq!(codes(&plan, Severity::Warning) == "view-collation", is_named, "{version}: {query}");
+        assert_eq!(plan.schemas[0].objects[0].collation_connection.as_deref(), Some(expected), "{version}: {query}");
+        assert_eq!(codes(&plan, Severity::Warning), warnings, "{version}: {query}");
+    }
+}
+
+#[test]
+fn a_program_gets_the_collation_that_its_character_sets_implied() {
+    for (body, is_named) in [
+        ("CREATE TABLE t (a text) ENGINE=MEMORY CHARSET=utf8mb4~; DO a COLLATE utf8mb4_bin", false),
+        ("CREATE TABLE t (a text) CHARSET=utf8mb4 ENGINE=MEMORY COLLATE=utf8mb4_bin", false),
+        ("CREATE TABLE t (a text) COLLATE=utf8mb4_bin DEFAULT CHARSET=utf8mb4", false),
+        ("CREATE TABLE t (a text CHARSET utf8mb4 NOT NULL COLLATE utf8mb4_bin) CHARSET utf8mb4~", false),
+        ("CREATE TABLE t SELECT a FROM u WHERE charset = 'utf8mb4'", false),
+        ("ALTER TABLE t CONVERT TO CHARACTER SET utf8mb4~", false),
+        ("DO char(65 USING utf8mb4)", true),
+        ("DO _utf8mb4 0x41", true),
+        ("PREPARE s FROM 'CREATE TABLE t (a text) CHARSET=utf8mb4'", true),
+    ] {
+        let plan = convert("8.0.33", &format!("CREATE PROCEDURE p() BEGIN {}; END", body.replace('~', "")), "10.11");
+        let expected = body.replace('~', " COLLATE utf8mb4_uca1400_nopad_ai_ci");
+        assert_converted(&plan, &[&format!("BEGIN {expected}; END")], &[]);
+        assert_eq!(codes(&plan, Severity::Warning) == "program-collation", is_named, "{body}");
     }
 }
 
@@ -282,8 +312,10 @@ fn the_rounding_mode_is_recommended_and_is_then_no_difference() {
         target.variables.insert("sql_mode".into(), modes.into());
         plan(&catalog, &target, &Options::default())
     };
-    let before = with_modes("NO_ZERO_DATE");
-    assert_eq!(codes(&with_modes(argument(&before, "fractional-seconds", "modes")), Severity::Warning), "");
+    for current in ["NO_ZERO_DATE", "STRICT_TRANS_TABLES"] {
+        let before = with_modes(current);
+        assert_eq!(codes(&with_modes(argument(&before, "fractional-seconds", "modes")), Severity::Warning), "");
+    }
 }
 
 #[test]

@@ -23,7 +23,7 @@ fn differences_in_settings_come_with_their_remedy() {
             "wait_timeout=10;max_allowed_packet=16",
             "settings",
             "settings",
-            "{ max_allowed_packet: 64, sql_mode: \"NO_ZERO_DATE\" }",
+            "{ max_allowed_packet: 64, sql_mode: \"NO_ZERO_DATE,TIME_ROUND_FRACTIONAL\" }",
         ),
         ("utc_offsets=480 480;time_zone=SYSTEM", "utc_offsets=0 0", "time-zone", "zone", "Etc/GMT-8"),
         ("utc_offsets=60 120;time_zone=Europe/Berlin", "utc_offsets=60 60", "time-zone", "zone", "Europe/Berlin"),

@@ -2,6 +2,7 @@
 
 mod certificates;
 mod cluster;
+mod collations;
 mod contents;
 mod conversions;
 mod dumps;
