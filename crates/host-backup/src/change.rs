@@ -16,6 +16,7 @@ use wire::sql::quoted_string;
 
 use super::code::{Code, Kind, Place};
 use super::live;
+use super::script::OnRejection;
 use super::staged::{Left, Phase, Staged};
 
 /// How long one try waits for clients that use the tables; whoever comes meanwhile waits behind it.
@@ -153,7 +154,7 @@ impl Change {
         if self.disturbs() {
             staged.enter(session, false, Phase::Changing)?;
         }
-        commit(session, &self.swap, (staged.mark(false), staged.mark(true)))?;
+        self.commit(session, &self.swap, (staged.mark(false), staged.mark(true)))?;
         let now: Vec<Code> = self.homes.iter().map(|h| h.before.clone().without_triggers()).collect();
         self.swap.clear(session)?;
         self.complete(session, staged, &now)
@@ -184,13 +185,13 @@ impl Change {
         let nothing = Code::default();
         // Views may look into other schemas, whose functions must be there by then.
         for kinds in Code::ROUNDS {
-            if kinds == [Kind::Events] {
+            if kinds.contains(&Kind::Views) {
                 self.swap.release(session)?;
             }
             for (home, now) in self.homes.iter().zip(now) {
                 // Beside loaded tables everything stays that was there; in place of a schema comes the restored one.
                 let given_up = if self.asked.load.replace { &home.before } else { &nothing };
-                now.become_in(session, (&home.schema, kinds), &home.after, given_up)?;
+                now.become_in(session, (&home.schema, kinds), &home.after, given_up, OnRejection::Fail)?;
             }
         }
         for home in &self.homes {
@@ -248,7 +249,7 @@ impl Change {
     /// Recreates the triggers and views that an earlier release dropped before its swap.
     fn recreate_dropped(&self, session: &mut Session) -> Result<(), Error> {
         for home in self.homes.iter().filter(|h| h.before.differs(&h.after)) {
-            home.code(session)?.complete_in(&home.schema, &home.before)?;
+            home.code(session)?.complete_in(session, &home.schema, &home.before)?;
         }
         Ok(())
     }
@@ -265,32 +266,34 @@ impl Change {
     fn roll_back(&self, session: &mut Session, left: &Left, rollback: &Swap) -> Result<(), Error> {
         if left.changed {
             rollback.prepare(session)?;
-            commit(session, rollback, (left.staged.mark(true), left.staged.mark(false)))?;
+            self.commit(session, rollback, (left.staged.mark(true), left.staged.mark(false)))?;
         }
         rollback.clear(session)?;
         self.keys.iter().chain(&self.gone_keys).try_for_each(|key| key.ensure(session))?;
         for kinds in Code::ROUNDS {
-            if kinds == [Kind::Events] {
+            if kinds.contains(&Kind::Views) {
                 rollback.release(session)?;
             }
             for home in &self.homes {
-                home.code(session)?.become_in(session, (&home.schema, kinds), &home.before, &home.after)?;
+                // An old object that was already broken must not keep the tables guarded. The safety backup has it.
+                let now = home.code(session)?;
+                now.become_in(session, (&home.schema, kinds), &home.before, &home.after, OnRejection::Continue)?;
             }
         }
         Ok(())
     }
-}
 
-/// Tries the swap until clients release the tables for a moment.
-fn commit(session: &mut Session, swap: &Swap, marker: (String, String)) -> Result<(), Error> {
-    let begun = Instant::now();
-    loop {
-        match swap.commit(session, marker.clone(), TRY_S) {
-            Err(trouble) if trouble.is_lock_conflict() && begun.elapsed() > PATIENCE => {
-                return Err(Error::Noted(Note::new("backup-load-held").with("seconds", PATIENCE.as_secs())));
+    /// Tries the swap until clients release the tables for a moment.
+    fn commit(&self, session: &mut Session, swap: &Swap, marker: (String, String)) -> Result<(), Error> {
+        let begun = Instant::now();
+        loop {
+            match swap.commit(session, marker.clone(), &self.keys, TRY_S) {
+                Err(trouble) if trouble.is_lock_conflict() && begun.elapsed() > PATIENCE => {
+                    return Err(Error::Noted(Note::new("backup-load-held").with("seconds", PATIENCE.as_secs())));
+                }
+                Err(trouble) if trouble.is_lock_conflict() => std::thread::sleep(PAUSE),
+                committed => return Ok(committed?),
             }
-            Err(trouble) if trouble.is_lock_conflict() => std::thread::sleep(PAUSE),
-            committed => return Ok(committed?),
         }
     }
 }

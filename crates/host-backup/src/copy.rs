@@ -2,7 +2,7 @@
 
 use host_database::copy::target::{NOT_WRITER, PACKET, Target};
 use host_database::copy::{self, CopyError, Fault, Monitor, Pair, Policy};
-use host_database::mariadb::{SOCKET, Session, literal, quote};
+use host_database::mariadb::{SOCKET, Session, applier_zone, literal, quote};
 use host_system::Error;
 use wire::Note;
 use wire::database::import::TableId;
@@ -51,6 +51,7 @@ fn create_tables(source: &mut Session, target: &Target, schemas: &[(&str, String
     // Definitions are printed and read in the live server's zone, which its other members use too.
     let zone: String = live.first("SELECT @@SESSION.time_zone")?.unwrap_or_default();
     source.change(&format!("SET SESSION time_zone = {}", literal(&zone)))?;
+    applier_zone::reset(&mut live)?;
     live.change("SET SESSION foreign_key_checks = 0")?;
     for (schema, staging_schema) in schemas {
         live.change(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(staging_schema)))?;

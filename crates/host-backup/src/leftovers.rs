@@ -56,6 +56,28 @@ pub(super) fn settle(context: &Context, asked: &Asked) -> Result<Option<Restored
     Ok(ended)
 }
 
+/// Ends the interrupted swaps without the backups. The replaced tables stay until a later restore can verify their backup.
+pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
+    let (mut session, mut notes) = (live::patient_session()?, Vec::new());
+    if !session.writable()? {
+        return Ok(notes);
+    }
+    for left in left(&mut session)?.into_iter().filter(|left| left.phase == Phase::Changing) {
+        // No host name, because this process does not hold the lock that excludes a restore on this host.
+        if !left.is_abandoned(&mut session, "")? {
+            continue;
+        }
+        let note = if left.noted::<Change>(&mut session)?.settle(&mut session, &left)? {
+            Note::new("restore-swap-completed")
+        } else {
+            left.staged.remove(&mut session)?;
+            Note::new("restore-swap-reverted")
+        };
+        notes.push(note.with("what", &left.what));
+    }
+    Ok(notes)
+}
+
 /// What was loaded serves: tells what is to be known of it, and lets go what it replaced.
 pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> Result<Restored, Error> {
     let mut session = live::patient_session()?;

@@ -4,6 +4,7 @@
 //! What is decided stands in the crate `backup`; here it is done. Nothing rests on a disk in between, and what fails
 //! leaves nothing half done: a backup counts once its record lies beside it, which is written last.
 
+mod adjust;
 mod catch_up;
 mod change;
 mod check;
@@ -25,6 +26,7 @@ mod replay;
 mod restore;
 mod safety;
 mod scratch;
+mod script;
 mod sealing;
 mod search;
 mod ship;
@@ -58,6 +60,9 @@ pub fn answer(
 ) -> Result<BackupReply, Error> {
     if matches!(request, BackupRequest::Progress) {
         return Ok(progress::read());
+    }
+    if matches!(request, BackupRequest::Settle) {
+        return Ok(BackupReply::Settled { notes: leftovers::settle_swaps()? });
     }
     let context = Context::load()?;
     Ok(match request {
@@ -122,7 +127,7 @@ pub fn answer(
             BackupReply::FilesRestored { path, missed }
         }
         // Answered above, before anything is read.
-        BackupRequest::Progress => progress::read(),
+        BackupRequest::Progress | BackupRequest::Settle => progress::read(),
     })
 }
 

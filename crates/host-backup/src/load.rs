@@ -16,7 +16,7 @@ use super::code::{Code, Place};
 use super::context::Context;
 use super::scratch::Scratch;
 use super::staged::{Alive, Staged};
-use super::{copy, grants, leftovers, live, progress, tables};
+use super::{adjust, copy, grants, leftovers, live, progress, tables};
 
 /// What is taken from the restored server, and what the change of places must know of it.
 #[derive(Default)]
@@ -32,6 +32,7 @@ pub(super) struct Ready {
     pub left_out: Vec<String>,
     /// Events of which nobody knows whether they were enabled.
     pub events_off: Vec<String>,
+    pub warnings: Vec<Note>,
 }
 
 /// Refuses what cannot be done, before anything is restored. `lead`: this host gets the lead of a replicated database once
@@ -89,6 +90,7 @@ pub(super) fn load(
     restored.loaded = Some(what.clone());
     restored.left_out.clone_from(&ready.left_out);
     restored.events_off.clone_from(&ready.events_off);
+    restored.warnings.clone_from(&ready.warnings);
     let mut change = against_live(&mut session, asked, &ready)?;
     change.restored = restored;
 
@@ -145,9 +147,17 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
         swap::discard_remains(server, schema)?;
         // Events act on their own: in a copy beside the live schema they would change what somebody wants to look at.
         ready.events_off.extend(restore_events(server, schema, schema != under)?);
-        let (after, left_out) = Code::read(server, &Place { socket: &scratch.socket(), schema, tables: None })?;
+        let socket = scratch.socket();
+        let whole = Place { socket: &socket, schema, tables: None };
+        ready.warnings.extend(adjust::broken_triggers(server, &whole)?);
+        ready.warnings.extend(adjust::advance_sequences(server, schema)?);
+        ready.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, None)?);
+        let (after, left_out) = Code::read(server, &whole)?;
         ready.left_out.extend(left_out);
         let tables = tables::names(server, schema)?;
+        if schema != under {
+            ready.warnings.extend(adjust::detach(server, schema, &tables)?);
+        }
         // Keys from one schema into another are loaded as they are, and would follow what is replaced there.
         let comes = |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
         let keys = if schemas.len() > 1 && !tables.is_empty() { Key::of(server, schema, &tables)? } else { vec![] };

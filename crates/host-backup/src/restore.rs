@@ -89,6 +89,8 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     if let Some((asked, lead)) = &asked
         && let Some(ended) = load::admit(context, asked, *lead)?
     {
+        // The interrupted restore has left its scratch server's data.
+        Scratch::discard()?;
         return Ok(took(ended));
     }
     if let Some((asked, _)) = &asked {

@@ -42,6 +42,10 @@ impl Scratch {
         Ok(scratch)
     }
 
+    pub fn discard() -> Result<(), Error> {
+        Instance::claim(NAME).map(drop)
+    }
+
     pub fn data(&self) -> PathBuf {
         self.instance.data()
     }

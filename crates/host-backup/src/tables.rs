@@ -17,6 +17,7 @@ use super::change::{Home, Move};
 use super::code::{Code, Place};
 use super::load::{Ready, charset, numbered};
 use super::scratch::Scratch;
+use super::{adjust, live};
 
 /// Where the restored server gathers them; the backup may have one of a load that was under way.
 const GATHERED: &str = "quorate_gathered";
@@ -96,7 +97,12 @@ pub(super) fn ready(
             tables.iter().filter(|t| replace && t.table == t.under).map(|t| t.table.clone()).collect();
         let after = match whole.as_slice() {
             [] => Code::default(),
-            whole => Code::read(server, &Place { socket: &socket, schema, tables: Some(whole) })?.0,
+            whole => {
+                let place = Place { socket: &socket, schema, tables: Some(whole) };
+                ready.warnings.extend(adjust::broken_triggers(server, &place)?);
+                ready.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, Some(whole))?);
+                Code::read(server, &place)?.0
+            }
         };
         ready.own_keys.extend(Key::of(server, schema, &whole)?);
         ready.homes.push(Home {

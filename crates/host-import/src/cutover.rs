@@ -27,7 +27,7 @@ const MAX_REFRESHES: u32 = 2;
 impl Run<'_> {
     pub fn verify(&mut self) -> Result<(), Error> {
         freeze::require_standalone(&mut source::open_short(self.source()?)?)?;
-        self.refresh(true)?;
+        self.refresh_for_cutover()?;
         for refreshes in 0.. {
             self.converge()?;
             let unexpected = self.unexpectedly_stale();

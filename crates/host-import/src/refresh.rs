@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use host_database::copy::Pair;
+use host_database::copy::{CopyError, Fault, Pair};
 use host_database::mariadb::Session;
 use host_system::Error;
 use import::Plan;
@@ -42,6 +42,25 @@ impl Run<'_> {
         self.refreshed = Instant::now();
         self.up_to_date = snapshot.taken;
         Ok(())
+    }
+
+    /// Verifies all tables before a cutover. Fails if accounts have changed, so that the operator has not seen all warnings.
+    pub fn refresh_for_cutover(&mut self) -> Result<(), Error> {
+        let logins = |notes: &[Note]| -> BTreeSet<(String, String)> {
+            let names = |note: &Note| note.args.get("names").cloned().unwrap_or_default();
+            let of_note = |note: &Note| {
+                names(note).split(", ").map(|name| (note.code.clone(), name.to_owned())).collect::<Vec<_>>()
+            };
+            notes.iter().flat_map(of_note).collect()
+        };
+        let shown = logins(&self.job.status.login_warnings);
+        self.refresh(true)?;
+        let now = logins(&self.job.status.login_warnings);
+        let accounts: BTreeSet<_> = now.difference(&shown).map(|(_, name)| name.as_str()).collect();
+        if accounts.is_empty() {
+            return Ok(());
+        }
+        Err(Error::Noted(Note::new("import-job-new-login-warnings").with("names", Vec::from_iter(accounts).join(", "))))
     }
 
     /// Applies the log up to its current end.
@@ -127,7 +146,15 @@ impl Run<'_> {
         });
         let pairs: Vec<_> = pairs.collect();
         self.set_complete(self.stale.is_empty() && self.job.is_complete)?;
-        let report = rows::synchronize(sources, self.target, &pairs, &self.control)?;
+        let report = rows::synchronize(sources, self.target, &pairs, &self.control);
+        if let Err(CopyError::Table(table, Fault::IndexesDiffer(_))) = &report {
+            // The log holds the values that a client in another zone has computed, so the table cannot be followed.
+            self.mark_stale([table.clone()])?;
+            self.set_complete(false)?;
+            self.defer([table.clone()])?;
+            self.staging.discard_table(&mut self.target.open()?, table)?;
+        }
+        let report = report.map_err(rows::error)?;
         tracing::info!(compared = pairs.len(), written = report.changed.len(), "synchronized tables with the source");
 
         // The log does not explain these differences. They are repaired now, but may appear again before the pause.

@@ -15,13 +15,17 @@ pub(crate) fn synchronize(
     target: &Target,
     tables: &[Pair],
     control: &Control,
-) -> Result<Report, Error> {
+) -> Result<Report, CopyError> {
     control.begin(Stage::Rows, tables.len() as u64, tables.iter().map(|pair| pair.data_bytes).sum());
-    copy::synchronize(sources, target, tables, Policy::Strict, control).map_err(|error| match error {
+    copy::synchronize(sources, target, tables, Policy::Strict, control)
+}
+
+pub(crate) fn error(error: CopyError) -> Error {
+    match error {
         CopyError::Source(trouble) => source::error(trouble),
         CopyError::Table(table, fault) => Error::Noted(describe(fault).with("table", table)),
         CopyError::Other(error) => error,
-    })
+    }
 }
 
 fn describe(fault: Fault) -> Note {

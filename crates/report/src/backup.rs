@@ -83,5 +83,8 @@ pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
             [("rows", one.rows.to_string()), ("table", one.table.clone()), ("refers", one.refers_to.clone())];
         add(Tone::Warning, "restore-dangling", &arguments);
     }
+    for warning in &restored.warnings {
+        add(Tone::Warning, "restore-warning", &[("warning", texts.note(warning))]);
+    }
     lines
 }

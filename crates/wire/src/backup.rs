@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
+use crate::Note;
+
 /// What a host is told about backups; the component `backup` writes it to [`CONFIG`]. Nothing in it is secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -349,6 +351,8 @@ pub enum BackupRequest {
         load: Load,
         lead: bool,
     },
+    /// Complete or roll back an interrupted table swap. This needs no access to the backups.
+    Settle,
     /// Back the shared files up, and verify that with this key.
     TakeFiles {
         identity: Secret,
@@ -398,6 +402,10 @@ pub enum BackupReply {
     },
     Searched(SearchResult),
     RestoreChecked,
+    /// One note for each swap that was ended.
+    Settled {
+        notes: Vec<Note>,
+    },
     Restored(Restored),
     /// All backups of the shared files, oldest first; or the one that was just made.
     Files {
@@ -561,6 +569,9 @@ pub struct Restored {
     /// Tables whose stored generated columns now have other values than in the backup.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub recomputed: Vec<String>,
+    /// Other differences from the backup, and links that the operator should know of.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Note>,
     /// See [`BackupRecord::diverged`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub diverged: bool,

@@ -21,8 +21,8 @@ pub const MAX_MATCHES: usize = 1000;
 
 /// Quorate's restores create and drop these schemas themselves.
 const STAGING_SCHEMAS: [&str; 2] = ["quorate_loading_", "quorate_replaced_"];
-/// The temporary triggers and views of a table swap.
-const SWAP_OBJECTS: [&str; 2] = ["quorate_guard_", "quorate_old_"];
+/// The temporary triggers, views and events of restores and imports.
+const OWN_OBJECTS: [&str; 3] = ["quorate_guard_", "quorate_old_", "quorate_reset_zone"];
 
 /// Identifies a statement across the logs of all hosts, and sorts by time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -152,8 +152,7 @@ fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
             Some(schema) => same(schema, &object.schema),
             None => !STAGING_SCHEMAS.iter().any(|prefix| object.schema.starts_with(prefix)),
         };
-        let is_own =
-            object.name.as_ref().is_some_and(|name| SWAP_OBJECTS.iter().any(|prefix| name.starts_with(prefix)));
+        let is_own = object.name.as_ref().is_some_and(|name| OWN_OBJECTS.iter().any(|prefix| name.starts_with(prefix)));
         // Dropping a schema drops every table in it.
         in_schema
             && !is_own

@@ -1,12 +1,12 @@
 //! Foreign keys between tables of which only some change places. A key follows the table that it refers to under that
 //! one's new name; so it is written down before, and recreated where it shall lead.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use wire::backup::Dangling;
 
-use super::{Session, Trouble, literal, quote};
+use super::{Session, Trouble, literal, qualified, quote};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -64,6 +64,7 @@ impl Key {
         if present.is_some() {
             self.drop_from(session)?;
         }
+        let indexes = self.indexes(session)?;
         let columns = |names: &[String]| names.iter().map(|n| quote(n)).collect::<Vec<_>>().join(", ");
         session.change(&format!(
             "ALTER TABLE {}.{} ADD CONSTRAINT {} FOREIGN KEY ({}) REFERENCES {}.{} ({}){}{}",
@@ -77,7 +78,22 @@ impl Key {
             rule("UPDATE", &self.on_update),
             rule("DELETE", &self.on_delete)
         ))?;
+        // The server renames an index that it once created for the key. Queries may name that index.
+        let now = self.indexes(session)?;
+        if let (Some(old), Some(new)) = (indexes.difference(&now).next(), now.difference(&indexes).next()) {
+            let table = qualified(&self.schema, &self.table);
+            session.change(&format!("ALTER TABLE {table} RENAME INDEX {} TO {}", quote(new), quote(old)))?;
+        }
         Ok(())
+    }
+
+    fn indexes(&self, session: &mut Session) -> Result<BTreeSet<String>, Trouble> {
+        let (schema, table) = (literal(&self.schema), literal(&self.table));
+        let query = "SELECT index_name FROM information_schema.statistics";
+        Ok(session
+            .column(&format!("{query} WHERE table_schema = {schema} AND table_name = {table}"))?
+            .into_iter()
+            .collect())
     }
 
     #[cfg(test)]

@@ -1,6 +1,7 @@
 //! A MariaDB server on this host, whether alone, in Galera or replicated: questions over its socket, its schemas and
 //! accounts, its settings, what its files tell. And databases elsewhere that somebody else keeps.
 
+pub mod applier_zone;
 pub mod blocker;
 pub mod checksum;
 pub mod columns;

@@ -168,6 +168,13 @@ impl Session {
         Ok(rows.into_iter().map(named).collect())
     }
 
+    /// The columns of the first row, in which NULL is empty. There are none if the query has no rows.
+    pub fn first_as_bytes(&mut self, query: &str) -> Result<Vec<Vec<u8>>, Trouble> {
+        let values = self.first::<mysql::Row>(query)?.map(mysql::Row::unwrap_raw).unwrap_or_default();
+        let bytes = |value: Option<mysql::Value>| value.and_then(|value| mysql::from_value_opt(value).ok());
+        Ok(values.into_iter().map(|value| bytes(value).unwrap_or_default()).collect())
+    }
+
     /// All values of one column.
     pub fn column<T: FromValue>(&mut self, query: &str) -> Result<Vec<T>, Trouble> {
         Ok(self.rows(query)?.into_iter().map(|(value,)| value).collect())

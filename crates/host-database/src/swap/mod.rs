@@ -88,8 +88,15 @@ impl Swap {
     }
 
     /// Exchanges the tables. The same statement renames `marker`, a table whose name then tells whether that has happened.
-    /// Clients wait behind the statement, which waits up to `wait_seconds` for each lock.
-    pub fn commit(&self, session: &mut Session, marker: (String, String), wait_seconds: u32) -> Result<(), Trouble> {
+    /// Clients wait behind the statement, which waits up to `wait_seconds` for each lock. `referencing` are the keys of
+    /// other tables that the caller will redirect.
+    pub fn commit(
+        &self,
+        session: &mut Session,
+        marker: (String, String),
+        referencing: &[Key],
+        wait_seconds: u32,
+    ) -> Result<(), Trouble> {
         let views = self.views.iter().map(|view| (view.sql(), view.hidden(OLD).sql()));
         let outgoing = self.outgoing.iter().map(|Move { live, aside }| {
             (live.sql(), if self.with_triggers.contains(live) { live.hidden(OLD).sql() } else { aside.sql() })
@@ -98,7 +105,15 @@ impl Swap {
             (if self.guarded.contains(live) { live.hidden(NEW).sql() } else { aside.sql() }, live.sql())
         });
         let moves: Vec<_> = views.chain(outgoing).chain(incoming).chain([marker]).collect();
-        session.with_settings(&[("lock_wait_timeout", &wait_seconds.to_string())], |session| rename(session, &moves))
+        let others: BTreeSet<_> = referencing.iter().map(|key| qualified(&key.schema, &key.table)).collect();
+        session.with_settings(&[("lock_wait_timeout", &wait_seconds.to_string())], |session| {
+            // A long transaction on one of them would otherwise be met only while the guards reject writes.
+            for table in others {
+                session.change(&format!("LOCK TABLES {table} WRITE"))?;
+                session.change("UNLOCK TABLES")?;
+            }
+            rename(session, &moves)
+        })
     }
 
     /// Removes the rest of the old tables from the live schemas, and adds the deferred foreign keys.

@@ -27,7 +27,7 @@ impl Run<'_> {
         freeze::require_standalone(&mut session)?;
         // Only the privilege matters so far.
         freeze::oldest_uncommitted_seconds(&mut session)?;
-        self.refresh(true)?;
+        self.refresh_for_cutover()?;
         self.converge()?;
         (self.job.order, self.job.verified) = (None, Some(self.suspect.clone()));
         self.enter(Phase::Following)

@@ -85,7 +85,8 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
         staging::set_defaults(session, &schema.name, schema)?;
     }
     swap.prepare(session)?;
-    match swap.commit(session, (state.name(), State::published(staging.id()).name()), LOCK_WAIT_SECONDS) {
+    let marker = (state.name(), State::published(staging.id()).name());
+    match swap.commit(session, marker, &record.incoming_keys, LOCK_WAIT_SECONDS) {
         Err(trouble) if trouble.is_lock_conflict() => {
             Err(Error::Noted(Note::new("import-publish-locked").with("seconds", LOCK_WAIT_SECONDS)))
         }

@@ -97,7 +97,18 @@ fn save_definitions(session: &mut Session, schema: &ReplacedSchema) -> Result<()
 /// The object's values for the table of definitions.
 fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Result<String, Trouble> {
     let query = format!("SHOW CREATE {} {}", object.kind, qualified(schema, &object.name));
-    let shown = object.in_dialect(session, |session| session.named(&query))?.pop().unwrap_or_default();
+    let shown = match object.in_dialect(session, |session| session.named(&query)) {
+        // The server cannot open a broken view, but still has its text.
+        Err(Trouble::Refused(_) | Trouble::Missing(_)) if object.kind == "VIEW" => session.named(&format!(
+            "SELECT CONCAT({}, view_definition) AS `create view`, collation_connection FROM information_schema.views \
+             WHERE table_schema = {} AND table_name = {} AND view_definition <> ''",
+            literal(&format!("CREATE VIEW {} AS ", quote(&object.name))),
+            literal(schema),
+            literal(&object.name)
+        )),
+        shown => shown,
+    };
+    let shown = shown?.pop().unwrap_or_default();
     let statement = shown
         .get(&format!("create {}", object.kind.to_ascii_lowercase()))
         .or_else(|| shown.get("sql original statement"))

@@ -9,7 +9,7 @@ mod timestamps;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, Trouble, applier_zone, literal, quote};
 use host_database::swap::digest;
 use host_system::Error;
 use import::lexer::rename_schemas;
@@ -62,6 +62,9 @@ impl Staging {
             state.delete(session, missing.iter().map(fingerprint_key))?;
             self.prune(session, plan, &missing)?;
             let created: Vec<_> = plan.tables().filter(|(id, _)| missing.contains(id)).collect();
+            if !created.is_empty() {
+                applier_zone::reset(session)?;
+            }
             for (id, table) in &created {
                 self.create_table(session, id, table).map_err(|error| error.describe(id))?;
             }
@@ -70,6 +73,11 @@ impl Staging {
             self.raise_counters(session, plan)?;
             Ok(created.into_iter().map(|(id, _)| id).collect())
         })
+    }
+
+    /// The next [`Self::reconcile`] creates the table again.
+    pub(crate) fn discard_table(&self, session: &mut Session, id: &TableId) -> Result<(), Error> {
+        Ok(State::staged(&self.id).delete(session, [fingerprint_key(id)])?)
     }
 
     /// The tables of the plan that are not staged with its definition.
@@ -174,6 +182,8 @@ impl TableError {
 
 /// Drops an import's staging schemas. Data that its publication has replaced stays.
 pub fn remove(session: &mut Session, id: &str) -> Result<(), Error> {
+    // The import's events may have used other zones.
+    applier_zone::reset(session)?;
     let schemas = contents::schemas_with_prefix(session, &prefix(id))?;
     let state = State::staged(id);
     let is_unpublished = state.exists(session)?;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use host_database::mariadb::{Session, Trouble, code};
+use host_database::mariadb::{Session, Trouble, applier_zone, code};
 use host_system::Error;
 use import::lexer::{self, Kind};
 use import::{Plan, PlannedSchema};
@@ -83,7 +83,9 @@ impl Staging {
     pub fn rehearse(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
         self.clear_rehearsal(session, plan)?;
         let rejected = self.try_objects(session, plan);
-        let cleared = self.clear_rehearsal(session, plan);
+        let has_zones = plan.schemas.iter().flat_map(|schema| &schema.objects).any(|object| object.time_zone.is_some());
+        let reset = if has_zones { applier_zone::reset(session) } else { Ok(()) };
+        let cleared = self.clear_rehearsal(session, plan).and(reset.map_err(Error::from));
         let fatal = rejected?.into_iter().find(|((_, object), trouble)| !is_dangling_view(object, trouble));
         let Some(((schema, object), trouble)) = fatal else { return cleared };
         let note = Note::new("import-publish-object-rejected")

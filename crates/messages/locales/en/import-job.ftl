@@ -11,6 +11,7 @@ note-import-job-too-late = cannot abort the import: its data is already being pu
 note-import-job-incomplete = cannot publish the import: some tables are only partly copied. Bring the source back so that the copy can finish, or run `quorate db import --abort`
 note-import-job-no-cutover = this import has no cutover: it is published as soon as it is complete. Check it with `quorate db import --status`
 note-import-job-still-copying = cannot cut over: the first copy has not finished. Check it with `quorate db import --status`
+note-import-job-new-login-warnings = the cutover was cancelled before the pause, because these accounts were created or changed since the check, and will not be able to log in: { $names }. Run `quorate db cutover` again to see the reasons and to confirm
 note-import-job-no-credentials = { $host } does not have the source's credentials. Run the same `quorate db import` command again
 note-import-job-load-interrupted = the load of the dump was interrupted and rolled back. Run `quorate db import` again
 note-import-job-check-failed = the import's check failed: { $error }

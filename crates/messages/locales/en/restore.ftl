@@ -11,7 +11,7 @@ restore-dangling = { $rows } rows of { $table } refer to missing rows in { $refe
 
 plan-differs = { $key } differs from the cluster file and keeps the application's settings: { $differences }. To change it, set the character set explicitly in the file
 
-note-restore-cut-off = lost the connection to { $host } during the restore. { $what } has all of either its previous or its restored rows, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Check the database with `quorate status`, then rerun this command to complete or restart the restore. If the backups are on { $host }, bring it online first
+note-restore-cut-off = lost the connection to { $host } during the restore. { $what } has all of either its previous or its restored rows, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Check the database with `quorate status`, then rerun this command to complete or restart the restore. Without the backups, it only completes or rolls back the table swap
 note-restore-trial-cut-off = lost the connection to { $host } during the restore. The live database was not changed. Rerun this command
 note-restore-half-changed = the restore of { $what } was interrupted while replacing its tables: all rows are present, but views, routines or events may be missing, and tables that still lack their triggers reject writes. Rerun the same `quorate db restore` to complete or roll back the restore
 note-restore-left-loading = The restore of { $what } was interrupted before it changed the live database. The partial data uses disk space until the next `quorate db restore` that loads data.
@@ -53,6 +53,14 @@ note-search-empty-period = --since must not be later than --until
 note-search-bad-limit = --limit must be between 1 and { $max }
 note-search-bad-name = invalid name '{ $value }': the name of a schema or a table has 1 to { $max } characters
 restore-recomputed = stored generated columns were computed again in this database's time zone, and now differ from the backup: { $tables }
+restore-warning = { $warning }
+note-restore-triggers-left-out = These triggers of { $schema } were not restored, because the database cannot create them, for example after a column was dropped: { $names }. Correct them and create them again
+note-restore-keys-left-out = The copy lacks the foreign keys from { $schema } into other schemas, because they would block deletes there: { $names }
+note-restore-programs-use-original = These triggers and routines of the copy name the schema { $schema }, so they read and write its live tables: { $names }. Drop or change them before you write to the copy
+note-restore-sequences-advanced = These sequences of { $schema } were behind the restored rows, and now continue after them: { $names }
+note-restore-definers-missing = Restored objects of { $schema } will fail with error 1449, because these definers do not exist: { $names }. Create the accounts, and grant them the privileges that the objects need
+note-restore-swap-completed = The interrupted restore of { $what } was completed, and its tables accept writes. When the backups are reachable, rerun this command to remove the replaced tables
+note-restore-swap-reverted = The interrupted restore of { $what } was rolled back, and its tables accept writes
 note-restore-rows-rejected = cannot copy { $table }: the database returned the error { $error }. Fix the cause, and run the command again
 note-restore-rows-differ = the copy of { $table } differs from the backup (columns or indexes: { $names }). Restore the other tables with --table, and report this fault
 note-restore-rows-incomplete = the copy of { $table } has other columns or another number of rows than the backup. Restore the other tables with --table, and report this fault

@@ -11,6 +11,7 @@ note-import-job-too-late = 无法中止导入：数据已开始发布。请用 `
 note-import-job-incomplete = 无法发布导入的数据：部分表尚未复制完整。请恢复源库以完成复制，或运行 `quorate db import --abort`
 note-import-job-no-cutover = 此次导入无需割接：数据完整后即自动发布。请用 `quorate db import --status` 查看
 note-import-job-still-copying = 无法割接：首次复制尚未完成。请用 `quorate db import --status` 查看
+note-import-job-new-login-warnings = 切换已在停写之前取消：以下账号在检查之后被创建或修改，切换后将无法登录：{ $names }。请再次运行 `quorate db cutover` 查看原因并确认
 note-import-job-no-credentials = { $host } 没有源库的凭据。请再次运行同一条 `quorate db import` 命令
 note-import-job-load-interrupted = 转储文件的加载被中断，已回滚。请重新运行 `quorate db import`
 note-import-job-check-failed = 导入检查未通过：{ $error }

@@ -11,7 +11,7 @@ restore-dangling = { $table } 中有 { $rows } 行引用了 { $refers } 中不�
 
 plan-differs = { $key } 与文件不同，保留应用的设置：{ $differences }。若要更改，请在文件中写明字符集
 
-note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 的数据行都在：要么是原来的，要么是恢复后的。但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新运行此命令：它会完成这次恢复，或撤销后重新开始。如果备份就在 { $host } 上，须先等它恢复；数据库的状况请查看 `quorate status`
+note-restore-cut-off = 恢复结束之前与 { $host } 失去连接。{ $what } 的数据行都在：要么是原来的，要么是恢复后的。但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新运行此命令：它会完成这次恢复，或撤销后重新开始。无法访问备份时，它只完成或回滚表的替换；数据库的状况请查看 `quorate status`
 note-restore-trial-cut-off = 恢复结束之前与 { $host } 失去连接。线上数据库未受影响：请重新运行此命令
 note-restore-half-changed = 恢复 { $what } 时在替换表的过程中被中断：数据行都在，但可能缺少视图、存储过程或事件，尚未获得触发器的表会拒绝写入。请重新执行同一 `quorate db restore`：它会完成或撤销这次恢复
 note-restore-left-loading = 恢复 { $what } 时被中断，线上数据库尚未改变。已导入的部分会占用空间，直到下一次导入数据的 `quorate db restore`。
@@ -53,6 +53,14 @@ note-search-empty-period = --since 不能晚于 --until
 note-search-bad-limit = --limit 必须在 1 到 { $max } 之间
 note-search-bad-name = 名称 '{ $value }' 无效：库名和表名应为 1 到 { $max } 个字符
 restore-recomputed = 以下表的存储生成列已按本数据库的时区重新计算，与备份中的值不同：{ $tables }
+restore-warning = { $warning }
+note-restore-triggers-left-out = { $schema } 的以下触发器未恢复，因为数据库无法创建它们（例如所用的列已被删除）：{ $names }。请修正后重新创建
+note-restore-keys-left-out = 副本不包含从 { $schema } 指向其他库的外键，因为它们会阻止在那些库中删除数据：{ $names }
+note-restore-programs-use-original = 副本中的以下触发器和存储过程写明了库名 { $schema }，因此会读写其线上的表：{ $names }。向副本写入之前，请删除或修改它们
+note-restore-sequences-advanced = { $schema } 的以下序列落后于恢复的数据行，现已调整到这些行之后：{ $names }
+note-restore-definers-missing = { $schema } 中恢复的对象将报错 1449，因为以下定义者不存在：{ $names }。请创建这些账号，并授予对象所需的权限
+note-restore-swap-completed = 被中断的 { $what } 恢复已完成，其表可以写入。备份可以访问后，请重新运行此命令以删除被替换的表
+note-restore-swap-reverted = 被中断的 { $what } 恢复已回滚，其表可以写入
 note-restore-rows-rejected = 无法复制 { $table }：数据库返回错误 { $error }。请排除原因后重新运行命令
 note-restore-rows-differ = { $table } 的副本与备份不一致（列或索引：{ $names }）。请用 --table 恢复其他表，并报告此问题
 note-restore-rows-incomplete = { $table } 的副本与备份的列或行数不一致。请用 --table 恢复其他表，并报告此问题

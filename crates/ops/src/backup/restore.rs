@@ -34,7 +34,11 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let (applied, fleet) = boxed(|| session.connect_applied(file, Required::AllHosts, Limits::default())).await?;
     let mut client = Client { session, file: &applied, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
-    let backups = client.list().await?.backups;
+    let listed = client.list().await;
+    if listed.is_err() && load.is_some() {
+        settle(&client).await;
+    }
+    let backups = listed?.backups;
     let backup = choose(&options.backup, &until, &backups).map_err(Failure::input)?;
     if let Some(made) = backups.iter().map(|b| &b.record).find(|r| r.name == backup && r.without_primary) {
         session.report(Level::Progress, Note::new("restore-may-lack").with("backup", &backup).with("host", &made.host));
@@ -59,6 +63,21 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     match answer.map_err(|failure| failure.on_disconnect(if_disconnected))? {
         (_, BackupReply::Restored(restored)) => Ok(restored),
         (host, _) => Err(unexpected_reply(&host)),
+    }
+}
+
+/// Tables reject writes during an interrupted swap, so that must not wait until the backups are reachable again.
+async fn settle(client: &Client<'_>) {
+    for link in client.file.cluster.database_members().iter().filter_map(|host| client.fleet.links.get(&host.name)) {
+        match runner::backup::ask(link, BackupRequest::Settle, |_, _, _| ()).await.map_err(Failure::from) {
+            Ok(BackupReply::Settled { notes }) => {
+                notes.into_iter().for_each(|note| client.session.report(Level::Warning, note));
+            }
+            Ok(_) => {}
+            Err(failure) => {
+                failure.note().into_iter().for_each(|note| client.session.report(Level::Warning, note.clone()))
+            }
+        }
     }
 }
 

@@ -31,6 +31,12 @@ fn on_host(demo: &Demo, host: &str, script: &str) {
     assert_eq!(done.code, 0, "{}", done.stderr);
 }
 
+/// Whether the primary's replica was too slow for the load when the primary was lost.
+fn has_no_successor(demo: &Demo, host: &str) -> bool {
+    let record = &demo.db_status()["record"];
+    record["primary"] == host && record["sync"] == serde_json::json!([])
+}
+
 /// The host that loads is lost while it loads, and while tables change places. `writer`: who takes writes now.
 fn lost_while_it_loads(
     demo: &mut Demo,
@@ -70,12 +76,23 @@ fn lost_while_it_loads(
         let told = if phase == "loading" { "restore-left-loading" } else { "restore-" };
         eventually("status tells what is left", LIMIT, || demo.run(&["status", "--json"]).stdout.contains(told));
 
+        if phase == "changing" {
+            // The backups are on the lost host, but no table may keep rejecting writes until it is back.
+            let guards = "mariadb -NBe \"SHOW TRIGGERS FROM shop\" | cut -f1";
+            eventually("the other hosts end the swap", LIMIT, || {
+                let rerun = demo.run(&[&RESTORE[..], &["--yes"]].concat());
+                assert_ne!(rerun.code, 0, "{rerun:?}");
+                demo.try_sh(witness, guards).1 == "t\n" || has_no_successor(demo, loader)
+            });
+        }
+
         comes_back(demo, loader);
         eventually("all hosts are back", LIMIT, || {
             let health = demo.run(&["status", "--json"]).json();
             health["capabilities"].as_array().unwrap().iter().all(|c| c["margin"] == c["fullMargin"])
         });
         demo.run(&[&RESTORE[..], &["--yes"]].concat()).expect(0);
+        assert_eq!(demo.sh(loader, "find /var/lib/quorate -maxdepth 1 -name scratch"), "");
         for host in HOSTS {
             let there = "mariadb -NBe \"SELECT (SELECT COUNT(*) FROM shop.orders), (SELECT COUNT(*) FROM shop.items), \
                          (SELECT COUNT(*) FROM information_schema.triggers WHERE trigger_schema = 'shop'), \
@@ -120,9 +137,7 @@ fn replicated() {
     demo.apply().expect(0);
     // Only node3 reaches the backups: it has the lead while it loads, and loses it with its power.
     lost_while_it_loads(&mut demo, "node3", &|demo| demo.pair().0, &|demo, host| {
-        let record = &demo.db_status()["record"];
-        // Its replica was too slow for the load at that moment.
-        let no_successor = record["primary"] == host && record["sync"] == serde_json::json!([]);
+        let no_successor = has_no_successor(demo, host);
         demo.lab.start(host).unwrap();
         eventually("the host has a working server", LIMIT, || {
             if no_successor {

@@ -1,4 +1,4 @@
-//! A restore that replaces tables with triggers and named foreign keys, while a client writes to them.
+//! Restores of tables with triggers, foreign keys and stored programs.
 
 use std::time::Duration;
 
@@ -21,17 +21,26 @@ const CLIENT: &str = "nohup timeout 600 sh -c 'yes \"INSERT INTO shop.orders () 
 const DEFINITIONS: &str = "mariadb-dump --no-data --routines --skip-comments shop | sed 's/ AUTO_INCREMENT=[0-9]*//'";
 
 fn run(demo: &Demo, host: &str, script: &str) {
-    let done = demo.lab.exec_with_stdin(host, &["mariadb"], script.as_bytes()).unwrap();
+    let done = demo
+        .lab
+        .exec_with_stdin(host, &["mariadb", "--comments", "--default-character-set=utf8mb4"], script.as_bytes())
+        .unwrap();
     assert_eq!(done.code, 0, "{}", done.stderr);
 }
 
-#[test]
-fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
-    let demo = Demo::fresh("e2e-restore-triggers");
+/// Returns the writer too.
+fn deploy(name: &str) -> (Demo, String) {
+    let demo = Demo::fresh(name);
     demo.add_backups("    schemas:", BACKUP);
     demo.sh("node3", "mkdir /mnt/backup");
     demo.apply().expect(0);
     let writer = demo.galera_writer();
+    (demo, writer)
+}
+
+#[test]
+fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
+    let (demo, writer) = deploy("e2e-restore-triggers");
     run(&demo, &writer, SCHEMA);
     demo.run(&["db", "backup"]).expect(0);
     demo.run(&["db", "restore", "latest", "--schema", "shop", "--as", "copy", "--yes"]).expect(0);
@@ -48,7 +57,6 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     let restore = |what: &[&str]| demo.run(&[&["db", "restore", "latest", "--replace", "--yes"], what].concat());
     demo.sh(&writer, CLIENT);
 
-    // Each restore takes a safety backup, which is then the latest one.
     run(&demo, &writer, "INSERT INTO shop.users VALUES (2)");
     restore(&["--schema", "shop"]).expect(0);
     assert_state("1\n", &definitions);
@@ -77,4 +85,73 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     );
     let refused = restore(&["--table", "shop.orders"]).expect(1);
     assert!(refused.stderr.says(msg!("note-restore-trigger-name-taken")), "{refused:?}");
+}
+
+/// As people write them: with comments, and with the schema's name.
+const PROGRAMS: &str =
+    "CREATE DATABASE crm; CREATE TABLE crm.regions (id INT PRIMARY KEY); INSERT INTO crm.regions VALUES (1);
+    CREATE DATABASE shop CHARACTER SET utf8mb4; USE shop; CREATE SEQUENCE ids INCREMENT BY 0;
+    CREATE TABLE users (id INT PRIMARY KEY DEFAULT nextval(ids), name VARCHAR(9), region INT DEFAULT 1,
+        FOREIGN KEY (region) REFERENCES crm.regions (id));
+    INSERT INTO users (id) VALUES (7);
+    CREATE TABLE crm.notes (id INT PRIMARY KEY, author INT, FOREIGN KEY (author) REFERENCES shop.users (id));
+    CREATE TABLE log (name VARCHAR(9) PRIMARY KEY);
+    CREATE TABLE old (id INT PRIMARY KEY, gone INT);
+    CREATE TRIGGER broken BEFORE INSERT ON old FOR EACH ROW SET NEW.gone = 1;
+    ALTER TABLE old DROP COLUMN gone;
+    DELIMITER //
+    CREATE TRIGGER shop.`记 录` AFTER INSERT ON shop.users FOR EACH ROW BEGIN /* 备注; */ -- it's kept
+        INSERT INTO shop.log VALUES (NEW.name); END//
+    CREATE PROCEDURE enroll(n VARCHAR(9)) BEGIN /* one */ INSERT INTO users (name) VALUES (n); END//
+    CREATE DEFINER = gone@localhost FUNCTION orphan() RETURNS INT DETERMINISTIC RETURN 1//
+    SET time_zone = '+08:00'//
+    CREATE EVENT tidy ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DISABLE DO BEGIN /* two */ DO 0; END//
+    DELIMITER ;
+    CREATE USER caller; GRANT EXECUTE ON PROCEDURE shop.enroll TO caller;";
+const DRIFT: &str = "USE shop; ALTER DATABASE shop CHARACTER SET latin1; DROP EVENT tidy; DROP TABLE log;
+    CREATE OR REPLACE PROCEDURE enroll(n VARCHAR(9)) DO 0;";
+const PROGRAM_TEXTS: &str = "mariadb --default-character-set=utf8mb4 -NBe \"SHOW CREATE PROCEDURE shop.enroll; \
+    SHOW CREATE TABLE crm.notes; SHOW GRANTS FOR caller; SELECT body, time_zone FROM mysql.event WHERE db = 'shop'; \
+    SELECT action_statement, database_collation FROM information_schema.triggers \
+    WHERE trigger_schema = 'shop' AND event_object_table = 'users'\"";
+
+#[test]
+fn stored_programs_keep_their_text_settings_and_grants() {
+    let (demo, writer) = deploy("e2e-restore-programs");
+    run(&demo, &writer, PROGRAMS);
+    demo.run(&["db", "backup"]).expect(0);
+    let texts = demo.sh(&writer, PROGRAM_TEXTS);
+    assert!(texts.contains("/* 备注; */") && texts.contains("KEY `author`"), "{texts}");
+    let restore = |what: &[&str]| demo.run(&[&["db", "restore", "latest", "--yes"], what].concat()).expect(0).stdout;
+    let query =
+        |host: &str, sql: &str| demo.sh(host, &format!("mariadb --default-character-set=utf8mb4 -NBe \"{sql}\""));
+
+    let copied = restore(&["--schema", "shop", "--as", "copy"]);
+    for note in [msg!("note-restore-keys-left-out"), msg!("note-restore-programs-use-original")] {
+        assert!(copied.says(note), "{copied}");
+    }
+    let schemas =
+        "SELECT trigger_schema FROM information_schema.triggers WHERE event_object_table = 'users' ORDER BY 1";
+    assert_eq!(query("node3", schemas), "copy\nshop\n");
+
+    run(&demo, &writer, DRIFT);
+    restore(&["--table", "shop.log", "--table", "shop.users", "--replace"]);
+    let replaced = restore(&["--schema", "shop", "--replace"]);
+    for note in [
+        msg!("note-restore-triggers-left-out", names = "broken"),
+        msg!("note-restore-sequences-advanced", names = "ids"),
+        msg!("note-restore-definers-missing", names = "gone@localhost"),
+    ] {
+        assert!(replaced.says(note), "{replaced}");
+    }
+    // The event's zone must not stay in the other members' appliers.
+    let later =
+        "CREATE TABLE crm.later (id INT PRIMARY KEY, at TIMESTAMP NULL DEFAULT '2030-01-01'); CALL shop.enroll('张')";
+    run(&demo, &writer, later);
+    for host in HOSTS {
+        eventually(&format!("{host} has the row"), LIMIT, || query(host, "SELECT * FROM shop.log") == "张\n");
+        assert_eq!(demo.sh(host, PROGRAM_TEXTS), texts, "{host}");
+        assert_eq!(query(host, "SELECT MAX(id) > 7 FROM shop.users"), "1\n");
+    }
+    demo.run(&["db", "verify"]).expect(0);
 }

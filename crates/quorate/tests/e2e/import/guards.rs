@@ -42,8 +42,11 @@ impl Import {
 
     /// Returns after the first copy.
     pub fn follow(&self) {
+        self.follow_with(Options { skip_accounts: true, ..Options::default() });
+    }
+
+    fn follow_with(&self, options: Options) {
         let (target, login) = (self.target.as_target(), self.source.as_source("mover", "secret"));
-        let options = Options { skip_accounts: true, ..Options::default() };
         let id = self.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
         std::thread::spawn(move || serve(&target, &id, Some(&login)));
         eventually("the import follows", LIMIT, || self.status().phase == Phase::Following);
@@ -118,6 +121,32 @@ fn a_replica_is_refused_and_minimal_row_images_keep_generated_columns_current() 
     import.assert_cancelled("import-job-source-replicates");
     import.source.execute(["STOP SLAVE"]);
     import.assert_published(&[(1, 4)]);
+}
+
+#[test]
+fn an_account_that_would_lose_access_since_the_check_cancels_the_cutover_once() {
+    let import = Import::new(MYSQL_8_0);
+    import.follow_with(Options::default());
+    import.source.execute(["CREATE USER late IDENTIFIED BY 'secret'", "GRANT SELECT ON shop.* TO late"]);
+    import.assert_cancelled("import-job-new-login-warnings");
+    assert!(import.status().login_warnings.iter().any(|note| note.args["names"].contains("late@%")));
+    import.assert_published(&[(1, 4)]);
+}
+
+#[test]
+fn a_table_whose_index_a_client_in_another_zone_has_written_is_copied_again() {
+    let import = Import::new(MYSQL_8_0);
+    let table = "CREATE TABLE shop.days (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)), KEY (day))";
+    import.source.execute([table]);
+    import.follow();
+    import
+        .source
+        .execute(["SET time_zone = '+08:00'", "INSERT INTO shop.days (id, at) VALUES (1, '2026-01-02 03:00:00')"]);
+    import.assert_cancelled("import-rows-indexes");
+    import.assert_published(&[(1, 4)]);
+    let found =
+        import.target.root().unwrap().query("SELECT id FROM shop.days FORCE INDEX (day) WHERE day = '2026-01-01'");
+    assert_eq!(found.ok(), Some(vec![1_u32]));
 }
 
 #[test]

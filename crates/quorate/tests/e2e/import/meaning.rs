@@ -109,6 +109,10 @@ fn import_and_restore(cluster: &Cluster, zone: &Zone) {
     let source = start_server(MYSQL_8_0, cluster.demo.lab.operator(), zone);
     let mut generator = Generator::new(zone);
     generator.create(&source);
+    // Appliers keep the zone of an event's definition, whether an application or the import has created it.
+    let event = "SET time_zone = '-05:00'; CREATE EVENT app.tidy ON SCHEDULE AT '2037-01-01' DISABLE DO DO 0";
+    source.execute(event.split(';'));
+    cluster.query(&event.replace("app.", "platform."));
     cluster.import_until_following(&format!("mover@{}", source.address), &["--skip-accounts"]);
     generator.write(&source);
     let expected = generator.observe(&source, "app");

@@ -280,6 +280,23 @@ fn a_refusal_changes_nothing_live() {
 }
 
 #[test]
+fn a_view_that_cannot_be_opened_is_saved_and_replaced() {
+    let (server, mut root) = start();
+    server.execute([
+        "SET collation_connection = utf8mb4_unicode_ci",
+        "CREATE VIEW shop.mixed AS SELECT id FROM shop.items WHERE HEX(id) = 'A'",
+    ]);
+    assert!(root.change("SHOW CREATE VIEW shop.mixed").is_err());
+    let plan = plan(7);
+    let staging = Staging::new("1", &plan);
+    staging.reconcile(&mut root, &plan).unwrap();
+    publish(&mut root, &staging, &plan, true).unwrap();
+    let saved =
+        column(&mut root, "SELECT definition FROM quorate_kept_1_shop.quorate_definitions WHERE name = 'mixed'");
+    assert!(saved[0].starts_with("CREATE VIEW `mixed` AS select") && saved[0].contains("hex("), "{saved:?}");
+}
+
+#[test]
 fn a_publication_that_an_earlier_release_began_is_completed() {
     let (server, mut root) = start();
     let plan = plan(7);

@@ -1,0 +1,285 @@
+//! Scripts that recreate views and stored programs, in any schema and any number of times.
+//!
+//! Definitions are in the character set of the client that created them, so a script holds each byte as the character of
+//! that number, and the `mariadb` client runs it.
+
+use std::io::{self, Read};
+use std::process::Stdio;
+
+use host_database::mariadb::{Session, Trouble, applier_zone, qualified, quote};
+use host_system::Error;
+use host_system::command::Running;
+use import::lexer::{self, Token};
+use wire::sql::quoted_string;
+
+use super::change::{END_S, character_set};
+use super::code::Place;
+use super::load::charset_of;
+
+/// Begins the lines that give a schema the collation with which the following programs were created.
+const CHANGES_SCHEMA: &str = "ALTER DATABASE ";
+/// How the client reports a definition that no retry can create: an unknown column, a syntax error, a missing table, an
+/// unknown function or an invalid view.
+const REJECTIONS: [&str; 6] =
+    ["ERROR 1054 ", "ERROR 1064 ", "ERROR 1146 ", "ERROR 1305 ", "ERROR 1356 ", "ERROR 1630 "];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OnRejection {
+    Fail,
+    /// The other objects are still created.
+    Continue,
+}
+
+/// A trigger, routine or event, with the settings that it keeps.
+struct Program {
+    statement: Vec<u8>,
+    sql_mode: String,
+    time_zone: Option<String>,
+    client_charset: String,
+    connection_collation: String,
+    schema_collation: String,
+}
+
+impl Program {
+    fn read(session: &mut Session, schema: &str, (kind, name): &(String, String)) -> Result<Self, Trouble> {
+        let query = format!("SHOW CREATE {kind} {}", qualified(schema, name));
+        // Before MariaDB 11.4, only the Oracle mode knows packages.
+        let mode = if kind.starts_with("PACKAGE") { "'ORACLE'" } else { "''" };
+        let settings = [("character_set_results", "binary"), ("sql_mode", mode)];
+        let mut columns = session.with_settings(&settings, |session| session.first_as_bytes(&query))?;
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        let time_zone = (kind == "EVENT" && columns.len() > 2).then(|| text(&columns.remove(2)));
+        let [_, sql_mode, statement, client, connection, of_schema, ..] = columns.as_slice() else {
+            return Err(Trouble::unexpected(format!("{query} returned no definition")));
+        };
+        Ok(Self {
+            statement: statement.clone(),
+            sql_mode: text(sql_mode),
+            time_zone,
+            client_charset: text(client),
+            connection_collation: text(connection),
+            schema_collation: text(of_schema),
+        })
+    }
+
+    fn script(&self, (kind, name): &(String, String)) -> String {
+        let Self { sql_mode, client_charset, connection_collation, schema_collation, .. } = self;
+        let charset = schema_collation.split('_').next().unwrap_or_default();
+        // `run` supplies the schema's name.
+        let mut script =
+            format!("{CHANGES_SCHEMA}x CHARACTER SET {charset} COLLATE {schema_collation} ;\nSET NAMES utf8mb4;\n");
+        let statement = match kind.as_str() {
+            "TRIGGER" => without_schema(&self.statement, sql_mode),
+            _ => as_script(&self.statement),
+        };
+        let statement = if matches!(kind.as_str(), "TRIGGER" | "EVENT") {
+            script += &format!("DROP {kind} IF EXISTS {};\n", as_script(quote(name).as_bytes()));
+            statement
+        } else {
+            // Dropping a routine would revoke its grants, and clients would miss it for a moment.
+            statement.replacen("CREATE ", "CREATE OR REPLACE ", 1)
+        };
+        let zone = self.time_zone.as_deref().map(|zone| format!(", time_zone = {}", quoted_string(zone)));
+        script += &format!(
+            "SET sql_mode = '{sql_mode}', character_set_client = {client_charset}, \
+             collation_connection = {connection_collation}{};\n",
+            zone.unwrap_or_default()
+        );
+        // The definition may end with a line comment.
+        script + &format!("DELIMITER ;;\n{statement}\n;;\nDELIMITER ;\n")
+    }
+}
+
+/// `mariadb-dump` is not used for these: it breaks definitions that contain comments.
+pub(super) fn of_programs(session: &mut Session, schema: &str, names: &[(String, String)]) -> Result<String, Error> {
+    names.iter().map(|name| Ok(Program::read(session, schema, name)?.script(name))).collect()
+}
+
+/// `mariadb-dump` creates placeholders first, so views can depend on each other in any order.
+pub(super) fn of_views(place: &Place<'_>, names: &[(String, String)]) -> Result<String, Error> {
+    let socket = format!("--socket={}", place.socket);
+    let mut arguments = vec![
+        "--no-defaults",
+        "--user=root",
+        "--default-character-set=utf8mb4",
+        &socket,
+        "--single-transaction",
+        "--skip-comments",
+        // A replica keeps the zone of the last statement that used one, and computes virtual columns in it.
+        "--skip-tz-utc",
+        "--no-data",
+        "--skip-triggers",
+        "--",
+        place.schema,
+    ];
+    arguments.extend(names.iter().map(|(_, name)| name.as_str()));
+    let mut dump = Running::start("mariadb-dump", &arguments, &[], Stdio::null(), Stdio::piped())?;
+    let mut bytes = Vec::new();
+    if let Some(mut output) = dump.stdout() {
+        output.read_to_end(&mut bytes).map_err(Error::file("cannot read from", place.socket))?;
+    }
+    dump.end()?;
+    Ok(unqualified(&as_script(&bytes), place.schema))
+}
+
+fn as_script(bytes: &[u8]) -> String {
+    bytes.iter().copied().map(char::from).collect()
+}
+
+fn in_script(schema: &str) -> String {
+    as_script(quote(schema).as_bytes())
+}
+
+/// A trigger keeps its author's text, in which its name and its table may have a schema. A copy must not use that one.
+fn without_schema(statement: &[u8], sql_mode: &str) -> String {
+    let strip = |sql: &str| {
+        let code: Vec<_> = lexer::tokens(sql).in_mode(sql_mode).filter(Token::is_code).collect();
+        let find = |word: &str, from: usize| {
+            let is_keyword =
+                |at: &usize| code[*at].is(word) && !["=", "@", "."].iter().any(|sign| code[at - 1].is(sign));
+            (from..code.len()).find(is_keyword)
+        };
+        let keyword = find("TRIGGER", 1)?;
+        let name = keyword + if code.get(keyword + 1)?.is("IF") { 4 } else { 1 };
+        let mut sql = sql.to_owned();
+        for first in [find("ON", name + 1)? + 1, name] {
+            if code.get(first + 1)?.is(".") {
+                sql.replace_range(code[first].start..code[first + 1].end(), "");
+            }
+        }
+        Some(sql)
+    };
+    let stripped = match str::from_utf8(statement) {
+        Ok(sql) => strip(sql).map(|sql| as_script(sql.as_bytes())),
+        Err(_) => strip(&as_script(statement)),
+    };
+    stripped.unwrap_or_else(|| as_script(statement))
+}
+
+/// A view's script without the name of its own schema before tables and columns. The server leaves that out by itself, but not
+/// where the account that made the view is gone; in another schema the view could not be made. Texts stay as they are.
+fn unqualified(script: &str, schema: &str) -> String {
+    let own = format!("{}.`", in_script(schema));
+    let mut shown = String::with_capacity(script.len());
+    let (mut rest, mut text, mut escaped) = (script, false, false);
+    while let Some(c) = rest.chars().next() {
+        if !text && rest.starts_with(&own) {
+            shown.push('`');
+            rest = &rest[own.len()..];
+            continue;
+        }
+        text ^= c == '\'' && !escaped;
+        escaped = text && c == '\\' && !escaped;
+        shown.push(c);
+        rest = &rest[c.len_utf8()..];
+    }
+    shown
+}
+
+/// Makes the lines that change a schema name this one, and omits those that would change nothing. `options` are the
+/// schema's own. Lines within a definition are not the script's.
+fn for_schema(script: &str, schema: &str, options: &str) -> String {
+    let (mut within, mut current) = (false, options.to_owned());
+    let line = |line: &str| {
+        match line.trim_end() {
+            "DELIMITER ;;" => within = true,
+            "DELIMITER ;" => within = false,
+            _ => {}
+        }
+        match line.strip_prefix(CHANGES_SCHEMA).and_then(|rest| rest.rfind(" CHARACTER SET ").map(|at| &rest[at..])) {
+            Some(rest) if !within => {
+                let wanted = rest.trim_end_matches([' ', ';', '\n']);
+                if std::mem::replace(&mut current, wanted.to_owned()) == wanted {
+                    return String::new();
+                }
+                format!("SET NAMES utf8mb4;\n{CHANGES_SCHEMA}{}{rest}", in_script(schema))
+            }
+            _ => line.to_owned(),
+        }
+    };
+    script.split_inclusive('\n').map(line).collect()
+}
+
+/// `session` is on the server behind `socket`. The schema keeps its character set and collation.
+pub(super) fn run(
+    session: &mut Session,
+    socket: &str,
+    schema: &str,
+    script: &str,
+    on_rejection: OnRejection,
+) -> Result<(), Error> {
+    if script.is_empty() {
+        return Ok(());
+    }
+    let own = charset_of(session, schema)?;
+    let options = own.as_ref().map(character_set).unwrap_or_default();
+    let script = format!("SET SESSION lock_wait_timeout = {END_S};\n{}", for_schema(script, schema, &options));
+    let mut result = run_client(socket, schema, &script, &[]);
+    if let Err(error) = &result
+        && on_rejection == OnRejection::Continue
+        && REJECTIONS.iter().any(|rejection| error.to_string().contains(rejection))
+    {
+        tracing::warn!(%error, schema, "cannot recreate an object; continuing without it");
+        drop(run_client(socket, schema, &script, &["--force"]));
+        result = Ok(());
+    }
+    if own.is_some() && charset_of(session, schema)? != own {
+        session.change(&format!("ALTER DATABASE {}{options}", quote(schema)))?;
+    }
+    if script.contains("time_zone") {
+        applier_zone::reset(session)?;
+    }
+    result
+}
+
+fn run_client(socket: &str, schema: &str, script: &str, options: &[&str]) -> Result<(), Error> {
+    let bytes: Vec<u8> = script.chars().filter_map(|c| u8::try_from(u32::from(c)).ok()).collect();
+    let address = format!("--socket={socket}");
+    let usual = ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", "--binary-mode", "--comments"];
+    let arguments = [&usual, options, &[&address, "--", schema]].concat();
+    let mut client = Running::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
+    let written = client.stdin().map_or(Ok(0), |mut input| io::copy(&mut bytes.as_slice(), &mut input));
+    client.end()?;
+    written.map(drop).map_err(Error::file("cannot load data with", socket))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_view_names_its_own_schema_nowhere() {
+        let script =
+            "select `商店`.`t`.`id` AS `id`,'`商店`.`t` isn\\'t `商店`.`x`' AS `s` from (`t` join `other`.`u`)";
+        let script: String = script.bytes().map(char::from).collect();
+        let shown: Vec<u8> =
+            unqualified(&script, "商店").chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();
+        let expected = "select `t`.`id` AS `id`,'`商店`.`t` isn\\'t `商店`.`x`' AS `s` from (`t` join `other`.`u`)";
+        assert_eq!(String::from_utf8(shown).unwrap(), expected);
+    }
+
+    #[test]
+    fn a_trigger_names_its_schema_only_in_its_body() {
+        for (header, expected) in [
+            ("TRIGGER shop.t BEFORE INSERT ON shop.orders", "TRIGGER t BEFORE INSERT ON orders"),
+            ("trigger `商 店`.`on` after delete on `商 店`.`表`", "trigger `on` after delete on `表`"),
+            (
+                "TRIGGER IF NOT EXISTS a.t /* ON x.y */ AFTER UPDATE ON u",
+                "TRIGGER IF NOT EXISTS t /* ON x.y */ AFTER UPDATE ON u",
+            ),
+        ] {
+            let whole = |header| format!("CREATE DEFINER=`trigger`@`%` {header} FOR EACH ROW DELETE FROM shop.log");
+            assert_eq!(without_schema(whole(header).as_bytes(), ""), as_script(whole(expected).as_bytes()));
+        }
+    }
+
+    #[test]
+    fn a_script_changes_the_schema_that_it_runs_in_and_no_other() {
+        let (latin1, utf8) = (" CHARACTER SET latin1 COLLATE latin1_bin", " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin");
+        let body = format!("DELIMITER ;;\nCREATE PROCEDURE `p`()\nALTER DATABASE `other`{latin1} ;;\nDELIMITER ;\n");
+        let change = |schema: &str, options| format!("ALTER DATABASE {schema}{options} ;\n");
+        let script = [change("`shop`", utf8), change("`shop`", latin1), body.clone(), change("x", latin1)].concat();
+        let expected = format!("SET NAMES utf8mb4;\n{}{body}", change(&in_script("商店"), latin1));
+        assert_eq!(for_schema(&script, "商店", utf8), expected);
+    }
+}
