@@ -66,8 +66,10 @@ fn lost_while_it_loads(
         });
         demo.sh(witness, WATCH);
         let restoring = demo.spawn(&[&RESTORE[..], &["--yes"]].concat());
-        // A replica may see the phase when it is over.
-        eventually(phase, LIMIT, || demo.try_sh(loader, PHASE).1.contains(phase));
+        // A replica may see the phase when it is over. It can last less than a second, so the host polls by itself.
+        let wait = format!("until {PHASE} | grep -q {phase}; do sleep 0.01; done");
+        let waited = demo.lab.exec_with_stdin(loader, &["timeout", "180", "sh"], wait.as_bytes()).unwrap();
+        assert_eq!(waited.code, 0, "the restore never was {phase}");
         demo.lab.kill(loader).unwrap();
         let cut_off = restoring.wait_with_output().unwrap();
         let said = String::from_utf8_lossy(&cut_off.stderr).into_owned();

@@ -107,6 +107,8 @@ const PROGRAMS: &str =
     SET time_zone = '+08:00'//
     CREATE EVENT tidy ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DISABLE DO BEGIN /* two */ DO 0; END//
     DELIMITER ;
+    -- The manual's remedy for an application's event in another zone.
+    SET time_zone = DEFAULT; CREATE EVENT e ON SCHEDULE AT '2037-01-01' DO DO 0; DROP EVENT e;
     CREATE USER caller; GRANT EXECUTE ON PROCEDURE shop.enroll TO caller;";
 const DRIFT: &str = "USE shop; ALTER DATABASE shop CHARACTER SET latin1; DROP EVENT tidy; DROP TABLE log;
     CREATE OR REPLACE PROCEDURE enroll(n VARCHAR(9)) DO 0;";
