@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use host_database::mariadb::keys::Key;
-use host_database::mariadb::{Session, literal, qualified, quote};
+use host_database::mariadb::{Session, literal, quote, sequences};
 use host_system::Error;
 use import::lexer::rename_schemas;
 use wire::Note;
@@ -41,32 +41,19 @@ pub(super) fn detach(server: &mut Session, schema: &str, tables: &[String]) -> R
     Ok(notes.into_iter().flatten().collect())
 }
 
-/// Moves each sequence past the values of the columns that it fills. MariaDB does not log a sequence's advance if the table
-/// has a BEFORE INSERT trigger, so a backup of another member, or a replayed log, can be behind its rows.
+/// Moves each sequence of the schema past the values of the columns that it fills.
 pub(super) fn advance_sequences(server: &mut Session, schema: &str) -> Result<Option<Note>, Error> {
-    let name = literal(schema);
-    let sequences: Vec<String> = server.column(&format!(
-        "SELECT table_name FROM information_schema.tables WHERE table_schema = {name} AND table_type = 'SEQUENCE'"
+    let tables: Vec<String> = server.column(&format!(
+        "SELECT DISTINCT BINARY table_name FROM information_schema.columns WHERE table_schema = {} \
+         AND column_default LIKE 'nextval(%'",
+        literal(schema)
     ))?;
-    let mut advanced = BTreeSet::new();
-    for sequence in sequences {
-        let table = qualified(schema, &sequence);
-        let columns: Vec<(String, String)> = server.rows(&format!(
-            "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = {name} \
-             AND data_type LIKE '%int' AND column_default = {}",
-            literal(&format!("nextval({table})"))
-        ))?;
-        for (user, column) in columns {
-            let (user, column) = (qualified(schema, &user), quote(&column));
-            let last: Option<Option<String>> = server.first(&format!(
-                "SELECT IF(MAX(s.increment) < 0, MIN(t.{column}), MAX(t.{column})) FROM {user} t, {table} s \
-                 WHERE NOT s.cycle_option AND t.{column} BETWEEN IF(s.increment < 0, s.minimum_value, s.next_not_cached_value) \
-                 AND IF(s.increment < 0, s.next_not_cached_value, s.maximum_value)"
-            ))?;
-            if let Some(last) = last.flatten() {
-                server.change(&format!("DO SETVAL({table}, {last})"))?;
-                advanced.insert(sequence.clone());
-            }
+    let (own, mut advanced) = (format!("{}.", quote(schema)), BTreeSet::new());
+    for table in tables {
+        let lagging = sequences::lagging(server, schema, &table)?;
+        for lagging in lagging.into_iter().filter(|lagging| lagging.sequence.starts_with(&own)) {
+            server.change(&lagging.repair())?;
+            advanced.insert(lagging.sequence);
         }
     }
     Ok(listing(Note::new("restore-sequences-advanced"), schema, &Vec::from_iter(advanced)))

@@ -157,6 +157,7 @@ impl<'c> Comparison<'c> {
 
     fn inspect(&mut self, (schema, table): &TableName, result: &mut Verification) -> Result<(), Trouble> {
         damage::compare_defaults(self.members.iter_mut().map(|member| &mut member.session), schema, table, result)?;
+        damage::check_sequences(&mut self.members[0].session, schema, table, result)?;
         damage::check_generated(&mut self.members[0].session, schema, table, result)
     }
 

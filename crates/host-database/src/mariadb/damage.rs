@@ -4,7 +4,7 @@ use wire::Note;
 use wire::database::replication::Verification;
 
 use super::zoned::ZonedTable;
-use super::{Session, Trouble, checksum, code, literal, quote};
+use super::{Session, Trouble, checksum, code, literal, quote, sequences};
 
 /// Checks all application tables of a server that has no copies.
 pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> Verification {
@@ -53,6 +53,20 @@ pub fn check_generated(
             result.warnings.push(Note::new("db-verify-zone-too-large").with("table", &name));
         }
         Err(trouble) => return Err(trouble),
+    }
+    Ok(())
+}
+
+/// Only a warning, because an application can also insert such values on purpose.
+pub(crate) fn check_sequences(
+    session: &mut Session,
+    schema: &str,
+    table: &str,
+    result: &mut Verification,
+) -> Result<(), Trouble> {
+    for lagging in sequences::lagging(session, schema, table)? {
+        let note = Note::new("db-verify-sequence").with("table", format!("{}.{}", quote(schema), quote(table)));
+        result.warnings.push(note.with("sequence", &lagging.sequence).with("sql", lagging.repair()));
     }
     Ok(())
 }

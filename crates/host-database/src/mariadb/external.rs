@@ -145,12 +145,20 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
     })
 }
 
+/// rustls prints the verifier's less common errors in their debug form.
+fn describe(error: &rustls::CertificateError) -> String {
+    match error.to_string() {
+        text if text.contains("CaUsedAsEndEntity") => "it is a CA certificate".to_owned(),
+        text => text,
+    }
+}
+
 fn io_trouble(error: &std::io::Error) -> ExternalTrouble {
     match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
         Some(tls @ rustls::Error::InvalidCertificate(why)) => ExternalTrouble::Certificate {
             cause: TlsFailure(tls.clone()).cause().to_owned(),
             // It quotes the names in the certificate, which the server chooses.
-            error: net::tame(&why.to_string()),
+            error: net::tame(&describe(why)),
         },
         Some(tls) => ExternalTrouble::TlsHandshake(tls.to_string()),
         None if error.kind() == std::io::ErrorKind::WouldBlock => ExternalTrouble::Unreachable("timed out".to_owned()),

@@ -25,6 +25,7 @@ pub mod orphans;
 pub mod root_login;
 pub mod schemas;
 pub mod scratch;
+pub mod sequences;
 mod session;
 pub mod settings;
 mod size;

@@ -91,6 +91,7 @@ impl Comparison {
     /// The primary runs no comparison of its own, so its generated columns are checked from here.
     fn inspect(&mut self, schema: &str, table: &str, result: &mut Verification) -> Result<(), Trouble> {
         damage::compare_defaults([&mut self.replica, &mut self.primary], schema, table, result)?;
+        damage::check_sequences(&mut self.replica, schema, table, result)?;
         damage::check_generated(&mut self.replica, schema, table, result)?;
         damage::check_generated(&mut self.primary, schema, table, result)
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use mysql::prelude::Queryable;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
-use rustls::pki_types::PrivateKeyDer;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ServerConfig, ServerConnection};
 use secret::Secret;
 use wire::{ExternalServer, ExternalTrouble};
@@ -30,10 +30,13 @@ fn new_ca(name: &str) -> Ca {
 fn server_config(ca: &Ca, name: &str, until: i32) -> ServerConfig {
     let (mut params, key) = (CertificateParams::new([name.to_owned()]).unwrap(), KeyPair::generate().unwrap());
     params.not_after = rcgen::date_time_ymd(until, 1, 1);
-    let chain = vec![params.signed_by(&key, ca).unwrap().der().clone()];
+    config_with(params.signed_by(&key, ca).unwrap().der().clone(), &key)
+}
+
+fn config_with(certificate: CertificateDer<'static>, key: &KeyPair) -> ServerConfig {
     let builder = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
     let builder = builder.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
-    builder.with_single_cert(chain, PrivateKeyDer::Pkcs8(key.serialize_der().into())).unwrap()
+    builder.with_single_cert(vec![certificate], PrivateKeyDer::Pkcs8(key.serialize_der().into())).unwrap()
 }
 
 fn greeting(offers_tls: bool) -> Vec<u8> {
@@ -131,6 +134,18 @@ fn a_rejected_server_receives_only_the_request_for_tls() {
         assert_eq!(cause, expected);
         assert_eq!(packets.iter().map(Vec::len).collect::<Vec<_>>(), [TLS_REQUEST_LENGTH]);
     }
+}
+
+#[test]
+fn a_ca_certificate_on_the_server_is_described() {
+    let (mut params, key) = (CertificateParams::default(), KeyPair::generate().unwrap());
+    params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let config = config_with(params.self_signed(&key).unwrap().der().clone(), &key);
+    let (result, _) = session(Some(config), (&new_ca("ours").pem(), false), "DO 1");
+    assert!(
+        matches!(&result, Err(ExternalTrouble::Certificate { error, .. }) if error == "it is a CA certificate"),
+        "{result:?}"
+    );
 }
 
 #[test]

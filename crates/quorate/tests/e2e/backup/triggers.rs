@@ -122,6 +122,7 @@ fn stored_programs_keep_their_text_settings_and_grants() {
     let (demo, writer) = deploy("e2e-restore-programs");
     run(&demo, &writer, PROGRAMS);
     demo.run(&["db", "backup"]).expect(0);
+    assert!(demo.run(&["db", "verify"]).expect(0).stdout.says(msg!("note-db-verify-sequence")));
     let texts = demo.sh(&writer, PROGRAM_TEXTS);
     assert!(texts.contains("/* 备注; */") && texts.contains("KEY `author`"), "{texts}");
     let restore = |what: &[&str]| demo.run(&[&["db", "restore", "latest", "--yes"], what].concat()).expect(0).stdout;
@@ -141,7 +142,7 @@ fn stored_programs_keep_their_text_settings_and_grants() {
     let replaced = restore(&["--schema", "shop", "--replace"]);
     for note in [
         msg!("note-restore-triggers-left-out", names = "broken"),
-        msg!("note-restore-sequences-advanced", names = "ids"),
+        msg!("note-restore-sequences-advanced", names = "`shop`.`ids`"),
         msg!("note-restore-definers-missing", names = "gone@localhost"),
     ] {
         assert!(replaced.says(note), "{replaced}");
@@ -155,5 +156,5 @@ fn stored_programs_keep_their_text_settings_and_grants() {
         assert_eq!(demo.sh(host, PROGRAM_TEXTS), texts, "{host}");
         assert_eq!(query(host, "SELECT MAX(id) > 7 FROM shop.users"), "1\n");
     }
-    demo.run(&["db", "verify"]).expect(0);
+    assert!(!demo.run(&["db", "verify"]).expect(0).stdout.says(msg!("note-db-verify-sequence")));
 }

@@ -265,6 +265,11 @@ fn a_refusal_changes_nothing_live() {
     let mut client = Session::from(server.root().unwrap());
     client.change("LOCK TABLES shop.legacy READ").unwrap();
     assert_eq!(refusal(&mut root, &plan, true), "import-publish-locked");
+    // The key of this table would be redirected after the swap, while the guards reject writes.
+    for statement in ["UNLOCK TABLES", "BEGIN", "SELECT * FROM other.reviews"] {
+        client.change(statement).unwrap();
+    }
+    assert_eq!(refusal(&mut root, &plan, true), "import-publish-locked");
     // The import can continue with its staged tables, and their keys.
     assert!(column(&mut root, "SHOW DATABASES LIKE 'crm'").is_empty());
     let staged_key = "SELECT referenced_table_name FROM information_schema.referential_constraints \
