@@ -1,7 +1,7 @@
 //! Finds sequences that are behind the columns that they fill.
 //!
-//! MariaDB does not log a sequence's advance if the table has a BEFORE INSERT trigger. On another member, or after a replay
-//! of the log, the sequence then repeats values.
+//! MariaDB does not always log a sequence's advance, for example if the table has a trigger. On another member, or after a
+//! replay of the log, the sequence then repeats values.
 
 use super::{Session, Trouble, literal, qualified, quote};
 

@@ -67,7 +67,7 @@ note-restore-rows-incomplete = { $table } 的副本与备份的列或行数不�
 note-restore-trigger-name-taken = 无法恢复触发器 { $trigger }：线上的表 { $table } 已有同名触发器。请重命名该触发器，或一并恢复该表
 note-restore-rows-transaction-history = 无法复制 { $table }：其历史版本引用了事务 ID。请用 --table 恢复其他表
 note-db-verify-inspected = 单机数据库没有可供比较的副本。已检查时区损坏的表：{ $count } 个
-note-db-verify-sequence = 本主机上的序列 { $sequence } 落后于 { $table } 的数据行，本主机成为写节点后，插入可能因键重复而失败。表带有 BEFORE INSERT 触发器时，MariaDB 不会复制序列的前移。请改用 AUTO_INCREMENT，或在故障切换后在新的写节点上运行：{ $sql }
+note-db-verify-sequence = 本主机上的序列 { $sequence } 落后于 { $table } 的数据行，本主机成为写节点后，插入可能因键重复而失败。MariaDB 并不总是复制序列的前移，例如表带有触发器时。请改用 AUTO_INCREMENT，或在故障切换后在新的写节点上运行：{ $sql }
 note-db-verify-index-zone = { $table } 的索引是在其他时区下建立的，查询会漏掉行：{ $names }。请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-stored-zone = { $table } 中部分行的存储生成列是在其他时区下计算的：{ $names }。除非客户端使用该时区，否则请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-zone-too-large = 无法在 30 秒内检查完 { $table } 的生成列。如果该表由旧版本恢复或导入，请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY

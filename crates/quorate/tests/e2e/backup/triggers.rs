@@ -147,6 +147,7 @@ fn stored_programs_keep_their_text_settings_and_grants() {
     ] {
         assert!(replaced.says(note), "{replaced}");
     }
+    assert!(!demo.run(&["db", "verify"]).expect(0).stdout.says(msg!("note-db-verify-sequence")));
     // The event's zone must not stay in the other members' appliers.
     let later =
         "CREATE TABLE crm.later (id INT PRIMARY KEY, at TIMESTAMP NULL DEFAULT '2030-01-01'); CALL shop.enroll('张')";
@@ -156,5 +157,5 @@ fn stored_programs_keep_their_text_settings_and_grants() {
         assert_eq!(demo.sh(host, PROGRAM_TEXTS), texts, "{host}");
         assert_eq!(query(host, "SELECT MAX(id) > 7 FROM shop.users"), "1\n");
     }
-    assert!(!demo.run(&["db", "verify"]).expect(0).stdout.says(msg!("note-db-verify-sequence")));
+    demo.run(&["db", "verify"]).expect(0);
 }
