@@ -139,7 +139,8 @@ impl Code {
     ) -> Result<(), Error> {
         for kind in kinds.iter().copied() {
             let (now, then) = (self.part(kind), wanted.part(kind));
-            if now == then {
+            // Triggers are created once, after the old ones have left. Doing it again would let writes miss them.
+            if now == then || (kind == Kind::Triggers && then.names.is_subset(&now.names)) {
                 continue;
             }
             let known = known.part(kind).names;
