@@ -67,9 +67,10 @@ impl<'r> Input<'r> {
         self.hasher.digest()
     }
 
-    /// The bytes at which the last parser has failed.
-    pub fn pending(&self) -> &[u8] {
-        &self.buffer[self.start..self.end]
+    /// Up to `limit` bytes from where the last parser has failed, whatever the window's size is.
+    pub fn pending(&mut self, limit: usize) -> &[u8] {
+        while self.end - self.start < limit && self.fill() == Ok(true) {}
+        &self.buffer[self.start..self.end.min(self.start + limit)]
     }
 
     /// Makes `text` the next bytes, in place of consumed ones with as many lines.

@@ -138,8 +138,7 @@ impl Reader<'_> {
 
     /// Replaces a parser's problem with the mistyped character that has caused it, if there is one.
     fn blame_lookalike(&mut self, problem: Note) -> Note {
-        let pending = self.input.pending();
-        let found = self.lookalikes.find(&pending[..pending.len().min(SEARCH_LIMIT)], &self.state.settings);
+        let found = self.lookalikes.find(self.input.pending(SEARCH_LIMIT), &self.state.settings);
         let (lines, cause) = found.filter(|_| SYMPTOMS.contains(&problem.code.as_str())).unwrap_or((0, problem));
         self.line += lines;
         cause

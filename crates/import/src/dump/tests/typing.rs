@@ -1,6 +1,7 @@
 //! Scripts as people type them.
 
 use super::*;
+use crate::dump::read_with_window;
 
 #[test]
 fn a_mistyped_character_is_named_with_its_line() {
@@ -26,6 +27,15 @@ fn a_mistyped_character_is_named_with_its_line() {
             assert!(format!("{problem:?}").contains(&format!("U+{code}")), "{sql}: {problem:?}");
             assert_eq!(found, Some(line), "{sql}");
         }
+    }
+}
+
+#[test]
+fn the_diagnosis_does_not_depend_on_the_buffer() {
+    let file = "SELEKT 1, 2, 3, 4, 5, 6, 7, 8,\n9，10;";
+    for window in 1..file.len() {
+        let error = read_with_window(&mut file.as_bytes(), &shop(), &mut drop, window).unwrap_err();
+        assert_eq!((error.problem.code.as_str(), error.line), ("import-dump-lookalike", Some(2)), "{window}");
     }
 }
 
