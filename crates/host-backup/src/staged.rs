@@ -38,7 +38,7 @@ const PIECE: usize = 100_000;
 pub(super) enum Phase {
     /// Nothing live has changed.
     Loading,
-    /// Tables change places, and clients may miss what comes after them, such as triggers.
+    /// The tables are being swapped. Some may reject writes, and views, routines or events may be missing.
     Changing,
     /// What was loaded serves, and all that belongs to it. Only what was replaced is still to go.
     Done,

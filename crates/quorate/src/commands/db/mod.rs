@@ -34,7 +34,7 @@ pub enum DbAction {
     Resume(orders::ResumeArgs),
     /// Reinitialize a replica with a copy of the primary's data
     Reinit(orders::ReinitArgs),
-    /// Compare the tables of all replicas or Galera members
+    /// Compare the tables of all replicas or Galera members, and check for damage
     Verify(status::DbStatusArgs),
     /// Create a backup and verify it with a test restore, or list backups
     Backup(backup::BackupArgs),
