@@ -1,4 +1,4 @@
-//! The definitions of everything that Quorate deploys. No I/O. The [`component`] module describes the interface, and how to
+//! The definitions of everything that Quorate deploys. No I/O. The [`component`] crate describes the interface, and how to
 //! add a component.
 //!
 //! Each layer imports only those below it:
@@ -7,14 +7,14 @@
 //! 2. `builtin` lists the components.
 //! 3. `agent`, `watchdog` and `vip` aggregate other components.
 //! 4. The other subjects have one directory each. They share files that implement no component, such as `backup/placement.rs`.
-//! 5. `shared` has identifiers, unit names, placement and helpers. Its `Catalog` lets a component query all others.
+//!    The platforms have a crate of their own, [`platforms`], which imports no other subject.
+//! 5. [`component::shared`] has identifiers, unit names, placement and helpers. Its `Catalog` lets a component query all others.
 //! 6. [`component`] is the interface.
 
 mod agent;
 pub mod authorities;
 mod backup;
 mod builtin;
-pub mod component;
 pub mod console;
 mod database;
 mod etcd;
@@ -33,19 +33,21 @@ mod names;
 pub mod notify;
 mod outside;
 mod overview;
-mod platform;
 mod reach;
 pub mod registry;
 mod requirement;
 mod selinux;
 mod service;
-mod shared;
 mod singleton;
 mod storage;
 mod time;
 pub mod validators;
 mod vip;
 mod watchdog;
+
+pub use ::component;
+use component::shared;
+use platforms as platform;
 
 pub use agent::CONFIGURATION as AGENT_CONFIGURATION;
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
@@ -59,7 +61,7 @@ pub use component::{
     Agreement, AlertRule, At, COPY_LIMIT, Caller, Capability, ClusterFacts, ClusterResources, Component, Deployable,
     Descriptor, Disruption, Engine, FailureModel, Finding, Gauge, HealthCheck, Losses, Membership, MembershipPlan,
     Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity, Snapshots, Start,
-    UpgradePath, VipRoles, quorum, succession, unit_failures,
+    UpgradePath, VipRoles, declare_component, quorum, succession, unit_failures,
 };
 pub use database::balancer::SOCKET as BALANCER_SOCKET;
 pub use database::external::{CA_FILE as EXTERNAL_CA_FILE, version as external_version};

@@ -3,16 +3,15 @@
 use std::net::SocketAddr;
 
 use minijinja::context;
-use model::{Cluster, Host};
-use wire::{ProbeKind, Resource, Touch, UnitEffect};
+use model::Cluster;
+use wire::{Resource, Touch, UnitEffect};
 
 use crate::component::{At, Package};
+pub(crate) use crate::shared::gateway_page::{HEALTH, answers};
 use crate::shared::{plain_file, render, units};
 
 pub(crate) const UNIT: &str = "nginx.service";
 pub(crate) const CONFIGURATION: &str = "/etc/nginx/conf.d/quorate.conf";
-/// Names cluster and host.
-pub(crate) const HEALTH: &str = "/healthz";
 
 pub(crate) const PACKAGE: Package = Package {
     units: &[UNIT, units::BOOTSTRAP],
@@ -42,12 +41,6 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
     );
     let reload = Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload };
     vec![Resource::package(PACKAGE.name), plain_file(CONFIGURATION, content, vec![reload])]
-}
-
-/// Whether it is this page that answers at a port of a host.
-pub(crate) fn answers(cluster: &Cluster, host: &Host, port: u16) -> ProbeKind {
-    let (address, contains) = (SocketAddr::new(host.address, port), format!("{} {}", cluster.name, host.name));
-    ProbeKind::Http { address, path: HEALTH.to_owned(), contains }
 }
 
 pub(crate) fn ports(cluster: &Cluster) -> Vec<u16> {

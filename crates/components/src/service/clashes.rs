@@ -64,3 +64,31 @@ pub(super) fn on(catalog: Catalog, at: At<'_>) -> Option<Note> {
         })
     })
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn an_image_without_strict_enforcing_is_refused_over_galera() {
+        let refused = |image: &str| {
+            let run = format!("run: {{ image: '{image}@sha256:{}' }}", "0".repeat(64));
+            let more = format!(
+                "spec:\n  platform: {{ kind: rancher, version: 1.6.10 }}\n  services: [{{ name: a, role: control, {run} }}]\n"
+            );
+            let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("spec:\n", &more)).unwrap();
+            crate::service_clash(&cluster).is_some_and(|(_, note)| note.code == "platform-rancher-image")
+        };
+        assert!(
+            ["rancher/server:v1.6.10", "hub:5000/rancher/server:1.5.12", "rancher/server"].into_iter().all(refused)
+        );
+        assert!(
+            ![
+                "rancher/server:v1.6.11",
+                "rancher/server:stable",
+                "myrancher/server:v1.0.0",
+                "rancher/server-tools:v1.0.0"
+            ]
+            .into_iter()
+            .any(refused)
+        );
+    }
+}

@@ -3,18 +3,8 @@
 use model::Cluster;
 use serde_json::json;
 use wire::Note;
-use wire::storage::nfs::Export;
 
-pub(crate) fn for_containers(cluster: &Cluster) -> Option<Export> {
-    let own = cluster.service_vips().find(|(service, _)| service.is_export());
-    let own = own.map(|(_, vip)| super::export::of_ganesha(vip.to_string()));
-    own.or_else(|| super::export::of(cluster))
-}
-
-/// What a platform mounts it with.
-pub(crate) fn options(export: &Export) -> Vec<String> {
-    [format!("vers={}", export.version), "noatime".to_owned()].iter().chain(&export.options).cloned().collect()
-}
+use crate::shared::nfs::{for_containers, options};
 
 /// A manifest for Kubernetes' own driver for NFS.
 ///

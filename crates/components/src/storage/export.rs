@@ -1,7 +1,7 @@
 //! NFS mounts: their configuration, and the check of an external server (R517-7).
 
 use minijinja::context;
-use model::{Cluster, Host, NfsVersion, PlatformKind};
+use model::{Cluster, Host, PlatformKind};
 use wire::query::{self, Query};
 use wire::storage::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
 use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, nfs_server};
@@ -9,36 +9,13 @@ use wire::{FactQuery, Note, Resource, Touch, UnitEffect};
 
 use super::watcher;
 use crate::component::{At, Finding, Severity};
+pub(crate) use crate::shared::nfs::{external, of};
 use crate::shared::{agent_config, directory, plain_file, render};
 
 /// Brings the locks of version 3.
 const PACKAGE: &str = "nfs-common";
 /// Microseconds. To open, write and close one small file takes four round trips or more.
 const ROUND_TRIP_US: u64 = 5_000;
-
-/// The export that the hosts mount: of the cluster's own server, or an external one.
-pub(crate) fn of(cluster: &Cluster) -> Option<Export> {
-    match cluster.nfs_server() {
-        Some(server) => Some(of_ganesha(cluster.host(&server.host)?.address.to_string())),
-        None => external(cluster),
-    }
-}
-
-/// An export that Quorate serves. NFS 4.1 clients report when they have reclaimed their locks, which ends the grace period
-/// after a restart or failover.
-pub(super) fn of_ganesha(server: String) -> Export {
-    Export { server, path: "/".to_owned(), version: NfsVersion::V41.word().to_owned(), options: vec![] }
-}
-
-pub(crate) fn external(cluster: &Cluster) -> Option<Export> {
-    let (server, model::Export { path, version, options, .. }) = cluster.export()?;
-    Some(Export {
-        server: server.to_owned(),
-        path: path.clone(),
-        version: version.word().to_owned(),
-        options: options.clone(),
-    })
-}
 
 /// The first two hosts that mount it try each other's locks.
 fn examination(cluster: &Cluster, host: &Host) -> Option<Examination> {

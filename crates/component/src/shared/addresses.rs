@@ -1,0 +1,54 @@
+//! The names and addresses at which endpoints and hosts are reached.
+
+use std::net::{IpAddr, SocketAddr};
+
+use model::{Cluster, Endpoint, EndpointKind, Host};
+use wire::reach::Candidate;
+
+pub const HOSTS_FILE: &str = "/etc/hosts";
+
+/// The name by which every host knows an endpoint, whatever further names the file gives it.
+pub fn endpoint_name(cluster: &Cluster, endpoint: &str) -> String {
+    format!("{endpoint}.{}", cluster.name)
+}
+
+/// The one name that hosts are given for an endpoint.
+pub fn known_as(cluster: &Cluster, endpoint: &Endpoint) -> String {
+    match &endpoint.kind {
+        EndpointKind::Dns { name } => name.clone(),
+        EndpointKind::External { address } if address.parse::<IpAddr>().is_err() => address.clone(),
+        _ => endpoint.names.first().cloned().unwrap_or_else(|| endpoint_name(cluster, &endpoint.name)),
+    }
+}
+
+/// The address or name at which clients reach an endpoint.
+pub fn address(cluster: &Cluster, endpoint: &Endpoint) -> String {
+    match &endpoint.kind {
+        EndpointKind::Vip(vip) => vip.address.to_string(),
+        EndpointKind::External { address: name } | EndpointKind::Dns { name } => name.clone(),
+        EndpointKind::Host { host } => cluster.host(host).map_or_else(|| host.to_string(), |h| h.address.to_string()),
+    }
+}
+
+/// The addresses of the endpoints, each with its names.
+pub fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
+    // Names point to an address that moves until the new one answers.
+    let stays = |name: &str| cluster.endpoints.iter().any(|e| e.former && e.name == name);
+    cluster.endpoints.iter().filter(move |e| e.former || !stays(&e.name)).filter_map(|e| {
+        let address = match &e.kind {
+            EndpointKind::Vip(vip) => vip.address,
+            EndpointKind::External { address } => address.parse().ok()?,
+            EndpointKind::Host { host } => cluster.host(host)?.address,
+            EndpointKind::Dns { .. } => return None,
+        };
+        let mut names = vec![endpoint_name(cluster, &e.name)];
+        names.extend(e.names.iter().cloned());
+        Some((address, names))
+    })
+}
+
+/// Candidates with the ports at which others try each of them.
+pub fn candidates<'c>(hosts: impl IntoIterator<Item = &'c Host>, ports: &[u16]) -> Vec<Candidate> {
+    let doors = |h: &Host| ports.iter().map(|port| SocketAddr::new(h.address, *port)).collect();
+    hosts.into_iter().map(|h| Candidate { host: h.name.to_string(), doors: doors(h) }).collect()
+}

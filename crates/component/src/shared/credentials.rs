@@ -1,0 +1,76 @@
+//! Host certificates, and the agent's account and certificate.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use model::Cluster;
+use wire::Touch;
+use wire::resource::Certificate;
+
+use super::agent_config;
+use crate::At;
+
+/// The operating system's and the database's account of the agent.
+pub const AGENT_ACCOUNT: &str = "quorate";
+/// The agent's own certificate, with which it asks etcd.
+pub const AGENT_CERTIFICATES: &str = "/etc/quorate/agent";
+
+/// Root, certificate and key by which the agent proves itself to etcd and to the database.
+pub fn agent_certificate() -> (PathBuf, PathBuf, PathBuf) {
+    let file = |name: &str| PathBuf::from(AGENT_CERTIFICATES).join(name);
+    (file("ca.crt"), file("agent.crt"), file("agent.key"))
+}
+
+/// The way to etcd with the agent's certificate.
+pub fn etcd_access(cluster: &Cluster) -> agent_config::Access {
+    let (ca, certificate, key) = agent_certificate();
+    let endpoints =
+        cluster.etcd_members().iter().map(|h| SocketAddr::new(h.address, cluster.etcd.client_port)).collect();
+    agent_config::Access { endpoints, ca, certificate, key }
+}
+
+/// A certificate of this host for a program that reads it when it starts, by its directory and stem.
+pub fn certificate(
+    at: At<'_>,
+    (dir, name): (&str, &str),
+    owner: &str,
+    common_name: String,
+    touches: Vec<Touch>,
+) -> Certificate {
+    Certificate {
+        dir: dir.into(),
+        name: name.to_owned(),
+        owner: owner.to_owned(),
+        common_name,
+        subjects: subjects(at),
+        touches,
+        issued: None,
+        root: String::new(),
+        with_root: false,
+        read_each_time: false,
+        serves_only: false,
+        trusts_servers: false,
+        distrust: vec![],
+        authority: None,
+    }
+}
+
+/// The names and addresses by which others reach the host.
+pub fn subjects(at: At<'_>) -> Vec<String> {
+    let mut subjects = vec![
+        at.host.name.to_string(),
+        format!("{}.{}", at.host.name, at.cluster.name),
+        "localhost".to_owned(),
+        at.host.address.to_string(),
+        "127.0.0.1".to_owned(),
+    ];
+    subjects.extend(at.host.external_address.map(|a| a.to_string()));
+    let of_services = at.host.service_addresses.iter().filter(|address| Some(**address) != at.host.external_address);
+    subjects.extend(of_services.map(ToString::to_string));
+    subjects
+}
+
+/// The host's trust store, or where a host that has none yet most likely gets one.
+pub fn ca_bundle(at: At<'_>) -> &Path {
+    at.facts.links.ca_bundle.as_deref().unwrap_or(Path::new("/etc/ssl/certs/ca-certificates.crt"))
+}

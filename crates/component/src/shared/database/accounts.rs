@@ -1,0 +1,42 @@
+//! The database accounts of MaxScale and of a platform's installer.
+
+use model::{Cluster, PlatformKind};
+use wire::{Grant, Resource, SqlAuth};
+
+use super::mode;
+use crate::shared::placement;
+
+/// MaxScale's account, for its monitor and to know who may log in.
+pub const MAXSCALE: &str = "quorate-maxscale";
+/// The tables that MaxScale must read to let clients log in as the members would.
+const LOGINS: [&str; 7] = ["user", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping"];
+/// With which the installer makes a schema and an account for each of the platform's services.
+pub const INSTALLER: &str = "quorate-installer";
+
+/// `None` unless the cluster uses MaxScale.
+pub fn maxscale(cluster: &Cluster) -> Option<Resource> {
+    let grant = |privileges: &str, on: String| Grant { privileges: privileges.to_owned(), on };
+    let mut grants = vec![grant("REPLICATION CLIENT, SHOW DATABASES", "*.*".to_owned())];
+    grants.extend(LOGINS.map(|table| grant("SELECT", format!("mysql.{table}"))));
+    mode::uses_maxscale(cluster).then(|| Resource::SqlAccount {
+        user: MAXSCALE.to_owned(),
+        host: "%".to_owned(),
+        auth: SqlAuth::Password { name: MAXSCALE.to_owned(), value: None },
+        grants,
+        within: None,
+    })
+}
+
+/// The guide gives the installer root (CP-9). This account may do everything inside schemas and hand that on, but has none of
+/// the privileges that write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global ones.
+pub fn installer(cluster: &Cluster) -> Option<Resource> {
+    let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && placement::prepares_for_installer(cluster);
+    let grant = |privileges: &str, on: &str| Grant { privileges: privileges.to_owned(), on: on.to_owned() };
+    (wanted && !cluster.database_members().is_empty()).then(|| Resource::SqlAccount {
+        user: INSTALLER.to_owned(),
+        host: "%".to_owned(),
+        auth: SqlAuth::Password { name: INSTALLER.to_owned(), value: None },
+        grants: vec![grant("CREATE USER, RELOAD, GRANT OPTION", "*.*"), grant(Grant::HANDS_ON, "%.*")],
+        within: None,
+    })
+}

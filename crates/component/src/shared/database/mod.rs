@@ -1,0 +1,4 @@
+//! The database's mode and accounts.
+
+pub mod accounts;
+pub mod mode;

@@ -1,0 +1,55 @@
+//! Files and directories as most components want them.
+
+use std::path::PathBuf;
+
+use wire::service::Piece;
+use wire::{Resource, Touch, UnitEffect};
+
+/// A file that everybody may read and root alone may change.
+pub fn plain_file(path: &str, content: String, touches: Vec<Touch>) -> Resource {
+    deferred_file(path, content, touches, vec![])
+}
+
+/// A [`plain_file`] whose lines with one of the prefixes in `later` take effect at the next start, and restart nothing.
+pub fn deferred_file(path: &str, content: String, touches: Vec<Touch>, later: Vec<String>) -> Resource {
+    let (owner, group) = ("root".to_owned(), "root".to_owned());
+    Resource::File { path: path.into(), content, owner, group, mode: 0o644, touches, later }
+}
+
+/// A file of root's that contains a secret, or the `pieces` if there are any.
+pub fn secret_resource(
+    path: impl Into<PathBuf>,
+    group: &str,
+    mode: u32,
+    secret: &str,
+    pieces: Vec<Piece>,
+    touches: Vec<Touch>,
+) -> Resource {
+    let (path, owner, group, secret) = (path.into(), "root".to_owned(), group.to_owned(), secret.to_owned());
+    Resource::SecretFile { path, owner, group, mode, secret, around: None, pieces, touches, value: None }
+}
+
+/// Kernel settings: the file that keeps them over a reboot, and each of them from now on.
+pub fn kernel_settings(path: &str, settings: &str) -> Vec<Resource> {
+    let live = settings.lines().filter(|l| !l.starts_with('#')).filter_map(|l| l.split_once(" = "));
+    let live = live.map(|(key, value)| Resource::Sysctl { key: key.to_owned(), value: value.to_owned() });
+    std::iter::once(plain_file(path, settings.to_owned(), vec![])).chain(live).collect()
+}
+
+/// A directory resource.
+pub fn directory(path: &str, owner: &str, group: &str, mode: u32) -> Resource {
+    Resource::Directory { path: path.into(), owner: owner.to_owned(), group: group.to_owned(), mode }
+}
+
+pub fn running(unit: &str) -> Resource {
+    Resource::Unit { name: unit.to_owned(), enabled: true, active: true }
+}
+
+pub fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
+    vec![Touch { unit: unit.to_owned(), effect }]
+}
+
+/// A running unit of Quorate's own, with its file. `effect` follows a change of the file.
+pub fn own_unit(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
+    [plain_file(&format!("/etc/systemd/system/{name}"), text, touch(name, effect)), running(name)]
+}

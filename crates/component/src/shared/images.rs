@@ -1,0 +1,165 @@
+//! Converts resources for a host that gets its engines from an image. `packages` are those of all components.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use wire::engines::{DECLARED, ENGINES, HostLinks, Image, SETTINGS, library_path};
+use wire::{Resource, Touch, UnitEffect};
+
+use super::files::{self, deferred_file};
+use super::{credentials, units};
+use crate::At;
+use crate::package::Package;
+
+pub const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
+
+/// Whether every image has this one of the `packages`.
+pub fn is_standard(name: &str, packages: &[Package]) -> bool {
+    packages.iter().any(|package| package.name == name && package.only_for.is_none())
+}
+
+/// Whether a host has engines from an image, by what Quorate has made there.
+pub fn is_inside(owned: &[String]) -> bool {
+    owned.iter().any(|key| key.ends_with(SETTINGS))
+}
+
+/// The same resources for a host that gets the engines from an image: its packages are those of the image, and their units
+/// run in it.
+pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks, packages: &[Package]) -> Vec<Resource> {
+    let mut inside: Vec<Resource> = Vec::new();
+    let keys: Vec<String> = resources.iter().map(Resource::key).collect();
+    for resource in resources {
+        let Resource::Package { name, .. } = resource else {
+            inside.push(resource);
+            continue;
+        };
+        if !image.has(&name) && !is_standard(&name, packages) {
+            inside.push(Resource::package(&name));
+            continue;
+        }
+        let package = packages.iter().copied().find(|p| p.name == name).unwrap_or(Package::plain(""));
+        let mut packaged = image.packages.get(&name).cloned().unwrap_or_default();
+        // Units of Quorate's own are there where they are asked for, and an image may be older than they are.
+        packaged.units.retain(|unit, _| !unit.starts_with("quorate-"));
+        let own =
+            package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
+        packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
+        inside.extend(take(&name, image, packages));
+        inside.extend(of_units(&package, &packaged.units, image, links));
+    }
+    // A component may have asked for a unit's directory itself.
+    let mut once: Vec<Resource> = Vec::new();
+    for resource in inside {
+        if !once.contains(&resource) {
+            once.push(resource);
+        }
+    }
+    once
+}
+
+/// What gives a host one package out of an image, but for its units.
+pub fn take(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
+    let directories = image.packages.get(name).map_or("", |packaged| &packaged.setup.directories);
+    // Those below /run are gone after each boot. The others persist, and an SELinux policy may deny systemd-tmpfiles access to them.
+    let volatile: String = directories.split_inclusive('\n').filter(|line| line.contains(" /run/")).collect();
+    // Without any, the file tells that the next image must have the package too.
+    let declared = (!directories.is_empty() || !is_standard(name, packages))
+        .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{WRITTEN}\n{volatile}"), vec![]));
+    let package =
+        Resource::Package { name: name.to_owned(), image: Some(image.digest.clone()), newest: false, touches: vec![] };
+    declared.into_iter().chain([package]).collect()
+}
+
+/// Ends the settings of a unit that uses an image without `RootDirectory`, which would say it.
+fn after_its_disk() -> String {
+    format!("\n[Unit]\nRequiresMountsFor={ENGINES}\n")
+}
+
+/// Adds settings to the section `[Service]` of a unit whose file is among the resources.
+pub fn add_settings(resources: &mut [Resource], unit: &str, settings: &str) {
+    let key = format!("file:/etc/systemd/system/{unit}");
+    if let Some(Resource::File { content, .. }) = resources.iter_mut().find(|resource| resource.key() == key) {
+        *content += &format!("\n[Service]\n{settings}\n{}", after_its_disk());
+    }
+}
+
+/// Replaces the packages among the resources with those of an image, without their units.
+pub fn take_all(resources: Vec<Resource>, image: &Image, packages: &[Package]) -> Vec<Resource> {
+    let taken = |resource| match resource {
+        Resource::Package { name, .. } => take(&name, image, packages),
+        other => vec![other],
+    };
+    resources.into_iter().flat_map(taken).collect()
+}
+
+/// Gives a unit the `/usr` of `root`, a directory of an image, and leaves it the rest of the host. `is_packaged`: its program
+/// comes from the image, and must not load the host's libraries.
+pub fn bind_usr(resources: &mut Vec<Resource>, at: At<'_>, root: &Path, unit: &str, is_packaged: bool) {
+    // Not every host has those at the top as links into `/usr`.
+    let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", root.join("usr").display());
+    let authorities = credentials::ca_bundle(at).display();
+    let settings =
+        format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
+    add_settings(resources, unit, &settings);
+
+    // This drop-in keeps links from `/etc` into the host's `/usr` working. It takes effect at the next start.
+    let mut lines = vec![WRITTEN.to_owned(), "[Service]".to_owned()];
+    let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
+    lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
+    if is_packaged {
+        lines.extend([library_path(at.facts.architecture), "InaccessiblePaths=-/etc/ld.so.preload".to_owned()]);
+    }
+    let directory = format!("/etc/systemd/system/{unit}.d");
+    let file = files::plain_file(&format!("{directory}/quorate-host-files.conf"), lines.join("\n") + "\n", vec![]);
+    resources.extend([files::directory(&directory, "root", "root", 0o755), file]);
+}
+
+/// Prefixes of the settings that take effect at a unit's next start. A unit that runs is not restarted for its view of the
+/// host, except chrony, which cannot work without the resolver and has no clients to interrupt.
+fn deferred_settings(unit: &str) -> Vec<String> {
+    let binds = (unit != units::TIME).then_some("BindReadOnlyPaths=");
+    let environment = ["LD_LIBRARY_PATH", "PATH", "SSL_CERT_FILE"].map(|name| format!("Environment={name}="));
+    ["TemporaryFileSystem=", "InaccessiblePaths=", "BindLogSockets="]
+        .into_iter()
+        .chain(binds)
+        .map(str::to_owned)
+        .chain(environment)
+        .collect()
+}
+
+fn of_units(
+    package: &Package,
+    units: &BTreeMap<String, Option<String>>,
+    image: &Image,
+    links: &HostLinks,
+) -> Vec<Resource> {
+    let digest = image.digest.as_str();
+    let in_image = [wire::engines::settings(digest, image.architecture), links.settings(digest)].concat().join("\n");
+    let file = |path: String, content: String, unit: &str| {
+        deferred_file(
+            &path,
+            content,
+            vec![Touch { unit: unit.to_owned(), effect: UnitEffect::Restart }],
+            if package.in_hosts_root.is_some() { vec![] } else { deferred_settings(unit) },
+        )
+    };
+    let mut resources = Vec::new();
+    for (unit, text) in units {
+        let directory = format!("/etc/systemd/system/{unit}.d");
+        if let Some(text) = text {
+            resources.push(file(format!("/etc/systemd/system/{unit}"), text.clone(), unit));
+        }
+        resources.push(files::directory(&directory, "root", "root", 0o755));
+        let settings =
+            package.in_hosts_root.map(|settings| settings(digest) + &after_its_disk()).unwrap_or_else(|| {
+                let own = package.settings.iter().find(|(name, _)| name == unit).map_or("", |(_, settings)| settings);
+                format!("{in_image}\nBindPaths=-/tmp\n{own}")
+            });
+        // Its programs are not where the host would look for them.
+        let looked_for = text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
+        let unit_settings = if looked_for { "[Unit]\nConditionFileIsExecutable=\n\n" } else { "" };
+        let content = format!("{WRITTEN}\n{unit_settings}[Service]\n{settings}");
+        resources.push(file(format!("{directory}/{SETTINGS}"), content, unit));
+    }
+    resources
+}

@@ -1,0 +1,39 @@
+//! The NFS export that hosts and containers mount.
+
+use model::{Cluster, NfsVersion};
+use wire::storage::nfs::Export;
+
+/// The export that the hosts mount: of the cluster's own server, or an external one.
+pub fn of(cluster: &Cluster) -> Option<Export> {
+    match cluster.nfs_server() {
+        Some(server) => Some(of_ganesha(cluster.host(&server.host)?.address.to_string())),
+        None => external(cluster),
+    }
+}
+
+/// An export that Quorate serves. NFS 4.1 clients report when they have reclaimed their locks, which ends the grace period
+/// after a restart or failover.
+fn of_ganesha(server: String) -> Export {
+    Export { server, path: "/".to_owned(), version: NfsVersion::V41.word().to_owned(), options: vec![] }
+}
+
+pub fn external(cluster: &Cluster) -> Option<Export> {
+    let (server, model::Export { path, version, options, .. }) = cluster.export()?;
+    Some(Export {
+        server: server.to_owned(),
+        path: path.clone(),
+        version: version.word().to_owned(),
+        options: options.clone(),
+    })
+}
+
+pub fn for_containers(cluster: &Cluster) -> Option<Export> {
+    let own = cluster.service_vips().find(|(service, _)| service.is_export());
+    let own = own.map(|(_, vip)| of_ganesha(vip.to_string()));
+    own.or_else(|| of(cluster))
+}
+
+/// What a platform mounts it with.
+pub fn options(export: &Export) -> Vec<String> {
+    [format!("vers={}", export.version), "noatime".to_owned()].iter().chain(&export.options).cloned().collect()
+}

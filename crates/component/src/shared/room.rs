@@ -1,0 +1,49 @@
+//! What an engine has left on a host: room on its disk, connections for clients. Both are seen while there still is some.
+
+use wire::disk::{INODE_ROOM, INODES_TIGHT, ROOM, TIGHT, TIGHT_PERCENT};
+use wire::{Probe, ProbeKind};
+
+use crate::{AlertRule, Messages};
+
+pub const MESSAGES: Messages =
+    Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") };
+
+/// Whether there is room where a component keeps its data.
+pub fn disk(component: &str, directory: &str) -> Probe {
+    let kind = ProbeKind::Disk { directory: directory.into() };
+    Probe { component: component.to_owned(), name: "disk".to_owned(), kind }
+}
+
+/// How many of a database's connections are taken.
+pub fn connections(component: &str) -> Probe {
+    Probe { component: component.to_owned(), name: "connections".to_owned(), kind: ProbeKind::Connections }
+}
+
+/// Wakes somebody before a component's disk is full, and when it is.
+pub fn disk_watches(component: &str) -> Vec<AlertRule> {
+    let [free, size, free_inodes, inodes] = ["free_bytes", "size_bytes", "free_inodes", "inodes"]
+        .map(|metric| format!("quorate_disk_{metric}{{component=\"{component}\"}}"));
+    let tight = format!(
+        "({free} < {TIGHT} and {free} * 100 < {size} * {TIGHT_PERCENT}) or \
+         ({free_inodes} < {INODES_TIGHT} and {free_inodes} * 100 < {inodes} * {TIGHT_PERCENT})"
+    );
+    let full = format!("{free} < {ROOM} or {free_inodes} < {INODE_ROOM}");
+    vec![
+        AlertRule { name: "disk-filling", expression: tight, hold_s: 300, critical: false },
+        AlertRule { name: "disk-full", expression: full, hold_s: 5, critical: true },
+    ]
+}
+
+/// Wakes somebody before clients are refused for want of a connection, and when they are.
+pub fn connection_watches() -> Vec<AlertRule> {
+    let (taken, limit) = ("quorate_database_connections", "quorate_database_connections_limit");
+    vec![
+        AlertRule {
+            name: "connections-nearly",
+            expression: format!("{taken} * 100 >= {limit} * 90"),
+            hold_s: 60,
+            critical: false,
+        },
+        AlertRule { name: "connections-used-up", expression: format!("{taken} >= {limit}"), hold_s: 5, critical: true },
+    ]
+}

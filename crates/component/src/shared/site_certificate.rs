@@ -1,0 +1,43 @@
+//! The files and the expiry warnings of a certificate that the operator supplies.
+
+use model::SiteCertificate;
+use wire::service::{Escape, Piece};
+use wire::{Note, ProbeReport, Resource, Touch};
+
+use super::secret_resource;
+use crate::{AlertRule, Metric};
+
+/// The reading of an expiry probe.
+pub const SECONDS_LEFT: &str = "secondsLeft";
+/// Enough time to order another certificate.
+const WARNING_S: u64 = 14 * 86_400;
+
+/// The chain and the key in `private`, which only root and `group` can read, and the chain alone in `public`, from which
+/// the agent reads the expiry. One file holds both, so that a server never starts with the key of another certificate.
+pub fn files(
+    site: SiteCertificate<'_>,
+    (private, public): (&str, &str),
+    group: Option<&str>,
+    touches: Vec<Touch>,
+) -> [Resource; 2] {
+    let file = |path: &str, group: &str, mode, names: &[String], touches| {
+        let pieces = names.iter().map(|name| Piece::Secret(name.clone(), Escape::None)).collect();
+        secret_resource(path, group, mode, &names.join(", "), pieces, touches)
+    };
+    let (secrets, mode) = (site.secrets(), if group.is_some() { 0o640 } else { 0o600 });
+    [
+        file(private, group.unwrap_or("root"), mode, &secrets, touches),
+        file(public, "root", 0o644, &secrets[..1], vec![]),
+    ]
+}
+
+pub fn alert(seconds_left: &Metric) -> AlertRule {
+    let expression = format!("{} < {WARNING_S}", seconds_left.name);
+    AlertRule { name: "certificate", expression, hold_s: 60, critical: false }
+}
+
+/// Adds the date to `remark` if the certificate expires soon. It is only a remark, because no run could renew it.
+pub fn expiring(report: &ProbeReport, remark: Note) -> Option<Note> {
+    let left_s: u64 = report.readings.get(SECONDS_LEFT)?.parse().ok()?;
+    (left_s < WARNING_S).then_some(remark.with("until", report.readings.get("until")?))
+}

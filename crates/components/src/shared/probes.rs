@@ -1,7 +1,0 @@
-//! The constructor of probes.
-
-use wire::{Probe, ProbeKind};
-
-pub(crate) fn probe(component: &str, name: &str, kind: ProbeKind) -> Probe {
-    Probe { component: component.to_owned(), name: name.to_owned(), kind }
-}

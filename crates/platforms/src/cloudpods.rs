@@ -1,0 +1,119 @@
+//! Cloudpods by ocboot (CP-2 to CP-5, CP-12, CP-15): one file that names the first master, the others, and the workers.
+
+use minijinja::context;
+use model::{EndpointKind, Host, Owner, Platform, Role};
+use secret::Secret;
+use wire::Note;
+
+use super::installer::first;
+use super::site::{Handover, Site, text, unquoted};
+use super::{cloudpods_chart, ranges, replicas};
+use crate::shared::database::accounts::INSTALLER as ACCOUNT;
+use crate::shared::render;
+
+const FILE: &str = "config.yml";
+/// Before it each master was installed by hand.
+const OLDEST: (u32, u32) = (3, 4);
+/// From it on ocboot is started by a script.
+pub(super) const SCRIPT: (u32, u32) = (3, 11);
+
+/// Whether ocboot installs k3s, and not Kubernetes 1.15: unasked, it does so after 3.11.7.
+pub(super) fn on_k3s(platform: Platform) -> bool {
+    release(platform).is_none_or(|release| release > (SCRIPT, 7))
+}
+
+/// Without a patch number, the newest release of the minor version.
+fn release(platform: Platform) -> Option<((u32, u32), u32)> {
+    Some((platform.version?, platform.patch.unwrap_or(u32::MAX)))
+}
+
+/// The newest Debian that ocboot accepts, for the known releases.
+pub(super) fn newest_debian(platform: Platform) -> Option<u32> {
+    match release(platform)? {
+        (version, _) if version < SCRIPT => Some(11),
+        (SCRIPT, ..12) => Some(12),
+        (version, _) => (version <= (4, 0)).then_some(13),
+    }
+}
+
+/// Whether ocboot switches Debian and Ubuntu hosts to cgroup v1, which takes a reboot.
+pub(super) fn needs_cgroup_v1(platform: Platform) -> bool {
+    matches!(release(platform), Some(((3, 10), 14..) | (SCRIPT, 1..12)))
+}
+
+pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let Some(((major, minor), patch)) = platform.version.filter(|version| *version >= OLDEST).zip(platform.patch)
+    else {
+        return Err(Note::new("handover-cloudpods-version"));
+    };
+    let version = format!("v{major}.{minor}.{patch}");
+    if cluster.kubernetes.is_some() {
+        return cloudpods_chart::prepare(site, &version);
+    }
+    let endpoint = cluster.endpoint(model::CONTROL).map_or_else(|| site.endpoint(model::PLATFORM), Ok)?;
+    if endpoint.ports_by == Owner::Quorate {
+        return Err(Note::new("handover-cloudpods-endpoint").with("endpoint", &endpoint.name));
+    }
+    // Where the address is not its own, something else leads to the masters, and it starts no keepalived.
+    let moves = match &endpoint.kind {
+        EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform && vip.address.is_ipv6() => {
+            return Err(Note::new("handover-cloudpods-ipv6").with("vip", vip.address));
+        }
+        EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform && vip.vrid == 0 => {
+            return Err(Note::new("handover-cloudpods-vrid").with("vip", vip.address));
+        }
+        EndpointKind::Vip(_) => endpoint.address_by == Owner::Platform,
+        _ => false,
+    };
+    let database = site.login(ACCOUNT)?;
+    let computes = |host: &Host| host.roles.contains(&Role::Compute);
+    let node = |host: &Host| {
+        let interface = site.at(host).and_then(|at| Some(at.interface()?.to_owned())).filter(|name| name != "br0");
+        let networks = interface.filter(|_| computes(host)).map(|name| text(format!("{name}/br0/{}", host.address)));
+        let database = cluster.database_members().iter().any(|member| member.name == host.name);
+        context! { address => text(host.address), user => text(&host.ssh.user), port => host.ssh.port, networks, database }
+    };
+    let (primary, masters) = (first(cluster)?, cluster.with_role(Role::Control).split_off(1));
+    if masters.len() == 1 {
+        return Err(Note::new("handover-cloudpods-two"));
+    }
+    if masters.iter().any(|host| computes(host)) && !masters.iter().all(|host| computes(host)) {
+        return Err(Note::new("handover-cloudpods-masters").with("first", &primary.name));
+    }
+    let workers = cluster.with_role(Role::Compute).into_iter().filter(|host| !host.roles.contains(&Role::Control));
+    let workers: Vec<_> = workers.collect();
+    let content = render(
+        include_str!("ocboot.yml.j2"),
+        context! {
+            cluster => cluster.name.as_str(), version => text(&version),
+            endpoint => text(site.address(endpoint)), moves => moves.to_string(), minio => (!masters.is_empty()).to_string(),
+            primary => node(primary), primary_computes => computes(primary).to_string(),
+            masters => masters.iter().map(|host| node(host)).collect::<Vec<_>>(),
+            masters_compute => masters.iter().any(|host| computes(host)).to_string(),
+            workers => workers.iter().map(|host| node(host)).collect::<Vec<_>>(),
+            db_host => text(&database.host), db_port => text(database.port), db_user => text(database.user),
+            ranges => ranges::instead_of(ranges::OCBOOT, cluster),
+            db_password => text(database.password.expose()),
+        },
+    );
+    let k3s = on_k3s(platform);
+    let install = format!("./ocboot.{} install {FILE}", if (major, minor) >= SCRIPT { "sh" } else { "py" });
+    let mut steps: Vec<_> = unquoted(&database).into_iter().collect();
+    // CP-8. No host can see it.
+    steps.push(Note::new("handover-cloudpods-virtual"));
+    // ocboot has two lines of tags, and in 3.11 only the `master-` line installs k3s.
+    let download = Note::new("handover-cloudpods").with("line", if k3s { "master" } else { "plain" });
+    steps.push(download.with("version", version).with("host", &primary.name).with("lines", install));
+    if k3s && !moves && site.address(endpoint) != primary.address.to_string() {
+        steps.push(Note::new("handover-cloudpods-name").with("address", site.address(endpoint)));
+    }
+    steps.extend(k3s.then(|| Note::new("handover-cloudpods-token")));
+    steps.extend(cluster.time.is_some().then(|| Note::new("handover-cloudpods-time")));
+    if cluster.hosts.iter().any(computes) {
+        steps.push(Note::new("handover-cloudpods-bridge"));
+    }
+    steps.push(Note::new("handover-cloudpods-after").with("address", site.address(endpoint)));
+    steps.extend(((major, minor) >= SCRIPT).then(|| replicas::of_cloudpods("default", masters.len() + 1)));
+    Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
+}

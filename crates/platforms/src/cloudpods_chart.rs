@@ -1,0 +1,75 @@
+//! Cloudpods by its Helm chart, on Quorate's Kubernetes: the edition that manages other clouds, and runs no virtual machines.
+
+use minijinja::context;
+use model::{Cluster, EndpointKind};
+use secret::Secret;
+use wire::Note;
+
+use super::installer::first;
+use super::replicas;
+use super::site::{Handover, Site, text, unquoted};
+use crate::shared::database::accounts::INSTALLER as ACCOUNT;
+use crate::shared::render;
+
+const FILE: &str = "cloudpods-values.yaml";
+const CHART: &str = "charts/cloudpods";
+pub(super) const NAMESPACE: &str = "onecloud";
+/// Of the console's pods. The chart begins all names with that of its release.
+pub(super) const WEB: &str = "default-cloudpods-web";
+
+pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let (endpoint, database) = (site.endpoint(model::CONTROL)?, site.login(ACCOUNT)?);
+    let address = site.address(endpoint);
+    // kube-proxy on the master that has the address leads its port 443 to the console, which so needs no ingress controller.
+    let direct = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. });
+    let content = render(
+        include_str!("cloudpods-values.yaml.j2"),
+        context! {
+            cluster => cluster.name.as_str(), version => text(version), endpoint => text(&address),
+            ingress => (!direct).to_string(),
+            host => text(&database.host), port => database.port, user => text(database.user),
+            password => text(database.password.expose()),
+        },
+    );
+    let install = format!(
+        "helm install default {CHART} -n {NAMESPACE} --create-namespace \\\n  -f {CHART}/values-prod.yaml -f {FILE}"
+    );
+    let kubectl = format!("kubectl -n {NAMESPACE}");
+    let expose = format!(
+        "until {kubectl} get service {WEB}; do sleep 10; done\n\
+        {kubectl} expose service {WEB} --name console --labels app=console --port 443 --external-ip {address}"
+    );
+    let climc = [
+        "user-create --enabled --password PASSWORD admin",
+        "user-update --allow-web-console admin",
+        "project-add-user system admin admin",
+    ];
+    let admin =
+        climc.map(|words| format!("{kubectl} exec deployment/default-cloudpods-climc -- climc {words}")).join("\n");
+    let steps = [
+        Note::new("handover-chart-ready").with("host", &first(cluster)?.name).with("version", version),
+        its_etcd(cluster),
+        Note::new("handover-chart-install").with("lines", install),
+        if direct {
+            Note::new("handover-chart-expose").with("lines", expose)
+        } else {
+            Note::new("handover-chart-ingress")
+        }
+        .with("address", &address),
+        Note::new("handover-chart-admin").with("lines", admin),
+        replicas::of_cloudpods("default-cloudpods", cluster.workers().len()),
+    ];
+    let steps = unquoted(&database).into_iter().chain(steps).collect();
+    Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
+}
+
+/// Its operator counts the nodes by a label that Kubernetes no longer gives, and its members do not tolerate the masters' taint.
+fn its_etcd(cluster: &Cluster) -> Note {
+    let workers: Vec<_> = cluster.workers().into_iter().map(|host| host.name.as_str()).collect();
+    let label = |three: &[&str]| format!("kubectl label node {} node-role.kubernetes.io/master=", three.join(" "));
+    match workers.get(..3) {
+        Some(three) => Note::new("handover-chart-etcd").with("lines", label(three)),
+        None => Note::new("handover-chart-one-etcd"),
+    }
+}

@@ -1,0 +1,264 @@
+//! What else an installer stops at, by its public checks: the size of a host, its system, its name. Quorate can repair none of
+//! it, so `check --hosts` names it while other hosts can still be chosen.
+
+use std::net::IpAddr;
+
+use model::{Cluster, DatabaseMode, Platform, PlatformKind, Role};
+use wire::query::{self, Output, Query};
+use wire::{FactQuery, Note};
+
+use super::cloudpods::{needs_cgroup_v1, newest_debian};
+use super::installer::{is_node, platform};
+use crate::component::At;
+
+/// The size of a manager's root filesystem that grctl wants.
+const GRCTL_ROOT_GIB: u64 = 30;
+const CGROUP_V1: &str = "systemd.unified_cgroup_hierarchy=0";
+
+fn processors() -> Query<Option<String>> {
+    query::file("/sys/devices/system/cpu/online")
+}
+
+fn overcommit() -> Query<Option<String>> {
+    query::file("/proc/sys/vm/overcommit_memory")
+}
+
+fn command_line() -> Query<Option<String>> {
+    query::file("/proc/cmdline")
+}
+
+fn root_size() -> Query<Output> {
+    query::printed(["df", "--output=size", "--block-size=1G", "/"].map(str::to_owned).into(), None)
+}
+
+/// With which Cloudpods opens the disks of virtual machines.
+fn nbd() -> Query<Option<Note>> {
+    query::kernel((0, 0), vec!["nbd".to_owned()])
+}
+
+pub(super) fn queries(platform: Platform) -> Vec<FactQuery> {
+    match platform.kind {
+        PlatformKind::Cloudpods => vec![processors().into(), nbd().into(), command_line().into()],
+        _ if platform.by_grctl() => vec![processors().into(), overcommit().into(), root_size().into()],
+        _ => vec![],
+    }
+}
+
+/// Of the kernel's list, such as `0-3,8`.
+fn counted(list: &str) -> Option<u32> {
+    let of_range = |range: &str| {
+        let (first, last) = range.split_once('-').unwrap_or((range, range));
+        last.parse::<u32>().ok()?.checked_add(1)?.checked_sub(first.parse().ok()?)
+    };
+    list.trim().split(',').map(of_range).sum()
+}
+
+fn text<'a>(at: At<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
+    at.fact(query)?.as_ref()?.split_whitespace().last()
+}
+
+/// Where a host has fewer processors or less memory than that.
+fn small(at: At<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
+    let (processors, mib) = (text(at, &processors()).and_then(counted).unwrap_or(wanted), at.facts.memory_mib);
+    let note = || Note::new(code).with("processors", processors).with("mib", mib).with("wanted", wanted_mib);
+    (processors < wanted || mib < wanted_mib).then(note)
+}
+
+/// The version of a host's Debian, if it has one.
+fn debian(at: At<'_>) -> Option<u32> {
+    at.facts.os_version.parse().ok().filter(|_| at.facts.os == "debian")
+}
+
+pub(super) fn objections(at: At<'_>) -> Vec<Note> {
+    let Some(platform) = platform(at.cluster).filter(|_| is_node(at.cluster, at.host)) else { return vec![] };
+    let control = at.host.roles.contains(&Role::Control);
+    let found = match platform.kind {
+        PlatformKind::Cloudpods if at.cluster.kubernetes.is_some() => vec![],
+        PlatformKind::Cloudpods => of_ocboot(at, platform).into(),
+        _ if platform.by_grctl() => of_grctl(at, control).into(),
+        PlatformKind::Dce => vec![small(at, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
+        // What a kernel leaves of 8 GB.
+        PlatformKind::Rancher if control && !platform.is_rancher_2() => {
+            vec![small(at, "platform-rancher-small", 1, 7400)]
+        }
+        PlatformKind::Rainbond | PlatformKind::Rancher | PlatformKind::Kubernetes => vec![],
+    };
+    found.into_iter().flatten().collect()
+}
+
+fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 6] {
+    let name = at.facts.hostname.to_lowercase();
+    let unnamed = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
+    let rename = format!("hostnamectl set-hostname {}", at.host.name);
+    let unknown = debian(at).zip(newest_debian(platform)).filter(|(debian, newest)| debian > newest);
+    [
+        // It rounds so many MiB up to 6 GiB.
+        small(at, "platform-cloudpods-small", 4, 5581),
+        unnamed.then(|| Note::new("platform-cloudpods-localhost").with("lines", rename)),
+        unknown.map(|(debian, newest)| {
+            Note::new("platform-cloudpods-debian").with("debian", debian).with("newest", newest)
+        }),
+        at.fact(&nbd())
+            .is_some_and(Option::is_some)
+            .then(|| Note::new("platform-cloudpods-nbd").with("release", &at.facts.kernel)),
+        reboot_by_ocboot(at, platform),
+        // CP-10.
+        ["enforcing", "permissive"].contains(&at.facts.selinux.as_str()).then(|| {
+            let lines = "sed -i 's/^SELINUX=.*/SELINUX=disabled/' /etc/selinux/config";
+            Note::new("platform-cloudpods-selinux").with("mode", &at.facts.selinux).with("lines", lines)
+        }),
+    ]
+}
+
+/// ocboot would edit GRUB and then stop or reboot the hosts, without regard for the quorums of the database and etcd.
+fn reboot_by_ocboot(at: At<'_>, platform: Platform) -> Option<Note> {
+    let booted_with = at.fact(&command_line())?.as_ref()?;
+    let affected = needs_cgroup_v1(platform) && ["debian", "ubuntu"].contains(&at.facts.os.as_str());
+    (affected && !booted_with.contains(CGROUP_V1)).then(|| {
+        let lines = format!(
+            "echo 'GRUB_CMDLINE_LINUX=\"$GRUB_CMDLINE_LINUX {CGROUP_V1}\"' >> /etc/default/grub && update-grub"
+        );
+        Note::new("platform-cloudpods-reboot").with("host", &at.host.name).with("lines", lines)
+    })
+}
+
+fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
+    let first = at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name);
+    let known = ["debian", "ubuntu", "centos", "rhel"].contains(&at.facts.os.as_str());
+    let root = at.fact(&root_size()).and_then(|printed| printed.as_ref().ok()?.split_whitespace().last());
+    let root = root.and_then(|gib| gib.parse::<u64>().ok()).filter(|gib| *gib < GRCTL_ROOT_GIB);
+    let dockers = matches!(at.host.address, IpAddr::V4(address) if address.octets()[..2] == [172, 30]);
+    let works = control || at.host.roles.contains(&Role::Compute);
+    let system = format!("{} {}", at.facts.os, at.facts.os_version);
+    [
+        small(at, "platform-grctl-small", 2, 3500).filter(|_| works),
+        // It installs Ansible by Python 2's pip, which Debian had until version 10.
+        (!known || (first && debian(at) > Some(10))).then(|| Note::new("platform-grctl-system").with("system", system)),
+        root.filter(|_| first)
+            .map(|gib| Note::new("platform-grctl-disk").with("gib", gib).with("wanted", GRCTL_ROOT_GIB)),
+        (first && dockers).then(|| Note::new("platform-grctl-address")),
+        (text(at, &overcommit()) == Some("2"))
+            .then(|| Note::new("platform-grctl-overcommit").with("lines", "sysctl vm.overcommit_memory=0")),
+    ]
+}
+
+/// What else an installer stops at in the file as a whole.
+pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
+    let servers = u32::try_from(cluster.with_role(Role::Control).len()).ok()?;
+    match (platform(cluster)?.kind, cluster.database.as_ref().map(|database| &database.mode)) {
+        (PlatformKind::Dce, _) => (servers % 2 == 0).then(|| Note::new("platform-dce-even").with("masters", servers)),
+        (PlatformKind::Cloudpods, Some(DatabaseMode::External { user, .. })) => {
+            Some(Note::new("platform-cloudpods-grants").with("user", user))
+        }
+        (PlatformKind::Rancher, Some(mode)) if platform(cluster)?.uses_database() => {
+            let allowed = match mode {
+                DatabaseMode::Galera(galera) => galera.max_connections,
+                DatabaseMode::Replication(replication) => replication.max_connections,
+                DatabaseMode::Single | DatabaseMode::External { .. } => return None,
+            };
+            let wanted = (50 * servers).max(151);
+            (allowed < wanted)
+                .then(|| Note::new("platform-rancher-connections").with("allowed", allowed).with("wanted", wanted))
+        }
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::{Fact, Facts};
+
+    use super::*;
+    use crate::versions::unsupported_kubernetes;
+
+    const CLOUDPODS: &str = include_str!("../../../examples/cloudpods-3.yaml");
+    const CHART: &str = include_str!("../../../examples/cloudpods-kubernetes.yaml");
+    const GRCTL: &str = include_str!("../../../examples/rainbond-5.1-shared.yaml");
+    const DCE: &str = include_str!("../../../examples/dce-5.yaml");
+    const RANCHER: &str = include_str!("../../../examples/rancher-1.6.yaml");
+    const RANCHER_2: &str = include_str!("../../../examples/rancher-2.yaml");
+    const RAINBOND_6: &str = include_str!("../../../examples/rainbond-6.yaml");
+
+    /// Of the first control host, which is sound but for this.
+    fn said(file: &str, wrong: impl Fn(&mut Facts)) -> String {
+        let cluster = model::parse(file).unwrap();
+        let (os, os_version, hostname) = ("debian".to_owned(), "10".to_owned(), "node1".to_owned());
+        let mut facts = Facts { os, os_version, hostname, memory_mib: 8000, ..Facts::default() };
+        answer(&mut facts, processors(), "0-1,4,6\n");
+        answer(&mut facts, root_size(), "1G-blocks\n 30\n");
+        wrong(&mut facts);
+        let notes = objections(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
+        notes
+            .into_iter()
+            .chain(of_file(&cluster))
+            .chain(unsupported_kubernetes(&cluster))
+            .map(|note| note.to_string())
+            .collect::<Vec<_>>()
+            .join("; ")
+    }
+
+    fn answer(facts: &mut Facts, query: impl Into<FactQuery>, text: &str) {
+        let (query, text) = (query.into(), text.to_owned());
+        let fact = match query {
+            FactQuery::File(_) => Fact::File(Some(text)),
+            FactQuery::Printed { .. } => Fact::Printed(Ok(text)),
+            _ => Fact::Obstacle(Some(Note::new(&text))),
+        };
+        facts.answers.insert(query.key(), fact);
+    }
+
+    #[test]
+    fn what_each_installer_stops_at_is_named() {
+        type Case<'a> = (&'a str, fn(&mut Facts), &'a str);
+        let (old, dockers) = (CLOUDPODS.replace("3.11.9", "3.10.15"), GRCTL.replace("10.88.0.", "172.30.0."));
+        let two = DCE.replace("13, roles: [control, ", "13, roles: [etcd, ");
+        let few = RANCHER.replace("galera: {}", "galera: { maxConnections: 150 }");
+        let newer = CHART.replace("1.24.17", "1.25.0");
+        let (later, four) = (CLOUDPODS.replace("3.11.9", "3.11.12"), CLOUDPODS.replace("3.11.9", "4.0.3"));
+        let (rancher_12, on_23) = (RANCHER_2.replace("2.15.0", "2.12.3"), RAINBOND_6.replace("1.34.3", "1.23.17"));
+        let cases: [Case<'_>; 35] = [
+            (RANCHER_2, |f| f.memory_mib = 4096, ""),
+            (&rancher_12, |_| (), "platform-rancher2-kubernetes newest=1.33 version=v1.34.3"),
+            (RAINBOND_6, |_| (), ""),
+            (&on_23, |_| (), "platform-rainbond6-kubernetes version=v1.23.17"),
+            (CLOUDPODS, |f| answer(f, command_line(), "ro quiet\n"), "platform-cloudpods-reboot host=node1"),
+            (CLOUDPODS, |f| answer(f, command_line(), "ro systemd.unified_cgroup_hierarchy=0\n"), ""),
+            (&later, |f| answer(f, command_line(), "ro quiet\n"), ""),
+            (&four, |f| answer(f, command_line(), "ro quiet\n"), ""),
+            (&later, |f| f.os_version = "13".into(), ""),
+            (&four, |f| f.os_version = "13".into(), ""),
+            (&four, |f| f.os_version = "14".into(), "platform-cloudpods-debian debian=14 newest=13"),
+            (CHART, |f| f.memory_mib = 3900, ""),
+            (&newer, |_| (), "platform-cloudpods-kubernetes version=v1.25.0"),
+            (CLOUDPODS, |f| (f.memory_mib, f.os_version) = (5581, "12".into()), ""),
+            (CLOUDPODS, |f| answer(f, processors(), "0-2\n"), "platform-cloudpods-small mib=8000 processors=3"),
+            (CLOUDPODS, |f| f.memory_mib = 3900, "platform-cloudpods-small mib=3900 processors=4"),
+            (CLOUDPODS, |f| f.hostname = "LocalHost.localdomain".into(), "set-hostname node1"),
+            (CLOUDPODS, |f| f.hostname = "1a".into(), "set-hostname node1"),
+            (CLOUDPODS, |f| f.os_version = "13".into(), "platform-cloudpods-debian debian=13 newest=12"),
+            (&old, |f| f.os_version = "12".into(), "platform-cloudpods-debian debian=12 newest=11"),
+            (CLOUDPODS, |f| answer(f, nbd(), "a"), "-nbd"),
+            (CLOUDPODS, |f| f.selinux = "permissive".into(), "platform-cloudpods-selinux"),
+            (GRCTL, |_| (), ""),
+            (GRCTL, |f| f.memory_mib = 3499, "platform-grctl-small"),
+            (GRCTL, |f| f.os_version = "12".into(), "platform-grctl-system system=debian 12"),
+            (GRCTL, |f| f.os = "openEuler".into(), "platform-grctl-system"),
+            (GRCTL, |f| answer(f, root_size(), "1G-blocks\n 20\n"), "platform-grctl-disk gib=20"),
+            (GRCTL, |f| answer(f, overcommit(), "2\n"), "platform-grctl-overcommit"),
+            (&dockers, |_| (), "platform-grctl-address"),
+            (DCE, |f| f.memory_mib = 1500, ""),
+            (DCE, |f| f.memory_mib = 1499, "platform-dce-small"),
+            (&two, |_| (), "platform-dce-even masters=2"),
+            (RANCHER, |_| (), ""),
+            (RANCHER, |f| f.memory_mib = 4096, "platform-rancher-small"),
+            (&few, |_| (), "platform-rancher-connections allowed=150 wanted=151"),
+        ];
+        for (file, wrong, expected) in cases {
+            let said = said(file, wrong);
+            assert!(
+                said.contains(expected) && said.is_empty() == expected.is_empty() && !said.contains("; "),
+                "{expected}: {said}"
+            );
+        }
+    }
+}

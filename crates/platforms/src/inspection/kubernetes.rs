@@ -1,0 +1,173 @@
+//! Kubernetes' nodes, asked for with kubectl on every control host that has one (CP-14).
+
+use model::{Capability, Cluster, Host, PlatformKind};
+use serde::Deserialize;
+use wire::query::{Output, Query};
+use wire::{FactQuery, Note};
+
+use super::check::{Check, exists, failed, has, is_manager, plain, reached, run};
+use crate::cloudpods_chart::{NAMESPACE, WEB};
+use crate::component::ClusterFacts;
+use crate::installer::{CONSOLE, is_node, on_our_kubernetes, platform};
+use crate::rancher2;
+
+/// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
+pub(crate) const ACCESS: [&str; 4] = [
+    wire::kubernetes::ADMIN_CONFIG,
+    "/etc/rancher/k3s/k3s.yaml",
+    "/opt/rainbond/etc/kubernetes/kubecfg/admin.kubeconfig",
+    "/etc/kubernetes/ssl/kubecfg-kube-node.yaml",
+];
+pub(crate) const KUBECTL: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
+/// Asked for by its path, kubectl writes no cache on the host.
+const NODES: &str = "/api/v1/nodes?limit=500";
+const SILENT: &str = "platform-api-silent";
+
+#[derive(Deserialize)]
+struct Nodes {
+    metadata: Metadata,
+    items: Vec<Node>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Metadata {
+    name: String,
+    /// Not empty where the list goes on.
+    r#continue: String,
+}
+
+#[derive(Deserialize)]
+struct Node {
+    metadata: Metadata,
+    #[serde(default)]
+    status: Status,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Status {
+    addresses: Vec<Address>,
+    conditions: Vec<Condition>,
+}
+
+#[derive(Deserialize)]
+struct Address {
+    address: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Condition {
+    r#type: String,
+    status: String,
+    message: String,
+}
+
+impl Node {
+    fn is(&self, host: &Host) -> bool {
+        let address = host.address.to_string();
+        [host.name.as_str(), &address].contains(&self.metadata.name.as_str())
+            || self.status.addresses.iter().any(|own| own.address == address)
+    }
+
+    fn unready(&self) -> Option<Note> {
+        let ready = self.status.conditions.iter().find(|condition| condition.r#type == "Ready");
+        let said = ready.map_or_else(|| "-".to_owned(), |ready| plain(&ready.message));
+        ready.is_none_or(|ready| ready.status != "True").then(|| Note::new("platform-node-unready").with("said", said))
+    }
+}
+
+/// Where a host has noted that the platform's console listens.
+fn console() -> String {
+    format!("{}/{CONSOLE}", wire::SEEN_DIR)
+}
+
+/// Reads the Service of a console that kube-proxy serves, so that no host has a listener on its port.
+fn web(cluster: &Cluster) -> Option<Query<Output>> {
+    let (namespace, name) = match platform(cluster)?.kind {
+        PlatformKind::Cloudpods => (NAMESPACE, WEB),
+        PlatformKind::Rancher => (rancher2::NAMESPACE, rancher2::RELEASE),
+        PlatformKind::Rainbond | PlatformKind::Dce | PlatformKind::Kubernetes => return None,
+    };
+    let path = format!("/api/v1/namespaces/{namespace}/services/{name}");
+    Some(run(&[KUBECTL[0], "--kubeconfig", ACCESS[0], "get", "--raw", &path]))
+}
+
+pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+    // Quorate's own Kubernetes has its probes.
+    if on_our_kubernetes(cluster) {
+        let web = web(cluster).map(|web| is_manager(host).then(|| web.into()));
+        return web.unwrap_or_else(|| Some(exists(&console()))).into_iter().collect();
+    }
+    let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
+    ACCESS.iter().chain(&KUBECTL).filter(|_| brings && is_manager(host)).map(|path| exists(path)).collect()
+}
+
+pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
+    let web = web(view.cluster);
+    let has_service = |host: &Host| web.as_ref().and_then(|web| view.fact(&host.name, web)).is_some_and(Result::is_ok);
+    let has_console = |host: &Host| has(view, host, &console()) || has_service(host);
+    reached(view).any(|host| has_console(host) || ACCESS.iter().any(|path| has(view, host, path)))
+}
+
+/// Asks the API with what a host has for it.
+pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<Query<Output>> {
+    let first = |paths: &[&'static str]| match view.cluster.kubernetes {
+        Some(_) => is_manager(host).then_some(paths[0]),
+        None => paths.iter().copied().find(|path| has(view, host, path)),
+    };
+    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&ACCESS)?, "get", "--raw", what]))
+}
+
+fn query(view: ClusterFacts<'_>, host: &Host) -> Option<Query<Output>> {
+    get(view, host, NODES).filter(|_| view.cluster.kubernetes.is_none())
+}
+
+pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
+    query(view, host).map(Into::into).into_iter().collect()
+}
+
+/// What each host that was asked was told.
+fn lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nodes, Note>)> {
+    reached(view).filter_map(move |host| {
+        let list = match view.fact(&host.name, &query(view, host)?)? {
+            Ok(text) => serde_json::from_str(text).map_err(|_| failed("kubectl", &plain(text))),
+            Err(said) if said.is_empty() => Err(Note::new(SILENT)),
+            Err(said) => Err(failed("kubectl", said)),
+        };
+        Some((host, list))
+    })
+}
+
+pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
+    let unasked = || {
+        (is_installed(view) && !on_our_kubernetes(view.cluster)).then(|| Check {
+            check: "api",
+            healthy: 0,
+            total: 0,
+            notes: vec![],
+            outage: None,
+            remark: None,
+            impairment: None,
+        })
+    };
+    let Some(check) = Check::of("api", lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?)))) else {
+        return unasked();
+    };
+    // A refusal may be due to the host's own kubeconfig, and a closed port is seen without kubectl.
+    let silent = check.healthy == 0 && check.notes.iter().all(|(_, note)| note.code == SILENT);
+    Some(Check { outage: silent.then(|| (Capability::Control, Note::new("platform-api-down"))), ..check })
+}
+
+pub(super) fn nodes(view: ClusterFacts<'_>) -> Option<Check> {
+    let nodes = lists(view).find_map(|(_, list)| list.ok())?;
+    let wrong = |host: &Host| {
+        let note = match nodes.items.iter().find(|node| node.is(host)) {
+            Some(node) => node.unready(),
+            None => nodes.metadata.r#continue.is_empty().then(|| Note::new("platform-node-missing")),
+        };
+        Some((host.name.clone(), note?))
+    };
+    Check::of("nodes", view.cluster.hosts.iter().filter(|host| is_node(view.cluster, host)).map(wrong))
+}

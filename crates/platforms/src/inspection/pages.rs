@@ -1,0 +1,107 @@
+//! The pages by which a platform says that it works, at the addresses that its users know (CP-16, DCE-11, DCE-14).
+
+use model::{Capability, Cluster, Host, HostName, PlatformKind, Role};
+use wire::{FactQuery, Note, query};
+
+use super::check::{Check, endpoints, host_of, in_url, is, witness};
+use super::grctl;
+use crate::component::ClusterFacts;
+use crate::dce;
+use crate::installer::{CONSOLE, RANCHER, platform};
+use crate::shared::addresses;
+
+/// A page, and the host that serves it if it is one host's.
+struct Page {
+    url: String,
+    of: Option<HostName>,
+    says: &'static str,
+}
+
+fn of_platform(cluster: &Cluster) -> Vec<Page> {
+    let (managers, gateways) = endpoints(cluster);
+    let at = |address: Option<String>, scheme: &str, port: &str| {
+        let page = |address| Page { url: format!("{scheme}://{}{port}/", in_url(address)), of: None, says: "" };
+        address.map(page).into_iter().collect()
+    };
+    let ping = |host: &Host| Page {
+        url: format!("http://{}:{}/ping", in_url(host.address), RANCHER[0]),
+        of: Some(host.name.clone()),
+        says: "pong",
+    };
+    match platform(cluster).map(|platform| platform.kind) {
+        Some(PlatformKind::Cloudpods) => at(managers, "https", ""),
+        // Nobody knows its node ports beforehand.
+        Some(PlatformKind::Dce) => at(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", ""),
+        // That of 5.1 runs on the first manager, and grctl tells of it.
+        Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => at(gateways, "http", &format!(":{CONSOLE}")),
+        Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
+            let page = |address| Page { url: format!("https://{}/ping", in_url(address)), of: None, says: "pong" };
+            managers.map(page).into_iter().collect()
+        }
+        Some(PlatformKind::Rancher) => cluster.with_role(Role::Control).into_iter().map(ping).collect(),
+        Some(PlatformKind::Rainbond | PlatformKind::Kubernetes) | None => vec![],
+    }
+}
+
+/// Images, charts and files on each bootstrap host, and by the name that hosts use.
+fn of_sources(cluster: &Cluster) -> Vec<Page> {
+    let Some(endpoint) = cluster.endpoint(model::BOOTSTRAP).filter(|_| is(cluster, PlatformKind::Dce)) else {
+        return vec![];
+    };
+    let Some([images, charts, files, _]) = model::bootstrap_ports(&endpoint.ports) else { return vec![] };
+    let three = |(at, of): (String, Option<HostName>)| {
+        [
+            format!("https://{at}:{images}/v2/"),
+            format!("http://{at}:{charts}/health"),
+            format!("http://{at}:{files}/minio/health/live"),
+        ]
+        .map(|url| Page { url, of: of.clone(), says: "" })
+    };
+    let each =
+        cluster.with_role(Role::Bootstrap).into_iter().map(|host| (in_url(host.address), Some(host.name.clone())));
+    each.chain([(addresses::known_as(cluster, endpoint), None)]).flat_map(three).collect()
+}
+
+pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
+    if witness(view).is_none_or(|witness| witness.name != host.name) {
+        return vec![];
+    }
+    of_platform(view.cluster)
+        .into_iter()
+        .chain(of_sources(view.cluster))
+        .map(|page| FactQuery::Page(page.url))
+        .collect()
+}
+
+fn looked(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Option<Check> {
+    let witness = &witness(view)?.name;
+    let wrong = |Page { url, of, says }| {
+        let answer = view.fact(witness, &query::page(url.clone()))?;
+        let note = match answer {
+            // Who is asked to log in has reached it.
+            Ok((..=399 | 401, body)) if body.starts_with(says) => return Some(None),
+            Ok((..=399 | 401, _)) => Note::new("platform-page-stranger"),
+            Ok((status, _)) => Note::new("platform-page-status").with("status", status),
+            Err(error) => Note::new("platform-page-silent").with("error", error),
+        };
+        Some(Some((of.unwrap_or_else(|| witness.clone()), note.with("url", url))))
+    };
+    Check::of(id, pages.into_iter().filter_map(wrong))
+}
+
+pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
+    // Rancher leaves no file behind, and nobody else says what it says.
+    let answers = |check: &Check| check.healthy > 0 && is(view.cluster, PlatformKind::Rancher);
+    looked(view, "pages", of_platform(view.cluster)).filter(|check| installed || answers(check))
+}
+
+pub(super) fn of_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
+    let check = looked(view, "sources", of_sources(view.cluster))?;
+    let name = addresses::known_as(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
+    let by_name = |(_, note): &(HostName, Note)| note.args.get("url").is_some_and(|url| host_of(url) == name);
+    let outage = (Capability::Artifacts, Note::new("platform-sources-down").with("name", &name));
+    // A server that does not know a page has answered all the same.
+    let serves = |note: &Note| note.args.get("status").is_some_and(|status| status.starts_with('4'));
+    let outage = check.notes.iter().filter(|(_, note)| !serves(note)).any(by_name).then_some(outage);
+    (check.healthy > 0 || super::kubernetes::is_installed(view)).then_some(Check { outage, ..check })
+}

@@ -1,0 +1,139 @@
+//! What a platform's installer wants of the hosts: its ports free, and what Kubernetes asks for.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, PlatformKind, Role};
+use wire::query::{self, Query};
+use wire::{FactQuery, Note};
+
+use super::installer::platform;
+use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
+use super::{demands, registry, versions};
+use crate::component::{At, Finding, Severity};
+use crate::shared::Catalog;
+use crate::shared::forwarding::{finding as forwarding_override, sysctl_conf};
+
+/// Without them containers have no files and no network.
+const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
+
+fn swaps() -> Query<Option<String>> {
+    query::file("/proc/swaps")
+}
+
+fn forwarding() -> Query<Option<String>> {
+    query::file("/proc/sys/net/ipv4/ip_forward")
+}
+
+fn modules() -> Query<Option<Note>> {
+    query::kernel((3, 10), MODULES.map(str::to_owned).to_vec())
+}
+
+pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
+    let Some(platform) = platform(cluster) else { return vec![] };
+    let kubernetes = platform
+        .kind
+        .uses_etcd()
+        .then(|| [swaps().into(), forwarding().into(), sysctl_conf().into(), modules().into()]);
+    kubernetes.into_iter().flatten().chain(demands::queries(platform)).chain(registry::query(cluster)).collect()
+}
+
+pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
+    let mut notes = Vec::new();
+    // The first line is the heading.
+    if matches!(at.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
+        notes.push(Note::new("platform-swap").with("lines", "swapoff --all"));
+    }
+    // Not Quorate's to set: `destroy` would take it back from under the platform.
+    if matches!(at.fact(&forwarding()), Some(Some(text)) if text.trim() == "0") {
+        let lines = "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/99-zz-forward.conf && sysctl -p /etc/sysctl.d/99-zz-forward.conf";
+        notes.push(Note::new("platform-forwarding").with("lines", lines));
+    }
+    if at.fact(&modules()).is_some_and(Option::is_some) {
+        notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
+    }
+    notes.extend(demands::objections(at));
+    notes.extend(registry::objection(at));
+    notes.extend(taken(catalog, at));
+    let mut found: Vec<_> =
+        notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
+    // On Quorate's own Kubernetes, the runtime component reports it.
+    found.extend(forwarding_override(at).filter(|_| at.cluster.kubernetes.is_none()));
+    if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
+        let of_file = super::handover::lacks(catalog, at.cluster)
+            .into_iter()
+            .chain(demands::of_file(at.cluster))
+            .chain(versions::unsupported_kubernetes(at.cluster));
+        found.extend(overlaps(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
+            severity: Severity::Warning,
+            note,
+            of_cluster: true,
+        }));
+    }
+    found
+}
+
+/// Who else listens where the platform is to. Where its own kubelet or gateway is there, that is the platform itself, and
+/// so are Docker's ports with Rancher.
+fn taken(catalog: Catalog, at: At<'_>) -> Vec<Note> {
+    let listening = &at.facts.listening;
+    let kubelet =
+        listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s")));
+    let gateway = RAINBOND.iter().all(|port| listening.iter().any(|l| l.port == *port));
+    if gateway || (kubelet && at.cluster.kubernetes.is_none()) {
+        return vec![];
+    }
+    let (theirs, ours) = (ports(catalog, at.cluster, at.host), shared(catalog, at.cluster, at.host));
+    let others = listening.iter().filter(|l| theirs.contains(&l.port) && ours.iter().all(|(_, port)| *port != l.port));
+    let rancher = platform(at.cluster).is_some_and(|platform| platform.kind == PlatformKind::Rancher);
+    let others = others.filter(|l| l.process != "docker-proxy" || !rancher);
+    let others: BTreeMap<u16, &str> = others.map(|l| (l.port, l.process.as_str())).collect();
+    others
+        .into_iter()
+        .map(|(port, process)| Note::new("platform-port-taken").with("port", port).with("process", process))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::facts::Listening;
+    use wire::{Fact, Facts};
+
+    use super::*;
+    use crate::component::Component;
+
+    const CATALOG: Catalog = Catalog(all);
+
+    fn all() -> &'static [&'static dyn Component] {
+        &[&crate::Platform(CATALOG)]
+    }
+
+    #[test]
+    fn what_kubernetes_wants_of_a_host_is_named() {
+        let cluster = model::parse(include_str!("../../../examples/rainbond-5.17-external.yaml")).unwrap();
+        let said = |answer: Option<(FactQuery, Fact)>, listening: &[(u16, &str)]| {
+            let listens = |(port, process): &(u16, &str)| Listening {
+                address: [0, 0, 0, 0].into(),
+                port: *port,
+                process: (*process).to_owned(),
+                unit: String::new(),
+            };
+            let answers = answer.into_iter().map(|(query, fact)| (query.key(), fact)).collect();
+            let facts = Facts { answers, listening: listening.iter().map(listens).collect(), ..Facts::default() };
+            let found = findings(CATALOG, At { cluster: &cluster, host: &cluster.hosts[1], facts: &facts });
+            found.into_iter().map(|finding| finding.note.code).collect::<Vec<_>>().join(" ")
+        };
+        let file = |query: Query<_>, text: &str| Some((query.into(), Fact::File(Some(text.to_owned()))));
+        assert_eq!(said(file(swaps(), "Filename\n"), &[(22, "sshd")]), "");
+        assert_eq!(said(file(swaps(), "Filename\n/swap\n"), &[]), "platform-swap");
+        let answers = |page| said(Some((registry::query(&cluster).unwrap(), Fact::Page(page))), &[]);
+        assert_eq!(
+            [200, 401, 404].map(|status| answers(Ok((status, String::new())))),
+            ["", "", "platform-registry-other"]
+        );
+        assert_eq!(answers(Err("no connection".to_owned())), "platform-registry-silent");
+        assert_eq!(said(file(forwarding(), "0\n"), &[]), "platform-forwarding");
+        assert_eq!(said(Some((modules().into(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
+        assert_eq!(said(None, &[(6443, "socat")]), "platform-port-taken");
+        assert_eq!(said(None, &[(6443, "kube-apiserver"), (KUBELET, "kubelet")]), "", "it is installed");
+    }
+}

@@ -1,0 +1,42 @@
+//! Whose pods a namespace holds, and which capability depends on them.
+
+use model::{Capability, Cluster, PlatformKind};
+use serde::Serialize;
+
+use crate::cloudpods_chart::NAMESPACE as CLOUDPODS;
+
+const SYSTEM: [&str; 7] = [
+    "calico-system",
+    "ingress-nginx",
+    "kube-flannel",
+    "kube-system",
+    "local-path-storage",
+    "metallb-system",
+    "tigera-operator",
+];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Scope {
+    Platform,
+    /// The add-ons of Kubernetes.
+    System,
+    Other,
+}
+
+pub(super) fn of(cluster: &Cluster, namespace: &str) -> (Scope, Option<Capability>) {
+    use PlatformKind::{Cloudpods, Dce, Rainbond, Rancher};
+    let capability = match (cluster.platform.map(|platform| platform.kind), namespace) {
+        _ if SYSTEM.contains(&namespace) => return (Scope::System, None),
+        (Some(Cloudpods), CLOUDPODS)
+        | (Some(Rainbond), "rbd-system")
+        | (Some(Rancher), "cattle-system")
+        | (Some(Dce), "ghippo-system" | "kpanda-system") => Some(Capability::Control),
+        (Some(Cloudpods), "onecloud-minio") => Some(Capability::Artifacts),
+        (Some(Cloudpods), "onecloud-monitoring") => None,
+        (Some(Rancher), _) if namespace.starts_with("cattle-") => None,
+        (Some(Dce), _) if namespace.ends_with("-system") => None,
+        _ => return (Scope::Other, None),
+    };
+    (Scope::Platform, capability)
+}

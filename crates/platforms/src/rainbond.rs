@@ -1,0 +1,232 @@
+//! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), 5.17 by Helm, on RKE's Kubernetes or Quorate's (R517-1 to R517-12).
+
+use std::net::SocketAddr;
+
+use minijinja::{Value, context};
+use model::{Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, Storage};
+use secret::Secret;
+use wire::Note;
+use wire::storage::nfs::Export;
+
+use super::installer::{first, is_node};
+use super::ranges;
+use super::site::{Handover, KEY, Login, Site, text, unquoted, word};
+use crate::shared::{nfs, render};
+
+const GRDATA: &str = "/grdata";
+const PASSWORD: &str = "database-password";
+/// Its storage class is `nfs-client`, as the guide wants it (R517-8).
+const PROVISIONER: &str = "nfs-subdir-external-provisioner";
+pub(super) const NFS_CLASS: &str = "nfs-client";
+const CHARTS: &str = "https://openchart.goodrain.com/goodrain/rainbond";
+/// The last release of 5.17.
+const LATEST: u32 = 3;
+
+pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+    match platform.version {
+        Some((5, 1)) => by_grctl(site),
+        Some((5, 17)) => by_helm(site, platform.patch.unwrap_or(LATEST)),
+        _ => Err(Note::new("handover-rainbond-version")),
+    }
+}
+
+/// The NFS server that somebody else keeps. The one that comes with the platform runs on one host (R517-6).
+fn storage(site: Site<'_>) -> Result<Export, Note> {
+    let Some(Storage::External { address, .. }) = &site.cluster.storage else {
+        return Err(Note::new("handover-needs-storage"));
+    };
+    let guides = || Export { server: address.clone(), path: "/".to_owned(), version: "3".to_owned(), options: vec![] };
+    Ok(nfs::of(site.cluster).unwrap_or_else(guides))
+}
+
+/// Whether the export's path in the steps is the file's, or the guide's.
+fn path(site: Site<'_>) -> &'static str {
+    let external = matches!(site.cluster.storage, Some(Storage::External { .. }));
+    if external && nfs::of(site.cluster).is_none() { "guessed" } else { "known" }
+}
+
+/// What the platform mounts it with.
+fn options(export: &Export) -> String {
+    nfs::options(export).join(",")
+}
+
+/// The line that grctl adds to /etc/fstab before it runs `mount -a`. Where Quorate has mounted its directory, that must do
+/// nothing; without a line grctl would make an NFS server on one host.
+fn fstab(site: Site<'_>) -> Result<String, Note> {
+    let mounts = |host: &&Host| site.cluster.storage.as_ref().and_then(|s| s.mount_on(&host.name)) == Some(GRDATA);
+    let users =
+        site.cluster.hosts.iter().filter(|h| [Role::Control, Role::Compute].iter().any(|r| h.roles.contains(r)));
+    let (mounted, lacking): (Vec<_>, Vec<_>) = users.partition(mounts);
+    if lacking.is_empty() {
+        return Ok(format!("quorate-mount {GRDATA} none noauto 0 0"));
+    }
+    if !mounted.is_empty() {
+        let hosts: Vec<_> = lacking.iter().map(|host| host.name.as_str()).collect();
+        return Err(Note::new("handover-grctl-mounts").with("hosts", hosts.join(", ")));
+    }
+    let export = nfs::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
+    Ok(format!("{} {GRDATA} nfs {} 0 0", export.source(), options(&export)))
+}
+
+/// The words of an installer for the roles that a host has.
+fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
+    words
+        .iter()
+        .filter(|(roles, _)| roles.iter().any(|role| host.roles.contains(role)))
+        .map(|(_, word)| *word)
+        .collect()
+}
+
+/// Where grctl would write its unit over that of Quorate's etcd. It can be repaired only before the first `apply`.
+pub(super) fn overwrites_etcd(cluster: &Cluster) -> Option<Note> {
+    cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 1)))?;
+    let shared: Vec<_> =
+        cluster.etcd_members().into_iter().filter(|h| is_node(cluster, h)).map(|h| h.name.as_str()).collect();
+    (!shared.is_empty()).then(|| Note::new("handover-rainbond-etcd").with("hosts", shared.join(", ")))
+}
+
+fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::External { .. })) {
+        return Err(Note::new("handover-rainbond-mysql"));
+    }
+    if let Some(why) = overwrites_etcd(cluster) {
+        return Err(why);
+    }
+    if let Some(host) = cluster.hosts.iter().find(|h| is_node(cluster, h) && (h.ssh.user != "root" || h.ssh.port != 22))
+    {
+        return Err(Note::new("handover-grctl-login").with("host", &host.name));
+    }
+    let (first, database, fstab) = (first(cluster)?, site.login("")?, fstab(site)?);
+    let gateway = site.address(site.endpoint(model::PLATFORM)?);
+    let roles = |host: &Host| {
+        roles(host, &[(&[Role::Control], "manage"), (&[Role::Gateway], "gateway"), (&[Role::Compute], "compute")])
+            .join(",")
+    };
+    let init = [
+        format!("./grctl init --role {} --iip {} --eip {2} --vip {2}", roles(first), first.address, word(&gateway)),
+        format!(
+            "  --enable-exdb true --exdb-host {} --exdb-port {} --exdb-user {} --exdb-passwd \"$(cat {PASSWORD})\"",
+            word(&database.host),
+            database.port,
+            word(database.user)
+        ),
+        format!("  --storage nas --storage-args {}", word(&fstab)),
+    ];
+    // Managers first, so that etcd never rests at two members. The guide names the public key for them by mistake.
+    let mut others: Vec<_> =
+        cluster.hosts.iter().filter(|host| host.name != first.name && !roles(host).is_empty()).collect();
+    others.sort_by_key(|host| !host.roles.contains(&Role::Control));
+    let add =
+        |host: &&Host| format!("./grctl node add --iip {} --key {KEY} --role {} --install", host.address, roles(host));
+    let adds: Vec<_> = others.iter().map(add).chain(["./grctl cluster".to_owned()]).collect();
+    let members = cluster.with_role(Role::Control).into_iter();
+    let members: Vec<_> =
+        members.map(|host| format!("http://{}", SocketAddr::new(host.address, model::ETCD_PORTS[0]))).collect();
+    let steps = [
+        Note::new("handover-grctl")
+            .with("host", &first.name)
+            .with("path", path(site))
+            .with("lines", init.join(" \\\n")),
+        Note::new("handover-grctl-add").with("lines", adds.join("\n")),
+        Note::new("handover-grctl-region").with("lines", "quorate handover --update-region"),
+        Note::new("handover-grctl-etcd").with("lines", members.join(",")),
+        Note::new("handover-grctl-console"),
+    ];
+    let steps = unquoted(&database).into_iter().chain(steps).collect();
+    Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
+}
+
+/// The step that makes a storage class over an NFS export.
+pub(super) fn provisioner(site: Site<'_>) -> Result<Note, Note> {
+    let storage = nfs::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
+    let lines = format!(
+        "helm repo add {PROVISIONER} https://kubernetes-sigs.github.io/{PROVISIONER}\n\
+         helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",
+        word(&format!("nfs.server={}", storage.server)),
+        word(&format!("nfs.path={}", storage.path)),
+        word(&format!("nfs.mountOptions={{{}}}", options(&storage))),
+    );
+    Ok(Note::new("handover-rainbond-storage").with("path", path(site)).with("lines", lines))
+}
+
+/// The user and password of the external registry.
+fn registry_account(site: Site<'_>) -> Option<(&str, &str)> {
+    let (service, _) = super::registry::of(site.cluster)?;
+    let password = site.passwords.get(&service.secret(model::ACCOUNT_SECRET))?;
+    Some((&service.account.as_ref()?.user, password.expose()))
+}
+
+/// The template variables that the charts of 5.17 and 6 have in common.
+pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
+    let (cluster, endpoint) = (site.cluster, site.endpoint(model::PLATFORM)?);
+    let (region, console) = (site.login_to("region")?, site.login_to("console")?);
+    let node = |host: &Host| {
+        let words: [(&[Role], _); 3] = [
+            (&[Role::Control], "controlplane"),
+            (&[Role::Control], "etcd"),
+            (&[Role::Gateway, Role::Compute, Role::Build], "worker"),
+        ];
+        context! {
+            name => text(&host.name), address => text(host.address), outside => text(host.ssh_address()),
+            user => text(&host.ssh.user), port => text(host.ssh.port), roles => roles(host, &words).join(", "),
+        }
+    };
+    let nodes = |hosts: Vec<&Host>| hosts.into_iter().map(node).collect::<Vec<_>>();
+    let login = |login: &Login<'_>| {
+        context! { host => text(&login.host), port => login.port, user => text(login.user), password => text(login.password.expose()) }
+    };
+    let registry = super::registry::of(cluster).map(|(_, address)| address);
+    let (user, password) = registry_account(site).unwrap_or_default();
+    let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
+    Ok(context! {
+        cluster => cluster.name.as_str(), endpoint => text(site.address(endpoint)),
+        registry => registry.map(text), user => text(user), password => text(password),
+        nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
+        builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
+        region => login(&region), console => login(&console),
+    })
+}
+
+/// What the operator must know about the registry and the database before installing either chart.
+pub(super) fn cautions(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
+    let anonymous = super::registry::of(site.cluster).filter(|_| registry_account(site).is_none());
+    let registry = anonymous.map(|(_, address)| Note::new("handover-rainbond-registry").with("registry", address));
+    let mariadb = (!site.cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb"));
+    registry.into_iter().chain(mariadb)
+}
+
+fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let (first, common) = (first(cluster)?, chart_context(site)?);
+    let class = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.as_ref());
+    let provisioner = class.is_none().then(|| provisioner(site)).transpose()?;
+    let ours = cluster.kubernetes.is_some();
+    let port = if ours { model::places::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
+    let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
+    let values = context! {
+        six => false, containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],
+        class => class.map_or_else(|| NFS_CLASS.to_owned(), text), version => text(format!("v5.17.{patch}-release")),
+        ranges => ranges::instead_of(ranges::RKE, cluster), members => members.map(text).collect::<Vec<_>>(), ..common
+    };
+    let file = |template| Secret::new(render(template, values.clone()));
+    let rke = (!ours).then(|| ("cluster.yml", file(include_str!("rke.yml.j2"))));
+    let files = rke.into_iter().chain([("values.yaml", file(include_str!("rainbond-values.yaml.j2")))]).collect();
+    // The guide misspells one of these files, and names two directories for them.
+    let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
+        kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \
+        --from-file=cert-file=/etc/kubernetes/ssl/kube-node.pem --from-file=key-file=/etc/kubernetes/ssl/kube-node-key.pem";
+    let mut steps = vec![
+        if ours { Note::new("handover-rainbond-ready") } else { Note::new("handover-rke").with("lines", kubernetes) }
+            .with("host", &first.name),
+    ];
+    steps.extend(provisioner);
+    steps.extend(cautions(site));
+    // The charts of version 6 do not read these values.
+    let install = format!(
+        "helm repo add rainbond {CHARTS}\nhelm install rainbond rainbond/rainbond-cluster --version '<6' -n rbd-system -f values.yaml"
+    );
+    steps.push(Note::new("handover-helm").with("lines", install));
+    steps.push(Note::new("handover-rainbond-one-console"));
+    Ok(Handover { files, steps })
+}

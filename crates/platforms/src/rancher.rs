@@ -1,0 +1,106 @@
+//! Rancher 1.6 (RA16-12 to RA16-15): one container on each control host, over one database.
+
+use std::net::IpAddr;
+
+use model::{Cluster, Platform, PlatformKind, Program, Role, Service};
+use secret::Secret;
+use wire::Note;
+
+use super::installer::RANCHER;
+use super::site::{Handover, Site, unquoted, word};
+
+const IMAGE: &str = "rancher/server";
+const FILE: &str = "rancher.env";
+const SCHEMA: &str = "cattle";
+/// The last release of 1.6.
+const LATEST: u32 = 30;
+/// The first one with `--db-strict-enforcing`, which Galera needs.
+const STRICT: u32 = 11;
+/// What its servers call the database: the guide asks for a name (RA16-13).
+const NAME: &str = "cattledb";
+
+fn has_galera(cluster: &Cluster) -> bool {
+    cluster.database.as_ref().is_some_and(|database| database.mode.written_anywhere())
+}
+
+/// Why a service that runs Rancher's image is too old for the file's database: by its tag, or else the platform's version.
+pub fn too_old(cluster: &Cluster, service: &Service) -> Option<Note> {
+    let Program::Image { reference, .. } = &service.run.as_ref()?.program else { return None };
+    let (_, tag) = reference
+        .split('@')
+        .next()?
+        .rsplit_once(IMAGE)
+        .filter(|(registry, _)| registry.is_empty() || registry.ends_with('/'))?;
+    let version: Vec<u32> = match tag.strip_prefix(':') {
+        Some(tag) => tag.trim_start_matches('v').split(['.', '-']).map_while(|number| number.parse().ok()).collect(),
+        None if tag.is_empty() => vec![1, 6, cluster.platform.filter(|it| it.kind == PlatformKind::Rancher)?.patch?],
+        None => return None,
+    };
+    let old = has_galera(cluster) && version.len() == 3 && version < vec![1, 6, STRICT];
+    old.then(|| {
+        Note::new("platform-rancher-image").with("service", &service.name).with("oldest", format!("1.6.{STRICT}"))
+    })
+}
+
+/// Rancher's migration `core-100` by hand, for MariaDB reads its `ADD system` as the beginning of `ADD SYSTEM VERSIONING`
+/// (rancher/rancher#12087).
+fn migration() -> Note {
+    let change = |(table, number)| {
+        format!(
+            "ALTER TABLE {SCHEMA}.{table} ADD COLUMN `system` BIT NOT NULL DEFAULT 0;\n\
+             INSERT INTO {SCHEMA}.DATABASECHANGELOG (ID, AUTHOR, FILENAME, DATEEXECUTED, ORDEREXECUTED, EXECTYPE)\n  \
+             SELECT 'dump{number}', 'Rancher (generated)', 'db/core-100.xml', NOW(), MAX(ORDEREXECUTED) + 1, 'EXECUTED'\n  \
+             FROM {SCHEMA}.DATABASECHANGELOG;"
+        )
+    };
+    let changes = [("environment", 1), ("instance", 2), ("service", 3)].map(change);
+    Note::new("handover-rancher-migration").with("lines", changes.join("\n"))
+}
+
+pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let patch = platform.patch.unwrap_or(LATEST);
+    let galera = has_galera(cluster);
+    if galera && patch < STRICT {
+        return Err(Note::new("handover-rancher-version").with("oldest", format!("1.6.{STRICT}")));
+    }
+    let database = site.login_to(SCHEMA)?;
+    // A container does not read its host's /etc/hosts.
+    let (name, known) = match database.host.parse::<IpAddr>() {
+        Ok(address) => (NAME.to_owned(), format!(" --add-host {NAME}:{address}")),
+        Err(_) => (word(&database.host), String::new()),
+    };
+    let [web, peers, metrics] = RANCHER;
+    let step = |(place, host): (usize, &model::Host)| {
+        let exporter = if place == 0 {
+            format!(" -p {metrics}:{metrics} -e CATTLE_PROMETHEUS_EXPORTER=true")
+        } else {
+            String::new()
+        };
+        let lines = [
+            format!(
+                "docker run -d --restart=unless-stopped --name rancher-server-1.6.{patch} --env-file {FILE}{known}"
+            ),
+            format!("  -v /etc/localtime:/etc/localtime:ro -p {web}:{web} -p {peers}:{peers}{exporter}"),
+            format!("  {IMAGE}:v1.6.{patch} --advertise-address {}", host.address),
+            format!(
+                "  --db-host {name} --db-port {} --db-user {} --db-name {SCHEMA}{}",
+                database.port,
+                word(database.user),
+                if galera { " --db-strict-enforcing" } else { "" }
+            ),
+        ];
+        Note::new("handover-rancher").with("host", &host.name).with("lines", lines.join(" \\\n"))
+    };
+    let environment =
+        format!("JAVA_OPTS=-Xms4096m -Xmx4096m\nCATTLE_DB_CATTLE_PASSWORD={}\n", database.password.expose());
+    let mut steps = cluster.with_role(Role::Control).into_iter().enumerate().map(step);
+    let first = steps.next().into_iter().chain((!cluster.database_members().is_empty()).then(migration));
+    let steps = unquoted(&database)
+        .into_iter()
+        .chain(first)
+        .chain(steps)
+        .chain([Note::new("handover-rancher-after").with("port", web)])
+        .collect();
+    Ok(Handover { files: vec![(FILE, Secret::new(environment))], steps })
+}

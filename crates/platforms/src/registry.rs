@@ -1,0 +1,44 @@
+//! The registry outside that Rainbond is given: every node pulls from it, over HTTPS with a certificate that it trusts (R517-11).
+
+use model::{Capability, Cluster, PlatformKind, Service, ServicePlace};
+use wire::query::{self, Page, Query};
+use wire::{FactQuery, Note};
+
+use crate::component::At;
+
+/// The service that stands for it, and its address.
+pub(super) fn of(cluster: &Cluster) -> Option<(&Service, &String)> {
+    cluster.services.iter().find_map(|service| match &service.place {
+        ServicePlace::External { address } if service.capability == Capability::Artifacts => Some((service, address)),
+        _ => None,
+    })
+}
+
+/// Where every registry answers, and the query for it. Not with a proxy for images: the host itself may have no way there.
+fn page(cluster: &Cluster) -> Option<(String, Query<Page>)> {
+    cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && !platform.by_grctl())?;
+    let (_, address) = of(cluster).filter(|_| cluster.kubernetes.as_ref().is_none_or(|it| it.proxy.is_none()))?;
+    // containerd is configured for it, so the host's CAs do not matter.
+    if let Some(registry) = cluster.image_registry(address).filter(|registry| registry.has_own_transport()) {
+        let url = format!("{}/v2/", registry.url());
+        return Some((url.clone(), query::page(url)));
+    }
+    let brackets = address.parse::<std::net::Ipv6Addr>().is_ok();
+    let url = if brackets { format!("https://[{address}]/v2/") } else { format!("https://{address}/v2/") };
+    Some((url.clone(), query::trusted_page(url)))
+}
+
+pub fn query(cluster: &Cluster) -> Option<FactQuery> {
+    page(cluster).map(|(_, query)| query.into())
+}
+
+pub(super) fn objection(at: At<'_>) -> Option<Note> {
+    let (url, query) = page(at.cluster)?;
+    let note = match at.fact(&query)? {
+        // 401: it wants a login, which Rainbond has.
+        Ok((status, _)) if ![200, 401].contains(status) => Note::new("platform-registry-other").with("status", status),
+        Err(error) => Note::new("platform-registry-silent").with("error", error),
+        Ok(_) => return None,
+    };
+    Some(note.with("url", url))
+}
