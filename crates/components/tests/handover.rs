@@ -139,6 +139,7 @@ fn cloudpods_chart_gets_the_database_and_the_address_of_quorates_kubernetes() {
         json!({ "version": "v3.11.9", "productVersion": "CMP", "publicEndpoint": "10.88.0.100", "mysql": mysql });
     assert_eq!(values["cluster"], cluster);
     assert_eq!([&values["localPathCSI"]["enabled"], &values["ingress"]["enabled"]], [true, false]);
+    assert_eq!(values["operator"]["syncUser"], false);
     insta::assert_snapshot!(lines);
 
     assert!(!with(&[("13, roles: [control, compute,", "13, roles: [control,")]).1.contains("label node"));

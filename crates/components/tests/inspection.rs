@@ -85,9 +85,11 @@ fn nodes_pages_and_kubelets_of_cloudpods() {
         ("*", "exists:/usr/bin/kubectl", ""),
         ("*", "get --raw", &*well),
         ("*", "sed", "https://10.88.0.100:6443\n"),
-        ("*", "page:https://10.88.0.100/", "302"),
+        ("*", "page:https://10.88.0.100/api/v1/auth/regions", r#"200 {"regions":["region0"]}"#),
     ];
     assert_eq!(seen(CLOUDPODS, &installed), ["api 3/3", "nodes 3/3", "pages 1/1", "addresses 3/3"]);
+    let static_page = seen(CLOUDPODS, &[&[("*", "page:", "200 <!DOCTYPE html>")], &installed[..]].concat());
+    assert_eq!(static_page[2], "pages 0/1");
     let all_fail = |said| seen(CLOUDPODS, &[&[("*", "get --raw", said)], &installed[..]].concat());
     assert_eq!(all_fail("!")[..2], ["api 0/3", "platform-api-down"]);
     assert_eq!(all_fail("!Forbidden")[..2], ["api 0/3", "node1 platform-program-fails program=kubectl said=Forbidden"]);
@@ -107,7 +109,7 @@ fn nodes_pages_and_kubelets_of_cloudpods() {
         "node2 platform-node-unready said=said",
         "node3 platform-node-missing",
         "pages 0/1",
-        "node1 platform-page-status status=502 url=https://10.88.0.100/",
+        "node1 platform-page-status status=502 url=https://10.88.0.100/api/v1/auth/regions",
         "addresses 1/3",
         &format!("node1 {tied} to=node2"),
         &format!("node3 {tied} to=node1"),

@@ -32,10 +32,16 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
             password => text(database.password.expose()),
         },
     );
-    let install = format!(
-        "helm install default {CHART} -n {NAMESPACE} --create-namespace \\\n  -f {CHART}/values-prod.yaml -f {FILE}"
-    );
+    let (release, values) =
+        (format!("default {CHART} -n {NAMESPACE}"), format!("-f {CHART}/values-prod.yaml -f {FILE}"));
+    let install = format!("helm install {release} --create-namespace \\\n  {values}");
     let kubectl = format!("kubectl -n {NAMESPACE}");
+    // The OnecloudCluster is a hook, which Helm would delete and recreate together with everything that it owns.
+    let upgrade = format!(
+        "helm upgrade {release} --no-hooks \\\n  {values}\n\
+        helm template {release} --show-only templates/cluster.yaml \\\n  {values} |\n  \
+        {kubectl} apply --server-side --force-conflicts -f -"
+    );
     let expose = format!(
         "until {kubectl} get service {WEB}; do sleep 10; done\n\
         {kubectl} expose service {WEB} --name console --labels app=console --port 443 --external-ip {address}"
@@ -59,6 +65,7 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
         .with("address", &address),
         Note::new("handover-chart-admin").with("lines", admin),
         replicas::of_cloudpods("default-cloudpods", cluster.workers().len()),
+        Note::new("handover-chart-upgrade").with("lines", upgrade),
     ];
     let steps = unquoted(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })

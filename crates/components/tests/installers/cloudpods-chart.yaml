@@ -1,6 +1,7 @@
 # yunionio/ocboot, charts/cloudpods: values.yaml at commit 0275a3be (3.10.13), and what templates/cluster.yaml reads of it.
 operator:
   replicaCount: number
+  syncUser: flag
   image: {repository: text, tag: text, pullPolicy: Always | IfNotPresent | Never}
 localPathCSI: {enabled: flag}
 cluster!:

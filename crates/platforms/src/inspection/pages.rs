@@ -29,7 +29,11 @@ fn of_platform(cluster: &Cluster) -> Vec<Page> {
         says: "pong",
     };
     match platform(cluster).map(|platform| platform.kind) {
-        Some(PlatformKind::Cloudpods) => at(managers, "https", ""),
+        // nginx serves `/` from files. The API gateway answers this path only if keystone can read its database.
+        Some(PlatformKind::Cloudpods) => {
+            let url = |address| format!("https://{}/api/v1/auth/regions", in_url(address));
+            managers.map(|address| Page { url: url(address), of: None, says: "{" }).into_iter().collect()
+        }
         // Nobody knows its node ports beforehand.
         Some(PlatformKind::Dce) => at(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", ""),
         // That of 5.1 runs on the first manager, and grctl tells of it.
