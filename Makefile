@@ -47,7 +47,7 @@ proof: ## Every case of every test, a soak and a long fuzz; resumes per test; ta
 	scripts/proof.py
 
 kubernetes: ## Releases of Kubernetes for lab hosts, from conda-forge; tests otherwise fetch them on first use
-	scripts/kubernetes 1.20.3 1.29.4 1.30.3 1.32.3 1.33.4 1.34.3
+	scripts/kubernetes 1.20.3 1.29.4 1.30.3 1.32.3 1.33.4 1.34.3 platform
 
 fuzz: deps ## Every fuzz target for FUZZ_SECONDS each (30); FUZZ_KEEP=1 keeps what it finds in the corpus
 	scripts/fuzz
