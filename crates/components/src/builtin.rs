@@ -65,6 +65,7 @@ const OWN: &[&dyn Component] = &[
     &console::Console(CATALOG),
     &selinux::Selinux,
     &link::Links,
+    &platform::release::Release,
 ];
 
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();

@@ -88,28 +88,27 @@ pub use etcd::{
 };
 pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, configuration as gateway_configuration};
-pub use kubernetes::manifests::attach as attach_manifests;
 pub use kubernetes::runtime::binary_directories;
 pub use link::primary_link_probe;
 pub use model::places;
 pub use overview::{
-    after, after_everywhere, after_the_push, behind, by_id, capabilities, console_clash, export, external_balancer,
-    external_facts, external_query, foundation, handover, held_with_inbound_blocked, hosts_of, hosts_with_data,
-    is_part, later, logins, number, of_leaf, on, openings, published, secrets, service_clash, used_by_hosts,
-    watched_outside, words,
+    after, after_everywhere, after_the_push, attach_inputs, behind, by_id, capabilities, console_clash, export,
+    external_balancer, external_facts, external_query, foundation, handover, held_with_inbound_blocked, hosts_of,
+    hosts_with_data, is_part, later, logins, number, of_leaf, on, openings, published, secrets, service_clash,
+    used_by_hosts, watched_outside, words,
 };
 pub use platform::handover::queries as handover_queries;
 pub use platform::installer::wants_etcd_secret;
 pub use platform::listeners::listener;
 pub use platform::site::{Handover, Site};
-pub use platform::{inspection, installers_login, placement};
+pub use platform::{inspection, installers_login, placement, release};
 pub use reach::export::Balancer;
 pub use reach::{Published, gateways_of};
 pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, requirements, scopes};
 pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
 pub use shared::addresses::{HOSTS_FILE, address as endpoint_address, endpoint_name};
 pub use shared::credentials::agent_certificate;
-pub use shared::ids::{FENCE, GLUSTERFS, LEFTOVERS, LINK, MOUNT, SERVICE, TIME, VIP, service_leaf};
+pub use shared::ids::{FENCE, GLUSTERFS, LEFTOVERS, LINK, MOUNT, RELEASE, SERVICE, TIME, VIP, service_leaf};
 pub use shared::links::link_to;
 pub use shared::memo::memoized;
 pub use shared::packages::version_numbers;

@@ -108,6 +108,15 @@ pub fn secrets(cluster: &Cluster) -> Vec<&'static str> {
     all().iter().flat_map(|c| c.logins(cluster).into_iter().chain(c.secrets(cluster))).collect()
 }
 
+/// Adds the contents that plans omit to a resource on its way to a host: manifests, and the platform's values.
+pub fn attach_inputs(
+    resource: wire::Resource,
+    cluster: &Cluster,
+    passwords: &std::collections::BTreeMap<String, secret::Secret>,
+) -> wire::Resource {
+    platform::release::attach(crate::kubernetes::manifests::attach(resource, cluster), cluster, passwords)
+}
+
 /// What users of an endpoint come for.
 pub fn behind(endpoint: &Endpoint) -> Capability {
     CATALOG.behind(endpoint)

@@ -22,7 +22,7 @@ use super::{api, authorities, credentials, etcd_secret, note_file, patiently, pu
 const RECORD: &str = "quorate-addons";
 const MASTER: &str = "node-role.kubernetes.io/control-plane";
 const WORKER: &str = "node-role.kubernetes.io/worker";
-const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
+pub(super) const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
 const LIMIT: Duration = Duration::from_secs(240);
 /// Calico's, with its resource definitions, has 3 MiB.
 const LONGEST_MANIFEST: u64 = 64 << 20;
@@ -210,7 +210,13 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
                 nodes.keys().try_for_each(|name| require_ready(&api, name, api.get(&node_path(name))?.as_ref()))
             })?;
         }
+        // kubeadm replaces the Service.
+        let distribution =
+            patiently(LIMIT, || api.get(locality::DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
         phase(&["addon", "coredns"])?;
+        if !distribution.is_null() {
+            patiently(LIMIT, || api.merge(locality::DNS, &json!({ "spec": { "trafficDistribution": distribution } })))?;
+        }
         if ready { patiently(LIMIT, || resolves(&api)) } else { Ok(()) }
     };
     std::thread::scope(|scope| {

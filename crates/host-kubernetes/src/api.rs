@@ -37,7 +37,7 @@ pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Api, Note> {
 }
 
 /// The same at any master that is ready.
-pub(super) fn any_master() -> Result<Api, Note> {
+pub fn any_master() -> Result<Api, Note> {
     admin(BALANCER, ANSWER)
 }
 

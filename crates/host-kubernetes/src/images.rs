@@ -12,7 +12,7 @@ use super::ctr;
 use super::release::again;
 
 /// Pulls those that are missing.
-pub(super) fn pull_all(images: &[String]) -> Result<(), Error> {
+pub fn pull_all(images: &[String]) -> Result<(), Error> {
     let present = ctr::images(&["check", "--quiet"], None)?;
     let flags = pull_flags(&ctr::version()?);
     let accounts = fs::read_to_string(REGISTRY_ACCOUNTS).map(Secret::new).ok();

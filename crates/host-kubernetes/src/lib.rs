@@ -17,6 +17,7 @@ mod images;
 mod keeper;
 mod kubeconfigs;
 mod labels;
+mod locality;
 mod manifests;
 mod master;
 mod network_plugin;
@@ -51,16 +52,21 @@ use serde::Serialize;
 use wire::Note;
 use wire::kubernetes::{Node, SETTINGS, Work};
 
+pub use api::any_master;
 pub use encryption::PurgeHistory;
 pub use facts::facts;
 pub use fencing::node::fence;
+pub use images::pull_all as pull_images;
 pub use keeper::keep;
 pub use kubeconfigs::answer as answer_kubeconfig;
+pub use locality::localize;
 pub use master::validate_configuration;
 pub use node::{drain_for_maintenance, end_maintenance};
 pub use placement::read as read_placement;
 pub use probe::probe;
+pub use release::{kubectl, open as download};
 pub use reset::reset;
+pub use turn::Turn;
 
 /// What is remembered between runs.
 const NOTES: &str = "/var/lib/quorate/kubernetes";
@@ -100,6 +106,11 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
 
 fn settings() -> Result<Node, Error> {
     configured(Path::new(SETTINGS))
+}
+
+/// This host's name in Kubernetes.
+pub fn node_name() -> Result<String, Note> {
+    settings().map(|node| node.name).map_err(|error| error.note())
 }
 
 fn note_file(name: &str) -> PathBuf {

@@ -10,7 +10,7 @@ use net::kubernetes::Api;
 use secret::Secret;
 use serde_json::json;
 use wire::Note;
-use wire::kubernetes::{CURRENT, ManifestBatch, ManifestUpdate};
+use wire::kubernetes::{ManifestBatch, ManifestUpdate};
 
 use super::{api, credentials, patiently, release};
 
@@ -57,7 +57,7 @@ fn rejection(batch: &ManifestBatch, stderr: &str) -> (Note, bool) {
 
 /// Returns an error that a later attempt may not have. Fails on a permanent one.
 fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> {
-    let kubectl = release::place(CURRENT).join("kubectl").display().to_string();
+    let kubectl = release::kubectl();
     let dry_run = if dry_run { "--dry-run=server" } else { "--dry-run=none" };
     let words = [&kubectl, "apply", "--server-side", "--force-conflicts", "--field-manager=quorate", dry_run];
     let words = words.into_iter().chain(["--kubeconfig", credentials::ADMIN, "--filename", "-"]).map(str::to_owned);

@@ -29,6 +29,10 @@ pub(super) fn kubeadm(version: &str) -> String {
     place(version).join("kubeadm").display().to_string()
 }
 
+pub fn kubectl() -> String {
+    place(CURRENT).join("kubectl").display().to_string()
+}
+
 /// The version that the kubelet's unit runs.
 pub(super) fn current() -> Option<String> {
     Some(fs::read_link(place(CURRENT)).ok()?.to_str()?.to_owned())
@@ -61,7 +65,7 @@ pub(super) fn proxy() -> Option<Proxy> {
 }
 
 /// A file on this host, or at an address.
-pub(super) fn open(from: &str) -> io::Result<Box<dyn Read>> {
+pub fn open(from: &str) -> io::Result<Box<dyn Read>> {
     open_through(from, proxy().as_ref())
 }
 

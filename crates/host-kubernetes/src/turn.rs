@@ -1,10 +1,10 @@
 //! What one master does at a time. A ConfigMap says whose turn it is.
 
 use net::kubernetes::{Api, MAPS};
-use serde_json::json;
+use serde_json::{Value, json};
 use wire::Note;
 
-pub(super) struct Turn {
+pub struct Turn {
     pub name: &'static str,
     /// After so long another master takes it over.
     pub lasts_ms: i64,
@@ -13,6 +13,17 @@ pub(super) struct Turn {
 impl Turn {
     fn path(&self) -> String {
         format!("{MAPS}/{}", self.name)
+    }
+
+    fn is_current(&self, held: &Value) -> bool {
+        let since = held["data"]["since"].as_str().and_then(|since| since.parse::<i64>().ok()).unwrap_or(0);
+        (host_system::clock::now_ms() - since).abs() < self.lasts_ms
+    }
+
+    /// The control host whose turn it is.
+    pub fn holder(&self, api: &Api) -> Result<Option<String>, Note> {
+        let held = api.get(&self.path())?.filter(|held| self.is_current(held));
+        Ok(held.and_then(|held| held["data"]["master"].as_str().map(str::to_owned)))
     }
 
     /// Takes or prolongs it, unless it is that of the master that is returned.
@@ -24,8 +35,7 @@ impl Turn {
         }
         let Some(mut held) = api.get(&self.path())? else { return Ok(Some("-".to_owned())) };
         let holder = held["data"]["master"].as_str().unwrap_or("-").to_owned();
-        let since = held["data"]["since"].as_str().and_then(|since| since.parse::<i64>().ok()).unwrap_or(0);
-        if holder != master && (host_system::clock::now_ms() - since).abs() < self.lasts_ms {
+        if holder != master && self.is_current(&held) {
             return Ok(Some(holder));
         }
         // With the version that was read, so that only one takes it over.

@@ -45,9 +45,10 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
         Error::Noted(note.with("error", error))
     };
     again(|| download(install, &asset, staging)).map_err(|error| failed(&error))?;
+    let argument = project.version_argument();
     for program in project.programs().iter().take(1) {
         // A process that another step is starting can briefly inherit the open file, which makes it "busy".
-        again(|| command::succeed(&staging.join(program).to_string_lossy(), &["--version"], command::SHORT))
+        again(|| command::succeed(&staging.join(program).to_string_lossy(), &[argument], command::SHORT))
             .map_err(|error| failed(&error))?;
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;

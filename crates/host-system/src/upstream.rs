@@ -16,7 +16,7 @@ pub fn in_use(project: Project) -> Option<String> {
     let (unit, selected) = match project {
         Project::Etcd => (ETCD_UNIT, configured_etcd()),
         Project::Containerd => (CONTAINERD_UNIT, linked(project)),
-        Project::Runc | Project::CniPlugins => return linked(project),
+        Project::Runc | Project::CniPlugins | Project::Helm => return linked(project),
     };
     if installed(project).is_empty() && selected.is_none() {
         return None;

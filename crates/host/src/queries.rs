@@ -34,6 +34,7 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::PackageLists => Fact::Printed(package::update()),
         FactQuery::TimeZone => Fact::TimeZone(mariadb::time_zone::facts()),
         FactQuery::Reboot => Fact::Printed(Ok(reboot::wanted())),
+        FactQuery::Platform(id) => Fact::Platform(host_platform::installed(id)),
         FactQuery::Kubernetes => Fact::Kubernetes(Box::new(host_kubernetes::facts())),
         FactQuery::Placement(source) => Fact::Placement(host_kubernetes::read_placement(source)),
         FactQuery::Galera => Fact::Galera(galera::facts()),

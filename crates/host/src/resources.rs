@@ -29,6 +29,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Package { name, image: None, newest, .. } => package::observe(store, name, *newest),
         Resource::Package { name, image: Some(digest), .. } => image::observe(store, name, digest),
         Resource::Release(install) => Ok(host_kubernetes::upstream::observe(install)),
+        Resource::Platform(update) => host_platform::observe(update).map_err(Error::Noted),
         Resource::ContainerImage { reference, docker, .. } => Ok(container_image::observe(reference, *docker)),
         Resource::ServiceUser { name, id, .. } => Ok(account::observe_numbered(name, *id)),
         Resource::User { name } => Ok(account::observe(name)),
@@ -135,6 +136,10 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
     if let Resource::Touch(touch) = resource {
         return store.owe(&touch.unit, touch.effect).map(|()| true);
     }
+    // It belongs to the cluster, so this host's manifest does not list it. Its job compares again under its own lock.
+    if let Resource::Platform(update) = resource {
+        return host_platform::apply(update).map_err(Error::Noted);
+    }
     if resource.is_act() {
         act(resource)?;
         return Ok(true);
@@ -230,6 +235,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         | Resource::Growth(_)
         | Resource::EtcdMember { .. }
         | Resource::Kubernetes(_)
+        | Resource::Platform(_)
         | Resource::TakeBack { .. } => act(resource),
         Resource::SecretFile { path, owner, group, mode, secret, around, value, .. } => {
             let value =

@@ -164,6 +164,8 @@ codes! {
     PLATFORM_OFFLINE = "platform-offline" ["kind"];
     BOOTSTRAP_PORTS = "bootstrap-ports" [];
     KUBERNETES_KEY = "kubernetes-key" ["key", "kind", "takes"];
+    INSTALL_PLATFORM = "install-platform" ["why"];
+    INSTALL_VALUE = "install-value" ["key", "value"];
     KUBERNETES_UPSTREAM = "kubernetes-upstream" ["key", "value"];
     KUBERNETES_UPSTREAM_PARTIAL = "kubernetes-upstream-partial" ["missing"];
     KUBERNETES_UPSTREAM_SHARED = "kubernetes-upstream-shared" [];

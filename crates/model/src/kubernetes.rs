@@ -54,6 +54,8 @@ pub struct Kubernetes {
     pub kubelet: BTreeMap<String, serde_json::Value>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub manifests: Vec<Manifest>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub install: Option<crate::Install>,
     /// Workers have its etcd on their loopback.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub etcd_proxy: bool,

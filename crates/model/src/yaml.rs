@@ -99,6 +99,7 @@ pub(crate) fn read_foreign<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T
     let options = serde_saphyr::options! {
         budget: serde_saphyr::budget! { max_depth: 128, max_events: 4_000_000, max_nodes: 2_000_000 },
         duplicate_keys: serde_saphyr::options::DuplicateKeyPolicy::FirstWins,
+        legacy_octal_numbers: true,
         non_finite_float_policy: serde_saphyr::options::NonFiniteFloatPolicy::AsString,
         with_snippet: false,
     };

@@ -28,7 +28,8 @@ pub enum Outcome {
 
 /// Applies the file. One that drops hosts is refused; see [`apply_removing_hosts`].
 pub async fn apply(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Outcome, Failure> {
-    let report = run::run(session, file, options, Mode::default()).await?;
+    let report = run::run(session, file, options, Mode { releases: true, ..Mode::default() }).await?;
+    report.iter().for_each(|report| crate::platform::announce(session, &file.cluster, report));
     Ok(report.map_or(Outcome::Cancelled, |report| Outcome::Applied(Box::new(report))))
 }
 

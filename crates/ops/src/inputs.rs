@@ -9,12 +9,12 @@ use wire::Note;
 use wire::encryption::KEYRING;
 
 use crate::cluster_file::ClusterFile;
-use crate::engines;
 use crate::failure::Failure;
 use crate::run::{Mode, RunOptions};
 use crate::secrets::LocalSecrets;
 use crate::session::Session;
 use crate::sources::LocalSources;
+use crate::{engines, platform};
 
 /// The inputs of a run, and the connected hosts. An input that this machine lacks keeps its deployed version.
 pub(crate) async fn load(
@@ -47,10 +47,15 @@ async fn load_from(
     let mut inputs = validate(session, file, options, mode)?;
     let secrets = LocalSecrets::read(session, &file.cluster)?;
     let sources = LocalSources::read(session, &file.path, &mut inputs.cluster)?;
+    let missing =
+        mode.releases.then(|| platform::inputs::read(session, &file.path, &mut inputs.cluster)).transpose()?;
     let mut fleet = session.connect(file).await?;
     let deployed = present.as_mut().unwrap_or(&mut fleet);
     inputs.passwords.extend(secrets.complete(deployed).await?);
     sources.complete(session, &mut inputs.cluster, deployed).await?;
+    if let Some(missing) = missing {
+        platform::inputs::complete(session, missing, &mut inputs.cluster, deployed).await?;
+    }
     Ok((inputs, fleet))
 }
 

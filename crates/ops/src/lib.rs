@@ -32,6 +32,7 @@ pub mod logs;
 pub mod maintenance;
 pub mod node;
 pub mod plan;
+pub mod platform;
 mod pod_network;
 pub mod preflight;
 mod preview;

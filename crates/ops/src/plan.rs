@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::preview::Level;
-use crate::run::{self, RunOptions};
+use crate::run::{self, Mode, RunOptions};
 use crate::session::Session;
 
 #[derive(Debug, Serialize)]
@@ -24,6 +24,6 @@ pub async fn plan(session: &Session, file: &ClusterFile, options: &RunOptions) -
     if let Some(note) = run::undeployable(&file.cluster) {
         session.report(Level::Notice, note);
     }
-    let planned = run::plan(session, file, options).await?;
+    let planned = run::plan(session, file, options, &Mode { releases: true, ..Mode::default() }).await?;
     Ok(Planned { applied: planner::preflight::applied(planned.facts.values()), plan: planned.plan })
 }

@@ -99,6 +99,8 @@ pub(crate) enum Approval {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Mode {
     pub approval: Approval,
+    /// Include the platform's release. Other workflows leave it alone, so that a failing release cannot block a repair.
+    pub releases: bool,
     /// Install the newest packages.
     pub upgrade: bool,
     pub renew: Renew,
@@ -283,7 +285,12 @@ pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
 }
 
 /// The plan as of now. Changes nothing.
-pub(crate) async fn plan(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Planned, Failure> {
-    let (inputs, mut fleet) = inputs::load(session, file, options, &Mode::default()).await?;
+pub(crate) async fn plan(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RunOptions,
+    mode: &Mode,
+) -> Result<Planned, Failure> {
+    let (inputs, mut fleet) = inputs::load(session, file, options, mode).await?;
     runner::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
 }

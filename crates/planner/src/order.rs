@@ -16,6 +16,16 @@ pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership
     follow_addresses(steps);
     configure_notifiers_first(steps);
     suspend_last(steps);
+    finish_with_final_steps(steps);
+}
+
+/// Lets the steps that depend on the whole cluster wait for all others.
+fn finish_with_final_steps(steps: &mut [Step]) {
+    let is_final = |step: &Step| step.resources.iter().any(|resource| resource.final_step_limit_s().is_some());
+    let (last, others): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| is_final(step));
+    for step in last {
+        step.needs = others.iter().map(|other| other.id.clone()).collect();
+    }
 }
 
 /// Ties the steps together: configuration before running, other components' work before this one's, one host after

@@ -47,7 +47,7 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
             part.component.membership().plan(view)
         });
         if part.once {
-            steps.extend(once(part, seen));
+            steps.extend(once(cluster, part, seen));
         } else {
             let configure = configure(part, seen, membership);
             let run = run(cluster, part, seen, configure.as_ref(), membership);
@@ -140,8 +140,12 @@ fn configure(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan) ->
     (!step.resources.is_empty()).then_some(step)
 }
 
-fn once(part: &Part, seen: Comparisons<'_>) -> Option<Step> {
-    let mut step = step(part, Stage::Once, ONCE_LIMIT);
+fn once(cluster: &Cluster, part: &Part, seen: Comparisons<'_>) -> Option<Step> {
+    let limit_s = part.resources.iter().find_map(Resource::final_step_limit_s);
+    let mut step = step(part, Stage::Once, limit_s.unwrap_or(ONCE_LIMIT));
+    if let Some(host) = cluster.host(&part.host).filter(|_| limit_s.is_some()) {
+        step.awaits = part.component.monitoring().readiness_probes(cluster, host);
+    }
     collect(&mut step, part.resources.iter(), &part.host, seen);
     (!step.resources.is_empty()).then_some(step)
 }

@@ -29,6 +29,7 @@ pub mod rancher;
 mod rancher2;
 mod ranges;
 pub mod registry;
+pub mod release;
 mod replicas;
 pub mod site;
 mod versions;

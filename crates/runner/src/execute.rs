@@ -319,8 +319,11 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
     };
     let now = OffsetDateTime::now_utc();
     let fill = |resource| secrets::fill_and_issue(resource, &run.secrets, identities, now);
-    let filled: Result<Vec<_>, _> =
-        step.resources.iter().map(|r| fill(r).map(|r| components::attach_manifests(r, &run.cluster))).collect();
+    let filled: Result<Vec<_>, _> = step
+        .resources
+        .iter()
+        .map(|r| fill(r).map(|r| components::attach_inputs(r, &run.cluster, &run.secrets.passwords)))
+        .collect();
     let resources = match filled {
         Ok(resources) => resources,
         Err(note) => return StepOutcome::Failed(note),

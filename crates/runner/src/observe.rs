@@ -89,7 +89,8 @@ pub async fn compare(
     let answers = fleet
         .ask_all(LIMIT, |host| {
             let resources = wanted.get(host).map(Vec::as_slice).unwrap_or_default();
-            let filled = resources.iter().map(|r| secrets::fill(r, &state.secrets)).collect();
+            let filled = resources.iter().map(|r| secrets::fill(r, &state.secrets));
+            let filled = filled.map(|r| components::attach_inputs(r, cluster, &state.secrets.passwords)).collect();
             Some(call::observe(filled, lock.map(|l| l(host))))
         })
         .await;

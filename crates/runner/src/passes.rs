@@ -55,7 +55,7 @@ impl Passes<'_> {
             self.outcomes.extend(done);
             let passes_on = self.failed(&Note::is_elsewhere);
             let waited = self.failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
-            let open = open && !self.failed(&Note::is_rollback);
+            let open = open && !self.failed(&Note::is_final);
             let last = pass >= PASSES + usize::from(half);
             if last || !(progress || waited) || !open || self.options.stop.is_cancelled() {
                 break;

@@ -126,6 +126,8 @@ pub enum FactQuery {
     /// Where a member of a replicated database stands, by its files and by its agent.
     Replication,
     Kubernetes,
+    /// The release of the platform with this identifier. Only a control host can answer.
+    Platform(String),
     /// Where the pods of Kubernetes run.
     Placement(crate::placement::Source),
     /// The members that the local etcd knows, read over its client port.
@@ -210,6 +212,7 @@ impl FactQuery {
             Self::Reboot => "reboot".to_owned(),
             Self::Galera => "galera".to_owned(),
             Self::Kubernetes => "kubernetes".to_owned(),
+            Self::Platform(_) => "platform".to_owned(),
             Self::Placement(_) => "placement".to_owned(),
             Self::Replication => "replication".to_owned(),
             Self::EtcdMembers { address, .. } => format!("etcdMembers:{address}"),
@@ -251,6 +254,7 @@ pub enum Fact {
     Galera(GaleraPosition),
     Kubernetes(Box<crate::kubernetes::NodeFacts>),
     Placement(crate::placement::Reading),
+    Platform(Result<crate::platform::Installed, Note>),
     Replication(Box<ReplicaFacts>),
     /// Name → client URLs, empty for a member that never started. `Err` text when nobody answered.
     EtcdMembers(Result<Vec<EtcdMember>, String>),

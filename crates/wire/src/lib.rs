@@ -27,6 +27,7 @@ pub mod message;
 pub mod network;
 pub mod note;
 pub mod placement;
+pub mod platform;
 pub mod probe;
 pub mod query;
 pub mod reach;

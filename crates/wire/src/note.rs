@@ -38,6 +38,11 @@ impl Note {
         self.code.starts_with(code::ROLLBACK_PREFIX)
     }
 
+    /// Whether a run must not repeat the step that failed with this note.
+    pub fn is_final(&self) -> bool {
+        self.is_rollback() || self.code.starts_with(crate::platform::FAILURE_PREFIX)
+    }
+
     /// Whether the connection to a host ended or timed out before its reply.
     pub fn is_disconnect(&self) -> bool {
         self.code == code::HOST_LOST || self.code == code::HOST_SILENT

@@ -237,6 +237,7 @@ pub enum ProbeKind {
     /// Something of the bootstrap pair.
     Bootstrap(crate::registry::Check),
     Kubernetes(crate::kubernetes::Check),
+    Platform(crate::platform::Check),
     /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
     /// shell. Lines of the form `name=value` are readings.
     Prints {

@@ -90,6 +90,7 @@ queries! {
     etcd_members(address: SocketAddr, ca: PathBuf, certificate: PathBuf, key: PathBuf):
         EtcdMembers { address, ca, certificate, key } => EtcdMembers(Result<Vec<EtcdMember>, String>);
     kubernetes(): Kubernetes => Kubernetes(Box<kubernetes::NodeFacts>);
+    platform(id: impl Into<String>): Platform[id.into()] => Platform(Result<crate::platform::Installed, Note>);
     placement(source: crate::placement::Source): Placement[source] => Placement(crate::placement::Reading);
 
     galera(): Galera => Galera(GaleraPosition);

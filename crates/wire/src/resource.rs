@@ -197,6 +197,8 @@ pub enum Resource {
         of_kubernetes: bool,
     },
     Kubernetes(Work),
+    /// The platform's Helm release.
+    Platform(crate::platform::Update),
     /// An empty directory that nobody can write into while nothing is mounted there.
     MountPoint {
         path: PathBuf,
@@ -461,6 +463,7 @@ impl Resource {
                 EtcdChange::RenameHost { .. } => format!("etcdHostKeys:{member}"),
             },
             Self::Kubernetes(work) => work.key(),
+            Self::Platform(update) => format!("platform:{}", update.platform),
             Self::SecretFile { path, .. } => format!("file:{}", path.display()),
             Self::SqlSchema { name, .. } => format!("schema:{name}"),
             Self::ExternalSchema { server, name, .. } => format!("schema:{name}@{}", server.place()),
@@ -600,6 +603,11 @@ impl Resource {
     /// Whether an act downloads, waits for pods, or goes through all of a brick.
     pub fn takes_long(&self) -> bool {
         matches!(self, Self::Kubernetes(_) | Self::Growth(Growth::Mark { .. }))
+    }
+
+    /// For a resource that depends on the whole cluster, and so follows all other steps: the time limit of its step.
+    pub fn final_step_limit_s(&self) -> Option<u64> {
+        if let Self::Platform(update) = self { Some(update.limit_s()) } else { None }
     }
 
     /// Fills in identities that are made up for one run, by `identity`: the same for a name on every host.

@@ -5,6 +5,7 @@
 
 use crate::database::external::ExternalServer;
 use crate::kubernetes::Work;
+use crate::platform::Update;
 use crate::probe::{Probe, ProbeKind};
 use crate::resource::{Certificate, Resource, SqlAuth};
 use crate::storage::{Growth, NewBrick};
@@ -70,6 +71,7 @@ impl Resource {
                 | Work::RestartPods
                 | Work::Leave { node: _ } => false,
             },
+            Self::Platform(Update { job, platform: _, version: _, timeout_s: _ }) => job.is_some(),
             Self::SqlLogin { password, host: _, port: _, user: _ } => password.is_some(),
             Self::GaleraSeed { seed, member: _, members: _ } => seed.is_some(),
             Self::ExternalSchema { server, name: _, charset: _, collation: _ } => server.carries_secret(),
@@ -156,6 +158,7 @@ impl Probe {
             | ProbeKind::Brick
             | ProbeKind::Bootstrap(_)
             | ProbeKind::Kubernetes(_)
+            | ProbeKind::Platform(_)
             | ProbeKind::Mount
             | ProbeKind::Clock { own: _, sources: _ }
             | ProbeKind::Prints { run: _, text: _, input: _ }

@@ -1,4 +1,4 @@
-//! etcd and the container runtime as their projects publish them: the release assets, and where hosts install them.
+//! etcd, the container runtime and Helm as their projects publish them: the release assets, and where hosts install them.
 
 use std::path::Path;
 
@@ -6,8 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::kubernetes::{Proxy, RELEASES};
 
-/// Where all four projects publish their releases. A mirror has the same paths.
+/// Where all projects but Helm publish their releases. A mirror has the same paths.
 pub const ORIGIN: &str = "https://github.com";
+pub const HELM_ORIGIN: &str = "https://get.helm.sh";
 /// The directory of such a mirror among a bundle's files.
 pub const FOLDER: &str = "kubernetes/upstream";
 /// The kind in the key of an [`Install`].
@@ -20,10 +21,11 @@ pub enum Project {
     Containerd,
     Runc,
     CniPlugins,
+    Helm,
 }
 
 impl Project {
-    pub const ALL: [Self; 4] = [Self::Etcd, Self::Containerd, Self::Runc, Self::CniPlugins];
+    pub const ALL: [Self; 5] = [Self::Etcd, Self::Containerd, Self::Runc, Self::CniPlugins, Self::Helm];
 
     pub const fn name(self) -> &'static str {
         match self {
@@ -31,17 +33,23 @@ impl Project {
             Self::Containerd => "containerd",
             Self::Runc => "runc",
             Self::CniPlugins => "cni-plugins",
+            Self::Helm => "helm",
         }
     }
 
-    /// The programs that a release must contain. The first one accepts `--version`.
+    /// The programs that a release must contain. The first one accepts [`Self::version_argument`].
     pub const fn programs(self) -> &'static [&'static str] {
         match self {
             Self::Etcd => &["etcd", "etcdctl", "etcdutl"],
             Self::Containerd => &["containerd", "containerd-shim-runc-v2", "ctr"],
             Self::Runc => &["runc"],
             Self::CniPlugins => &["bridge", "host-local", "loopback", "portmap"],
+            Self::Helm => &["helm"],
         }
+    }
+
+    pub const fn version_argument(self) -> &'static str {
+        if matches!(self, Self::Helm) { "version" } else { "--version" }
     }
 
     /// The directory with the programs of one version.
@@ -70,10 +78,11 @@ impl Project {
             Self::CniPlugins => {
                 ("containernetworking/plugins", format!("cni-plugins-linux-{architecture}-v{version}.tgz"))
             }
+            Self::Helm => return Asset::helm(version, "linux", architecture),
         };
         let checksums = match self {
             Self::Etcd => "SHA256SUMS".to_owned(),
-            Self::Containerd => format!("{name}.sha256sum"),
+            Self::Containerd | Self::Helm => format!("{name}.sha256sum"),
             Self::Runc => "runc.sha256sum".to_owned(),
             Self::CniPlugins => format!("{name}.sha256"),
         };
@@ -82,7 +91,7 @@ impl Project {
     }
 }
 
-/// A published file and the file with its checksum, relative to [`ORIGIN`].
+/// A published file and the file with its checksum, relative to the project's origin.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Asset {
     pub path: String,
@@ -92,6 +101,12 @@ pub struct Asset {
 impl Asset {
     /// The largest checksum file that is read.
     pub const CHECKSUMS_LIMIT: u64 = 64 << 10;
+
+    /// Helm also runs on the operator's machine, so its operating system is a parameter.
+    pub fn helm(version: &str, system: &str, architecture: &str) -> Self {
+        let path = format!("helm-v{version}-{system}-{architecture}.tar.gz");
+        Self { checksums: format!("{path}.sha256sum"), path }
+    }
 
     /// Its SHA-256 in the text of the checksum file, which may list other files and have an OpenPGP signature.
     pub fn checksum(&self, text: &str) -> Option<String> {

@@ -1,8 +1,10 @@
 //! The names and addresses at which endpoints and hosts are reached.
 
+use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
 
-use model::{Cluster, Endpoint, EndpointKind, Host};
+use model::{Cluster, Endpoint, EndpointKind, Host, Kubernetes};
+use wire::kubernetes::Proxy;
 use wire::reach::Candidate;
 
 pub const HOSTS_FILE: &str = "/etc/hosts";
@@ -28,6 +30,23 @@ pub fn address(cluster: &Cluster, endpoint: &Endpoint) -> String {
         EndpointKind::External { address: name } | EndpointKind::Dns { name } => name.clone(),
         EndpointKind::Host { host } => cluster.host(host).map_or_else(|| host.to_string(), |h| h.address.to_string()),
     }
+}
+
+/// The name and port of the bootstrap pair.
+pub fn pair_service(cluster: &Cluster) -> Option<wire::registry::Service> {
+    let endpoint = cluster.pair_endpoint()?;
+    Some(wire::registry::Service { name: known_as(cluster, endpoint), port: *endpoint.ports.first()? })
+}
+
+pub fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
+    let url = kubernetes.proxy.clone()?;
+    let networks = cluster.networks.iter().map(|network| network.cidr.to_string());
+    let inside = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
+    let names = cluster.endpoints.iter().flat_map(|endpoint| &endpoint.names).map(|name| name.to_ascii_lowercase());
+    let fixed = ["localhost", "127.0.0.1", "svc", "cluster.local"].map(str::to_owned);
+    let except: BTreeSet<_> =
+        networks.chain(inside).chain(names).chain(fixed).chain(kubernetes.no_proxy.clone()).collect();
+    Some(Proxy { url, except: except.into_iter().collect() })
 }
 
 /// The addresses of the endpoints, each with its names.

@@ -41,6 +41,8 @@ pub const KUBELET: &str = "kubelet";
 pub const KUBE_ADDONS: &str = "kube-addons";
 pub const KUBE_ETCD_PROXY: &str = "kube-etcd-proxy";
 pub const PLATFORM: &str = "platform";
+/// The platform that `apply` installs.
+pub const RELEASE: &str = "release";
 pub const COMPUTE: &str = "compute";
 pub const LISTENERS: &str = "listeners";
 pub const SERVICE: &str = "service";

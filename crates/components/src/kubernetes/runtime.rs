@@ -1,7 +1,5 @@
 //! What every node needs before any of Kubernetes runs: containerd, the pods' network, the release, a certificate.
 
-use std::collections::BTreeSet;
-
 use minijinja::context;
 use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
 use wire::engines::Image;
@@ -14,6 +12,7 @@ use super::upgrade_path::{self, Installed};
 use super::{configuration, host_network, image, kubelet_certificates, registries, skew, upstream, volumes};
 use crate::component::*;
 use crate::registry::{containerd, pair};
+pub(super) use crate::shared::addresses::proxy;
 use crate::shared::ids::{self, CONTAINERD as ID};
 use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{
@@ -59,17 +58,6 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
         proxy: proxy(cluster, kubernetes),
         storage: volumes::mount(cluster).map(str::to_owned),
     }
-}
-
-pub(super) fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
-    let url = kubernetes.proxy.clone()?;
-    let networks = cluster.networks.iter().map(|network| network.cidr.to_string());
-    let inside = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
-    let names = cluster.endpoints.iter().flat_map(|endpoint| &endpoint.names).map(|name| name.to_ascii_lowercase());
-    let fixed = ["localhost", "127.0.0.1", "svc", "cluster.local"].map(str::to_owned);
-    let except: BTreeSet<_> =
-        networks.chain(inside).chain(names).chain(fixed).chain(kubernetes.no_proxy.clone()).collect();
-    Some(Proxy { url, except: except.into_iter().collect() })
 }
 
 /// Where the images of the release that runs on a host have come from.

@@ -1,17 +1,12 @@
 //! The bootstrap pair's name and settings, for its servers and its clients.
 
 use model::Cluster;
-use wire::registry::Service;
 use wire::{Resource, query};
 
 use crate::component::At;
 use crate::shared::addresses;
 
-/// The name and port at which the pair is asked.
-pub fn service(cluster: &Cluster) -> Option<Service> {
-    let endpoint = cluster.pair_endpoint()?;
-    Some(Service { name: addresses::known_as(cluster, endpoint), port: *endpoint.ports.first()? })
-}
+pub use addresses::pair_service as service;
 
 pub(super) fn takes_uploads(cluster: &Cluster) -> bool {
     cluster.bootstrap.as_ref().is_some_and(|pair| pair.uploads)

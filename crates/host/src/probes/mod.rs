@@ -87,6 +87,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Mount => host_system::shared_mount::probe(),
         ProbeKind::Bootstrap(check) => host_registry::probe(check),
         ProbeKind::Kubernetes(check) => host_kubernetes::probe(check),
+        ProbeKind::Platform(check) => host_platform::probe(check),
         ProbeKind::Clock { own, sources } => clock::agrees(*own, sources),
         ProbeKind::Prints { run, text, input } => prints::expected(run, input.as_deref(), text),
         ProbeKind::Reached { agent, choices, theirs } => reached::here(*agent, choices, theirs),

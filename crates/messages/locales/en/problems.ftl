@@ -595,6 +595,26 @@ problem-kubernetes-key = `{ $key }` only applies to kubernetes, but the platform
        *[no] Remove `{ $key }`.
     }
 
+problem-install-platform = { $why ->
+        [version] `install` needs the platform's full version.
+       *[kind] `install` is not available for this platform.
+    }
+    .reason = `apply` installs exactly one version of the vendor's Helm chart.
+    .hint = { $why ->
+        [version] Write all three numbers in `platform.version`, such as 4.0.3.
+       *[kind] Use it with Cloudpods 3.11 or later, Rainbond 5.17 or 6, or Rancher 2. For your own workloads, use `manifests`.
+    }
+
+problem-install-value = Invalid value `{ $value }` for `install.{ $key }`.
+    .reason = Quorate must be able to find and verify Helm, the chart and its values.
+    .hint = { $key ->
+        [helm] Use a full version of Helm 4, from 4.2.0 on.
+        [helmFrom] Use a URL that starts with https:// and has no password, or a directory on the hosts that begins with /.
+        [sha256] Use the 64 hexadecimal digits that sha256sum prints for the chart's archive.
+        [chart] Use a path on this machine, or a URL that starts with https:// and has no password. For any other source, download the chart with `helm pull`.
+       *[valuesFiles] Use the path of a file on this machine.
+    }
+
 problem-kubernetes-upstream = Invalid value `{ $value }` for `upstream.{ $key }`.
     .reason = Nodes download exactly this release, and must be able to verify and run it.
     .hint = { $key ->

@@ -595,6 +595,26 @@ problem-kubernetes-key = `{ $key }` 只对 kubernetes 有效，而此平台是 {
        *[no] 请删除 `{ $key }`。
     }
 
+problem-install-platform = { $why ->
+        [version] `install` 需要平台的完整版本号。
+       *[kind] 此平台不能使用 `install`。
+    }
+    .reason = `apply` 只安装厂商 Helm chart 的一个确切版本。
+    .hint = { $why ->
+        [version] 请在 `platform.version` 中写全三段数字，例如 4.0.3。
+       *[kind] 它适用于 Cloudpods 3.11 及以上、Rainbond 5.17 或 6，以及 Rancher 2。部署自己的工作负载请使用 `manifests`。
+    }
+
+problem-install-value = `{ $value }` 不能用作 `install.{ $key }`。
+    .reason = Quorate 必须能够找到并校验 Helm、chart 及其 values。
+    .hint = { $key ->
+        [helm] 请写 Helm 4 的完整版本号，不低于 4.2.0。
+        [helmFrom] 请写以 https:// 开头且不含密码的地址，或主机上以 / 开头的目录。
+        [sha256] 请写 sha256sum 对 chart 压缩包输出的 64 位十六进制数字。
+        [chart] 请写本机上的路径，或以 https:// 开头且不含密码的地址。其他来源的 chart 请先用 `helm pull` 下载。
+       *[valuesFiles] 请写本机上某个文件的路径。
+    }
+
 problem-kubernetes-upstream = `{ $value }` 不能用作 `upstream.{ $key }`。
     .reason = 节点会下载这个确切的版本，并且必须能够校验和运行它。
     .hint = { $key ->

@@ -56,6 +56,7 @@ pub(super) fn check(
     let others = [
         ("drainSeconds", raw.drain_seconds.as_ref().map(|at| at.span)),
         ("kubelet", raw.kubelet.as_ref().map(|at| at.span)),
+        ("install", raw.install.as_ref().map(|at| at.span)),
         ("manifests", raw.manifests.as_ref().map(|at| at.span)),
         ("failoverSeconds", raw.failover_seconds.as_ref().map(|at| at.span)),
         ("noProxy", raw.no_proxy.as_ref().map(|at| at.span)),
@@ -102,7 +103,8 @@ pub(super) fn check(
         found.add(codes::SNAPSHOTS_TWICE.at(at.span));
     }
     let backup = raw.backup.as_ref().and_then(|at| backup::snapshots(&at.value, around.hosts, found));
-    let kubernetes = Kubernetes { backup, ..keys(raw, release.unwrap_or_default(), found)? };
+    let install = raw.install.as_ref().map(|at| super::install::check(at, platform, found));
+    let kubernetes = Kubernetes { backup, install, ..keys(raw, release.unwrap_or_default(), found)? };
     let lacks = lacks(&kubernetes, platform, around);
     if let Some(why) = lacks.filter(|_| !written.is_empty() && found.problems.is_empty()) {
         let about = match why {
@@ -173,6 +175,7 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         shares_etcd: etcd.as_deref() == Some("shared"),
         control_plane: super::control_plane::check(raw, found),
         backup: None,
+        install: None,
         storage_class,
         kubelet: raw.kubelet.as_ref().map(|at| kubelet::check(&at.value, minor, found)).unwrap_or_default(),
         manifests: raw.manifests.iter().flat_map(|at| &at.value).map(|at| manifest(at, found)).collect(),

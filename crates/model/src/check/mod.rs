@@ -19,6 +19,7 @@ mod files_backup;
 mod front;
 mod hosts;
 mod http_proxy;
+mod install;
 mod kubelet;
 mod kubelet_values;
 mod kubernetes;

@@ -34,6 +34,12 @@ pub(crate) struct Platform {
     /// Example: `1.27.16`
     /// See: docs/kubernetes.md#install-rainbond docs/kubernetes.md#install-cloudpods
     pub kubernetes: Option<At<String>>,
+    /// With the `kubernetes` key and a full `version`: `apply` installs and upgrades the platform with Helm.
+    ///
+    /// Default: `handover` prepares a manual installation
+    /// Example: `{}`
+    /// See: docs/platform-install.md
+    pub install: Option<At<super::Install>>,
     /// For `kubernetes`: HTTPS URL or host directory with the binaries, such as `v1.34.3/bin/linux/amd64/kubeadm`, each
     /// with a `.sha256` file.
     ///

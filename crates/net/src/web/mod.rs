@@ -1,6 +1,7 @@
 //! The way to servers outside the cluster: the host's own resolver and authorities, and errors without secrets.
 
 mod download;
+mod platform;
 mod proxy;
 pub mod retry;
 mod transport;
@@ -14,6 +15,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::time::Duration;
 
 pub use download::{BasicLogin, Downloader};
+pub use platform::exchange;
 pub use proxy::ProxyRules;
 pub(crate) use transport::connector;
 pub(crate) use trust::server_name;

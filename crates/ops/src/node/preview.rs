@@ -18,7 +18,7 @@ pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
     let last_run = forecast::check(removal).await?;
     let (mut preview, mut warnings) = (Preview::default(), Vec::new());
     if let Some(transition) = &removal.transition {
-        let plan = run::plan(session, transition, &options.run).await?.plan;
+        let plan = run::plan(session, transition, &options.run, &run::Mode::default()).await?.plan;
         for (former, new) in hosts.iter().filter_map(|former| Some((former, transition.cluster.successor(former)?))) {
             let note = Note::new("node-successor-first").with("host", &new.name).with("address", new.address);
             preview.add(Level::Info, note.with("former", former));

@@ -15,6 +15,12 @@ pub enum HostCommand {
     /// Keep this node's routes and certificates: what its unit runs
     #[command(hide = true)]
     KubeKeeper,
+    /// Run the platform's release that the helper has prepared
+    #[command(hide = true)]
+    PlatformRelease,
+    /// Patch the objects that Helm has rendered for that release
+    #[command(hide = true)]
+    PlatformPostRender,
     /// Restart hung proxies and remove stray virtual IPs on this host
     #[command(hide = true)]
     Watchdog,
@@ -90,6 +96,13 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
             log();
             host_kubernetes::keep(host::delegated::run);
             Ok(ExitCode::SUCCESS)
+        }
+        HostCommand::PlatformRelease => {
+            log();
+            host_platform::run().map(|()| ExitCode::SUCCESS).map_err(Failure::failed)
+        }
+        HostCommand::PlatformPostRender => {
+            host_platform::post_render().map(|()| ExitCode::SUCCESS).map_err(Failure::failed)
         }
         HostCommand::Watchdog => {
             log();

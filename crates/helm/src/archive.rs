@@ -1,0 +1,143 @@
+//! The files of a chart, and their archive.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::{self, Read};
+use std::path::{Component, Path, PathBuf};
+
+use flate2::Compression;
+use flate2::read::GzDecoder;
+use flate2::write::GzEncoder;
+
+/// For the unpacked files of an archive.
+const MAX_BYTES: u64 = 64 << 20;
+const MARKER: &str = "Chart.yaml";
+
+/// By their paths relative to the chart's directory.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChartFiles(BTreeMap<PathBuf, Vec<u8>>);
+
+pub fn sha256(bytes: &[u8]) -> String {
+    net::hash::of(bytes).hex().to_owned()
+}
+
+fn too_large() -> io::Error {
+    io::Error::other(format!("its files exceed {} MiB", MAX_BYTES >> 20))
+}
+
+/// `None` if the path could lead out of its directory.
+fn confined(path: &Path) -> Option<PathBuf> {
+    let parts = path.components().filter(|part| *part != Component::CurDir);
+    parts.map(|part| matches!(part, Component::Normal(_)).then_some(part)).collect()
+}
+
+impl ChartFiles {
+    /// Takes the chart whose path ends with `directory`, or else the outermost one.
+    pub fn unpack(archive: &[u8], directory: Option<&str>) -> io::Result<Self> {
+        let (mut files, mut bytes) = (BTreeMap::new(), 0_u64);
+        for entry in tar::Archive::new(GzDecoder::new(archive)).entries()? {
+            let mut entry = entry?;
+            bytes = bytes.saturating_add(entry.size()).saturating_add(512);
+            if bytes > MAX_BYTES {
+                return Err(too_large());
+            }
+            if let Some(path) = confined(&entry.path()?).filter(|_| entry.header().entry_type().is_file()) {
+                entry.read_to_end(files.entry(path).or_default())?;
+            }
+        }
+        let roots = files.keys().filter(|path| path.ends_with(MARKER)).filter_map(|path| path.parent());
+        let rank = |root: &&Path| (!directory.is_some_and(|it| root.ends_with(it)), root.components().count());
+        let root = roots.min_by_key(rank).ok_or_else(|| io::Error::other(format!("it has no {MARKER}")))?.to_owned();
+        let inside = |(path, bytes): (PathBuf, _)| Some((path.strip_prefix(&root).ok()?.to_owned(), bytes));
+        Ok(Self(files.into_iter().filter_map(inside).collect()))
+    }
+
+    /// Reads a chart's directory, without the data of version control.
+    pub fn read(root: &Path) -> io::Result<Self> {
+        if !root.join(MARKER).is_file() {
+            return Err(io::Error::other(format!("it has no {MARKER}")));
+        }
+        let (mut files, mut pending, mut bytes) = (BTreeMap::new(), vec![PathBuf::new()], 0);
+        while let Some(directory) = pending.pop() {
+            for entry in fs::read_dir(root.join(&directory))? {
+                let path = directory.join(entry?.file_name());
+                let metadata = fs::metadata(root.join(&path))?;
+                bytes += metadata.len();
+                if bytes > MAX_BYTES {
+                    return Err(too_large());
+                } else if metadata.is_file() {
+                    files.insert(path.clone(), fs::read(root.join(path))?);
+                } else if metadata.is_dir() && !path.ends_with(".git") {
+                    pending.push(path);
+                }
+            }
+        }
+        Ok(Self(files))
+    }
+
+    /// The same files always yield the same archive.
+    pub fn pack(&self) -> io::Result<Vec<u8>> {
+        let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::default()));
+        for (path, bytes) in &self.0 {
+            let mut header = tar::Header::new_gnu();
+            header.set_mode(0o644);
+            header.set_size(bytes.len() as u64);
+            builder.append_data(&mut header, Path::new("chart").join(path), bytes.as_slice())?;
+        }
+        builder.into_inner()?.finish()
+    }
+
+    pub fn write(&self, root: &Path) -> io::Result<()> {
+        for (path, bytes) in &self.0 {
+            let path = root.join(path);
+            fs::create_dir_all(path.parent().unwrap_or(root))?;
+            fs::write(path, bytes)?;
+        }
+        Ok(())
+    }
+
+    /// The output of `find * -type f | LC_ALL=C sort | xargs sha256sum | sha256sum`, with hidden files too.
+    pub fn digest(&self) -> String {
+        let by_name: BTreeMap<_, _> = self.0.iter().map(|(path, bytes)| (path.to_string_lossy(), bytes)).collect();
+        let lines: Vec<_> = by_name.iter().map(|(path, bytes)| format!("{}  {path}\n", sha256(bytes))).collect();
+        sha256(lines.concat().as_bytes())
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+
+    pub fn files(paths: &[&str]) -> ChartFiles {
+        ChartFiles(paths.iter().map(|path| (PathBuf::from(path), b"x".to_vec())).collect())
+    }
+
+    #[test]
+    fn the_named_chart_is_preferred_to_the_outermost() {
+        let tree =
+            files(&["a/Chart.yaml", "a/charts/b/Chart.yaml", "a/charts/b/values.yaml", "README"]).pack().unwrap();
+        let unpack = |directory| ChartFiles::unpack(&tree, directory).unwrap();
+        assert_eq!(unpack(Some("charts/b")), files(&["Chart.yaml", "values.yaml"]));
+        assert_eq!(unpack(Some("charts/c")), files(&["Chart.yaml", "charts/b/Chart.yaml", "charts/b/values.yaml"]));
+        assert!(ChartFiles::unpack(&files(&["README"]).pack().unwrap(), None).is_err());
+        assert!(ChartFiles::unpack(b"<html>", None).is_err());
+    }
+
+    #[test]
+    fn no_entry_leaves_the_directory() {
+        for (path, expected) in [("./a/b", Some("a/b")), ("a/../../b", None), ("/etc/passwd", None)] {
+            assert_eq!(confined(Path::new(path)), expected.map(PathBuf::from));
+        }
+    }
+
+    #[test]
+    fn a_directory_and_its_archive_have_the_same_files() {
+        let (chart, directory) = (files(&["Chart.yaml", "templates/a.yaml"]), tempfile::tempdir().unwrap());
+        chart.write(directory.path()).unwrap();
+        files(&[".git/HEAD"]).write(directory.path()).unwrap();
+        let packed = ChartFiles::read(directory.path()).unwrap().pack().unwrap();
+        assert_eq!(packed, chart.pack().unwrap());
+        assert_eq!(ChartFiles::unpack(&packed, None).unwrap().digest(), chart.digest());
+        assert_ne!(files(&["Chart.yaml", "templates/b.yaml"]).digest(), chart.digest());
+    }
+}

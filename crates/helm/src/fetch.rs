@@ -1,0 +1,132 @@
+//! Downloads a chart, and accepts it only if a checksum confirms it.
+
+use std::io::{self, Read};
+
+use wire::Note;
+use wire::platform::{Chart, Source};
+
+use crate::archive::ChartFiles;
+
+/// For an archive and for a repository's index.
+const MAX_BYTES: u64 = 32 << 20;
+
+/// Opens a URL.
+pub type Open<'a> = &'a dyn Fn(&str) -> io::Result<Box<dyn Read>>;
+
+pub struct Verified {
+    pub archive: Vec<u8>,
+    pub files: ChartFiles,
+}
+
+fn download(url: &str, open: Open<'_>) -> Result<Vec<u8>, Note> {
+    let mut bytes = Vec::new();
+    let failed = |error: &dyn std::fmt::Display| Note::new("chart-download").with("url", url).with("error", error);
+    open(url).and_then(|body| body.take(MAX_BYTES + 1).read_to_end(&mut bytes)).map_err(|error| failed(&error))?;
+    if bytes.len() as u64 > MAX_BYTES {
+        Err(failed(&format!("larger than {} MiB", MAX_BYTES >> 20)))
+    } else {
+        Ok(bytes)
+    }
+}
+
+/// The URL of a version's archive, and its checksum if the index has one.
+fn locate(url: &str, name: &str, version: &str, open: Open<'_>) -> Result<(String, Option<String>), Note> {
+    let index_url = format!("{url}/index.yaml");
+    let index = model::parse_foreign_yaml(&String::from_utf8_lossy(&download(&index_url, open)?)).unwrap_or_default();
+    let has_version = |entry: &&serde_json::Value| {
+        entry["version"].as_str().is_some_and(|it| it.trim_start_matches('v') == version.trim_start_matches('v'))
+    };
+    let entry = index["entries"][name].as_array().and_then(|entries| entries.iter().find(has_version));
+    let located = entry.and_then(|entry| {
+        let archive = url::Url::parse(&index_url).ok()?.join(entry["urls"][0].as_str()?).ok()?;
+        Some((archive.into(), entry["digest"].as_str().filter(|it| !it.is_empty()).map(str::to_owned)))
+    });
+    located
+        .ok_or_else(|| Note::new("chart-not-listed").with("url", index_url).with("name", name).with("version", version))
+}
+
+/// `local` is the archive of a [`Source::Local`].
+pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<Verified, Note> {
+    let (url, archive, published) = match &chart.source {
+        Source::Local { sha256 } => {
+            ("install.chart".to_owned(), local.unwrap_or_default().to_vec(), Some(sha256.clone()))
+        }
+        Source::Repository { url, name, version } => {
+            let (url, published) = locate(url, name, version, open)?;
+            (url.clone(), download(&url, open)?, published)
+        }
+        Source::Archive { url } => {
+            let is_pinned = chart.sha256.is_some() || chart.contents.is_some();
+            let file = (!is_pinned).then(|| download(&format!("{url}.sha256"), open).ok()).flatten();
+            let first_word =
+                |bytes: Vec<u8>| String::from_utf8(bytes).ok()?.split_whitespace().next().map(str::to_owned);
+            (url.clone(), download(url, open)?, file.and_then(first_word))
+        }
+    };
+    let compare = |expected: &str, actual: &str| {
+        let note = Note::new("chart-mismatch").with("url", &url).with("expected", net::tame(expected));
+        let is_equal = expected.trim_start_matches("sha256:").eq_ignore_ascii_case(actual);
+        if is_equal { Ok(()) } else { Err(note.with("actual", actual)) }
+    };
+    let sha256 = crate::archive::sha256(&archive);
+    let expected = chart.sha256.as_ref().or(published.as_ref());
+    expected.map(|expected| compare(expected, &sha256)).transpose()?;
+    let files = ChartFiles::unpack(&archive, chart.directory.as_deref())
+        .map_err(|error| Note::new("chart-invalid").with("url", &url).with("error", error))?;
+    match (expected, &chart.contents) {
+        (Some(_), _) => {}
+        (None, Some(contents)) => compare(contents, &files.digest())?,
+        (None, None) => return Err(Note::new("chart-unverified").with("url", url).with("sha256", sha256)),
+    }
+    Ok(Verified { archive, files })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::archive::tests::files;
+
+    #[test]
+    fn a_chart_is_accepted_only_with_a_matching_checksum() {
+        let chart = files(&["Chart.yaml"]);
+        let archive = chart.pack().unwrap();
+        let (good, bad) = (net::hash::of(&archive).hex().to_owned(), "ab".repeat(32));
+        let index = format!(
+            "entries:\n  web:\n  - {{ version: v1.0.0, digest: '{good}', urls: [a.tgz] }}\n  \
+             - {{ version: 2.0.0, digest: {bad}, urls: ['https://r/a.tgz'] }}\n  - {{ version: 3.0.0, urls: [a.tgz] }}\n"
+        );
+        let open = |url: &str| -> io::Result<Box<dyn Read>> {
+            let bytes = match url {
+                "https://r/index.yaml" => index.clone().into_bytes(),
+                "https://r/a.tgz" | "https://r/b.tgz" => archive.clone(),
+                "https://r/b.tgz.sha256" => format!("{good}  b.tgz\n").into_bytes(),
+                _ => return Err(io::Error::other("HTTP 404")),
+            };
+            Ok(Box::new(io::Cursor::new(bytes)))
+        };
+        let listed =
+            |version: &str| Source::Repository { url: "https://r".into(), name: "web".into(), version: version.into() };
+        let at = |name: &str| Source::Archive { url: format!("https://r/{name}.tgz") };
+        let digest = chart.digest();
+        for (source, sha256, contents, expected) in [
+            (listed("1.0.0"), None, None, "ok"),
+            (listed("1.0.0"), Some(&bad), None, "chart-mismatch"),
+            (listed("2.0.0"), None, None, "chart-mismatch"),
+            (listed("3.0.0"), None, None, "chart-unverified"),
+            (listed("4.0.0"), None, None, "chart-not-listed"),
+            (at("a"), None, None, "chart-unverified"),
+            (at("a"), Some(&good), Some(&bad), "ok"),
+            (at("a"), None, Some(&digest), "ok"),
+            (at("a"), None, Some(&bad), "chart-mismatch"),
+            (at("b"), None, None, "ok"),
+            (at("c"), Some(&good), None, "chart-download"),
+        ] {
+            let chart = Chart { source, directory: None, sha256: sha256.cloned(), contents: contents.cloned() };
+            assert_eq!(
+                fetch(&chart, None, &open).map_or_else(|note| note.code, |_| "ok".into()),
+                expected,
+                "{chart:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! Helm charts and the objects that they render. Hosts use this to install a platform, and `bundle create` to find its images.
+//!
+//! Callers run Helm and open URLs themselves.
+
+pub mod archive;
+pub mod fetch;
+pub mod objects;
+pub mod values;

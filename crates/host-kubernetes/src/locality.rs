@@ -1,0 +1,36 @@
+//! Keeps connections to a Service on their own node.
+//!
+//! The pods of a lost node stay behind their Services until the node counts as unreachable, which takes 22 s or more. A
+//! node with a replica of its own does not depend on that.
+
+use net::kubernetes::Api;
+use serde_json::json;
+use wire::Note;
+
+pub(super) const DNS: &str = "/api/v1/namespaces/kube-system/services/kube-dns";
+
+/// kube-proxy still uses the other nodes' pods if its own node has no ready one.
+fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
+    let Some(present) = api.get(service)? else { return Ok(()) };
+    if present["spec"]["selector"].is_null() || !present["spec"]["trafficDistribution"].is_null() {
+        return Ok(());
+    }
+    let patch = json!({ "spec": { "trafficDistribution": "PreferSameNode" } });
+    // Kubernetes before 1.34 rejects the value, or ignores the field.
+    api.ask("PATCH", service, Some(("merge-patch+json", &patch)), &[404, 422]).map(drop)
+}
+
+/// Applies the preference to the Services of a namespace and to DNS, and gives DNS a replica for each of three nodes.
+pub fn localize(api: &Api, namespace: &str) -> Result<(), Note> {
+    let services = format!("/api/v1/namespaces/{namespace}/services");
+    for service in api.list(&services)? {
+        prefer_same_node(api, &format!("{services}/{}", super::api::name(&service)[1]))?;
+    }
+    prefer_same_node(api, DNS)?;
+    // Any other number than kubeadm's is the operator's choice.
+    let has_default = api.get(super::addons::COREDNS)?.is_some_and(|coredns| coredns["spec"]["replicas"] == 2);
+    if has_default && api.list("/api/v1/nodes")?.len() > 2 {
+        api.merge(super::addons::COREDNS, &json!({ "spec": { "replicas": 3 } }))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,109 @@
+//! Runs Helm, with this binary as its post-renderer.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use helm::archive::ChartFiles;
+use helm::objects::{self, CRD, Object};
+use host_system::{Error, command};
+use platforms::release::Profile;
+use serde_json::{Value, json};
+use wire::Note;
+use wire::kubernetes::ADMIN_CONFIG;
+use wire::platform::{Job, Release};
+use wire::upstream::Project;
+
+use crate::kubernetes::Client;
+use crate::unit::{load_job, path, read, write};
+
+const CHART: &str = "chart";
+const VALUES: &str = "values.json";
+const PLUGINS: &str = "plugins";
+/// The stateful hooks that the post-renderer has taken from Helm.
+const DIVERTED: &str = "diverted.json";
+/// For rendering, and for Helm to record a timeout of its own.
+const MARGIN: Duration = Duration::from_secs(120);
+
+pub(crate) struct Helm<'a> {
+    program: String,
+    profile: &'a Profile,
+    client: &'a Client,
+}
+
+impl<'a> Helm<'a> {
+    /// Writes Helm's inputs to the job's directory.
+    pub fn new(
+        job: &Job,
+        release: &Release,
+        chart: &ChartFiles,
+        profile: &'a Profile,
+        client: &'a Client,
+    ) -> Result<Self, Note> {
+        chart.write(&path(CHART)).map_err(|error| Error::file("cannot write", path(CHART))(error).note())?;
+        write(VALUES, &release.values)?;
+        let plugin = json!({
+            "apiVersion": "v1", "type": "postrenderer/v1", "name": "quorate", "version": "1.0.0", "runtime": "subprocess",
+            "runtimeConfig": { "platformCommand": [{ "command": wire::PROGRAM, "args": ["platform-post-render"] }] },
+        });
+        write(&format!("{PLUGINS}/quorate/plugin.yaml"), &plugin)?;
+        Ok(Self { program: format!("{}/helm", Project::Helm.directory(&job.helm)), profile, client })
+    }
+
+    fn run(&self, command: &str, flags: &[&str], limit: Duration) -> Result<String, Note> {
+        let [home, plugins, chart, values] = ["", PLUGINS, CHART, VALUES].map(|name| path(name).display().to_string());
+        let environment =
+            [format!("HOME={home}"), format!("HELM_PLUGINS={plugins}"), format!("KUBECONFIG={ADMIN_CONFIG}")];
+        let Profile { release, namespace, .. } = *self.profile;
+        let start = [self.program.as_str(), command, release, &chart, "--namespace", namespace, "--values", &values];
+        let words: Vec<_> = environment.iter().map(String::as_str).chain(start).chain(flags.iter().copied()).collect();
+        let output = command::run("env", &words, limit).map_err(|error| error.note())?;
+        if output.success {
+            return Ok(output.stdout);
+        }
+        Err(Note::new("platform-helm").with("command", command).with("said", self.client.quote(&output.stderr)))
+    }
+
+    /// Renders the chart without changing anything. It sees no CRD of the cluster, so the chart's own always appear.
+    pub fn render(&self, release: &Release) -> Result<Vec<Object>, Note> {
+        let server = self.client.api.get("/version")?.unwrap_or_default();
+        let flags = ["--include-crds", "--kube-version", server["gitVersion"].as_str().unwrap_or_default()];
+        let objects = objects::patched(&self.run("template", &flags, MARGIN)?, &release.patches)?;
+        objects::require_matches(&objects, &release.patches)?;
+        Ok(objects)
+    }
+
+    /// Installs or upgrades. Returns the stateful hooks, which the caller must apply.
+    pub fn upgrade(&self, timeout: Duration) -> Result<Vec<Value>, Note> {
+        let timeout_flag = format!("--timeout={}s", timeout.as_secs());
+        // Server-side apply would conflict with the fields that the platform's operator changes.
+        let flags = [
+            "--install",
+            "--reset-values",
+            "--skip-crds",
+            "--server-side=false",
+            "--post-renderer=quorate",
+            &timeout_flag,
+        ];
+        self.run("upgrade", &flags, timeout + MARGIN)?;
+        read(DIVERTED)
+    }
+}
+
+/// The CRDs that Helm would create but never upgrade: those of `crds/` and those that are hooks.
+pub(crate) fn unmanaged_crds(objects: &[Object]) -> Vec<Value> {
+    let is_unmanaged =
+        |object: &&Object| object.is_hook_of(&[CRD]) || (object.kind() == CRD && object.is_in_crds_directory());
+    objects.iter().filter(is_unmanaged).map(Object::without_helm_annotations).collect()
+}
+
+/// Helm's post-renderer. It patches the objects, and removes the hooks that Helm must not delete.
+pub fn post_render() -> Result<(), Note> {
+    let release = load_job()?.release;
+    let stateful = crate::definition(&release.platform)?.profile().stateful_hooks;
+    let piped = |error| Error::file("cannot use", "the pipe to Helm")(error).note();
+    let mut objects = objects::patched(&io::read_to_string(io::stdin()).map_err(piped)?, &release.patches)?;
+    objects.retain(|object| !object.is_hook_of(&[CRD]));
+    let (diverted, kept): (Vec<_>, Vec<_>) = objects.iter().partition(|object| object.is_hook_of(stateful));
+    write(DIVERTED, &diverted.into_iter().map(Object::without_helm_annotations).collect::<Vec<_>>())?;
+    io::stdout().write_all(objects::stream(kept).as_bytes()).and_then(|()| io::stdout().flush()).map_err(piped)
+}

@@ -1,0 +1,213 @@
+//! One release: all checks first, then the changes, then the first login.
+
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use helm::archive::ChartFiles;
+use platforms::release::difference::Side;
+use platforms::release::{Definition, Kubernetes};
+use serde_json::{Value, json};
+use wire::platform::{HttpRequest, Job, Release, Source};
+use wire::{Difference, Note};
+
+use crate::helm_cli::{Helm, unmanaged_crds};
+use crate::helm_storage::Revision;
+use crate::kubernetes::Client;
+use crate::record::Record;
+use crate::state::{LOCK, State};
+use crate::unit::announce;
+use crate::workloads;
+
+const PAUSE: Duration = Duration::from_secs(2);
+const RENEWAL: Duration = Duration::from_secs(3);
+/// With a request's timeout of 10 s, a job stops before another host can take its lock.
+const UNRENEWED: Duration = Duration::from_secs(30);
+/// For an API server to return, or for a request that depends on it.
+const API_PATIENCE: Duration = Duration::from_secs(60);
+const REQUEST: Duration = Duration::from_secs(15);
+
+/// Returns the last error when the time is over.
+fn retry<T>(deadline: Instant, mut attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Note> {
+    loop {
+        match attempt() {
+            Err(_) if Instant::now() < deadline => thread::sleep(PAUSE),
+            ended => return ended,
+        }
+    }
+}
+
+fn patiently<T>(attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Note> {
+    retry(Instant::now() + API_PATIENCE, attempt)
+}
+
+fn refused(why: Note) -> Note {
+    Note::new("release-refused").with_note("why", &why)
+}
+
+/// Returns whether it changed anything.
+pub(crate) fn run(job: &Job) -> Result<bool, Note> {
+    let (definition, mut client) =
+        (crate::definition(&job.release.platform).map_err(refused)?, Client::new().map_err(refused)?);
+    let (api, host) = (client.api.clone(), host_kubernetes::node_name().map_err(refused)?);
+    while let Some(holder) = patiently(|| LOCK.take(&api, &host)).map_err(refused)? {
+        announce(&Note::new("platform-stage-lock").with("host", holder));
+        thread::sleep(PAUSE);
+    }
+    let (working, ended) = mpsc::channel::<()>();
+    let renewer = thread::spawn(move || {
+        let mut renewed = Instant::now();
+        while ended.recv_timeout(RENEWAL) == Err(RecvTimeoutError::Timeout) {
+            let asked = Instant::now();
+            if LOCK.take(&api, &host) == Ok(None) {
+                renewed = asked;
+            } else if renewed.elapsed() > UNRENEWED {
+                tracing::error!("cannot renew the release lock; stopping so that another host can take over");
+                // systemd then stops Helm too.
+                std::process::exit(1);
+            }
+        }
+        let _ = LOCK.end(&api);
+    });
+    let outcome = run_locked(definition, job, &mut client);
+    drop(working);
+    let _ = renewer.join();
+    outcome
+}
+
+fn run_locked(definition: &dyn Definition, job: &Job, client: &mut Client) -> Result<bool, Note> {
+    let state = patiently(|| State::read(definition, client)).map_err(refused)?;
+    if state.difference(definition, job, client) == Difference::None {
+        return Ok(false);
+    }
+    let release = state.desired(job);
+    let passwords = [&job.administrator, &job.monitor].map(|account| account.password.expose().to_owned());
+    (Side { release: &release, public: &job.public }).secrets().iter().chain(&passwords).for_each(|it| client.hide(it));
+    let run = Run { definition, job, client, state, release };
+    let checked = run.check().map_err(refused)?;
+    run.change(checked).map(|()| true).map_err(|why| Note::new("release-failed").with_note("why", &why))
+}
+
+struct Run<'a> {
+    definition: &'a dyn Definition,
+    job: &'a Job,
+    client: &'a Client,
+    state: State,
+    /// With the inherited values.
+    release: Release,
+}
+
+struct Checked<'a> {
+    helm: Helm<'a>,
+    crds: Vec<Value>,
+    chart_digest: String,
+}
+
+fn reference(object: &Value) -> Value {
+    let metadata = json!({ "name": object["metadata"]["name"], "namespace": object["metadata"]["namespace"] });
+    json!({ "apiVersion": object["apiVersion"], "kind": object["kind"], "metadata": metadata })
+}
+
+impl<'a> Run<'a> {
+    /// Changes nothing in Kubernetes.
+    fn check(&self) -> Result<Checked<'a>, Note> {
+        self.state.admit(self.definition, self.job)?;
+        let chart = self.fetch_chart()?;
+        let helm = Helm::new(self.job, &self.release, &chart, self.definition.profile(), self.client)?;
+        let objects = helm.render(&self.release)?;
+        for image in self.definition.images(&self.release, &objects) {
+            announce(&Note::new("platform-stage-image").with("image", &image));
+            host_kubernetes::pull_images(&[image]).map_err(|error| error.note())?;
+        }
+        Ok(Checked { helm, crds: unmanaged_crds(&objects), chart_digest: chart.digest() })
+    }
+
+    fn fetch_chart(&self) -> Result<ChartFiles, Note> {
+        announce(&Note::new("platform-stage-chart"));
+        let (chart, local) = (&self.release.chart, self.job.chart.as_ref().and_then(|text| STANDARD.decode(text).ok()));
+        // The bootstrap pair's address may be moving.
+        let verified = retry(Instant::now() + 5 * PAUSE, || {
+            helm::fetch::fetch(chart, local.as_deref(), &host_kubernetes::download)
+        })?;
+        // A published checksum changes with its archive, so the first release of a version pins its files.
+        let is_pinned = chart.sha256.is_some() || matches!(chart.source, Source::Local { .. });
+        let same_source =
+            |record: &&Record| record.release.version == self.release.version && record.release.chart == *chart;
+        if !is_pinned
+            && self.state.record.as_ref().filter(same_source).is_some_and(|it| it.chart != verified.files.digest())
+        {
+            return Err(Note::new("chart-replaced").with("sha256", helm::archive::sha256(&verified.archive)));
+        }
+        Ok(verified.files)
+    }
+
+    fn change(&self, Checked { helm, crds, chart_digest }: Checked<'_>) -> Result<(), Note> {
+        let (api, profile) = (&self.client.api, self.definition.profile());
+        let deadline = Instant::now() + Duration::from_secs(self.job.timeout_s);
+        announce(&Note::new("platform-stage-helm"));
+        let mut record = Record {
+            release: self.release.clone(),
+            public: self.job.public.clone(),
+            inherited: self.state.inherited(),
+            chart: chart_digest,
+            completed: None,
+            helm_started: true,
+            applied: vec![],
+        };
+        patiently(|| record.store(api))?;
+        let upgraded = self.prepare(&crds).and_then(|()| helm.upgrade(Duration::from_secs(self.job.timeout_s)));
+        let revision = patiently(|| Revision::latest(api, profile))?;
+        let number = revision.as_ref().map(|revision| revision.number);
+        record.helm_started = revision.as_ref().is_some_and(Revision::is_pending);
+        if let Some(installed) =
+            self.state.version.as_ref().filter(|_| number == self.state.revision.as_ref().map(|it| it.number))
+        {
+            // Helm stopped before its first change, so the operator may return to the installed version.
+            record.release.version.clone_from(installed);
+            record.chart = self.state.record.as_ref().map(|it| it.chart.clone()).unwrap_or_default();
+        }
+        patiently(|| record.store(api))?;
+        let stateful = upgraded?;
+        patiently(|| self.client.apply(profile.namespace, &stateful))?;
+        self.await_login(deadline)?;
+        record.applied = self.release.objects.iter().chain(&stateful).map(reference).collect();
+        record.completed = number;
+        patiently(|| record.store(api))
+    }
+
+    /// Creates everything that Helm needs.
+    fn prepare(&self, crds: &[Value]) -> Result<(), Note> {
+        let (client, profile) = (self.client, self.definition.profile());
+        let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": profile.namespace } });
+        patiently(|| client.create("/api/v1/namespaces", &namespace))?;
+        patiently(|| client.apply(profile.namespace, crds).and_then(|()| client.await_crds(crds)))?;
+        patiently(|| client.apply(profile.namespace, &self.release.objects))?;
+        patiently(|| self.definition.prepare(&self.release, client))?;
+        self.state.revision.iter().filter(|it| it.is_pending()).try_for_each(|it| it.mark_failed(&client.api, profile))
+    }
+
+    fn await_login(&self, deadline: Instant) -> Result<(), Note> {
+        let (definition, client, url) = (self.definition, self.client, &self.release.url);
+        let http = |request: &HttpRequest| net::web::exchange(request, REQUEST);
+        let stage =
+            |stage: Note, result: Result<(), Note>| result.inspect_err(|why| announce(&stage.with_note("why", why)));
+        let ready = retry(deadline, || {
+            let converged = definition.converge(&self.release, client);
+            let pods = || workloads::rolled_out(&client.api, definition.profile().namespace);
+            // A pod that cannot start explains more than an operator that waits for it.
+            let result = converged.map_or_else(|why| pods().and(Err(why)), |()| pods());
+            stage(Note::new("platform-stage-pods"), result)?;
+            host_kubernetes::localize(&client.api, definition.profile().namespace)?;
+            let session = definition
+                .create_accounts(self.job, client, &http)
+                .and_then(|()| definition.log_in(&http, url, &self.job.monitor));
+            stage(
+                Note::new("platform-stage-login"),
+                session.map(|session| drop(definition.log_out(&http, url, &session))),
+            )
+        });
+        ready.map_err(|why| Note::new("platform-timeout").with("seconds", self.job.timeout_s).with_note("why", &why))
+    }
+}

@@ -1,0 +1,109 @@
+//! The Kubernetes API and kubectl, as a release uses them.
+
+use std::time::Duration;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use host_system::command;
+use net::kubernetes::Api;
+use platforms::release::Kubernetes;
+use secret::{Redactor, Secret};
+use serde_json::{Value, json};
+use time::OffsetDateTime;
+use wire::Note;
+use wire::kubernetes::ADMIN_CONFIG;
+
+const LIMIT: Duration = Duration::from_secs(120);
+/// The end of a program's error output names the cause.
+const LONGEST_ERROR: usize = 1000;
+
+pub(crate) struct Client {
+    pub api: Api,
+    /// Errors of Helm and kubectl can quote the objects that they sent.
+    redactor: Redactor,
+}
+
+/// A file in a Secret.
+pub(crate) fn secret_file(secret: &Value, name: &str) -> Option<Vec<u8>> {
+    STANDARD.decode(secret["data"][name].as_str()?).ok()
+}
+
+impl Client {
+    pub fn new() -> Result<Self, Note> {
+        Ok(Self { api: host_kubernetes::any_master()?, redactor: Redactor::default() })
+    }
+
+    pub fn hide(&mut self, secret: &str) {
+        self.redactor.add(secret);
+        self.redactor.add(&STANDARD.encode(secret));
+    }
+
+    /// A program's error output as one line, without secrets.
+    pub fn quote(&self, stderr: &str) -> String {
+        let text = self.redactor.redact(stderr);
+        let words = text.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
+        let line: Vec<_> = words.collect::<Vec<_>>().join(" ").chars().collect();
+        line[line.len().saturating_sub(LONGEST_ERROR)..].iter().collect()
+    }
+
+    fn kubectl(&self, namespace: &str, arguments: &[&str], input: &Secret) -> Result<String, Note> {
+        let program = host_kubernetes::kubectl();
+        let start = [program.as_str(), "--kubeconfig", ADMIN_CONFIG, "--namespace", namespace];
+        let words: Vec<_> = start.iter().chain(arguments).map(|word| (*word).to_owned()).collect();
+        let output = command::of_list(&words, Some(input), LIMIT).map_err(|error| error.note())?;
+        let failed =
+            || Note::new("platform-kubectl").with("command", arguments[0]).with("said", self.quote(&output.stderr));
+        if output.success { Ok(output.stdout.clone()) } else { Err(failed()) }
+    }
+
+    /// Runs kubectl on the objects. Those without a namespace belong to `namespace`.
+    fn for_objects(&self, namespace: &str, arguments: &[&str], objects: &[Value]) -> Result<(), Note> {
+        let namespace_of = |object: &Value| object["metadata"]["namespace"].as_str().unwrap_or(namespace).to_owned();
+        for group in objects.chunk_by(|a, b| namespace_of(a) == namespace_of(b)) {
+            let list = json!({ "apiVersion": "v1", "kind": "List", "items": group });
+            let arguments = [arguments, &["--filename", "-"]].concat();
+            self.kubectl(&namespace_of(&group[0]), &arguments, &Secret::new(list.to_string()))?;
+        }
+        Ok(())
+    }
+
+    /// Server-side, so that the fields which the platform's operator has added stay.
+    pub fn apply(&self, namespace: &str, objects: &[Value]) -> Result<(), Note> {
+        self.for_objects(
+            namespace,
+            &["apply", "--server-side", "--force-conflicts", "--field-manager=quorate"],
+            objects,
+        )
+    }
+
+    pub fn exist(&self, namespace: &str, objects: &[Value]) -> bool {
+        self.for_objects(namespace, &["get", "--output=name"], objects).is_ok()
+    }
+
+    pub fn await_crds(&self, crds: &[Value]) -> Result<(), Note> {
+        self.for_objects("default", &["wait", "--for=condition=Established", "--timeout=60s"], crds)
+    }
+}
+
+impl Kubernetes for Client {
+    fn get(&self, path: &str) -> Result<Option<Value>, Note> {
+        self.api.get(path)
+    }
+
+    fn merge(&self, path: &str, patch: &Value) -> Result<(), Note> {
+        self.api.merge(path, patch)
+    }
+
+    fn create(&self, collection: &str, object: &Value) -> Result<(), Note> {
+        self.api.ask("POST", collection, Some(("json", object)), &[409]).map(drop)
+    }
+
+    fn exec(&self, namespace: &str, target: &str, command: &[&str], input: &Secret) -> Result<String, Note> {
+        self.kubectl(namespace, &[&["exec", "--stdin", target, "--"], command].concat(), input)
+    }
+
+    fn generate_ca(&self, common_name: &str) -> Result<(String, Secret), Note> {
+        let ca = pki::kubernetes::new_authority(common_name, OffsetDateTime::now_utc());
+        ca.map(|ca| (ca.certificate, ca.key)).map_err(|error| Note::new("certificate-not-issued").with("error", error))
+    }
+}

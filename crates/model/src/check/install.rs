@@ -1,0 +1,72 @@
+//! The `platform.install` key.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Map, Value};
+
+use super::kubernetes::{is_place, without_password};
+use super::{Findings, paths};
+use crate::install::{ChartLocation, Install, ObjectPatch};
+use crate::platform::Platform;
+use crate::upstream::Version;
+use crate::yaml::At;
+use crate::{codes, raw};
+
+pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findings) -> Install {
+    let raw = &at.value;
+    if !platform.has_chart() {
+        found.add(codes::INSTALL_PLATFORM.at(at.span).arg("why", "kind"));
+    } else if platform.patch.is_none() {
+        found.add(codes::INSTALL_PLATFORM.at(at.span).arg("why", "version"));
+    }
+    let helm = |text: &str| Version::parse(text).filter(|it| it.0 == Install::HELM.0 && *it >= Install::HELM);
+    let place = |text: &str| is_place(text).then(|| text.trim_end_matches('/').to_owned());
+    let digest = |text: &str| {
+        let hex = text.strip_prefix("sha256:").unwrap_or(text);
+        (hex.len() == 64 && hex.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| hex.to_ascii_lowercase())
+    };
+    let timeout_s = raw.timeout_seconds.as_ref().and_then(|at| found.number("timeoutSeconds", at, 30, 7200));
+    Install {
+        helm: parse("helm", raw.helm.as_ref(), helm, found).unwrap_or(Install::HELM),
+        helm_from: parse("helmFrom", raw.helm_from.as_ref(), place, found),
+        chart: raw.chart.as_ref().and_then(|at| chart(at, found)),
+        sha256: parse("sha256", raw.sha256.as_ref(), digest, found),
+        values: raw.values.as_ref().map(without_positions).unwrap_or_default(),
+        values_files: raw.values_files.iter().flatten().filter_map(|at| local("valuesFiles", at, found)).collect(),
+        patches: raw.patches.iter().flatten().map(patch).collect(),
+        timeout_s: timeout_s.unwrap_or(Install::TIMEOUT_S),
+        inputs: None,
+    }
+}
+
+fn parse<T>(key: &str, at: Option<&At<String>>, read: impl Fn(&str) -> Option<T>, found: &mut Findings) -> Option<T> {
+    let at = at?;
+    let value = read(at.value.trim());
+    if value.is_none() {
+        found.add(codes::INSTALL_VALUE.at(at.span).arg("key", key).arg("value", without_password(&at.value)));
+    }
+    value
+}
+
+fn local(key: &str, at: &At<String>, found: &mut Findings) -> Option<std::path::PathBuf> {
+    parse(key, Some(at), |text| (!text.is_empty() && !text.contains("://")).then_some(()), found)?;
+    Some(paths::here(at, found))
+}
+
+fn chart(at: &At<String>, found: &mut Findings) -> Option<ChartLocation> {
+    let url = at.value.trim().trim_end_matches('/');
+    if !(url.starts_with("https://") && is_place(url)) {
+        return local("chart", at, found).map(ChartLocation::Local);
+    }
+    let is_archive = [".tgz", ".tar.gz"].iter().any(|suffix| url.ends_with(suffix));
+    Some(if is_archive { ChartLocation::Archive(url.to_owned()) } else { ChartLocation::Repository(url.to_owned()) })
+}
+
+fn patch(raw: &raw::ObjectPatch) -> ObjectPatch {
+    let name = raw.name.as_ref().map(|at| at.value.trim().to_owned());
+    ObjectPatch { kind: raw.kind.value.trim().to_owned(), name, merge: without_positions(&raw.merge) }
+}
+
+fn without_positions(map: &BTreeMap<String, At<Value>>) -> Map<String, Value> {
+    map.iter().map(|(key, at)| (key.clone(), at.value.clone())).collect()
+}

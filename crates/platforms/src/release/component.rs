@@ -1,0 +1,88 @@
+//! The component of the release: Helm on the control hosts, and the step that follows all others.
+
+use std::collections::BTreeMap;
+
+use model::{Cluster, Host};
+use secret::Secret;
+use wire::platform::{Check, Update};
+use wire::upstream::{HELM_ORIGIN, Install, Project};
+use wire::{Note, Probe, ProbeKind, Resource};
+
+use super::job::{MONITOR_SECRET, bundle_url, job, preview};
+use crate::component::*;
+use crate::shared::ids::{self, RELEASE as ID};
+use crate::shared::{addresses, probe};
+
+pub struct Release;
+declare_component!(Release, DESCRIPTOR, [Preflight, Monitoring]);
+
+const DESCRIPTOR: Descriptor = Descriptor {
+    messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    order: Order { after: &[ids::KUBE_ADDONS], needs_bundle: true, ..Order::ANY },
+    ..Descriptor::stateless(ID, Rollout::NonDisruptive)
+};
+
+pub(super) fn secrets(cluster: &Cluster) -> Vec<&'static str> {
+    let of =
+        |(definition, _): (&dyn super::Definition, _)| vec![definition.profile().administrator_secret, MONITOR_SECRET];
+    super::of(cluster).map(of).unwrap_or_default()
+}
+
+/// The Helm release that the control hosts download.
+pub fn helm_install(cluster: &Cluster) -> Option<Install> {
+    let install = cluster.install()?;
+    let from = install.helm_from.clone().or_else(|| bundle_url(cluster)).unwrap_or_else(|| HELM_ORIGIN.to_owned());
+    let proxy = addresses::proxy(cluster, cluster.kubernetes.as_ref()?);
+    Some(Install { project: Project::Helm, version: install.helm.to_string(), from, proxy })
+}
+
+/// Adds the job to the platform's resource, on its way to a host.
+pub fn attach(mut resource: Resource, cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Resource {
+    if let Resource::Platform(update) = &mut resource {
+        update.job = job(cluster, passwords).ok().and_then(|job| serde_json::to_string(&job).ok()).map(Secret::new);
+    }
+    resource
+}
+
+impl Component for Release {
+    fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
+        if super::of(cluster).is_some() { cluster.masters() } else { vec![] }
+    }
+
+    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+        helm_install(at.cluster).map(Resource::Release).into_iter().collect()
+    }
+
+    fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
+        let install = view.cluster.install().filter(|install| install.inputs.is_some())?;
+        let (definition, version) = super::of(view.cluster)?;
+        let through = self.hosts(view.cluster).into_iter().find(|host| view.facts.contains_key(&host.name))?;
+        let platform = definition.profile().id.to_owned();
+        let update = Update { platform, version: version.to_string(), timeout_s: install.timeout_s, job: None };
+        Some(ClusterResources { through: through.name.clone(), resources: vec![Resource::Platform(update)] })
+    }
+
+    fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
+        secrets(cluster)
+    }
+}
+
+impl Preflight for Release {
+    fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
+        let why = super::of(cluster).and_then(|_| preview(cluster).err());
+        why.map(|why| (Severity::Error, Note::new("platform-install-lacks").with_note("why", &why)))
+            .into_iter()
+            .collect()
+    }
+}
+
+impl Monitoring for Release {
+    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![]
+    }
+
+    /// The job ends with a login of its own. This probe only reports the job's stage while the step waits.
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![probe(ID, "job", ProbeKind::Platform(Check::Idle))]
+    }
+}

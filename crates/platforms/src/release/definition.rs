@@ -1,0 +1,138 @@
+//! The interface of one platform.
+
+use std::collections::BTreeSet;
+
+use helm::objects::{Object, container_images, qualified};
+use model::{Cluster, Platform, Version};
+use secret::Secret;
+use serde_json::Value;
+use wire::Note;
+use wire::platform::{Account, Chart, HttpRequest, HttpResponse, Job, Patch, Release};
+
+use crate::site::Site;
+
+/// The constant properties of a platform.
+pub struct Profile {
+    /// Stored in the cluster, so it must not change.
+    pub id: &'static str,
+    /// The product's name.
+    pub title: &'static str,
+    /// The name and namespace of the Helm release. They are those of `handover`, so that such a release is adopted.
+    pub release: &'static str,
+    pub namespace: &'static str,
+    /// Kinds that the chart creates as hooks although they hold state. They are taken from Helm and updated in place.
+    pub stateful_hooks: &'static [&'static str],
+    /// JSON pointers to the values that select where data is stored. A release is adopted only if they stay the same.
+    pub data_values: &'static [&'static str],
+    /// The first administrator's user name, and the name of its password among the cluster's secrets.
+    pub administrator: &'static str,
+    pub administrator_secret: &'static str,
+}
+
+/// Quorate's settings for a chart. The operator's values and patches are applied on top. See [`Release`] for the fields.
+#[derive(Default)]
+pub struct Configuration {
+    pub values: Value,
+    pub objects: Vec<Value>,
+    pub patches: Vec<Patch>,
+    pub settings: Value,
+}
+
+/// Sends a request without following redirects. It fails only if there is no response.
+pub type Http<'a> = &'a dyn Fn(&HttpRequest) -> Result<HttpResponse, Note>;
+
+/// The Kubernetes API, with all rights.
+pub trait Kubernetes {
+    /// `None` if the object or collection at this API path does not exist.
+    fn get(&self, path: &str) -> Result<Option<Value>, Note>;
+    /// Sends a JSON merge patch.
+    fn merge(&self, path: &str, patch: &Value) -> Result<(), Note>;
+    /// Creates an object in this collection, unless one with its name exists.
+    fn create(&self, collection: &str, object: &Value) -> Result<(), Note>;
+    /// Runs a command in a pod of `target`, such as `deployment/web`, and returns its output. Secrets belong in `input`.
+    fn exec(&self, namespace: &str, target: &str, command: &[&str], input: &Secret) -> Result<String, Note>;
+    /// Generates a CA, and returns its certificate and key as PEM.
+    fn generate_ca(&self, common_name: &str) -> Result<(String, Secret), Note>;
+}
+
+/// A login.
+pub struct Session {
+    /// A token or a cookie, in the definition's own format.
+    pub token: Secret,
+    /// The platform's identifier of the user, if the definition needs it.
+    pub user_id: String,
+}
+
+/// One platform. Methods that take [`Kubernetes`] or [`Http`] have no other effects, and must be idempotent: a release that
+/// was interrupted starts again from the beginning, possibly on another host.
+pub trait Definition: Sync {
+    fn profile(&self) -> &'static Profile;
+
+    fn matches(&self, platform: Platform) -> bool;
+
+    /// The vendor's chart.
+    fn chart(&self, version: Version) -> Chart;
+
+    /// Where users log in, without a trailing slash. Hosts must be able to resolve it.
+    fn url(&self, cluster: &Cluster) -> Result<String, Note>;
+
+    /// Highly available settings, or what the cluster file lacks. `site` has no facts, and its passwords may be placeholders.
+    fn configure(&self, site: Site<'_>, version: Version) -> Result<Configuration, Note>;
+
+    /// The images that the platform starts and that no container in the chart's `objects` names.
+    fn hidden_images(&self, release: &Release, objects: &[&Value]) -> BTreeSet<String>;
+
+    /// The parts that cannot be replicated in this cluster, by their workloads' names.
+    fn single_parts(&self, cluster: &Cluster) -> Vec<&'static str>;
+
+    /// The version that is deployed now, also if it was changed by hand. `release` is Helm's latest revision, as stored.
+    fn installed_version(&self, release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note>;
+
+    /// Refuses an upgrade that the vendor does not support. `to` is newer than `from`.
+    fn check_upgrade(&self, from: Version, to: Version) -> Result<(), Note> {
+        let is_next = from.0 == to.0 && to.1 <= from.1 + 1;
+        if is_next { Ok(()) } else { Err(Note::new("platform-upgrade-skips").with("from", from).with("to", to)) }
+    }
+
+    /// Runs before Helm, once the namespace exists. It creates objects that are generated only once.
+    fn prepare(&self, _release: &Release, _kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+        Ok(())
+    }
+
+    /// Repeated after Helm until it succeeds, which means that the platform's operator has taken up the release. It may add
+    /// replicas once the first one has migrated the database. The caller then waits for the namespace's workloads.
+    fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note>;
+
+    /// Repeated until it succeeds. It creates the administrator if the platform has none, replaces default passwords, and
+    /// gives the monitoring account its password. A password that a user has chosen stays.
+    fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, http: Http<'_>) -> Result<(), Note>;
+
+    /// Logs in as a browser does, and fails unless the session is usable.
+    fn log_in(&self, http: Http<'_>, url: &str, account: &Account) -> Result<Session, Note>;
+
+    fn log_out(&self, http: Http<'_>, url: &str, session: &Session) -> Result<(), Note>;
+
+    /// Stores a short alphanumeric text that belongs to the user, in place of the previous one.
+    fn write(&self, http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note>;
+
+    /// The text that was written last.
+    fn read(&self, http: Http<'_>, url: &str, session: &Session) -> Result<Option<String>, Note>;
+}
+
+impl dyn Definition + '_ {
+    /// All images of a release, with their full names. `objects` are the patched ones that the chart renders.
+    pub fn images(&self, release: &Release, objects: &[Object]) -> BTreeSet<String> {
+        let installed = objects.iter().filter(|object| object.is_installed()).map(|object| &object.value);
+        let objects: Vec<_> = installed.chain(&release.objects).collect();
+        let hidden = self.hidden_images(release, &objects);
+        container_images(objects).iter().chain(&hidden).map(|image| qualified(image)).collect()
+    }
+
+    /// Refuses a change of version that could damage the data.
+    pub fn check_version_change(&self, from: Version, to: Version) -> Result<(), Note> {
+        if to < from {
+            return Err(Note::new("platform-downgrade").with("from", from).with("to", to));
+        }
+        self.check_upgrade(from, to)
+    }
+}

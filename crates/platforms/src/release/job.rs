@@ -1,0 +1,124 @@
+//! Builds a release from the cluster file.
+
+use std::collections::BTreeMap;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use helm::values::overlay;
+use model::{ChartLocation, Cluster, Install, InstallInputs, Version};
+use secret::Secret;
+use serde_json::{Value, json};
+use wire::Note;
+use wire::platform::{Account, Chart, FOLDER, Job, Patch, Release, Source};
+
+use super::Definition;
+use crate::shared::addresses;
+use crate::site::Site;
+
+/// The account with which probes and drills log in, and the name of its password among the cluster's secrets.
+pub const MONITOR: &str = "quorate-monitor";
+pub const MONITOR_SECRET: &str = "platform/monitor-password";
+/// Replaces passwords in a release that may be shown.
+const PLACEHOLDER: &str = "hidden";
+
+/// The name of the chart's archive in a bundle's [`FOLDER`].
+pub fn bundled_chart(platform: &str, version: Version) -> String {
+    format!("{platform}-{version}.tgz")
+}
+
+/// The URL of the bundle's [`FOLDER`], if the cluster has a bootstrap pair.
+pub(super) fn bundle_url(cluster: &Cluster) -> Option<String> {
+    Some(format!("https://{}/files/{FOLDER}", addresses::pair_service(cluster)?))
+}
+
+fn chart(cluster: &Cluster, install: &Install, definition: &dyn Definition, version: Version) -> Chart {
+    let vendor = definition.chart(version);
+    let name = bundled_chart(definition.profile().id, version);
+    let source = match (&install.chart, vendor.source) {
+        (None, source) => bundle_url(cluster).map_or(source, |url| Source::Archive { url: format!("{url}/{name}") }),
+        (Some(ChartLocation::Archive(url)), _) => Source::Archive { url: url.clone() },
+        (Some(ChartLocation::Repository(url)), Source::Repository { name, version, .. }) => {
+            Source::Repository { url: url.clone(), name, version }
+        }
+        (Some(ChartLocation::Repository(url)), _) => Source::Repository {
+            url: url.clone(),
+            name: definition.profile().id.to_owned(),
+            version: version.to_string(),
+        },
+        (Some(ChartLocation::Local(_)), _) => {
+            let archive = install.inputs.as_ref().and_then(|inputs| inputs.chart.as_deref()).unwrap_or_default();
+            Source::Local { sha256: helm::archive::sha256(archive) }
+        }
+    };
+    // The vendor's digests do not apply to a chart that the operator supplies.
+    let pinned = |digest: Option<String>| digest.filter(|_| install.chart.is_none());
+    let (sha256, contents) = (install.sha256.clone().or(pinned(vendor.sha256)), pinned(vendor.contents));
+    Chart { source, directory: vendor.directory, sha256, contents }
+}
+
+fn release(
+    cluster: &Cluster,
+    passwords: &BTreeMap<String, Secret>,
+    files: &[BTreeMap<String, Value>],
+) -> Result<Release, Note> {
+    let ((definition, version), install) = super::of(cluster).zip(cluster.install()).ok_or_else(not_installed)?;
+    let own = definition.configure(Site { cluster, passwords, facts: &BTreeMap::new() }, version)?;
+    let mut values = own.values;
+    overlay(&mut values, &json!(install.values));
+    files.iter().for_each(|file| overlay(&mut values, &json!(file)));
+    let written = install.patches.iter().map(|patch| Patch {
+        kind: patch.kind.clone(),
+        name: patch.name.clone(),
+        merge: json!(patch.merge),
+        required: true,
+    });
+    Ok(Release {
+        platform: definition.profile().id.to_owned(),
+        version: version.to_string(),
+        url: definition.url(cluster)?,
+        chart: chart(cluster, install, definition, version),
+        values,
+        objects: own.objects,
+        patches: own.patches.into_iter().chain(written).collect(),
+        settings: own.settings,
+    })
+}
+
+fn not_installed() -> Note {
+    Note::new("platform-not-installed-by-apply")
+}
+
+fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
+    let users = cluster.database.iter().flat_map(|database| database.logins()).map(|(user, _)| user.to_owned());
+    let own = super::component::secrets(cluster).into_iter().chain(crate::installers_login(cluster)).map(str::to_owned);
+    let of_services = cluster.service_secrets().map(|(name, _)| name);
+    let of_registries = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets);
+    let names = users.chain(own).chain(of_services).chain(of_registries);
+    names.map(|name| (name, Secret::new(PLACEHOLDER.to_owned()))).collect()
+}
+
+/// The release without the cluster's secrets, for checks and bundles. It includes the values files that were read.
+pub fn preview(cluster: &Cluster) -> Result<Release, Note> {
+    let inputs = cluster.install().and_then(|install| install.inputs.as_ref());
+    release(cluster, &placeholders(cluster), inputs.map_or(&[], |inputs| &inputs.values))
+}
+
+pub fn job(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Result<Job, Note> {
+    let ((definition, _), install) = super::of(cluster).zip(cluster.install()).ok_or_else(not_installed)?;
+    let InstallInputs { values, chart, upgrade_from } = install.inputs.as_ref().ok_or_else(not_installed)?;
+    let account = |user: &str, secret: &str| {
+        let password = passwords.get(secret).ok_or_else(|| Note::new("handover-no-password").with("user", user))?;
+        Ok::<_, Note>(Account { user: user.to_owned(), password: password.clone() })
+    };
+    let profile = definition.profile();
+    Ok(Job {
+        release: release(cluster, passwords, values)?,
+        public: release(cluster, &placeholders(cluster), &[])?,
+        chart: chart.as_ref().map(|archive| STANDARD.encode(archive)),
+        helm: install.helm.to_string(),
+        upgrade_from: upgrade_from.clone(),
+        timeout_s: install.timeout_s,
+        administrator: account(profile.administrator, profile.administrator_secret)?,
+        monitor: account(MONITOR, MONITOR_SECRET)?,
+    })
+}

@@ -1,0 +1,30 @@
+//! The platforms that `apply` installs with Helm. Each has one [`Definition`]; everything else is shared.
+//!
+//! The operator's machine turns the cluster file into a [`Job`](wire::platform::Job). A control host compares it with its
+//! record of the last release, and runs it (`host-platform`). `docs/design/release.md` explains the stages.
+
+mod component;
+mod definition;
+pub mod difference;
+mod job;
+
+use model::{Cluster, Version};
+
+pub use self::component::{Release, attach, helm_install};
+pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile, Session};
+pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
+
+const ALL: &[&dyn Definition] = &[];
+
+/// The definition with this [`Profile::id`].
+pub fn by_id(id: &str) -> Option<&'static dyn Definition> {
+    ALL.iter().copied().find(|definition| definition.profile().id == id)
+}
+
+/// The platform's definition and version, if `apply` installs it.
+pub fn of(cluster: &Cluster) -> Option<(&'static dyn Definition, Version)> {
+    let platform = cluster.install().and(cluster.platform)?;
+    let ((major, minor), patch) = platform.version.zip(platform.patch)?;
+    let definition = ALL.iter().copied().find(|definition| definition.matches(platform))?;
+    Some((definition, Version(major, minor, patch)))
+}

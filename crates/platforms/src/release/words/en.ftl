@@ -1,0 +1,44 @@
+component-release = platform
+
+note-platform-install-lacks = `platform.install` cannot be used with this file: { $why }
+note-platform-not-installed-by-apply = the cluster file has no `platform.install`, so Quorate does not manage the platform. Add `install: {"{}"}` to `platform`, and run `quorate apply`
+note-platform-ready = { $title } { $version } accepts logins at { $url }. The administrator is { $user }; show its generated password with: quorate platform password
+note-platform-inputs-kept = { $path } does not exist on this machine, so the platform's release is left as it is
+note-platform-values-invalid = { $path } is not a valid values file (line { $line }). It must be one YAML map
+note-platform-chart-large = the chart { $path } exceeds { $mib } MiB. Serve it over HTTPS, and put its URL in `install.chart`
+note-platform-downgrade = cannot change the platform from { $from } to the older { $to }: { $from } may have migrated its data. Set `platform.version` back to { $from }, or return to the backup from before the upgrade: quorate platform restore
+note-platform-upgrade-skips = the vendor does not support an upgrade from { $from } directly to { $to }. Set `platform.version` to the next minor version after { $from }, apply it, and repeat
+note-platform-upgrade-unchecked = the platform runs version { $installed }, but this run could not check and back up its upgrade to { $version }. Run `quorate apply` again
+note-platform-no-control-host = cannot read the state of the platform, because no control host is reachable. Check them with `quorate status`
+note-platform-unknown = this binary has no definition of the platform { $platform }. Use the release of Quorate that deployed the cluster, or a later one
+
+note-chart-download = cannot download { $url }: { $error }. At an air-gapped site, push a bundle that was created from this cluster file; otherwise, check `platform.proxy` or set `install.chart`
+note-chart-not-listed = { $url } does not list version { $version } of the chart { $name }. Correct `platform.version` or `install.chart`
+note-chart-mismatch = the chart { $url } has the SHA-256 { $actual } instead of { $expected }. Get the original archive, or, if you trust this one, set `install.sha256`
+note-chart-unverified = cannot verify the chart { $url }, because no checksum is published for it. If you trust it, set `install.sha256` to { $sha256 }
+note-chart-invalid = { $url } is not a Helm chart: { $error }. Correct `install.chart`
+note-chart-replaced = the chart of the installed version has different files than at its last release. If you trust it, set `install.sha256` to { $sha256 }
+note-chart-output = line { $line } of the rendered chart is not part of a valid Kubernetes object. Check the chart and its values with `helm template`
+note-chart-patch-unmatched = the chart renders no { $object }. Correct its entry in `install.patches`
+
+note-release-refused = the platform was not changed: { $why }
+note-release-failed = the platform's release failed: { $why }. Nothing was rolled back or uninstalled. Fix the cause and run `quorate apply` again; to undo an upgrade, run `quorate platform restore`
+note-release-interrupted = the platform's release was interrupted on this host. Run `quorate apply` to resume it. Its log: journalctl -u { $unit }
+note-platform-helm = `helm { $command }` failed: { $said }
+note-platform-kubectl = `kubectl { $command }` failed: { $said }
+note-platform-adoption = the existing release has a different `{ $key }` than Quorate would set, so the platform could lose access to its data. Copy the value that `helm -n { $namespace } get values --all { $release }` shows to `install.values`, or move the data first
+note-platform-helm-busy = Helm's release is { $status }, and Quorate did not start that operation. Wait for it to end; an installation or upgrade counts as abandoned after { $minutes } minutes
+note-platform-helm-record = cannot read Helm's Secret { $name }. Inspect it with `helm history`
+note-platform-record = cannot read the Secret kube-system/{ $name }. Delete it, and `quorate apply` adopts the release again
+note-platform-timeout = it was not ready after { $seconds } s (`install.timeoutSeconds`): { $why }
+note-platform-workload = { $workload } has { $ready } of { $wanted } updated pods ready
+note-platform-workload-pod = { $why } ({ $pod }: { $reason })
+note-platform-no-response = no response from { $url }: { $error }
+note-platform-response = { $url } responded with status { $status }
+
+note-platform-stage-lock = the release that runs on { $host }
+note-platform-stage-chart = the download of the chart
+note-platform-stage-image = the platform's images, now { $image }
+note-platform-stage-helm = Helm
+note-platform-stage-pods = the platform's pods: { $why }
+note-platform-stage-login = the first login: { $why }

@@ -1,0 +1,44 @@
+component-release = 平台
+
+note-platform-install-lacks = 此文件不能使用 `platform.install`：{ $why }
+note-platform-not-installed-by-apply = 集群文件中没有 `platform.install`，因此平台不由 Quorate 管理。请在 `platform` 中添加 `install: {"{}"}`，然后运行 `quorate apply`
+note-platform-ready = { $title } { $version } 已可在 { $url } 登录。管理员为 { $user }；查看为其生成的密码：quorate platform password
+note-platform-inputs-kept = 本机上没有 { $path }，因此平台的 release 保持不变
+note-platform-values-invalid = { $path } 不是有效的 values 文件（第 { $line } 行）。它必须是一个 YAML 映射
+note-platform-chart-large = chart { $path } 超过了 { $mib } MiB。请通过 HTTPS 提供它，并把地址写入 `install.chart`
+note-platform-downgrade = 不能把平台从 { $from } 改为更旧的 { $to }：{ $from } 可能已迁移了数据。请把 `platform.version` 改回 { $from }，或恢复升级前的备份：quorate platform restore
+note-platform-upgrade-skips = 厂商不支持从 { $from } 直接升级到 { $to }。请把 `platform.version` 设为 { $from } 的下一个次版本并应用，然后依次重复
+note-platform-upgrade-unchecked = 平台当前为 { $installed } 版，但本次运行未能检查并备份到 { $version } 的升级。请再次运行 `quorate apply`
+note-platform-no-control-host = 无法读取平台的状态，因为没有可达的控制主机。请用 `quorate status` 检查
+note-platform-unknown = 此程序没有平台 { $platform } 的定义。请使用部署该集群的 Quorate 版本或更新的版本
+
+note-chart-download = 无法下载 { $url }：{ $error }。离线站点请推送由此集群文件创建的离线包；否则请检查 `platform.proxy` 或设置 `install.chart`
+note-chart-not-listed = { $url } 未列出 chart { $name } 的 { $version } 版。请更正 `platform.version` 或 `install.chart`
+note-chart-mismatch = chart { $url } 的 SHA-256 是 { $actual }，而不是 { $expected }。请获取原始压缩包；若信任这一份，请设置 `install.sha256`
+note-chart-unverified = 无法校验 chart { $url }，因为它没有发布校验和。若信任它，请把 `install.sha256` 设为 { $sha256 }
+note-chart-invalid = { $url } 不是 Helm chart：{ $error }。请更正 `install.chart`
+note-chart-replaced = 已安装版本的 chart 与上次发布时的文件不同。若信任它，请把 `install.sha256` 设为 { $sha256 }
+note-chart-output = chart 渲染结果的第 { $line } 行不属于有效的 Kubernetes 对象。请用 `helm template` 检查 chart 及其 values
+note-chart-patch-unmatched = chart 没有渲染出 { $object }。请更正 `install.patches` 中的对应条目
+
+note-release-refused = 平台未被改动：{ $why }
+note-release-failed = 平台发布失败：{ $why }。没有回滚或卸载任何内容。请排除原因后再次运行 `quorate apply`；要撤销升级，请运行 `quorate platform restore`
+note-release-interrupted = 平台发布在此主机上被中断。运行 `quorate apply` 可继续。日志：journalctl -u { $unit }
+note-platform-helm = `helm { $command }` 失败：{ $said }
+note-platform-kubectl = `kubectl { $command }` 失败：{ $said }
+note-platform-adoption = 现有 release 的 `{ $key }` 与 Quorate 将要设置的不同，平台可能因此无法访问其数据。请把 `helm -n { $namespace } get values --all { $release }` 显示的值写入 `install.values`，或先迁移数据
+note-platform-helm-busy = Helm release 处于 { $status } 状态，且该操作不是 Quorate 发起的。请等待它结束；安装或升级超过 { $minutes } 分钟即视为已放弃
+note-platform-helm-record = 无法读取 Helm 的 Secret { $name }。请用 `helm history` 检查
+note-platform-record = 无法读取 Secret kube-system/{ $name }。请删除它，`quorate apply` 会重新接管该 release
+note-platform-timeout = { $seconds } 秒（`install.timeoutSeconds`）后仍未就绪：{ $why }
+note-platform-workload = { $workload } 的 { $wanted } 个 Pod 中有 { $ready } 个已更新并就绪
+note-platform-workload-pod = { $why }（{ $pod }：{ $reason }）
+note-platform-no-response = { $url } 没有响应：{ $error }
+note-platform-response = { $url } 返回了状态码 { $status }
+
+note-platform-stage-lock = 正在 { $host } 上运行的发布
+note-platform-stage-chart = chart 下载
+note-platform-stage-image = 平台的镜像，当前为 { $image }
+note-platform-stage-helm = Helm
+note-platform-stage-pods = 平台的 Pod：{ $why }
+note-platform-stage-login = 首次登录：{ $why }
