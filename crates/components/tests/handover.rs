@@ -215,7 +215,10 @@ fn rancher_2_is_served_at_the_virtual_ip_without_an_ingress_controller() {
         "hostname": "rancher.example.com", "bootstrapPassword": PASSWORD, "replicas": 3, "antiAffinity": "required",
         "tls": "external", "privateCA": true, "ingress": { "enabled": false },
     });
-    assert_eq!(yaml(&handover, "rancher-values.yaml"), expected);
+    let mut values = yaml(&handover, "rancher-values.yaml");
+    let [webhook, fleet] = ["webhook", "fleet"].map(|key| values.as_object_mut().unwrap().remove(key).unwrap());
+    assert_eq!([&webhook["replicaCount"], &fleet["controller"]["replicas"]], [3, 2]);
+    assert_eq!(values, expected);
     assert_eq!(yaml(&handover, "rancher-service.yaml")["spec"]["externalIPs"], json!(["10.88.0.100"]));
     insta::assert_snapshot!(everything(&handover));
 }

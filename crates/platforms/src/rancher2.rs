@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use minijinja::context;
-use model::{Cluster, Endpoint, EndpointKind, Kubernetes, Platform};
+use model::{Cluster, EndpointKind, Kubernetes, Platform};
 use secret::Secret;
 use wire::Note;
 
@@ -21,9 +21,11 @@ pub(super) const RELEASE: &str = "rancher";
 const VALUES: &str = "rancher-values.yaml";
 const SERVICE: &str = "rancher-service.yaml";
 /// `stable` lacks the first releases of each minor version.
-const CHARTS: &str = "https://releases.rancher.com/server-charts/latest";
-const PASSWORD: &str = "rancher/bootstrap-password";
+pub(super) const CHARTS: &str = "https://releases.rancher.com/server-charts/latest";
+pub(super) const PASSWORD: &str = "rancher/bootstrap-password";
 const MAX_REPLICAS: usize = 3;
+/// The first version whose webhook chart has a number of replicas.
+pub(super) const REPLICATED_WEBHOOK: (u32, u32) = (2, 15);
 
 /// The name of the generated bootstrap password among the cluster's secrets.
 pub(super) fn secret(cluster: &Cluster) -> Option<&'static str> {
@@ -36,12 +38,15 @@ pub(super) fn uses_host_addresses(cluster: &Cluster) -> bool {
 }
 
 /// The endpoint's default name is only in the hosts' /etc/hosts, so browsers and downstream clusters get its address.
-fn hostname(cluster: &Cluster, endpoint: &Endpoint) -> String {
-    if endpoint.names.is_empty() {
-        addresses::address(cluster, endpoint)
-    } else {
-        addresses::known_as(cluster, endpoint)
-    }
+pub(super) fn hostname(cluster: &Cluster) -> Result<String, Note> {
+    let missing = || Note::new("handover-needs-endpoint").with("endpoint", model::CONTROL);
+    let endpoint = cluster.endpoint(model::CONTROL).ok_or_else(missing)?;
+    let name = if endpoint.names.is_empty() { addresses::address } else { addresses::known_as };
+    Ok(name(cluster, endpoint))
+}
+
+fn is_air_gapped(cluster: &Cluster) -> bool {
+    registry::of(cluster).is_some() || cluster.bootstrap.is_some()
 }
 
 fn no_proxy(cluster: &Cluster, kubernetes: &Kubernetes, hostname: &str) -> String {
@@ -52,17 +57,18 @@ fn no_proxy(cluster: &Cluster, kubernetes: &Kubernetes, hostname: &str) -> Strin
     Vec::from_iter(all).join(",")
 }
 
-pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+/// The chart's values and the console's Service, for both `handover` and `apply`.
+pub(super) fn files(site: Site<'_>) -> Result<[Secret; 2], Note> {
     let cluster = site.cluster;
+    let platform = cluster.platform.ok_or_else(|| Note::new("handover-no-platform"))?;
     let kubernetes = cluster.kubernetes.as_ref().ok_or_else(|| Note::new("handover-needs-kubernetes"))?;
     let endpoint = site.endpoint(model::CONTROL)?;
     let password =
         site.passwords.get(PASSWORD).ok_or_else(|| Note::new("handover-no-password").with("user", "admin"))?;
-    let (hostname, replicas) = (hostname(cluster, endpoint), cluster.workers().len().min(MAX_REPLICAS));
+    let (hostname, replicas) = (hostname(cluster)?, cluster.workers().len().min(MAX_REPLICAS));
     let registry = registry::of(cluster).map(|(_, address)| address);
     // Before 2.12.3, the chart does not apply `systemDefaultRegistry` to Rancher's own image.
     let needs_image = (platform.version, platform.patch.unwrap_or(u32::MAX)) < (Some((2, 12)), 3);
-    let air_gapped = registry.is_some() || cluster.bootstrap.is_some();
     let addresses: Vec<_> = if uses_host_addresses(cluster) {
         cluster.masters().iter().map(|host| text(host.address)).collect()
     } else {
@@ -70,16 +76,20 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     };
     let values = context! {
         cluster => cluster.name.as_str(), hostname => text(&hostname), password => text(password.expose()),
-        replicas, air_gapped, registry => registry.map(text),
+        replicas, air_gapped => is_air_gapped(cluster), registry => registry.map(text),
+        webhook => platform.version >= Some(REPLICATED_WEBHOOK), fleet => platform.version >= Some((2, 13)),
         image => registry.filter(|_| needs_image).map(|address| text(format!("{address}/rancher/rancher"))),
         proxy => kubernetes.proxy.as_ref().map(text), no_proxy => text(no_proxy(cluster, kubernetes, &hostname)),
         namespace => NAMESPACE, release => RELEASE, addresses => addresses.join(", "),
     };
-    let file = |template| Secret::new(render(template, values.clone()));
-    let files = vec![
-        (VALUES, file(include_str!("rancher-values.yaml.j2"))),
-        (SERVICE, file(include_str!("rancher-service.yaml.j2"))),
-    ];
+    let templates = [include_str!("rancher-values.yaml.j2"), include_str!("rancher-service.yaml.j2")];
+    Ok(templates.map(|template| Secret::new(render(template, values.clone()))))
+}
+
+pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
+    let cluster = site.cluster;
+    let files = [VALUES, SERVICE].into_iter().zip(files(site)?).collect();
+    let endpoint = site.endpoint(model::CONTROL)?;
     let install = format!(
         "kubectl apply -f {SERVICE}\nhelm repo add rancher-latest {CHARTS}\n\
          helm install {RELEASE} rancher-latest/rancher --version {} -n {NAMESPACE} -f {VALUES}",
@@ -88,11 +98,11 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let forward = matches!(endpoint.kind, EndpointKind::External { .. })
         .then(|| Note::new("handover-rancher2-forward").with("address", site.address(endpoint)));
     let mut steps = vec![Note::new("handover-rancher2-ca").with("host", &first(cluster)?.name).with("lines", ca())];
-    steps.extend(air_gapped.then(|| Note::new("handover-rancher2-air-gapped")));
+    steps.extend(is_air_gapped(cluster).then(|| Note::new("handover-rancher2-air-gapped")));
     steps.push(Note::new("handover-rancher2-install").with("lines", install));
-    steps.extend((replicas < 2).then(|| Note::new("handover-console-one-node")));
+    steps.extend((cluster.workers().len() < 2).then(|| Note::new("handover-console-one-node")));
     steps.extend(forward);
-    steps.push(Note::new("handover-rancher2-after").with("hostname", hostname));
+    steps.push(Note::new("handover-rancher2-after").with("hostname", hostname(cluster)?));
     Ok(Handover { files, steps })
 }
 

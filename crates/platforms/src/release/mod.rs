@@ -3,18 +3,24 @@
 //! The operator's machine turns the cluster file into a [`Job`](wire::platform::Job). A control host compares it with its
 //! record of the last release, and runs it (`host-platform`). `docs/design/release.md` explains the stages.
 
+mod cloudpods;
+mod changes;
 mod component;
 mod definition;
 pub mod difference;
+mod health;
 mod job;
+mod rancher2;
 
 use model::{Cluster, Version};
 
+pub use self::changes::{is_administrator_secret, uses_secret};
 pub use self::component::{Release, attach, helm_install};
 pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile, Session};
+pub use self::health::{LOGIN_RESULT, login_endpoint, url_host};
 pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
 
-const ALL: &[&dyn Definition] = &[];
+const ALL: &[&dyn Definition] = &[&cloudpods::Cloudpods, &rancher2::Rancher2];
 
 /// The definition with this [`Profile::id`].
 pub fn by_id(id: &str) -> Option<&'static dyn Definition> {

@@ -10,6 +10,9 @@ note-platform-downgrade = cannot change the platform from { $from } to the older
 note-platform-upgrade-skips = the vendor does not support an upgrade from { $from } directly to { $to }. Set `platform.version` to the next minor version after { $from }, apply it, and repeat
 note-platform-upgrade-unchecked = the platform runs version { $installed }, but this run could not check and back up its upgrade to { $version }. Run `quorate apply` again
 note-platform-no-control-host = cannot read the state of the platform, because no control host is reachable. Check them with `quorate status`
+note-platform-next-pass = it follows in a later pass of this run, when all other changes are complete
+note-platform-data-moves = this file changes the platform's value `{ $key }` from { $from } to { $to }, so the platform could lose access to its data. Set `{ $key }` in `install.values`: to the old value to keep it, or to the new one if the data is there
+note-platform-administrator-fixed = { $name } is only the administrator's first password. Change the password in the platform itself
 note-platform-unknown = this binary has no definition of the platform { $platform }. Use the release of Quorate that deployed the cluster, or a later one
 
 note-chart-download = cannot download { $url }: { $error }. At an air-gapped site, push a bundle that was created from this cluster file; otherwise, check `platform.proxy` or set `install.chart`
@@ -42,3 +45,20 @@ note-platform-stage-image = the platform's images, now { $image }
 note-platform-stage-helm = Helm
 note-platform-stage-pods = the platform's pods: { $why }
 note-platform-stage-login = the first login: { $why }
+
+note-platform-cloudpods-old = Cloudpods { $version } cannot be installed with its chart. Set `platform.version` to 3.11 or later, or remove `platform.install`
+note-platform-cloudpods-pending = Cloudpods' operator has not yet set up { $object }. Its log: kubectl -n onecloud logs deployment/default-cloudpods-operator
+
+note-platform-rancher2-old = `apply` installs Rancher { $oldest } or later. Raise `platform.version`, or remove `install` and use `quorate handover`
+note-platform-rancher2-images = this release of Quorate does not know the images that Rancher { $version } starts, so a bundle would lack them. Copy the entries for { $names } from that version's rancher-images.txt to the list `install.values.quorateImages`
+note-platform-rancher2-awaited = Rancher has not set up { $what } yet. If this persists, run: kubectl -n cattle-system logs -l app=rancher
+note-platform-rancher2-response = the response from { $url } is not that of Rancher's API. Check that this address leads to Rancher
+
+note-platform-login-unchecked = this host has no recent result of a login to the platform. Check `journalctl -u quorate-kube-keeper`, and run `quorate apply`
+note-platform-login-not-installed = the platform is not installed yet. Run `quorate apply`
+note-platform-login-pending = the login to the platform has not finished yet
+note-platform-login-unsteady = the latest login to the platform failed: { $why }
+note-platform-login-failed = cannot log in to the platform: { $why }. Its pods may still be starting; check them with `kubectl -n { $namespace } get pods`
+note-platform-login-down = logins to the platform have failed for { $minutes } minutes: { $why }. Check `kubectl -n { $namespace } get pods`
+note-platform-logins-unsteady = some logins fail or are slow
+note-platform-single-parts = { $title } runs these parts only once: { $parts }. If their host fails, they are down until Kubernetes restarts them elsewhere, or until the host returns. `quorate status` shows their hosts

@@ -10,6 +10,9 @@ note-platform-downgrade = 不能把平台从 { $from } 改为更旧的 { $to }�
 note-platform-upgrade-skips = 厂商不支持从 { $from } 直接升级到 { $to }。请把 `platform.version` 设为 { $from } 的下一个次版本并应用，然后依次重复
 note-platform-upgrade-unchecked = 平台当前为 { $installed } 版，但本次运行未能检查并备份到 { $version } 的升级。请再次运行 `quorate apply`
 note-platform-no-control-host = 无法读取平台的状态，因为没有可达的控制主机。请用 `quorate status` 检查
+note-platform-next-pass = 它将在本次运行的后续一轮中执行，届时其他变更均已完成
+note-platform-data-moves = 此文件会把平台的 `{ $key }` 从 { $from } 改为 { $to }，平台可能因此无法访问其数据。请在 `install.values` 中设置 `{ $key }`：写旧值以保持不变；若数据已在新位置，则写新值
+note-platform-administrator-fixed = { $name } 只是管理员的初始密码。请在平台中修改密码
 note-platform-unknown = 此程序没有平台 { $platform } 的定义。请使用部署该集群的 Quorate 版本或更新的版本
 
 note-chart-download = 无法下载 { $url }：{ $error }。离线站点请推送由此集群文件创建的离线包；否则请检查 `platform.proxy` 或设置 `install.chart`
@@ -42,3 +45,20 @@ note-platform-stage-image = 平台的镜像，当前为 { $image }
 note-platform-stage-helm = Helm
 note-platform-stage-pods = 平台的 Pod：{ $why }
 note-platform-stage-login = 首次登录：{ $why }
+
+note-platform-cloudpods-old = Cloudpods { $version } 无法通过 chart 安装。请把 `platform.version` 设为 3.11 或更高，或删除 `platform.install`
+note-platform-cloudpods-pending = Cloudpods 的 operator 尚未配置好 { $object }。查看其日志：kubectl -n onecloud logs deployment/default-cloudpods-operator
+
+note-platform-rancher2-old = `apply` 只能安装 Rancher { $oldest } 或更高版本。请提高 `platform.version`，或删除 `install` 并使用 `quorate handover`
+note-platform-rancher2-images = 此版本的 Quorate 不知道 Rancher { $version } 会启动哪些镜像，离线包会缺少它们。请把该版本 rancher-images.txt 中 { $names } 的条目复制到列表 `install.values.quorateImages`
+note-platform-rancher2-awaited = Rancher 尚未准备好 { $what }。若持续如此，请运行：kubectl -n cattle-system logs -l app=rancher
+note-platform-rancher2-response = { $url } 的响应不是来自 Rancher 的 API。请检查该地址是否指向 Rancher
+
+note-platform-login-unchecked = 该主机没有近期的平台登录结果。请查看 `journalctl -u quorate-kube-keeper`，并运行 `quorate apply`
+note-platform-login-not-installed = 平台尚未安装。请运行 `quorate apply`
+note-platform-login-pending = 平台登录尚未完成
+note-platform-login-unsteady = 最近一次登录平台失败：{ $why }
+note-platform-login-failed = 无法登录平台：{ $why }。其 Pod 可能仍在启动，请用 `kubectl -n { $namespace } get pods` 检查
+note-platform-login-down = 平台已有 { $minutes } 分钟无法登录：{ $why }。请检查 `kubectl -n { $namespace } get pods`
+note-platform-logins-unsteady = 部分登录失败或缓慢
+note-platform-single-parts = { $title } 的以下部分只有一个实例：{ $parts }。其所在主机故障时，它们会中断，直到 Kubernetes 在其他主机上重启它们或该主机恢复。`quorate status` 会显示它们所在的主机

@@ -1,0 +1,186 @@
+//! Rancher 2. Its values and its Service are those of `handover` ([`crate::rancher2`]).
+
+mod images;
+mod monitor;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use model::{Cluster, Platform, Version};
+use secret::Secret;
+use serde_json::{Value, json};
+use wire::Note;
+use wire::platform::{Account, Chart, Job, Release, Source};
+
+use super::{Configuration, Definition, Http, Kubernetes, Profile, Session};
+use crate::rancher2::{self as shared, NAMESPACE, RELEASE, REPLICATED_WEBHOOK};
+use crate::site::Site;
+
+pub(super) struct Rancher2;
+
+const PROFILE: Profile = Profile {
+    id: "rancher-2",
+    title: "Rancher",
+    release: RELEASE,
+    namespace: NAMESPACE,
+    stateful_hooks: &[],
+    // The data is in etcd. These select the address and the CA, without which downstream clusters cannot reconnect.
+    data_values: &["/hostname", "/privateCA", "/tls", "/ingress/enabled"],
+    administrator: "admin",
+    administrator_secret: shared::PASSWORD,
+};
+/// The first version with the login API that [`monitor`] uses.
+const OLDEST: Version = Version(2, 13, 0);
+const MANAGEMENT: &str = "/apis/management.cattle.io/v3";
+const WEBHOOK: &str = "rancher-webhook";
+const WEBHOOK_RULES: &str = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/rancher.cattle.io";
+
+fn awaited(what: &str) -> Note {
+    Note::new("platform-rancher2-awaited").with("what", what)
+}
+
+/// An object that Rancher creates while it starts.
+fn require(kubernetes: &dyn Kubernetes, path: &str) -> Result<Value, Note> {
+    kubernetes.get(path)?.ok_or_else(|| awaited(path))
+}
+
+fn deployment(name: &str) -> String {
+    format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
+}
+
+impl Definition for Rancher2 {
+    fn profile(&self) -> &'static Profile {
+        &PROFILE
+    }
+
+    fn matches(&self, platform: Platform) -> bool {
+        platform.is_rancher_2()
+    }
+
+    fn chart(&self, version: Version) -> Chart {
+        let (url, name) = (shared::CHARTS.to_owned(), RELEASE.to_owned());
+        let source = Source::Repository { url, name, version: version.to_string() };
+        Chart { source, directory: None, sha256: None, contents: None }
+    }
+
+    fn url(&self, cluster: &Cluster) -> Result<String, Note> {
+        Ok(format!("https://{}", shared::hostname(cluster)?))
+    }
+
+    fn configure(&self, site: Site<'_>, version: Version) -> Result<Configuration, Note> {
+        if version < OLDEST {
+            return Err(Note::new("platform-rancher2-old").with("oldest", OLDEST));
+        }
+        images::require_known(site.cluster, version)?;
+        let parse = |file: Secret| {
+            model::parse_foreign_yaml(file.expose()).map_err(|line| Note::new("chart-output").with("line", line))
+        };
+        let [values, service] = shared::files(site)?.map(parse);
+        Ok(Configuration { values: values?, objects: vec![service?], ..Configuration::default() })
+    }
+
+    fn hidden_images(&self, release: &Release, _objects: &[&Value]) -> BTreeSet<String> {
+        images::of(release)
+    }
+
+    fn single_parts(&self, cluster: &Cluster) -> Vec<&'static str> {
+        let is_alone = cluster.workers().len() < 2;
+        let is_old = cluster.platform.and_then(|platform| platform.version) < Some(REPLICATED_WEBHOOK);
+        let parts = [
+            (RELEASE, is_alone),
+            (WEBHOOK, is_alone || is_old),
+            ("fleet-controller", is_alone),
+            ("gitjob", is_alone),
+            ("helmops", is_alone),
+            // Its number of replicas would apply to every downstream cluster too.
+            ("fleet-agent", true),
+            ("rancher-turtles-controller-manager", true),
+            ("capi-controller-manager", true),
+        ];
+        parts.into_iter().filter_map(|(name, is_single)| is_single.then_some(name)).collect()
+    }
+
+    fn installed_version(&self, release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
+        let server = kubernetes.get(&deployment(RELEASE))?.unwrap_or_default();
+        let image = server["spec"]["template"]["spec"]["containers"][0]["image"].as_str();
+        let tag = image.and_then(|image| image.split('@').next()?.rsplit(':').next());
+        let chart = release["chart"]["metadata"]["version"].as_str();
+        Ok(tag.into_iter().chain(chart).filter_map(Version::parse).max())
+    }
+
+    /// Rancher signs its certificate with `tls-rancher`, and hands `tls-ca` to its agents. Existing Secrets stay.
+    fn prepare(&self, _release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+        let secrets = format!("/api/v1/namespaces/{NAMESPACE}/secrets");
+        let create = |name: &str, kind: &str, data: Value| {
+            let metadata = json!({ "name": name });
+            let secret =
+                json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": kind, "data": data });
+            kubernetes.create(&secrets, &secret)
+        };
+        let signer = format!("{secrets}/tls-rancher");
+        if kubernetes.get(&signer)?.is_none() {
+            let (certificate, key) = kubernetes.generate_ca("rancher-ca")?;
+            let data = json!({ "tls.crt": STANDARD.encode(certificate), "tls.key": STANDARD.encode(key.expose()) });
+            create("tls-rancher", "kubernetes.io/tls", data)?;
+        }
+        // Even a refused creation passes through the webhook, which this release may have to repair.
+        if kubernetes.get(&format!("{secrets}/tls-ca"))?.is_none() {
+            create("tls-ca", "Opaque", json!({ "cacerts.pem": require(kubernetes, &signer)?["data"]["tls.crt"] }))?;
+        }
+        Ok(())
+    }
+
+    /// Rancher installs and upgrades the webhook's chart itself, some time after its own pods are ready.
+    fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+        let setting = require(kubernetes, &format!("{MANAGEMENT}/settings/rancher-webhook-version"))?;
+        let app = require(kubernetes, &format!("/apis/catalog.cattle.io/v1/namespaces/{NAMESPACE}/apps/{WEBHOOK}"))?;
+        let version = setting["value"].as_str().unwrap_or_default();
+        if !version.is_empty() && app["spec"]["chart"]["metadata"]["version"] != version {
+            return Err(awaited(&format!("{WEBHOOK} {version}")));
+        }
+        let webhook = require(kubernetes, &deployment(WEBHOOK))?;
+        let is_scalable = Version::parse(&release.version).is_some_and(|it| it.series() >= REPLICATED_WEBHOOK);
+        if let Some(wanted) = release.values["webhook"]["replicaCount"].as_u64().filter(|_| is_scalable)
+            && webhook["spec"]["replicas"] != wanted
+        {
+            return Err(awaited(&format!("{WEBHOOK} replicaCount={wanted}")));
+        }
+        // The chart creates this object empty. Until the webhook fills it in, a password would be stored unhashed.
+        if require(kubernetes, WEBHOOK_RULES)?["webhooks"][0].is_null() { Err(awaited(WEBHOOK_RULES)) } else { Ok(()) }
+    }
+
+    /// Rancher creates `admin` with the generated password itself. `first-login` stays set: it opens no registration,
+    /// and it shows the vendor's licence terms, which only the administrator can accept.
+    fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, _http: Http<'_>) -> Result<(), Note> {
+        // Rancher would never create its administrator if the monitoring account were the first user.
+        if require(kubernetes, &format!("{MANAGEMENT}/users?limit=1"))?["items"][0].is_null() {
+            return Err(awaited(PROFILE.administrator));
+        }
+        // Registered clusters depend on this URL, so an existing one stays.
+        let server_url = format!("{MANAGEMENT}/settings/server-url");
+        if require(kubernetes, &server_url)?["value"].as_str().is_none_or(str::is_empty) {
+            let url = job.release.values["hostname"].as_str().map(|hostname| format!("https://{hostname}"));
+            kubernetes.merge(&server_url, &json!({ "value": url.as_ref().unwrap_or(&job.release.url) }))?;
+        }
+        monitor::create(&job.monitor, kubernetes)
+    }
+
+    fn log_in(&self, http: Http<'_>, url: &str, account: &Account) -> Result<Session, Note> {
+        monitor::log_in(http, url, account)
+    }
+
+    fn log_out(&self, http: Http<'_>, url: &str, session: &Session) -> Result<(), Note> {
+        monitor::log_out(http, url, session)
+    }
+
+    fn write(&self, http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note> {
+        monitor::write(http, url, session, text)
+    }
+
+    fn read(&self, http: Http<'_>, url: &str, session: &Session) -> Result<Option<String>, Note> {
+        monitor::read(http, url, session)
+    }
+}
