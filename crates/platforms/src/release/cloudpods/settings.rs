@@ -1,0 +1,103 @@
+//! The chart's values and the patch of its OnecloudCluster.
+
+use model::{Cluster, EndpointKind, Version};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+use wire::Note;
+use wire::platform::{Patch, Release};
+
+use super::{Configuration, KIND, NAMESPACE, services};
+use crate::shared::database::accounts::INSTALLER;
+use crate::site::{Site, text, unquoted};
+
+const OLDEST: Version = Version(3, 11, 0);
+/// The image service writes to this directory of its node. Its volume claim holds no data, and only ties it to that node.
+const IMAGE_DIRECTORY: &str = "/opt/cloud/workspace/data/glance";
+const MOST_REPLICAS: usize = 3;
+/// Long enough for a reboot. Kubernetes never moves a replica back to a node that has returned.
+const TOLERATION_S: u32 = 300;
+/// The name of the Service at the endpoint's address, as `handover` prints it.
+const CONSOLE: &str = "console";
+
+/// The input of the steps that run on a host.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct Settings {
+    /// For each of the replicated services.
+    pub replicas: usize,
+    pub etcd_nodes: Vec<String>,
+}
+
+impl Settings {
+    pub fn of(release: &Release) -> Self {
+        Self::deserialize(&release.settings).unwrap_or_default()
+    }
+}
+
+/// The shared class, if the image service would find its files on every worker. Otherwise, the chart provisions local volumes.
+fn storage_class(cluster: &Cluster) -> Option<&str> {
+    let storage = cluster.storage.as_ref()?;
+    let is_shared = cluster.workers().iter().all(|host| storage.mount_on(&host.name) == Some(IMAGE_DIRECTORY));
+    cluster.kubernetes.as_ref()?.storage_class.as_deref().filter(|_| is_shared)
+}
+
+fn failover() -> Patch {
+    let tolerate = |state: &str| {
+        let key = format!("node.kubernetes.io/{state}");
+        json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": TOLERATION_S })
+    };
+    // With the default of 5 s, lookups that reach a lost node's CoreDNS can block all of the gateway's workers for 40 s.
+    let dns = json!({ "options": [{ "name": "timeout", "value": "1" }, { "name": "attempts", "value": "5" }] });
+    let spread = |service: &services::Service| {
+        // With a replica on every node, a required rule would block each rolling update.
+        let affinity = crate::replicas::anti_affinity("app", service.name, 0);
+        let tolerations = ["unreachable", "not-ready"].map(tolerate);
+        (service.key.to_owned(), json!({ "affinity": affinity, "tolerations": tolerations, "dnsConfig": dns }))
+    };
+    let spec: Map<_, _> = services::replicated().map(spread).collect();
+    Patch { kind: KIND.to_owned(), name: None, merge: json!({ "spec": spec }), required: false }
+}
+
+/// kube-proxy on the node that holds the address forwards port 443 to the console, so no ingress controller is necessary.
+fn console(address: &str) -> Value {
+    json!({
+        "apiVersion": "v1", "kind": "Service",
+        "metadata": { "name": CONSOLE, "namespace": NAMESPACE, "labels": { "app": CONSOLE } },
+        "spec": { "selector": { "app": "web" }, "externalIPs": [address], "ports": [{ "port": 443, "protocol": "TCP" }] },
+    })
+}
+
+pub(super) fn configure(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
+    if version < OLDEST {
+        return Err(Note::new("platform-cloudpods-old").with("version", version));
+    }
+    let cluster = site.cluster;
+    let (endpoint, database) = (site.endpoint(model::CONTROL)?, site.login(INSTALLER)?);
+    let (address, tag) = (site.address(endpoint), format!("v{version}"));
+    let is_direct = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. });
+    // The chart inserts the password into YAML without quotes.
+    let password = database.password.expose();
+    let password = if unquoted(&database).is_some() { text(password) } else { password.to_owned() };
+    let values = json!({
+        // With `syncUser`, the operator drops and recreates every service's database account about twice a minute.
+        "operator": { "image": { "tag": tag, "pullPolicy": "IfNotPresent" }, "syncUser": false },
+        "cluster": {
+            "version": tag,
+            "productVersion": "CMP",
+            "publicEndpoint": address,
+            "storageClass": storage_class(cluster).unwrap_or_default(),
+            "mysql": {
+                "host": database.host, "port": database.port, "user": database.user, "password": password,
+                "statefulset": { "enabled": false },
+            },
+        },
+        "ingress": { "enabled": !is_direct },
+    });
+    let workers: Vec<_> = cluster.workers().iter().map(|host| host.name.to_string()).collect();
+    let settings = Settings {
+        replicas: workers.len().min(MOST_REPLICAS),
+        etcd_nodes: workers.get(..3).unwrap_or_default().to_vec(),
+    };
+    let objects = is_direct.then(|| console(&address)).into_iter().collect();
+    Ok(Configuration { values, objects, patches: vec![failover()], settings: json!(settings) })
+}

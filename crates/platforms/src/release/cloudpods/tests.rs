@@ -1,0 +1,231 @@
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+use helm::values::overlay;
+use secret::Secret;
+use serde_json::json;
+use wire::platform::{HttpRequest, HttpResponse};
+
+use super::*;
+
+const FILE: &str = "
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, compute, database, storage] }
+    - { name: node2, address: 10.88.0.12, roles: [control, compute, database, storage] }
+    - { name: node3, address: 10.88.0.13, roles: [control, compute, database, storage] }
+  endpoints: [{ name: control, vip: 10.88.0.100 }, { name: database, vip: 10.88.0.101 }]
+  database: { replication: {} }
+  storage: { glusterfs: {}, mounts: [{ path: /opt/cloud/workspace/data/glance }] }
+  platform: { kind: cloudpods, version: 4.0.3, kubernetes: 1.34.3, storageClass: shared, install: {} }
+";
+
+fn cluster(from: &str, to: &str) -> Cluster {
+    model::parse(&FILE.replace(from, to)).unwrap()
+}
+
+fn release(from: &str, to: &str) -> Release {
+    crate::release::preview(&cluster(from, to)).unwrap()
+}
+
+fn patched(spec: &str) -> String {
+    format!("install: {{ patches: [{{ kind: OnecloudCluster, merge: {{ spec: {spec} }} }}] }}")
+}
+
+#[derive(Default)]
+struct Objects(RefCell<BTreeMap<String, Value>>);
+
+impl Objects {
+    fn at(&self, path: &str) -> Value {
+        self.0.borrow()[path].clone()
+    }
+
+    /// One complete pass of the operator.
+    fn reconcile(&self) {
+        for service in services::ALL {
+            let spec = self.at(OBJECT)["spec"].take();
+            let replicas = spec[service.key]["replicas"].as_u64().unwrap_or(1);
+            self.merge(OBJECT, &json!({ "spec": { service.key: { "replicas": replicas } } })).unwrap();
+            let template = json!({ "spec": { "containers": [{ "image": service.image(&spec) }] } });
+            let path = format!("/apis/apps/v1/namespaces/onecloud/deployments/{}", service.deployment);
+            self.merge(&path, &json!({ "spec": { "replicas": replicas, "template": template } })).unwrap();
+            let ports = json!([{ "name": "admin", "port": 30357 }, { "name": "public", "port": 30500 }]);
+            let spec = json!({ "spec": { "clusterIP": "10.96.0.5", "ports": ports } });
+            self.merge(&service_path(service.deployment), &spec).unwrap();
+        }
+    }
+
+    fn installed() -> Self {
+        let objects = Self::default();
+        let spec = json!({ "version": "v4.0.2", "imageRepository": "r", "keystone": { "bootstrapPassword": "boot" } });
+        objects.merge(OBJECT, &json!({ "spec": spec })).unwrap();
+        objects.reconcile();
+        objects
+    }
+}
+
+impl Kubernetes for Objects {
+    fn get(&self, path: &str) -> Result<Option<Value>, Note> {
+        Ok(self.0.borrow().get(path).cloned())
+    }
+
+    fn merge(&self, path: &str, patch: &Value) -> Result<(), Note> {
+        overlay(self.0.borrow_mut().entry(path.to_owned()).or_default(), patch);
+        Ok(())
+    }
+
+    fn create(&self, _: &str, _: &Value) -> Result<(), Note> {
+        unreachable!("the operator creates all objects")
+    }
+
+    fn exec(&self, _: &str, _: &str, _: &[&str], _: &Secret) -> Result<String, Note> {
+        unreachable!("accounts are created over HTTP")
+    }
+
+    fn generate_ca(&self, _: &str) -> Result<(String, Secret), Note> {
+        unreachable!("the operator has its own CA")
+    }
+}
+
+/// Answers with these statuses and bodies in turn, and returns the requests.
+fn exchange<T>(answers: &[(u16, Value)], run: impl FnOnce(Http<'_>) -> T) -> (T, Vec<HttpRequest>) {
+    let sent = RefCell::new(Vec::new());
+    let result = run(&|request| {
+        let (status, body) = &answers[sent.borrow().len()];
+        sent.borrow_mut().push(request.clone());
+        let headers = [("x-subject-token", "t"), ("set-cookie", "scope=x"), ("set-cookie", "yunionauth=c; Path=/")];
+        let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+        Ok(HttpResponse { status: *status, headers, body: body.to_string() })
+    });
+    (result, sent.into_inner())
+}
+
+fn lines(requests: &[HttpRequest], base: &str) -> Vec<String> {
+    requests.iter().map(|request| format!("{} {}", request.method, request.url.replace(base, ""))).collect()
+}
+
+fn account(user: &str) -> Account {
+    Account { user: user.to_owned(), password: Secret::new("secret".to_owned()) }
+}
+
+#[test]
+fn the_shared_class_is_used_only_if_the_images_are_shared_too() {
+    let shared = release("", "");
+    assert_eq!(shared.values["cluster"]["storageClass"], "shared");
+    assert_eq!(shared.values["cluster"]["mysql"]["host"], "10.88.0.101");
+    assert_eq!(shared.values["operator"]["syncUser"], false);
+    assert_eq!(release("/opt/cloud/workspace/data/glance", "/shared").values["cluster"]["storageClass"], "");
+}
+
+#[test]
+fn an_external_endpoint_gets_an_ingress_instead_of_the_service() {
+    let (direct, external) = (release("", ""), release("vip: 10.88.0.100", "external: { address: lb.example.com }"));
+    assert_eq!(direct.objects[0]["spec"]["externalIPs"], json!(["10.88.0.100"]));
+    assert_eq!([&direct.values["ingress"]["enabled"], &external.values["ingress"]["enabled"]], [false, true]);
+    assert_eq!((external.objects.len(), external.url.as_str()), (0, "https://lb.example.com"));
+}
+
+#[test]
+fn images_follow_the_onecloudcluster() {
+    let images = |spec: Value| {
+        let helper = json!({ "data": { "helperPod.yaml": "spec:\n  - name: a\n    image: h/busybox:1\n" } });
+        Cloudpods.hidden_images(&release("", ""), &[&json!({ "kind": KIND, "spec": spec }), &helper])
+    };
+    let old = images(json!({ "version": "v3.11.9", "imageRepository": "r" }));
+    assert_eq!(old.len(), 27);
+    for image in ["r/region:v3.11.9", "r/victoria-metrics:v1.95.1", "r/guacd:1.5.3", "r/etcd:3.4.6", "h/busybox:1"] {
+        assert!(old.contains(image), "{image}");
+    }
+    let changed = images(json!({
+        "version": "v4.0.3", "imageRepository": "r", "webconsole": { "disable": true }, "etcd": { "repository": "e" },
+        "web": { "repository": "own", "imageName": "ui", "tag": "1" }, "keystone": { "tag": "" },
+    }));
+    assert_eq!(changed.len(), 25);
+    for image in ["own/ui:1", "r/keystone:v4.0.3", "e/etcd:3.5.12", "e/busybox:1.37.0-glibc"] {
+        assert!(changed.contains(image), "{image}");
+    }
+}
+
+#[test]
+fn replicated_and_disabled_services_are_not_single() {
+    let single = Cloudpods.single_parts(&cluster("install: {}", &patched("{ notify: { disable: true } }")));
+    let names = ["region", "operator", "keystone", "notify"];
+    let listed = names.map(|name| single.contains(&format!("default-cloudpods-{name}").as_str()));
+    assert_eq!(listed, [true, true, false, false]);
+}
+
+#[test]
+fn replicas_are_added_after_the_first_complete_pass() {
+    let (objects, release) = (Objects::installed(), release("install: {}", &patched("{ web: { replicas: 1 } }")));
+    let replicas = || ["keystone", "web", "regionServer"].map(|key| objects.at(OBJECT)["spec"][key]["replicas"].take());
+    let pending = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
+    Cloudpods.prepare(&release, &objects).unwrap();
+    assert_eq!(objects.at("/api/v1/nodes/node3")["metadata"]["labels"]["node-role.kubernetes.io/master"], "");
+    assert_eq!(pending().unwrap(), KIND);
+    assert_eq!(replicas(), [1, 1, 1]);
+
+    objects.merge(OBJECT, &json!({ "status": { "specChecksum": "a" } })).unwrap();
+    assert_eq!(pending().unwrap(), KIND);
+    assert_eq!(replicas(), [3, 1, 1]);
+    assert_eq!(pending().unwrap(), "default-cloudpods-keystone");
+    objects.reconcile();
+    assert_eq!(pending(), None);
+
+    objects.merge(OBJECT, &json!({ "spec": { "version": "v4.0.3-20260606.0" } })).unwrap();
+    assert_eq!(pending().unwrap(), "default-cloudpods-keystone");
+    assert_eq!(Cloudpods.installed_version(&Value::Null, &objects), Ok(Some(Version(4, 0, 3))));
+}
+
+#[test]
+fn an_upgrade_skips_no_minor_version() {
+    let allowed = |from, to| Cloudpods.check_upgrade(from, to).is_ok();
+    assert!(allowed(Version(3, 11, 9), Version(3, 11, 14)) && allowed(Version(3, 11, 9), Version(4, 0, 3)));
+    assert!(!allowed(Version(3, 11, 9), Version(4, 1, 0)) && !allowed(Version(3, 10, 9), Version(4, 0, 3)));
+}
+
+#[test]
+fn an_administrator_who_is_in_use_is_not_changed() {
+    let (objects, ok, missing) = (Objects::installed(), (200, Value::Null), (404, Value::Null));
+    let create = |answers: &[_]| {
+        let accounts = [account("admin"), account("monitor")];
+        let (result, sent) = exchange(answers, |http| api::create_accounts(&accounts[0], &accounts[1], &objects, http));
+        result.unwrap();
+        assert!(sent[0].body.as_ref().unwrap().contains("boot") && sent[1].headers["x-auth-token"] == "t");
+        lines(&sent[1..], "https://10.96.0.5:30500/v3/").join(", ")
+    };
+    assert_eq!(
+        create(&[&ok, &missing, &ok, &ok, &missing, &ok, &ok].map(Clone::clone)),
+        "GET users/admin, POST users, POST users/admin/join, GET users/monitor, POST users, PATCH users/monitor"
+    );
+    for user in [json!({ "project_count": 1 }), json!({ "project_count": 0, "last_active_at": "2027" })] {
+        let found = (200, json!({ "user": user }));
+        assert_eq!(
+            create(&[&ok, &found, &ok, &ok].map(Clone::clone)),
+            "GET users/admin, GET users/monitor, PATCH users/monitor"
+        );
+    }
+}
+
+#[test]
+fn a_session_writes_and_reads_its_parameter() {
+    let (url, status) = ("https://c", |status: u16| (status, json!({ "value": "a1" })));
+    let (read, sent) = exchange(&[200, 200, 404, 404, 200, 200].map(status), |http| {
+        let session = Cloudpods.log_in(http, url, &account("monitor")).unwrap();
+        let before = Cloudpods.read(http, url, &session).unwrap();
+        Cloudpods.write(http, url, &session, "a1").unwrap();
+        [before, Cloudpods.read(http, url, &session).unwrap()]
+    });
+    assert_eq!(read, [None, Some("a1".to_owned())]);
+    assert_eq!(lines(&sent[3..5], "https://c/api/v1/"), ["PUT parameters/quorate", "POST parameters"]);
+    assert!(sent[0].body.as_ref().unwrap().contains("c2VjcmV0") && sent[1].headers["cookie"] == "yunionauth=c");
+
+    for answers in [[401, 200], [200, 502]] {
+        let (failed, _) = exchange(&answers.map(status), |http| Cloudpods.log_in(http, url, &account("monitor")).err());
+        assert_eq!(failed.unwrap().code, "platform-response");
+    }
+}
