@@ -29,6 +29,11 @@ pub trait FailureModel: markers::FailureModel {
         vec![]
     }
 
+    /// The parts that run once on a host which the cluster file does not determine, so that no rule describes them.
+    fn single_parts(&self, cluster: &Cluster) -> Vec<Note> {
+        vec![]
+    }
+
     /// The faults that drills inject into one of its [parts](super::Component::parts), usually [`unit_failures`]. The part
     /// counts as down on that host while a fault lasts; a killed unit is down until systemd has restarted it.
     fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {

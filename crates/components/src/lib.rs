@@ -94,8 +94,8 @@ pub use model::places;
 pub use overview::{
     after, after_everywhere, after_the_push, attach_inputs, behind, by_id, capabilities, console_clash, export,
     external_balancer, external_facts, external_query, foundation, handover, held_with_inbound_blocked, hosts_of,
-    hosts_with_data, is_part, later, logins, number, of_leaf, on, openings, published, secrets, service_clash,
-    used_by_hosts, watched_outside, words,
+    hosts_with_data, is_part, later, logins, needs_services, number, of_leaf, on, openings, published, secrets,
+    service_clash, used_by_hosts, watched_outside, words,
 };
 pub use platform::handover::queries as handover_queries;
 pub use platform::installer::wants_etcd_secret;
@@ -108,7 +108,7 @@ pub use requirement::{AFFECTED, Requirement, Scope, Subject, named_services, req
 pub use service::{own_packages as service_packages, routes_cut_off, unit as service_unit, uploads};
 pub use shared::addresses::{HOSTS_FILE, address as endpoint_address, endpoint_name};
 pub use shared::credentials::agent_certificate;
-pub use shared::ids::{FENCE, GLUSTERFS, LEFTOVERS, LINK, MOUNT, RELEASE, SERVICE, TIME, VIP, service_leaf};
+pub use shared::ids::{FENCE, GLUSTERFS, KUBELET, LEFTOVERS, LINK, MOUNT, RELEASE, SERVICE, TIME, VIP, service_leaf};
 pub use shared::links::link_to;
 pub use shared::memo::memoized;
 pub use shared::packages::version_numbers;

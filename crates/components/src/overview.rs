@@ -138,6 +138,12 @@ pub fn foundation(cluster: &Cluster, capability: Capability) -> BTreeSet<Capabil
     found
 }
 
+/// Whether a capability needs the services of one in its foundation. Services default to `control`, and the platform's login
+/// needs only that endpoint and Kubernetes.
+pub fn needs_services(upper: Capability, lower: Capability) -> bool {
+    (upper, lower) != (Capability::Platform, Capability::Control)
+}
+
 /// When each capability of this cluster works: all that its components contribute to it and to what it rests on.
 pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
     let mut contributed: BTreeMap<Capability, Vec<Rule>> = BTreeMap::new();
@@ -148,7 +154,12 @@ pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mut foundation = foundation(cluster, capability);
         foundation.remove(&capability);
         let parts = std::iter::once(capability).chain(foundation);
-        let mut rules: Vec<Rule> = parts.filter_map(|c| contributed.get(&c)).flatten().cloned().collect();
+        let is_of_service = |rule: &Rule| rule.leaves().first().is_some_and(|(leaf, _)| is_part(leaf, ids::SERVICE));
+        let needed = |lower: Capability| {
+            let rules = contributed.get(&lower).into_iter().flatten();
+            rules.filter(move |rule| needs_services(capability, lower) || !is_of_service(rule))
+        };
+        let mut rules: Vec<Rule> = parts.flat_map(needed).cloned().collect();
         if rules.len() == 1 { rules.remove(0) } else { Rule::All(rules) }
     };
     contributed.keys().map(|c| (*c, whole(*c))).collect()

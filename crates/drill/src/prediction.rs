@@ -101,6 +101,7 @@ impl Prediction {
                     || written(c)
                     || fetched(c)
                     || in_pods(c)
+                    || *c == Capability::Platform
                     || (*c == Capability::Control && crate::workload::api(cluster).is_some())
                     || used.is_some_and(|service| service.capability == *c)
             })
@@ -114,6 +115,9 @@ impl Prediction {
                     match expected(cluster, *capability, rule, &trial) {
                         by_rules if written(capability) => as_told_by(cluster, &mounted, &trial, by_rules),
                         by_rules if in_pods(capability) => as_served_by_pods(cluster, &workers, rule, &trial, by_rules),
+                        by_rules if *capability == Capability::Platform => {
+                            as_served_by_platform(cluster, &trial, by_rules)
+                        }
                         by_rules => by_rules,
                     },
                 ),
@@ -219,6 +223,25 @@ fn as_served_by_pods(cluster: &Cluster, workers: &[&Host], rule: &Rule, trial: &
         Expected::Lost if rule.holds(Losses::AtOnce, &|c, h| lost_hosts.leaves(c, h)) => Expected::Open,
         Expected::Serves if !rule.holds(Losses::AtOnce, &|c, h| has_pod(h) && lost.leaves(c, h)) => Expected::Open,
         by_rules => by_rules,
+    }
+}
+
+/// Running pods may serve logins without their dependencies, so the platform is lost for certain only with all workers'
+/// hosts. A part that a login needs and that runs only once may be on any worker.
+fn as_served_by_platform(cluster: &Cluster, trial: &Trial, by_rules: Expected) -> Expected {
+    let hosts: Vec<_> = trial.losses.iter().filter(|loss| !matches!(loss, Loss::Component { .. })).cloned().collect();
+    let (lost, lost_hosts) = (Lost::new(cluster, &trial.losses), Lost::new(cluster, &hosts));
+    let workers = cluster.workers();
+    let is_left = |lost: &Lost<'_>, host: &Host| lost.leaves(components::KUBELET, &host.name);
+    let has_single_parts = components::release::of(cluster)
+        .is_some_and(|(it, _)| it.single_parts(cluster).iter().any(|part| it.login_needs(part)));
+    let may_lose_part = has_single_parts && !workers.iter().all(|host| is_left(&lost, host));
+    // A host that receives nothing may keep the endpoint's address.
+    let may_capture = trial.inbound_blocked().next().is_some();
+    match by_rules {
+        Expected::Lost if !workers.iter().any(|host| is_left(&lost_hosts, host)) => Expected::Lost,
+        Expected::Serves if !may_lose_part && !may_capture => Expected::Serves,
+        _ => Expected::Open,
     }
 }
 

@@ -113,8 +113,8 @@ pub struct Gaps {
 }
 
 /// The reasons for which a planned trial or client did not run.
-const CUT_SHORT: [&str; 4] =
-    [code::DRILL_STOPPED, code::DRILL_ENDED_EARLY, code::DRILL_UNREACHABLE, code::DRILL_NO_PODS];
+const CUT_SHORT: [&str; 5] =
+    [code::DRILL_STOPPED, code::DRILL_ENDED_EARLY, code::DRILL_UNREACHABLE, code::DRILL_NO_PODS, code::DRILL_NO_LOGIN];
 
 impl Report {
     /// Whether every trial ran with all its clients, and every observation equals its prediction.

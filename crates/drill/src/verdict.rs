@@ -148,7 +148,8 @@ pub fn differences(prediction: &Prediction, observation: &Observation) -> Vec<Di
         };
         let (capability, observed) = (seen.capability, seen.observed);
         let serves = promise.expected.serves(&observation.holders.at_fault);
-        let may_be_unstable = serves.is_none() && prediction.trial.is_partial();
+        // The platform's pods may be rescheduled at any moment of the fault.
+        let may_be_unstable = serves.is_none() && (prediction.trial.is_partial() || capability == Capability::Platform);
         if !may_be_unstable && !as_promised(serves, observed) {
             found.push(Difference::Capability { capability, predicted_to_serve: serves.unwrap_or(true), observed });
         }

@@ -4,6 +4,7 @@
 
 mod checker;
 mod common;
+mod platform;
 mod prediction;
 mod property;
 mod report;

@@ -6,6 +6,7 @@ mod helm_cli;
 mod helm_storage;
 mod job;
 mod kubernetes;
+mod login_history;
 mod probe;
 mod record;
 mod state;
@@ -16,7 +17,7 @@ use platforms::release::Definition;
 use wire::Note;
 
 pub use helm_cli::post_render;
-pub use probe::probe;
+pub use probe::{latest_login, log_in_if_due, probe};
 pub use state::{installed, observe};
 pub use unit::{apply, run};
 

@@ -1,27 +1,93 @@
 //! The probes of the platform.
+//!
+//! A login may take longer than any probe, and is too expensive to repeat for each caller. So only the node daemon logs in.
+//! The agent reads its latest result, and commands request a fresh one.
 
+use std::fs;
 use std::path::Path;
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use host_system::Error;
+use host_system::{Error, json_file};
 use net::probes::{LIMIT, ProbeResult};
+use platforms::release::{Definition, Http, LOGIN_RESULT, MONITOR, Session};
 use secret::Secret;
 use wire::Note;
-use wire::platform::{Account, Check, HttpRequest};
+use wire::platform::{Account, Check, HttpRequest, login};
 
-pub fn probe(check: &Check) -> ProbeResult {
-    let result = match check {
-        Check::Idle => crate::unit::stage().map_or(Ok(()), Err),
-        Check::Login { platform, url, password_file } => log_in(platform, url, password_file),
-    };
-    result.map_or_else(ProbeResult::bad, |()| ProbeResult::good())
+use crate::kubernetes::Client;
+use crate::login_history::{Attempt, LoginHistory};
+use crate::record::Record;
+
+/// Exists while a command wants a fresh result.
+const REQUEST: &str = "/run/quorate-platform-login.requested";
+const REQUEST_LIMIT: Duration = Duration::from_secs(10);
+const POLL: Duration = Duration::from_millis(20);
+
+fn now_ms() -> u64 {
+    let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    u64::try_from(since_epoch.as_millis()).unwrap_or(u64::MAX)
 }
 
-fn log_in(platform: &str, url: &str, password_file: &Path) -> Result<(), Note> {
-    let password = std::fs::read_to_string(password_file)
-        .map_err(|error| Error::file("cannot read", password_file)(error).note())?;
-    let account = Account { user: platforms::release::MONITOR.to_owned(), password: Secret::new(password) };
-    let (definition, http) = (crate::definition(platform)?, |request: &HttpRequest| net::web::exchange(request, LIMIT));
-    let session = definition.log_in(&http, url, &account)?;
-    let _ = definition.log_out(&http, url, &session);
-    Ok(())
+fn published(url: &str) -> Option<LoginHistory> {
+    json_file::read::<LoginHistory>(LOGIN_RESULT).filter(|history| history.url == url)
+}
+
+pub fn probe(check: &Check) -> ProbeResult {
+    let Check::Login { url, .. } = check else {
+        return crate::unit::stage().map_or_else(ProbeResult::good, ProbeResult::bad);
+    };
+    let (before, deadline) = (published(url), Instant::now() + LIMIT);
+    // If this fails, the result stays pending until the next regular attempt.
+    let _ = fs::write(REQUEST, "");
+    if let Some(before) = before.filter(|history| history.needs_confirmation(now_ms())) {
+        while published(url).as_ref() == Some(&before) {
+            if Instant::now() >= deadline {
+                return ProbeResult { ok: before.works(), ..ProbeResult::bad(Note::new(login::PENDING)) };
+            }
+            std::thread::sleep(POLL);
+        }
+    }
+    latest_login(check)
+}
+
+/// The node daemon's latest result. It fails if there is no recent one.
+pub fn latest_login(check: &Check) -> ProbeResult {
+    let result = || {
+        let Check::Login { platform, url, .. } = check else { return None };
+        Some(published(url)?.result(now_ms(), crate::definition(platform).ok()?.profile().namespace))
+    };
+    result().unwrap_or_else(|| ProbeResult::bad(Note::new(login::UNCHECKED)))
+}
+
+/// The node daemon's part: logs in if an attempt is due, and publishes the result.
+pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
+    let Check::Login { platform, url, password_file } = check else { return Ok(()) };
+    let previous = published(url);
+    if previous.as_ref().is_some_and(|history| !history.is_due(now_ms(), Path::new(REQUEST).exists())) {
+        return Ok(());
+    }
+    let definition = crate::definition(platform)?;
+    let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_LIMIT);
+    // Until a release exists, the password is not sent to whatever listens at the URL.
+    let record = || Client::new().and_then(|client| Record::load(&client.api, platform)).map(|it| it.is_some());
+    let is_installed = if previous.as_ref().is_some_and(LoginHistory::works) { Ok(true) } else { record() };
+    let session = (is_installed != Ok(false)).then(|| log_in(definition, &http, url, password_file));
+    let attempt = match &session {
+        None => Attempt::NotInstalled,
+        Some(Ok(_)) => Attempt::Succeeded,
+        Some(Err(why)) => Attempt::Failed { why: why.clone(), has_api: is_installed.is_ok() },
+    };
+    let _ = fs::remove_file(REQUEST);
+    let stored = json_file::publish(LOGIN_RESULT, &LoginHistory::after(previous.as_ref(), url, attempt, now_ms()));
+    if let Some(Ok(session)) = session {
+        let _ = definition.log_out(&http, url, &session);
+    }
+    stored.map_err(|error| error.note())
+}
+
+fn log_in(definition: &dyn Definition, http: Http<'_>, url: &str, password_file: &Path) -> Result<Session, Note> {
+    let password =
+        fs::read_to_string(password_file).map_err(|error| Error::file("cannot read", password_file)(error).note())?;
+    let account = Account { user: MONITOR.to_owned(), password: Secret::new(password.trim_end().to_owned()) };
+    definition.log_in(http, url, &account)
 }

@@ -4,7 +4,7 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use components::agent_config::Config;
 use host_system::Error;
@@ -16,14 +16,46 @@ use crate::probes;
 
 /// Each round opens a connection from every node to an API server.
 const INTERVAL: Duration = Duration::from_secs(30);
+/// How soon a command's request for a login is noticed.
+const LOGIN_POLL: Duration = Duration::from_millis(200);
+/// How soon a changed login probe takes effect.
+const LOGIN_RELOAD: Duration = Duration::from_secs(2);
+
+fn configured() -> Vec<Probe> {
+    // A node that has not joined yet has no add-ons.
+    let text = fs::read(components::AGENT_CONFIGURATION).ok().filter(|_| Path::new(KUBELET_CONFIG).exists());
+    text.and_then(|text| serde_json::from_slice::<Config>(&text).ok()).map(|config| config.others).unwrap_or_default()
+}
+
+/// The platform's login, if this probe delegates it. It has its own schedule, and a missing result is a failure.
+pub(crate) fn login(kind: &ProbeKind) -> Option<&wire::platform::Check> {
+    let ProbeKind::Delegated { kind, .. } = kind else { return None };
+    if let ProbeKind::Platform(check) = &**kind { Some(check) } else { None }
+}
+
+fn repeat_logins() {
+    loop {
+        let (probes, loaded) = (configured(), Instant::now());
+        let Some(check) = probes.iter().find_map(|probe| login(&probe.kind)) else {
+            std::thread::sleep(LOGIN_RELOAD);
+            continue;
+        };
+        while loaded.elapsed() < LOGIN_RELOAD {
+            if let Err(error) = host_platform::log_in_if_due(check) {
+                tracing::warn!("cannot probe the platform's login: {error}");
+                // Without a published result, the next login would be due at once.
+                std::thread::sleep(INTERVAL);
+            }
+            std::thread::sleep(LOGIN_POLL);
+        }
+    }
+}
 
 /// Runs until the process exits.
 pub fn run() {
+    std::thread::spawn(repeat_logins);
     loop {
-        // A node that has not joined yet has no add-ons.
-        let text = fs::read(components::AGENT_CONFIGURATION).ok().filter(|_| Path::new(KUBELET_CONFIG).exists());
-        let config = text.and_then(|text| serde_json::from_slice::<Config>(&text).ok());
-        for probe in config.iter().flat_map(|config| &config.others) {
+        for probe in configured().iter().filter(|probe| login(&probe.kind).is_none()) {
             if let Err(error) = publish(probe) {
                 tracing::warn!("cannot publish a probe result: {error}");
             }

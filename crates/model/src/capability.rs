@@ -24,11 +24,14 @@ pub enum Capability {
     Export,
     /// Running workloads continue to run.
     Workloads,
+    /// A user can log in to the platform that `apply` installs.
+    #[schemars(skip)]
+    Platform,
 }
 
 impl Capability {
-    /// Every capability, in the order in which they are shown.
-    pub const ALL: [Self; 9] = [
+    /// The capabilities that a service in the cluster file may name.
+    pub const OF_SERVICES: [Self; 9] = [
         Self::Control,
         Self::Coordination,
         Self::Database,
@@ -52,11 +55,12 @@ impl Capability {
             Self::Storage => "storage",
             Self::Export => "export",
             Self::Workloads => "workloads",
+            Self::Platform => "platform",
         }
     }
 
     /// The capability of that identifier.
     pub fn from_id(id: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|c| c.id() == id)
+        Self::OF_SERVICES.into_iter().chain([Self::Platform]).find(|c| c.id() == id)
     }
 }

@@ -44,7 +44,7 @@ fn alternatives_and_roles_are_spelt_out() {
         words.iter().for_each(|w| assert!(schema.contains(&format!("\"{w}\"")), "{schema} lacks {w}"));
     };
     all(&model::PlatformKind::ALL.map(model::PlatformKind::word), "PlatformKind");
-    all(&model::Capability::ALL.map(model::Capability::id), "Capability");
+    all(&model::Capability::OF_SERVICES.map(model::Capability::id), "Capability");
     all(&model::Charset::ALL.map(model::Charset::word), "Charset");
     all(&model::Through::ALL.map(model::Through::word), "Through");
 }

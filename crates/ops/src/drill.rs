@@ -79,10 +79,13 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     let slow = file.cluster.glusterfs().is_some()
         || file.cluster.nfs_server().is_some()
         || components::registry::name_servers(&file.cluster).is_some();
-    let hold_s = options.hold_s.unwrap_or(if slow { 20 } else { 15 });
+    // The platform's requests reach a lost node until Kubernetes has noticed it.
+    let kubernetes = file.cluster.kubernetes.as_ref().filter(|it| it.install.is_some());
+    let of_platform = kubernetes.map(|it| it.failover_s.unwrap_or_default().max(model::Kubernetes::FAILOVER_S));
+    let hold_s = options.hold_s.or(of_platform).unwrap_or(if slow { 20 } else { 15 });
     let (predictions, not_tested) = predict(&file.cluster, &options, hold_s)?;
     let is_partial = predictions.iter().any(|prediction| prediction.trial.is_partial());
-    let hold_s = options.hold_s.unwrap_or(if is_partial { PARTIAL_HOLD_S } else { hold_s });
+    let hold_s = options.hold_s.unwrap_or(if is_partial { PARTIAL_HOLD_S.max(hold_s) } else { hold_s });
     let trials = Section::Trials { predictions: predictions.clone(), not_tested: not_tested.clone() };
     let preview = Preview { sections: vec![trials] };
     if predictions.is_empty() {

@@ -81,7 +81,10 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
     require_platform(&file.cluster)?;
     session.require_applied(file).await?;
     let mut fleet = session.connect(file).await?;
-    let health = session.cancellable(steady_health(&file.cluster, &mut fleet)).await?;
+    // The installer's files are needed most while the platform is missing or down.
+    let mut foundation = file.cluster.clone();
+    foundation.kubernetes.iter_mut().for_each(|kubernetes| kubernetes.install = None);
+    let health = session.cancellable(steady_health(&foundation, &mut fleet)).await?;
     if health.state == State::Healthy {
         return Ok(fleet);
     }

@@ -341,7 +341,10 @@ fn assess(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
     let mut capabilities = Vec::new();
     for (which, rule) in rules {
         let foundation = components::foundation(seen.cluster, which);
-        let found = findings(seen, here, &foundation, &|service| foundation.contains(&service.capability));
+        let needs = |it: &model::Service| {
+            foundation.contains(&it.capability) && components::needs_services(which, it.capability)
+        };
+        let found = findings(seen, here, &foundation, &needs);
         let mut whole = capability(seen, here, &mut remarks, (which, &rule), found);
         let parts = scopes.iter().filter(|s| s.subject.capability == which && has_services(which) && seen_of(&s.rule));
         whole.parts = parts.map(|scope| part(seen, here, scope)).collect();

@@ -78,7 +78,9 @@ pub(crate) fn reports_for_restart(
 
 /// Refuses to stop anything that such a capability depends on. `stops` selects components on hosts.
 pub(crate) fn guard(seen: ClusterReports<'_>, stops: &dyn Fn(&str, &HostName) -> bool) -> Result<(), Note> {
-    for (capability, rule) in components::capabilities(seen.cluster) {
+    // The platform needs leases only through its database, which is guarded by itself. Its other parts stay repairable.
+    let guarded = components::capabilities(seen.cluster).into_iter().filter(|(it, _)| *it != Capability::Platform);
+    for (capability, rule) in guarded {
         if let Some(rule) = failsafe_rule(seen, capability, &rule)
             && rule.leaves().into_iter().any(|(component, host)| seen.up(component, host) && stops(component, host))
         {

@@ -12,6 +12,7 @@ pub mod instances;
 mod leases;
 pub mod leave;
 pub mod leftovers;
+pub mod login;
 pub mod moving;
 mod order;
 pub mod outage;

@@ -44,6 +44,7 @@ pub(crate) fn findings(
     let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_once(seen, s)]).flatten());
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Artifacts).then(|| of_sources(seen)).flatten());
+    let found = found.chain(foundation.contains(&Capability::Platform).then(|| crate::login::finding(seen)).flatten());
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new(code::PLATFORM_AWAITED).with("endpoint", &e.name)))).collect()
 }

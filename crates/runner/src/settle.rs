@@ -7,7 +7,9 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use model::{Cluster, Host, HostName};
 use planner::health::{Health, State, leads};
+use planner::login::PlatformWait;
 use planner::slow::{self, SlowHosts};
+use wire::platform::login;
 use wire::{Note, ProbeReport, code};
 
 use crate::fleet::{Fleet, Replies, ask_hosts, successes};
@@ -131,6 +133,8 @@ pub async fn settle(
         });
         let works =
             seen.settled(&options.cluster) || seen.settled_without(&options.cluster, &fleet.absent) || part_works;
+        let platform = seen.platform_wait(&options.cluster);
+        let works = works || platform == PlatformWait::Skipped;
         // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
         let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
         let works = works && !(late && begun.elapsed() < BUSY);
@@ -149,6 +153,9 @@ pub async fn settle(
             if !std::mem::replace(&mut copied, true) {
                 tell(options, vec![Note::new("settling-copy").with("host", host)]);
             }
+        }
+        if platform == PlatformWait::Extended && slow_hosts.is_some() && begun.elapsed().as_secs() < login::START_S {
+            deadline = deadline.max(Instant::now() + BUSY);
         }
         let overdue = Instant::now() >= deadline;
         if works || (overdue && slow_host.is_none()) || options.stop.is_cancelled() {

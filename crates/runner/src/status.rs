@@ -131,7 +131,8 @@ pub async fn status_with_reports(
     let mut slow = SlowHosts::new(Duration::ZERO);
     for repetition in 0..MAX_REPETITIONS {
         let reports = successes(answers.clone());
-        if late(&answers).is_empty() || (repetition > 0 && !slow.explains_timeout(&reports)) {
+        let is_final = late(&answers).is_empty() || (repetition > 0 && !slow.explains_timeout(&reports));
+        if is_final && !reports.values().flatten().any(planner::login::is_pending) {
             break;
         }
         slow.observe(Duration::ZERO, &reports);

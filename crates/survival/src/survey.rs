@@ -39,6 +39,9 @@ pub struct Survey {
     pub without: Vec<HostName>,
     pub capabilities: Vec<CapabilitySurvey>,
     pub single_points: Vec<SinglePoint>,
+    /// The parts that run once, on a host that Kubernetes chooses.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub single_parts: Vec<Note>,
     /// What is left on each side when a failure domain is cut off.
     pub cuts: Vec<Sides>,
     /// Where both sides of a network partition would go on writing.
@@ -118,6 +121,7 @@ fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Surv
         without: question.without.clone(),
         capabilities,
         single_points,
+        single_parts: components::all().iter().flat_map(|c| c.failure_model().single_parts(cluster)).collect(),
         cuts: domain_cuts_without(cluster, &question.without.iter().cloned().collect()),
         split_brains: components::all().iter().flat_map(|c| c.failure_model().split_brains(cluster)).collect(),
         data_loss_risks: components::all().iter().flat_map(|c| c.failure_model().data_loss_risks(cluster)).collect(),

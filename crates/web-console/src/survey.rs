@@ -115,10 +115,16 @@ pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<
             remedies: if survey.without.is_empty() { words::remedies(texts, loss, &components) } else { vec![] },
         }
     };
+    let single_part = |note: &wire::Note| SinglePointView {
+        loss: LossView { title: note.args.get("parts").cloned().unwrap_or_default(), hosts: vec![] },
+        capabilities: vec![Named::capability(model::Capability::Platform.id(), texts)],
+        remedies: vec![texts.note(note)],
+    };
+    let single_parts = survey.single_parts.iter().map(single_part);
     Ok(SurveyView {
         without: survey.without.iter().map(ToString::to_string).collect(),
         capabilities: survey.capabilities.iter().map(outlook).collect(),
-        single_points: by_loss.into_iter().map(single_point).collect(),
+        single_points: by_loss.into_iter().map(single_point).chain(single_parts).collect(),
         split_brains: survey.split_brains.iter().map(|note| Message::of(note, texts)).collect(),
         data_loss_risks: survey.data_loss_risks.iter().map(|note| Message::of(note, texts)).collect(),
     })

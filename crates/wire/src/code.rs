@@ -40,6 +40,7 @@ pub const DB_SUCCESSOR_RESTS: &str = "db-successor-rests";
 pub const DISK_FULL: &str = "disk-full";
 pub const DISK_INODES_EXHAUSTED: &str = "disk-inodes-exhausted";
 pub const DRILL_ENDED_EARLY: &str = "drill-ended-early";
+pub const DRILL_NO_LOGIN: &str = "drill-no-login";
 pub const DRILL_NO_PODS: &str = "drill-no-pods";
 pub const DRILL_STOPPED: &str = "drill-stopped";
 pub const DRILL_UNREACHABLE: &str = "drill-unreachable";

@@ -130,8 +130,27 @@ pub struct Installed {
 pub enum Check {
     /// No release is running on this host. Otherwise, the note describes its current stage.
     Idle,
-    /// The monitoring account logs in. The file has its password.
+    /// The monitoring account can log in. The file has its password. The node daemon makes the attempts; this probe asks it
+    /// for a recent result.
     Login { platform: String, url: String, password_file: std::path::PathBuf },
+}
+
+/// The notes of [`Check::Login`].
+pub mod login {
+    /// The node daemon has no recent result.
+    pub const UNCHECKED: &str = "platform-login-unchecked";
+    /// Kubernetes has no record of a release.
+    pub const NOT_INSTALLED: &str = "platform-login-not-installed";
+    /// The requested attempt has not ended yet.
+    pub const PENDING: &str = "platform-login-pending";
+    /// The latest attempts failed, as some do while a lost node's pods still receive requests. The probe passes.
+    pub const UNSTEADY: &str = "platform-login-unsteady";
+    /// Logins fail, but the platform may still be starting.
+    pub const FAILED: &str = "platform-login-failed";
+    /// Logins have failed for longer than a start takes.
+    pub const DOWN: &str = "platform-login-down";
+    /// How long a platform may take to start once Kubernetes works.
+    pub const START_S: u64 = 300;
 }
 
 /// A request to the platform. It has no `Debug`, because it may contain a password or a token.

@@ -7,6 +7,7 @@
 
 mod overlap;
 mod reads;
+mod register;
 mod service;
 mod spread;
 mod writes;
@@ -81,6 +82,7 @@ pub fn check(history: &History, last: Option<&Final>) -> Findings {
         ledger.compare(last, &mut findings);
     }
     reads::judge(history, &ledger, &mut findings);
+    register::judge(history, &ledger, last.is_some(), &mut findings);
     findings.services = service::all(history);
     findings.lags = service::lags(history);
     findings

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use components::Capability;
 use serde::{Deserialize, Serialize};
 
-use super::{Findings, Unread};
+use super::{Findings, Unread, register};
 use crate::history::{Copy, Final, History, Operation, Outcome, Value};
 
 /// An acknowledged write that is missing in the end.
@@ -83,7 +83,7 @@ impl<'h> Ledger<'h> {
                 });
             }
         }
-        for capability in capabilities {
+        for capability in capabilities.into_iter().filter(|it| *it != register::CAPABILITY) {
             let copies: Vec<_> = last.copies.iter().filter(|c| c.capability == capability).collect();
             if !copies.iter().any(|c| c.host.is_none()) {
                 let reason = "it was not read back in the end".to_owned();

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use components::Capability;
 use holders::Holders;
 use model::{Cluster, HostName};
 use planner::health::{Health, State};
@@ -27,7 +28,7 @@ use crate::prediction::{Expected, Prediction};
 use crate::report::{NotTested, Outcome, Report, Settings, TrialReport};
 use crate::trial::EXERCISED;
 use crate::verdict::{Observation, differences};
-use crate::workload::{Pace, Targets, Traces, Workload};
+use crate::workload::{Pace, Platform, Targets, Traces, Workload};
 
 /// Makes connections to the hosts; a drill does so before each trial, for trials end connections.
 pub trait Hosts {
@@ -89,6 +90,8 @@ const STEADY_LIMIT: Duration = Duration::from_secs(60);
 const CONNECT_LIMIT: Duration = Duration::from_secs(20);
 /// Nothing good for so long: it does not serve.
 const SILENT: Duration = Duration::from_secs(1);
+/// The same for the platform, whose logins take seconds on a busy host.
+const SILENT_LOGINS: Duration = Duration::from_secs(10);
 /// A pause that begins so shortly before the time that is judged is one like any in it.
 const JUST_BEFORE_US: u64 = 3_000_000;
 /// The clients go on for so long when everything has recovered.
@@ -214,6 +217,7 @@ impl Conductor<'_> {
         let mut targets =
             Targets::of(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
         unreachable::omit_clients(&mut targets, not_tested, unreachable::closed_ports);
+        unreachable::omit_platform(&mut targets, not_tested, Platform::try_login);
         // Each further attempt would wait for the pods again.
         if not_tested.iter().any(|it| it.why.code == code::DRILL_NO_PODS) {
             targets.omit_pods();
@@ -228,7 +232,7 @@ impl Conductor<'_> {
             }
         };
         if let Some(error) = workload.pods_error() {
-            let what = components::Capability::Workloads.id().to_owned();
+            let what = Capability::Workloads.id().to_owned();
             not_tested.push(NotTested { what, why: Note::new(code::DRILL_NO_PODS).with("error", error) });
             targets.omit_pods();
         }
@@ -314,11 +318,11 @@ impl Conductor<'_> {
     }
 
     /// Waits until every client has been served for a while.
-    fn warm(&self, workload: &Workload, asked: &[components::Capability]) -> Result<(), Note> {
+    fn warm(&self, workload: &Workload, asked: &[Capability]) -> Result<(), Note> {
         let deadline = Instant::now() + STEADY_LIMIT;
         let mut since = Instant::now();
         while since.elapsed() < STEADY {
-            if let Some(silent) = asked.iter().find(|c| !workload.serves(**c, SILENT)) {
+            if let Some(silent) = asked.iter().find(|c| !workload.serves(**c, silence(**c))) {
                 if Instant::now() >= deadline {
                     return Err(Note::new("drill-not-served").with("capability", silent.id()));
                 }
@@ -336,25 +340,19 @@ impl Conductor<'_> {
     ///
     /// Where something that served falters in that time, it is judged by as much time again: a machine that is busy for a
     /// moment, the clients' or a host's, is not what was asked, and what does not serve in truth shows it again.
-    fn hold(
-        &self,
-        workload: &Workload,
-        prediction: &Prediction,
-        asked: &[components::Capability],
-        injected: u64,
-    ) -> u64 {
+    fn hold(&self, workload: &Workload, prediction: &Prediction, asked: &[Capability], injected: u64) -> u64 {
         let mut judged = injected + self.settings.hold_ms.saturating_sub(self.settings.judged_ms) * 1000;
         let mut end = injected + self.settings.hold_ms * 1000;
         let mut once_more = true;
-        let promised = |c: &components::Capability| {
+        let promised = |c: &Capability| {
             prediction.capabilities.iter().any(|p| p.capability == *c && p.expected == Expected::Serves)
         };
         loop {
             let now = workload.now();
             // Broken further than was promised: it is known now, and the cluster is not left so for longer than needed.
             let since = judged.saturating_sub(JUST_BEFORE_US).max(injected);
-            let worse = now > judged + 1_000_000
-                && asked.iter().any(|c| promised(c) && !workload.serves(*c, Duration::from_micros(now - since)));
+            let is_silent = |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(silence(c)));
+            let worse = now > judged + 1_000_000 && asked.iter().any(|c| promised(c) && is_silent(*c));
             if now >= end && !self.stopped() && !worse && once_more {
                 once_more = false;
                 let history = workload.snapshot();
@@ -432,9 +430,12 @@ fn versions_of(facts: &wire::Facts) -> Vec<String> {
     versions
 }
 
+fn silence(capability: Capability) -> Duration {
+    if capability == Capability::Platform { SILENT_LOGINS } else { SILENT }
+}
+
 /// The capabilities that the clients use.
-fn asked(targets: &Targets) -> Vec<components::Capability> {
-    use components::Capability;
+fn asked(targets: &Targets) -> Vec<Capability> {
     let there = |c: &Capability| match c {
         Capability::Database => targets.database.is_some(),
         Capability::Coordination => targets.coordination.is_some(),
@@ -446,6 +447,7 @@ fn asked(targets: &Targets) -> Vec<components::Capability> {
     let further = further.chain(targets.kubernetes.as_ref().map(|_| Capability::Control));
     let further =
         further.chain(targets.kubernetes.iter().filter(|it| !it.workers.is_empty()).map(|_| Capability::Workloads));
+    let further = further.chain(targets.platform.as_ref().map(|_| Capability::Platform));
     EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).chain(further).collect()
 }
 

@@ -11,7 +11,7 @@ use components::Capability;
 use wire::{Note, code};
 
 use crate::report::NotTested;
-use crate::workload::Targets;
+use crate::workload::{Platform, Targets};
 
 /// A busy host or a lost packet must not cost a client.
 const ATTEMPTS: usize = 3;
@@ -53,6 +53,23 @@ pub(super) fn omit_clients(
     }
 }
 
+/// The hosts can log in, since the cluster is healthy. This machine may lack the platform's name or a route to it.
+pub(super) fn omit_platform(
+    targets: &mut Targets,
+    not_tested: &mut Vec<NotTested>,
+    log_in: impl Fn(&Platform) -> Result<(), Note>,
+) {
+    if not_tested.iter().any(|it| it.why.code == code::DRILL_NO_LOGIN) {
+        targets.platform = None;
+    }
+    let Some(target) = &targets.platform else { return };
+    if let Err(why) = (1..ATTEMPTS).fold(log_in(target), |result, _| result.or_else(|_| log_in(target))) {
+        let why = Note::new(code::DRILL_NO_LOGIN).with("url", &target.url).with_note("why", &why);
+        not_tested.push(NotTested { what: Capability::Platform.id().to_owned(), why });
+        targets.platform = None;
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use secret::Secret;
@@ -70,6 +87,21 @@ mod tests {
             Coordination { members, ca: String::new(), certificate: String::new(), key: Secret::new(String::new()) };
         let agent = Ingress { address: address(3), host: String::new(), path: String::new(), expected: String::new() };
         Targets { coordination: Some(etcd), storage: vec![agent], ..Targets::default() }
+    }
+
+    #[test]
+    fn a_platform_that_refuses_this_machine_is_omitted_and_reported_once() {
+        let account = wire::platform::Account { user: String::new(), password: Secret::new(String::new()) };
+        let platform = Platform { id: "", url: "https://a.test".into(), address: None, account };
+        for result in [Ok(()), Err(Note::new("platform-no-response"))] {
+            let mut not_tested = Vec::new();
+            for _trial in 0..2 {
+                let mut targets = Targets { platform: Some(platform.clone()), ..Targets::default() };
+                omit_platform(&mut targets, &mut not_tested, |_| result.clone());
+                assert_eq!(targets.platform.is_some(), result.is_ok());
+            }
+            assert_eq!(not_tested.len(), usize::from(result.is_err()));
+        }
     }
 
     #[test]

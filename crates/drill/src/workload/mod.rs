@@ -9,6 +9,7 @@ mod coordination;
 mod database;
 mod error;
 mod pace;
+mod platform;
 mod pods;
 mod probes;
 mod recorder;
@@ -22,6 +23,7 @@ use std::time::Duration;
 use components::Capability;
 pub use error::Error;
 pub use pace::Pace;
+pub use platform::Platform;
 use recorder::Recorder;
 pub use targets::{Bootstrap, Coordination, Database, Found, Ingress, Kubernetes, Targets};
 pub(crate) use targets::{api, bootstrap, service, storage, workers};
@@ -85,6 +87,9 @@ impl Workload {
                     Err(error) => pods_error = Some(error),
                 }
             }
+        }
+        if let Some(target) = &targets.platform {
+            work.extend(platform::clients(&recorder, target, drill, pace));
         }
         let mut workload = Self { recorder, threads: Vec::new(), pods_error };
         for (number, work) in work.into_iter().enumerate() {

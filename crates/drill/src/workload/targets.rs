@@ -2,15 +2,17 @@
 
 use std::net::{IpAddr, SocketAddr};
 
+use components::release;
 use model::{Capability, Cluster, DATABASE_PORT, EndpointKind, Health, Host, Protocol, Route, Service};
 use pki::kubernetes::Holder;
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::ProbeKind;
 use wire::kubernetes::{ADMINS, CA, CLIENT_CA};
+use wire::platform::Account;
 use wire::state::ClusterSecrets;
 
-use super::Error;
+use super::{Error, Platform};
 
 /// For longer than any drill, and not much.
 const CERTIFICATE_LIFE: Duration = Duration::hours(24);
@@ -36,6 +38,7 @@ pub struct Targets {
     pub storage: Vec<Ingress>,
     pub bootstrap: Option<Bootstrap>,
     pub kubernetes: Option<Kubernetes>,
+    pub platform: Option<Platform>,
 }
 
 /// Kubernetes' API, with a certificate that is valid for a day and exists only in memory.
@@ -134,6 +137,7 @@ impl Targets {
             ingress: ingress(cluster, address(model::PLATFORM))
                 .filter(|_| service.as_ref().is_none_or(|(of, _)| *of != Capability::Ingress)),
             service,
+            platform: platform(cluster, secrets, &resolve),
             kubernetes: api(cluster).map(|address| kubernetes(cluster, address, secrets, now)).transpose()?.flatten(),
             storage: storage(cluster).into_iter().map(|host| verdict(host, components::STORAGE_VERDICT)).collect(),
             bootstrap: bootstrap(cluster).map(|(service, found)| Bootstrap {
@@ -143,6 +147,18 @@ impl Targets {
             }),
         })
     }
+}
+
+fn platform(cluster: &Cluster, secrets: &ClusterSecrets, resolve: impl Fn(&str) -> Option<IpAddr>) -> Option<Platform> {
+    let (definition, _) = release::of(cluster)?;
+    let url = definition.url(cluster).ok()?;
+    let name = release::url_host(&url);
+    let is_known = name.parse::<IpAddr>().is_ok() || resolve(name).is_some();
+    let endpoint = release::login_endpoint(cluster).filter(|_| !is_known);
+    let address = endpoint.and_then(|endpoint| address_of(cluster, &endpoint.name));
+    let password = secrets.passwords.get(release::MONITOR_SECRET)?.clone();
+    let account = Account { user: release::MONITOR.to_owned(), password };
+    Some(Platform { id: definition.profile().id, url, address, account })
 }
 
 fn database(cluster: &Cluster, secrets: &ClusterSecrets, endpoint: Option<IpAddr>) -> Result<Option<Database>, Error> {

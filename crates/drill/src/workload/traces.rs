@@ -46,6 +46,7 @@ impl Traces {
             && targets.bootstrap.is_none()
             && targets.service.is_none()
             && targets.kubernetes.is_none()
+            && targets.platform.is_none()
         {
             return Err(Error::NoTargets);
         }

@@ -27,6 +27,9 @@ pub fn run_all(probes: &[Probe]) -> Vec<ProbeReport> {
 }
 
 fn perform(kind: &ProbeKind) -> ProbeResult {
+    if let Some(check) = crate::delegated::login(kind) {
+        return host_platform::latest_login(check);
+    }
     match kind {
         ProbeKind::Unit { unit } => unit::active(unit),
         ProbeKind::UnitIfInstalled { unit, configuration } => unit::active_if_installed(unit, configuration),

@@ -93,6 +93,7 @@ capability-artifacts = image registry
 capability-storage = storage
 capability-export = NFS export
 capability-workloads = workloads
+capability-platform = platform login
 subject-service = service { $service }
 margin-external = external
 hosts-not-ready = Fix these errors first. `quorate check --hosts` shows all findings, including warnings.

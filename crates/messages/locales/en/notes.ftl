@@ -199,6 +199,7 @@ note-drill-expects-loss = predicted to cause an outage: requires --expect-loss
 note-drill-stopped = stopped by the operator
 note-drill-ended-early = the drill ended early because the cluster did not recover
 note-drill-unreachable = this machine cannot connect to { $addresses }, so the drill continued without this test client. To include it, open these TCP ports to this machine; `firewall: managed` opens them to the cluster's hosts only
+note-drill-no-login = this machine cannot log in to the platform: { $why }. Check that it can resolve and reach { $url }
 note-drill-no-pods = the drill continued without its pods: { $error }
 note-drill-no-hosts = the hosts cannot be reached: { $error }
 note-drill-no-clients = cannot start the drill's test clients: { $error }

@@ -90,6 +90,7 @@ capability-artifacts = 镜像仓库
 capability-storage = 存储
 capability-export = NFS 导出
 capability-workloads = 工作负载
+capability-platform = 平台登录
 subject-service = 服务 { $service }
 margin-external = 外部
 hosts-not-ready = 请先解决以上问题。`quorate check --hosts` 会列出全部检查结果，包括警告。

@@ -199,6 +199,7 @@ note-drill-expects-loss = 预测会使某项功能中断：只有加上 --expect
 note-drill-stopped = 已被操作者停止
 note-drill-ended-early = 演练已提前结束：集群没有恢复正常
 note-drill-unreachable = 本机无法连接 { $addresses }，因此演练在没有该测试客户端的情况下继续进行。如需测试，请对本机开放这些 TCP 端口；`firewall: managed` 只对集群各主机开放它们
+note-drill-no-login = 本机无法登录平台：{ $why }。请确认本机能解析并访问 { $url }
 note-drill-no-pods = 演练在没有测试 Pod 的情况下继续进行：{ $error }
 note-drill-no-hosts = 无法连接主机：{ $error }
 note-drill-no-clients = 无法启动演练的测试客户端：{ $error }

@@ -117,9 +117,9 @@ fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option
         }
         return Some(Capability::Control);
     };
-    let capability = Capability::from_id(&at.value);
+    let capability = Capability::from_id(&at.value).filter(|it| Capability::OF_SERVICES.contains(it));
     if capability.is_none() {
-        unknown(codes::UNKNOWN_CAPABILITY, "capability", at, &Capability::ALL.map(Capability::id), found);
+        unknown(codes::UNKNOWN_CAPABILITY, "capability", at, &Capability::OF_SERVICES.map(Capability::id), found);
     }
     capability
 }

@@ -7,6 +7,7 @@ mod failsafe;
 mod impaired;
 mod instances;
 mod links;
+mod login;
 mod outages;
 mod parts;
 mod pause;

@@ -1,6 +1,6 @@
 //! The pages by which a platform says that it works, at the addresses that its users know (CP-16, DCE-11, DCE-14).
 
-use model::{Capability, Cluster, Host, HostName, PlatformKind, Role};
+use model::{Capability, Cluster, Endpoint, EndpointKind, Host, HostName, PlatformKind, Role};
 use wire::{FactQuery, Note, query};
 
 use super::check::{Check, endpoints, host_of, in_url, is, witness};
@@ -18,6 +18,10 @@ struct Page {
 }
 
 fn of_platform(cluster: &Cluster) -> Vec<Page> {
+    // The login probe reports the same faults.
+    if crate::release::of(cluster).is_some() {
+        return vec![];
+    }
     let (managers, gateways) = endpoints(cluster);
     let at = |address: Option<String>, scheme: &str, port: &str| {
         let page = |address| Page { url: format!("{scheme}://{}{port}/", in_url(address)), of: None, says: "" };
@@ -37,7 +41,7 @@ fn of_platform(cluster: &Cluster) -> Vec<Page> {
         // Nobody knows its node ports beforehand.
         Some(PlatformKind::Dce) => at(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", ""),
         // That of 5.1 runs on the first manager, and grctl tells of it.
-        Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => at(gateways, "http", &format!(":{CONSOLE}")),
+        Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => of_rainbond(cluster, gateways),
         Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
             let page = |address| Page { url: format!("https://{}/ping", in_url(address)), of: None, says: "pong" };
             managers.map(page).into_iter().collect()
@@ -45,6 +49,18 @@ fn of_platform(cluster: &Cluster) -> Vec<Page> {
         Some(PlatformKind::Rancher) => cluster.with_role(Role::Control).into_iter().map(ping).collect(),
         Some(PlatformKind::Rainbond | PlatformKind::Kubernetes) | None => vec![],
     }
+}
+
+/// The console reads its database for its page. The other page is that of the region API.
+fn of_rainbond(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
+    const REGION_HEALTH: u16 = 8889;
+    let Some(address) = gateways.map(in_url) else { return vec![] };
+    let page = |port, path, says| Page { url: format!("http://{address}:{port}{path}"), of: None, says };
+    // An external load balancer forwards only the endpoint's ports.
+    let reaches =
+        |it: &Endpoint| !matches!(it.kind, EndpointKind::External { .. }) || it.ports.contains(&REGION_HEALTH);
+    let region = cluster.endpoint(model::PLATFORM).is_some_and(reaches).then(|| page(REGION_HEALTH, "/healthz", "ok"));
+    [page(CONSOLE, "/console/config/info", "{")].into_iter().chain(region).collect()
 }
 
 /// Images, charts and files on each bootstrap host, and by the name that hosts use.

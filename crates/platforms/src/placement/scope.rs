@@ -38,5 +38,7 @@ pub(super) fn of(cluster: &Cluster, namespace: &str) -> (Scope, Option<Capabilit
         (Some(Dce), _) if namespace.ends_with("-system") => None,
         _ => return (Scope::Other, None),
     };
-    (Scope::Platform, capability)
+    // A platform that `apply` installs has a capability of its own.
+    let is_own = capability == Some(Capability::Control) && crate::release::of(cluster).is_some();
+    (Scope::Platform, if is_own { Some(Capability::Platform) } else { capability })
 }

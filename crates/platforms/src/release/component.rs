@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host};
 use secret::Secret;
-use wire::platform::{Check, Update};
+use wire::platform::Update;
 use wire::upstream::{HELM_ORIGIN, Install, Project};
-use wire::{Note, Probe, ProbeKind, Resource};
+use wire::{Note, Resource};
 
 use super::job::{MONITOR_SECRET, bundle_url, job, preview};
 use crate::component::*;
+use crate::shared::addresses;
 use crate::shared::ids::{self, RELEASE as ID};
-use crate::shared::{addresses, probe};
 
 pub struct Release;
-declare_component!(Release, DESCRIPTOR, [Preflight, Monitoring]);
+declare_component!(Release, DESCRIPTOR, [Preflight, FailureModel, Monitoring]);
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
@@ -50,7 +50,7 @@ impl Component for Release {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        helm_install(at.cluster).map(Resource::Release).into_iter().collect()
+        helm_install(at.cluster).map(Resource::Release).into_iter().chain([super::health::password_file()]).collect()
     }
 
     fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
@@ -68,21 +68,14 @@ impl Component for Release {
 }
 
 impl Preflight for Release {
+    fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
+        super::changes::moves_data(before, after)
+    }
+
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
         let why = super::of(cluster).and_then(|_| preview(cluster).err());
         why.map(|why| (Severity::Error, Note::new("platform-install-lacks").with_note("why", &why)))
             .into_iter()
             .collect()
-    }
-}
-
-impl Monitoring for Release {
-    fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![]
-    }
-
-    /// The job ends with a login of its own. This probe only reports the job's stage while the step waits.
-    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![probe(ID, "job", ProbeKind::Platform(Check::Idle))]
     }
 }

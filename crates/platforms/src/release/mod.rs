@@ -10,6 +10,7 @@ mod definition;
 pub mod difference;
 mod health;
 mod job;
+mod rainbond;
 mod rancher2;
 
 use model::{Cluster, Version};
@@ -20,7 +21,7 @@ pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile,
 pub use self::health::{LOGIN_RESULT, login_endpoint, url_host};
 pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
 
-const ALL: &[&dyn Definition] = &[&cloudpods::Cloudpods, &rancher2::Rancher2];
+const ALL: &[&dyn Definition] = &[&cloudpods::Cloudpods, &rancher2::Rancher2, &rainbond::Rainbond::V5, &rainbond::Rainbond::V6];
 
 /// The definition with this [`Profile::id`].
 pub fn by_id(id: &str) -> Option<&'static dyn Definition> {

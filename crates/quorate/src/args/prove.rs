@@ -63,7 +63,8 @@ pub struct DrillArgs {
     /// Random seed, to repeat a sequence of faults
     #[arg(long, value_name = "NUMBER", requires = "soak")]
     pub seed: Option<u64>,
-    /// Duration of each fault; defaults to 15, or 20 with shared storage or a DNS-based bootstrap pair, or 30 with partial faults
+    /// Duration of each fault; defaults to 15, or 20 with shared storage or a DNS-based bootstrap pair, or 30 with partial faults;
+    /// at least 60 with `platform.install`
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(5..=600))]
     pub hold: Option<u64>,
     /// Minimum interval between test requests; a longer interval lowers both the load and the precision of downtimes

@@ -104,7 +104,10 @@ fn smallest(c: &CapabilitySurvey, texts: &Texts) {
 
 fn single_points(survey: &Survey, texts: &Texts) {
     println!("{BOLD}{}{BOLD:#}", texts.plain("page-heading-single"));
-    if survey.single_points.is_empty() {
+    for note in &survey.single_parts {
+        println!("{WARN}!{WARN:#} {}", texts.note(note));
+    }
+    if survey.single_points.is_empty() && survey.single_parts.is_empty() {
         println!("{GOOD}✔{GOOD:#} {}", texts.plain("page-single-none"));
         return;
     }

@@ -25,7 +25,8 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
         }
     };
     let single = html! {
-        (verdict::single_points(survey, texts))
+        @if !survey.single_points.is_empty() || survey.single_parts.is_empty() { (verdict::single_points(survey, texts)) }
+        @for note in &survey.single_parts { p { (texts.note(note)) } }
         @for note in survey.split_brains.iter().chain(&survey.data_loss_risks) { p { strong { (texts.note(note)) } } }
     };
     let mut sections: Vec<(&str, &str, Markup)> = vec![

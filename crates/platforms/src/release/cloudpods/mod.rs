@@ -109,6 +109,10 @@ impl Definition for Cloudpods {
         single.map(|service| service.deployment).chain([services::OPERATOR]).collect()
     }
 
+    fn login_needs(&self, part: &str) -> bool {
+        services::ALL.iter().any(|service| service.deployment == part && services::REPLICATED.contains(&service.key))
+    }
+
     fn installed_version(&self, _release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
         // The vendor's upgrade procedure edits this field, and leaves Helm's values as they are.
         Ok(kubernetes.get(OBJECT)?.and_then(|object| services::version(&object["spec"])))

@@ -103,6 +103,10 @@ impl Definition for Rancher2 {
         parts.into_iter().filter_map(|(name, is_single)| is_single.then_some(name)).collect()
     }
 
+    fn login_needs(&self, part: &str) -> bool {
+        [RELEASE, WEBHOOK].contains(&part)
+    }
+
     fn installed_version(&self, release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
         let server = kubernetes.get(&deployment(RELEASE))?.unwrap_or_default();
         let image = server["spec"]["template"]["spec"]["containers"][0]["image"].as_str();

@@ -62,3 +62,10 @@ note-platform-login-failed = cannot log in to the platform: { $why }. Its pods m
 note-platform-login-down = logins to the platform have failed for { $minutes } minutes: { $why }. Check `kubectl -n { $namespace } get pods`
 note-platform-logins-unsteady = some logins fail or are slow
 note-platform-single-parts = { $title } runs these parts only once: { $parts }. If their host fails, they are down until Kubernetes restarts them elsewhere, or until the host returns. `quorate status` shows their hosts
+
+note-rainbond-install-version = Quorate installs this series of Rainbond from { $oldest } on, but the file specifies { $version }. Raise `platform.version`, or remove `install` and use `quorate handover`
+note-rainbond-install-storage = Rainbond 5.17 needs a ReadWriteMany storage class. Set `platform.storageClass`, or name an existing class in `install.values` as `Cluster.RWX.config.storageClassName`
+note-rainbond-upgrade-major = Rainbond cannot be upgraded in place from { $from } to { $to }. Set `platform.version` back to { $from }. Install { $to } on a new cluster, and move the applications by exporting and importing them
+note-rainbond-component-pending = Rainbond's operator has not yet rolled out { $component }. For its status, run: kubectl -n rbd-system describe rbdcomponents
+note-rainbond-console-refused = Rainbond's console refused { $url }: { $message }. For its log, run: kubectl -n rbd-system logs deployment/rbd-app-ui
+note-rainbond-accounts-missing = Rainbond's console did not confirm that its accounts exist. For its log, run: kubectl -n rbd-system logs deployment/rbd-app-ui

@@ -62,3 +62,10 @@ note-platform-login-failed = 无法登录平台：{ $why }。其 Pod 可能仍�
 note-platform-login-down = 平台已有 { $minutes } 分钟无法登录：{ $why }。请检查 `kubectl -n { $namespace } get pods`
 note-platform-logins-unsteady = 部分登录失败或缓慢
 note-platform-single-parts = { $title } 的以下部分只有一个实例：{ $parts }。其所在主机故障时，它们会中断，直到 Kubernetes 在其他主机上重启它们或该主机恢复。`quorate status` 会显示它们所在的主机
+
+note-rainbond-install-version = 对于 Rainbond 的这个系列，Quorate 只安装 { $oldest } 及更高版本，而文件中指定的是 { $version }。请提高 `platform.version`，或删除 `install` 并改用 `quorate handover`
+note-rainbond-install-storage = Rainbond 5.17 需要支持 ReadWriteMany 的存储类。请设置 `platform.storageClass`，或在 `install.values` 的 `Cluster.RWX.config.storageClassName` 中指定已有的存储类
+note-rainbond-upgrade-major = Rainbond 无法从 { $from } 原地升级到 { $to }。请把 `platform.version` 改回 { $from }。在新集群上安装 { $to }，再通过导出和导入迁移应用
+note-rainbond-component-pending = Rainbond 的 operator 尚未完成 { $component } 的部署。查看其状态：kubectl -n rbd-system describe rbdcomponents
+note-rainbond-console-refused = Rainbond 控制台拒绝了 { $url }：{ $message }。查看其日志：kubectl -n rbd-system logs deployment/rbd-app-ui
+note-rainbond-accounts-missing = Rainbond 控制台未确认账号已存在。查看其日志：kubectl -n rbd-system logs deployment/rbd-app-ui

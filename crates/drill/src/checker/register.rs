@@ -1,0 +1,48 @@
+//! The platform stores only the latest value, so its writes are compared with the reads that follow them.
+
+use components::Capability;
+
+use super::writes::Ledger;
+use super::{Findings, Lost, Misread, Unread, highest};
+use crate::history::{Act, History, Outcome, Value};
+
+pub(super) const CAPABILITY: Capability = Capability::Platform;
+
+/// A write is lost if the last read before the next acknowledged write misses it. Earlier reads that miss it are stale.
+/// One thread writes and reads, so the operations do not overlap.
+pub(super) fn judge(history: &History, ledger: &Ledger<'_>, has_ended: bool, findings: &mut Findings) {
+    let mut operations: Vec<_> = history.of(CAPABILITY).map(|(_, it)| it).filter(|it| it.good()).collect();
+    operations.sort_by_key(|it| it.sent);
+    let groups: Vec<_> = operations.chunk_by(|_, next| next.written().is_none()).collect();
+    for (index, group) in groups.iter().enumerate() {
+        let Some((write, value)) = group.first().and_then(|it| Some((*it, it.written()?))) else { continue };
+        let (mut misses, mut last_missed) = (Vec::new(), None);
+        for read in group.iter() {
+            let Act::Highest { saw, .. } = &read.act else { continue };
+            let saw = highest(saw, value.writer);
+            let misread =
+                |value| Misread { capability: CAPABILITY, reader: read.client, sent: read.sent, by: None, value, saw };
+            let seen = Value { sequence: saw, ..value };
+            let source = ledger.get(seen).filter(|it| it.sent <= read.ended);
+            if saw > 0 && source.is_none() {
+                findings.phantoms.push(misread(seen));
+            }
+            // A write without a response may take effect after a later one, and replace it.
+            let missed = saw < value.sequence && !source.is_some_and(|it| matches!(it.outcome, Outcome::Unknown(_)));
+            misses.extend(missed.then(|| misread(value)));
+            last_missed = Some(missed);
+        }
+        let is_complete = has_ended || index + 1 < groups.len();
+        match last_missed {
+            Some(true) if is_complete => {
+                let (acknowledged, missing_in) = (write.ended, vec![None]);
+                findings.lost.push(Lost { capability: CAPABILITY, value, acknowledged, by: None, missing_in });
+            }
+            None if is_complete => {
+                let reason = format!("value {} was not read back", value.sequence);
+                findings.unread.push(Unread { capability: CAPABILITY, host: None, reason });
+            }
+            _ => findings.stale.append(&mut misses),
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! What the platform's login probe means for the cluster's health, and for a run that waits for it.
+
+use components::{Capability, RELEASE};
+use model::Cluster;
+use wire::platform::login;
+use wire::{Note, ProbeReport};
+
+use crate::health::{ClusterReports, Health};
+use crate::reached::Finding;
+
+/// How long a run waits if everything but the platform works.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PlatformWait {
+    /// It is not installed, and this run has not tried to change that.
+    Skipped,
+    /// As for any other fault.
+    Normal,
+    /// Its pods may be starting, which takes minutes.
+    Extended,
+}
+
+/// Whether the next round of probes will have the result of a login.
+pub fn is_pending(report: &ProbeReport) -> bool {
+    report.note.as_ref().is_some_and(|note| note.code == login::PENDING)
+}
+
+/// A probe that passes with a note has no recent successful login to show.
+pub(crate) fn finding(seen: ClusterReports<'_>) -> Option<Finding> {
+    let is_unsteady = |report: &ProbeReport| report.component == RELEASE && report.ok && report.note.is_some();
+    seen.reports.values().flatten().any(is_unsteady).then(|| Finding::Wrong(Note::new("platform-logins-unsteady")))
+}
+
+impl Health {
+    pub fn platform_wait(&self, cluster: &Cluster) -> PlatformWait {
+        let Some(release) = self.components.iter().find(|it| it.component == RELEASE) else {
+            return PlatformWait::Normal;
+        };
+        let mut rest = self.clone();
+        rest.components.retain(|it| it.component != RELEASE);
+        rest.capabilities.retain(|it| it.capability != Capability::Platform);
+        let has = |code: &str| release.notes.iter().any(|(_, note)| note.code == code);
+        if !rest.settled(cluster) {
+            PlatformWait::Normal
+        } else if has(login::NOT_INSTALLED) {
+            PlatformWait::Skipped
+        } else if has(login::FAILED) && !has(login::DOWN) {
+            PlatformWait::Extended
+        } else {
+            PlatformWait::Normal
+        }
+    }
+}
