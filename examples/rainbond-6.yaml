@@ -1,5 +1,6 @@
 # Rainbond 6 on Quorate's Kubernetes and shared storage. These two and the virtual IPs survive the loss of any one host.
-# Rainbond's MinIO, message queue and monitor have one replica each, and are unavailable until they are rescheduled.
+# Rainbond's message queue has one replica, and is unavailable until it is rescheduled. MinIO and the monitor are
+# StatefulSets with one replica: after the loss of their host, they stay down until it returns or you run `quorate node fence`.
 # After `quorate apply`, `quorate handover` writes the values for its Helm chart and prints the remaining commands.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster

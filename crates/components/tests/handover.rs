@@ -194,6 +194,9 @@ fn rainbond_6_reports_why_its_console_or_volumes_are_not_redundant() {
     let mirror = ("storageClass:", "registryMirrors: { goodrain.me: 'http://goodrain.me' }, storageClass:");
     let asks = |changes: &[_]| codes(&prepared("rainbond-6", changes).unwrap()).contains(&"handover-rainbond6-mirror");
     assert_eq!([asks(&[]), asks(&[built_in]), asks(&[built_in, mirror])], [false, true, false]);
+    let handover = prepared("rainbond-6", &[built_in]).unwrap();
+    assert_eq!(yaml(&handover, "rainbond-registry-volume.yaml")["spec"]["accessModes"], json!(["ReadWriteMany"]));
+    assert_eq!(yaml(&handover, "rainbond-values.yaml")["Cluster"]["nodesForGateway"][0]["internalIP"], "10.88.0.100");
 }
 
 #[test]

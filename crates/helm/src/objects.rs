@@ -70,14 +70,20 @@ pub fn patched(text: &str, patches: &[Patch]) -> Result<Vec<Object>, Note> {
         // A file of `crds` is named only once, however many documents it has.
         source = sources[scanned..document.line].iter().rev().find_map(|it| *it).unwrap_or(source);
         scanned = document.line;
-        let mut object = Object { value, text: Some(document.text), source: source.to_owned() };
+        let object = |value, text| Object { value, text, source: source.to_owned() };
+        // Helm unwraps a List for its post-renderer, but not in the output of `helm template`.
+        match value["items"].as_array().filter(|_| value["kind"] == "List") {
+            Some(items) => objects.extend(items.iter().map(|item| object(item.clone(), None))),
+            None => objects.push(object(value, Some(document.text))),
+        }
+    }
+    for object in &mut objects {
         for patch in patches {
-            if selects(patch, &object) {
+            if selects(patch, object) {
                 json_patch::merge(&mut object.value, &patch.merge);
                 object.text = None;
             }
         }
-        objects.push(object);
     }
     Ok(objects)
 }
@@ -176,6 +182,13 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
             format!("---\n# Source: a/crds/b.yaml\n---\n{crd}---\n{crd}---\n# Source: a/templates/crds/c.yaml\n{crd}");
         let found: Vec<_> = patched(&text, &[]).unwrap().iter().map(Object::is_in_crds_directory).collect();
         assert_eq!(found, [true, true, false]);
+    }
+
+    #[test]
+    fn the_items_of_a_list_are_patched() {
+        let list = "apiVersion: v1\nkind: List\nitems: [{ kind: Pod }, { kind: Site, metadata: { name: main } }]\n";
+        let objects = patched(list, &patch("main")).unwrap();
+        assert_eq!((objects[0].kind(), &objects[1].value["spec"]), ("Pod", &json!({ "replicas": 2 })));
     }
 
     #[test]

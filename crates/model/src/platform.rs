@@ -16,6 +16,9 @@ pub struct Platform {
 }
 
 impl Platform {
+    /// The name of Rainbond's built-in registry, which its gateway serves.
+    pub const RAINBOND_REGISTRY: &str = "goodrain.me";
+
     /// Whether an installer of its own brings it.
     pub fn has_installer(self) -> bool {
         self.kind != PlatformKind::Kubernetes
@@ -28,6 +31,16 @@ impl Platform {
             PlatformKind::Cloudpods => self.version >= Some((3, 11)),
             PlatformKind::Rancher => self.is_rancher_2(),
             PlatformKind::Dce | PlatformKind::Kubernetes => false,
+        }
+    }
+
+    /// The registries from which its chart and its operator take images by default.
+    pub fn image_registries(self) -> &'static [&'static str] {
+        match self.kind {
+            PlatformKind::Cloudpods => &["docker.io", "registry.cn-beijing.aliyuncs.com"],
+            PlatformKind::Rainbond => &["docker.io", "registry.cn-hangzhou.aliyuncs.com"],
+            PlatformKind::Rancher => &["docker.io"],
+            PlatformKind::Dce | PlatformKind::Kubernetes => &[],
         }
     }
 

@@ -62,6 +62,7 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
         let of_file = super::handover::lacks(catalog, at.cluster)
             .into_iter()
             .chain(demands::of_file(at.cluster))
+            .chain(super::rainbond6::exposed_ports(at.cluster))
             .chain(versions::unsupported_kubernetes(at.cluster));
         found.extend(overlaps(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
             severity: Severity::Warning,

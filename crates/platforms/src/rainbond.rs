@@ -1,6 +1,6 @@
 //! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), 5.17 by Helm, on RKE's Kubernetes or Quorate's (R517-1 to R517-12).
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use minijinja::{Value, context};
 use model::{Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, Storage};
@@ -11,16 +11,18 @@ use wire::storage::nfs::Export;
 use super::installer::{first, is_node};
 use super::ranges;
 use super::site::{Handover, KEY, Login, Site, text, unquoted, word};
-use crate::shared::{nfs, render};
+use crate::shared::{addresses, nfs, render};
 
 const GRDATA: &str = "/grdata";
 const PASSWORD: &str = "database-password";
 /// Its storage class is `nfs-client`, as the guide wants it (R517-8).
 const PROVISIONER: &str = "nfs-subdir-external-provisioner";
 pub(super) const NFS_CLASS: &str = "nfs-client";
-const CHARTS: &str = "https://openchart.goodrain.com/goodrain/rainbond";
+pub(super) const NAMESPACE: &str = "rbd-system";
+pub(super) const CHARTS: &str = "https://openchart.goodrain.com/goodrain/rainbond";
+pub(super) const VALUES_TEMPLATE: &str = include_str!("rainbond-values.yaml.j2");
 /// The last release of 5.17.
-const LATEST: u32 = 3;
+pub(super) const LATEST: u32 = 3;
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
     match platform.version {
@@ -157,6 +159,23 @@ fn registry_account(site: Site<'_>) -> Option<(&str, &str)> {
     Some((&service.account.as_ref()?.user, password.expose()))
 }
 
+pub(super) fn storage_class(cluster: &Cluster) -> Option<&str> {
+    cluster.kubernetes.as_ref()?.storage_class.as_deref()
+}
+
+pub(super) fn has_built_in_registry(cluster: &Cluster) -> bool {
+    super::registry::of(cluster).is_none()
+}
+
+/// The highly available address of the built-in registry. The operator maps the registry's name to the first gateway's
+/// `internalIP`, on nodes and in pods, and selects gateways only by name. So that field gets this address.
+pub(super) fn registry_address(cluster: &Cluster) -> Option<IpAddr> {
+    // With `handover`, a hook of 5.17 checks for free ports at each `internalIP`.
+    let applies = cluster.install().is_some() || cluster.platform.is_some_and(Platform::is_rainbond_6);
+    let endpoint = cluster.endpoint(model::PLATFORM).filter(|_| applies && has_built_in_registry(cluster))?;
+    addresses::address(cluster, endpoint).parse().ok()
+}
+
 /// The template variables that the charts of 5.17 and 6 have in common.
 pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
     let (cluster, endpoint) = (site.cluster, site.endpoint(model::PLATFORM)?);
@@ -181,6 +200,7 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
     let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
     Ok(context! {
         cluster => cluster.name.as_str(), endpoint => text(site.address(endpoint)),
+        registry_address => registry_address(cluster).map(text),
         registry => registry.map(text), user => text(user), password => text(password),
         nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
         builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
@@ -196,22 +216,32 @@ pub(super) fn cautions(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
     registry.into_iter().chain(mariadb)
 }
 
-fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
-    let cluster = site.cluster;
-    let (first, common) = (first(cluster)?, chart_context(site)?);
-    let class = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.as_ref());
-    let provisioner = class.is_none().then(|| provisioner(site)).transpose()?;
+/// The template variables of 5.17.
+fn context_5(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<Value, Note> {
+    let (cluster, common) = (site.cluster, chart_context(site)?);
     let ours = cluster.kubernetes.is_some();
     let port = if ours { model::places::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
     let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
-    let values = context! {
+    Ok(context! {
         six => false, containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],
         class => class.map_or_else(|| NFS_CLASS.to_owned(), text), version => text(format!("v5.17.{patch}-release")),
         ranges => ranges::instead_of(ranges::RKE, cluster), members => members.map(text).collect::<Vec<_>>(), ..common
-    };
-    let file = |template| Secret::new(render(template, values.clone()));
+    })
+}
+
+/// The values for the chart of 5.17, as YAML.
+pub(super) fn values(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<String, Note> {
+    Ok(render(VALUES_TEMPLATE, context_5(site, patch, class)?))
+}
+
+fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
+    let (cluster, class) = (site.cluster, storage_class(site.cluster));
+    let (first, context) = (first(cluster)?, context_5(site, patch, class)?);
+    let provisioner = class.is_none().then(|| provisioner(site)).transpose()?;
+    let ours = cluster.kubernetes.is_some();
+    let file = |template| Secret::new(render(template, context.clone()));
     let rke = (!ours).then(|| ("cluster.yml", file(include_str!("rke.yml.j2"))));
-    let files = rke.into_iter().chain([("values.yaml", file(include_str!("rainbond-values.yaml.j2")))]).collect();
+    let files = rke.into_iter().chain([("values.yaml", file(VALUES_TEMPLATE))]).collect();
     // The guide misspells one of these files, and names two directories for them.
     let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
         kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \

@@ -3,40 +3,73 @@
 use minijinja::context;
 use model::{Cluster, Platform};
 use secret::Secret;
-use serde_json::json;
+use serde_json::{Value, json};
 use wire::Note;
 
 use super::installer::{chart_version, first};
+use super::rainbond::{self, NAMESPACE, has_built_in_registry};
+use super::replicas;
 use super::site::{Handover, Site, text, word};
-use super::{rainbond, registry, replicas};
 use crate::shared::render;
 
 const VALUES: &str = "rainbond-values.yaml";
 const CLAIM_FILE: &str = "rainbond-console-volume.yaml";
 const CLAIM: &str = "rbd-app-ui-shared";
-const CHARTS: &str = "https://chart.rainbond.com";
-const NAMESPACE: &str = "rbd-system";
-const CONSOLE: &str = "rbd-app-ui";
-/// Rainbond's built-in registry, which serves plain HTTP through the gateway.
-const BUILT_IN_REGISTRY: &str = "goodrain.me";
+const REGISTRY_CLAIM_FILE: &str = "rainbond-registry-volume.yaml";
+pub(super) const CHARTS: &str = "https://chart.rainbond.com";
+pub(super) const CONSOLE: &str = "rbd-app-ui";
+pub(super) const CONSOLE_GIB: u32 = 5;
+/// The component of the built-in registry, which serves plain HTTP through the gateway.
+pub(super) const REGISTRY: &str = "rbd-hub";
+/// The name and size in GiB of its claim. The operator creates a ReadWriteOnce claim unless this one exists.
+pub(super) const REGISTRY_CLAIM: (&str, u32) = (REGISTRY, 200);
 /// The first operator that reads `STORAGE_CLASS_NAME`.
 const CHOOSES_CLASS: (u32, u32) = (6, 4);
 /// The first operator that gives all console pods one key for login tokens. Earlier pods derive it from their address.
-const SHARES_TOKEN_KEY: (u32, u32) = (6, 9);
+pub(super) const SHARES_TOKEN_KEY: (u32, u32) = (6, 9);
+
+/// The values for the chart, as YAML.
+pub(super) fn values(site: Site<'_>, class: Option<&str>) -> Result<String, Note> {
+    let (replicas, common) = (site.cluster.workers().len().min(2), rainbond::chart_context(site)?);
+    Ok(render(rainbond::VALUES_TEMPLATE, context! { six => true, class => class.map(text), replicas, ..common }))
+}
+
+/// A ReadWriteMany claim with this name and size in GiB, as YAML.
+pub(super) fn shared_claim(cluster: &Cluster, (claim, gib): (&str, u32), class: &str) -> String {
+    let context = context! { cluster => cluster.name.as_str(), claim, gib, class => text(class) };
+    render(include_str!("rainbond-volume.yaml.j2"), context)
+}
+
+/// Separates the registry's replicas. The pods of the Job that edits /etc/hosts have its labels too, and need every node.
+pub(super) fn registry_affinity(nodes: usize) -> Value {
+    let not_the_job = json!({ "key": "rainbond.io/hosts-job", "operator": "DoesNotExist" });
+    replicas::apart(&json!({ "matchLabels": { "name": REGISTRY }, "matchExpressions": [not_the_job] }), nodes)
+}
+
+/// No value or patch closes the gateway's admin ports: the operator fixes the command that opens the second one.
+pub(super) fn exposed_ports(cluster: &Cluster) -> Option<Note> {
+    let applies = cluster.install().is_some() && cluster.platform.is_some_and(Platform::is_rainbond_6);
+    applies.then(|| Note::new("handover-rainbond6-admin-ports"))
+}
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
     let cluster = site.cluster;
     let kubernetes = cluster.kubernetes.as_ref().ok_or_else(|| Note::new("handover-needs-kubernetes"))?;
-    let common = rainbond::chart_context(site)?;
     let chooses_class = platform.version >= Some(CHOOSES_CLASS);
     // Shared storage is optional: the operator falls back to local volumes.
     let provisioner = rainbond::provisioner(site).ok().filter(|_| chooses_class && kubernetes.storage_class.is_none());
     let class = kubernetes.storage_class.as_deref().or(provisioner.as_ref().map(|_| rainbond::NFS_CLASS));
     let class = class.filter(|_| chooses_class);
     let nodes = cluster.workers().len();
-    let values = context! { six => true, class => class.map(text), replicas => nodes.min(2), claim => CLAIM, ..common };
-    let file = |template| Secret::new(render(template, values.clone()));
-    let mut files = vec![(VALUES, file(include_str!("rainbond-values.yaml.j2")))];
+    let mut files = vec![(VALUES, Secret::new(values(site, class)?))];
+    let claim = |claim| class.map(|class| Secret::new(shared_claim(cluster, claim, class)));
+    let registry_claim = claim(REGISTRY_CLAIM).filter(|_| has_built_in_registry(cluster));
+    let registry = registry_claim.map(|claim| {
+        files.push((REGISTRY_CLAIM_FILE, claim));
+        let lines =
+            format!("kubectl create namespace {NAMESPACE}\nkubectl -n {NAMESPACE} apply -f {REGISTRY_CLAIM_FILE}");
+        Note::new("handover-rainbond6-registry-volume").with("lines", lines)
+    });
 
     let console = if nodes < 2 {
         Note::new("handover-console-one-node")
@@ -45,7 +78,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     } else if class.is_none() {
         Note::new("handover-rainbond6-console-storage")
     } else {
-        files.push((CLAIM_FILE, file(include_str!("rainbond-console-volume.yaml.j2"))));
+        files.extend(claim((CLAIM, CONSOLE_GIB)).map(|claim| (CLAIM_FILE, claim)));
         Note::new("handover-rainbond6-console").with("lines", replicate_console(nodes))
     };
     let install = format!(
@@ -58,6 +91,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     steps.extend(class.is_none().then(|| Note::new("handover-rainbond6-local")));
     steps.extend(lacks_mirror(cluster).then(|| Note::new("handover-rainbond6-mirror")));
     steps.extend(rainbond::cautions(site));
+    steps.extend(registry);
     steps.extend([
         Note::new("handover-rainbond6-admin-ports"),
         Note::new("handover-rainbond6-install").with("lines", install),
@@ -68,8 +102,8 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
 
 /// Rainbond's guide edits containerd's configuration for the built-in registry, but Quorate owns that file.
 fn lacks_mirror(cluster: &Cluster) -> bool {
-    let has_mirror = cluster.kubernetes.as_ref().is_some_and(|it| it.mirrors.contains_key(BUILT_IN_REGISTRY));
-    registry::of(cluster).is_none() && !has_mirror
+    let has_mirror = cluster.kubernetes.as_ref().is_some_and(|it| it.mirrors.contains_key(Platform::RAINBOND_REGISTRY));
+    has_built_in_registry(cluster) && !has_mirror
 }
 
 /// The chart has no value for this. The operator reverts changes to the Deployment, but follows the RbdComponent.

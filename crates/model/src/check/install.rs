@@ -7,10 +7,10 @@ use serde_json::{Map, Value};
 use super::kubernetes::{is_place, without_password};
 use super::{Findings, paths};
 use crate::install::{ChartLocation, Install, ObjectPatch};
-use crate::platform::Platform;
+use crate::platform::{Platform, PlatformKind};
 use crate::upstream::Version;
 use crate::yaml::At;
-use crate::{codes, raw};
+use crate::{Capability, Endpoint, Kubernetes, PLATFORM, Service, ServicePlace, codes, raw};
 
 pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findings) -> Install {
     let raw = &at.value;
@@ -36,6 +36,25 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
         patches: raw.patches.iter().flatten().map(patch).collect(),
         timeout_s: timeout_s.unwrap_or(Install::TIMEOUT_S),
         inputs: None,
+    }
+}
+
+/// Lets the nodes of a Rainbond that `apply` installs pull from its built-in registry, over HTTP at the platform's endpoint.
+pub(super) fn add_rainbond_registry(
+    platform: Platform,
+    services: &[Service],
+    endpoints: &mut [Endpoint],
+    kubernetes: &mut Kubernetes,
+) {
+    let is_registry =
+        |it: &Service| it.capability == Capability::Artifacts && matches!(it.place, ServicePlace::External { .. });
+    if platform.kind != PlatformKind::Rainbond || kubernetes.install.is_none() || services.iter().any(is_registry) {
+        return;
+    }
+    let name = Platform::RAINBOND_REGISTRY.to_owned();
+    kubernetes.mirrors.entry(name.clone()).or_insert_with(|| format!("http://{name}"));
+    if !endpoints.iter().any(|endpoint| endpoint.names.contains(&name)) {
+        endpoints.iter_mut().filter(|it| it.name == PLATFORM).for_each(|it| it.names.push(name.clone()));
     }
 }
 

@@ -154,7 +154,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let for_pods = spec.platform.as_ref().is_some_and(|at| at.value.storage_class.is_some());
     let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, for_pods, &mut found));
     let availability = spec.availability.as_ref().map(|a| availability::for_all(a, &mut found)).unwrap_or_default();
-    let endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
+    let mut endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
     let around = services::Around { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
     let mut services = services::check(around, &mut found);
     if storage.is_some() == spec.storage.is_some() {
@@ -182,10 +182,17 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     if found.problems.is_empty() {
         node_labels::require_nodes(&hosts, platform.filter(|_| asked.is_some()), &mut found);
     }
-    let (kubernetes, kubernetes_lacks) =
+    let (mut kubernetes, kubernetes_lacks) =
         asked.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));
+    if let Some((platform, kubernetes)) = platform.zip(kubernetes.as_mut()) {
+        install::add_rainbond_registry(platform, &services, &mut endpoints, kubernetes);
+    }
     if let Some((pair, kubernetes)) = bootstrap.as_mut().zip(kubernetes.as_ref()) {
         pair.mirrors.extend(kubernetes.image_repository.split('/').next().map(str::to_owned));
+        let of_platform = platform.filter(|_| kubernetes.install.is_some()).map_or(&[][..], |it| it.image_registries());
+        // The pair would replace a mirror that the file names.
+        let unmirrored = of_platform.iter().filter(|registry| !kubernetes.mirrors.contains_key(**registry));
+        pair.mirrors.extend(unmirrored.map(|registry| (*registry).to_owned()));
         pair.mirrors.retain(|registry| !endpoints.iter().any(|e| e.pair && e.names.contains(registry)));
         pair.mirrors.sort();
         pair.mirrors.dedup();

@@ -61,6 +61,7 @@ note-handover-rainbond-one-console = Keep the console (rbd-app-ui) at one replic
 note-handover-rainbond6-ready = Copy the generated files to { $host } or another control plane node, install helm, and run the next steps there as root.
 note-handover-rainbond6-local = Rainbond will store its data on local volumes, which are unavailable while their node is down. For shared volumes, use Rainbond 6.4 or later and set `platform.storageClass` before you install it.
 note-handover-rainbond6-mirror = Nodes pull from Rainbond's built-in registry over HTTP. Add `goodrain.me: 'http://goodrain.me'` to `platform.registryMirrors`, and run `quorate apply`. Do not edit the containerd configuration, which Quorate overwrites.
+note-handover-rainbond6-registry-volume = Before a new installation, create a volume that both replicas of the built-in registry can mount:
 note-handover-rainbond6-admin-ports = Block ports 9180 and 12379 of the gateway hosts for all other machines. Rainbond's gateway serves its admin API there, with a publicly known key.
 note-handover-rainbond6-install = Install Rainbond. In an air-gapped site, download the chart elsewhere with `helm pull`, pass its file, and add the images to your bundle or set Cluster.rainbondImageRepository:
 note-handover-rainbond6-console = Immediately afterwards, give the console a shared volume and two replicas on different nodes. After a `helm upgrade`, check that it still has two:

@@ -61,6 +61,7 @@ note-handover-rainbond-one-console = 请让控制台（rbd-app-ui）保持单副
 note-handover-rainbond6-ready = 把生成的文件复制到 { $host }（或另一个控制平面节点），安装 helm，并在该主机上以 root 执行后续步骤。
 note-handover-rainbond6-local = Rainbond 将把数据存放在本地卷上，节点故障期间这些卷不可用。如需共享卷，请使用 Rainbond 6.4 或更高版本，并在安装之前设置 `platform.storageClass`。
 note-handover-rainbond6-mirror = 节点通过 HTTP 从 Rainbond 的内置镜像仓库拉取镜像。请在 `platform.registryMirrors` 中添加 `goodrain.me: 'http://goodrain.me'`，然后运行 `quorate apply`。不要修改 containerd 的配置，Quorate 会覆盖它。
+note-handover-rainbond6-registry-volume = 全新安装之前，创建一个可供内置镜像仓库的两个副本同时挂载的卷：
 note-handover-rainbond6-admin-ports = 请禁止其他机器访问网关主机的 9180 和 12379 端口。Rainbond 的网关在这些端口上提供管理 API，其密钥是公开的。
 note-handover-rainbond6-install = 安装 Rainbond。离线环境中，请在别处用 `helm pull` 下载 chart 并改用其文件，同时把镜像加入离线包，或设置 Cluster.rainbondImageRepository：
 note-handover-rainbond6-console = 紧接着为控制台配置共享卷，并让它以两个副本运行在不同节点上。执行 `helm upgrade` 之后，请确认仍有两个副本：

@@ -172,8 +172,10 @@ const PAGES: &str = "import http.server, ssl, sys
 class Page(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         self.send_response(200)
-        self.send_header('Content-Length', '0')
+        body = {'/console/config/info': b'{}', '/healthz': b'ok'}.get(self.path, b'')
+        self.send_header('Content-Length', str(len(body)))
         self.end_headers()
+        self.wfile.write(body)
 server = http.server.ThreadingHTTPServer(('', int(sys.argv[1])), Page)
 if sys.argv[1] == '443':
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -255,7 +257,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
         "CREATE TABLE region_info (region_name varchar(64), url varchar(256), wsurl varchar(256), tcpdomain varchar(256));
          INSERT INTO region_info VALUES ('it''s', 'https://{first}:8443', 'ws://{first}:6060', '{first}'), ('other', 'https://{first}1:8443', '', NULL);"
     ));
-    HOSTS.into_iter().for_each(|host| serve_pages(&demo, host, &[80, 443, 6060, 7070, 8443]));
+    HOSTS.into_iter().for_each(|host| serve_pages(&demo, host, &[80, 443, 6060, 7070, 8443, 8889]));
     eventually("the agents have seen it", LIMIT, || {
         HOSTS.iter().all(|host| demo.sh(host, "ls /var/lib/quorate/seen").lines().count() == 5)
     });
@@ -266,7 +268,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
         &format!("mkdir /etc/kubernetes && echo '    server: https://{first}:6443' > /etc/kubernetes/kubelet.conf"),
     );
     eventually("the platform is seen", LIMIT, || {
-        checks(&demo) == ["api 0/0", "pages 1/1", "addresses 0/1", "regions 1/2"]
+        checks(&demo) == ["api 0/0", "pages 2/2", "addresses 0/1", "regions 1/2"]
     });
     let said = demo.run(&["status"]).expect(3).stdout;
     assert!(

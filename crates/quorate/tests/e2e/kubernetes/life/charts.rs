@@ -95,7 +95,11 @@ fn rainbond_6_gets_its_ports_its_runtime_and_its_database() {
     let pods = include_str!("../pods.yaml")
         .replace("replicas: 2", "replicas: 1")
         .replace("      containers:", "      hostNetwork: true\n      containers:")
-        .replace("httpd -f", "httpd -p 7070 -f")
+        .replace(
+            "hostname >",
+            "mkdir -p /tmp/console/config; echo {} > /tmp/console/config/info; echo ok > /tmp/healthz; hostname >",
+        )
+        .replace("httpd -f", "httpd -p 8889 -h /tmp; httpd -p 7070 -f")
         .replace("port: 80", "port: 7070");
     demo.create("node1", &pods);
     eventually("status checks the console", LIMIT, || checks_console(&demo));

@@ -1,0 +1,140 @@
+//! The values of `handover`, and the patches and objects for which the charts have no values.
+
+use model::{Cluster, Platform, Version};
+use serde_json::{Value, json};
+use wire::Note;
+use wire::platform::Patch;
+
+use super::{CLUSTER, COMPONENT, CONSOLE, Configuration, NAMESPACE, PROFILE_6, REGISTRY};
+use crate::rainbond::{self, has_built_in_registry, storage_class};
+use crate::rainbond6;
+use crate::replicas::anti_affinity;
+use crate::shared::addresses;
+use crate::site::Site;
+
+/// The value with 5.17's ReadWriteMany storage class.
+pub(super) const CLASS_5: &str = "/Cluster/RWX/config/storageClassName";
+/// Older charts of 5.17 are not published for each release.
+const OLDEST_5: Version = Version(5, 17, rainbond::LATEST);
+const OLDEST_6: Version = Version(rainbond6::SHARES_TOKEN_KEY.0, rainbond6::SHARES_TOKEN_KEY.1, 0);
+const OPERATOR: &str = "rainbond-operator";
+
+fn require_version(version: Version, oldest: Version) -> Result<(), Note> {
+    let too_old = || Note::new("rainbond-install-version").with("version", version).with("oldest", oldest);
+    if version < oldest { Err(too_old()) } else { Ok(()) }
+}
+
+fn parse(yaml: &str) -> Result<Value, Note> {
+    model::parse_foreign_yaml(yaml).map_err(|line| Note::new("chart-output").with("line", line))
+}
+
+fn patch(kind: &str, name: &str, spec: &Value) -> Patch {
+    Patch { kind: kind.to_owned(), name: Some(name.to_owned()), merge: json!({ "spec": spec }), required: false }
+}
+
+fn is_air_gapped(cluster: &Cluster) -> bool {
+    addresses::pair_service(cluster).is_some()
+}
+
+/// The suffix of applications' host names, unless the default works: `ADDRESS.nip.io` needs an IP address and public DNS.
+fn application_domain(cluster: &Cluster) -> Option<String> {
+    let endpoint = cluster.endpoint(model::PLATFORM)?;
+    let address = addresses::address(cluster, endpoint);
+    let name = endpoint.names.iter().find(|name| *name != Platform::RAINBOND_REGISTRY).cloned();
+    if address.parse::<std::net::IpAddr>().is_err() {
+        return name.or(Some(address));
+    }
+    is_air_gapped(cluster).then(|| name.unwrap_or_else(|| addresses::endpoint_name(cluster, &endpoint.name)))
+}
+
+/// The settings of both versions. `shared` lists the components that need a ReadWriteMany claim for a second replica, each
+/// with the name and the size of the ReadWriteOnce claim that the operator would create.
+fn common(
+    cluster: &Cluster,
+    values: Value,
+    class: Option<&str>,
+    shared: &[(&str, (&str, u32))],
+) -> Result<Configuration, Note> {
+    let nodes = cluster.workers().len();
+    let replicas = nodes.min(2);
+    // The operator elects a leader.
+    let pod = json!({ "spec": { "affinity": anti_affinity("control-plane", OPERATOR, nodes) } });
+    let mut patches = vec![patch("Deployment", OPERATOR, &json!({ "replicas": replicas, "template": pod }))];
+    let domain = application_domain(cluster).map(|domain| json!({ "suffixHTTPHost": domain }));
+    patches.extend(domain.map(|spec| patch(CLUSTER, "rainbondcluster", &spec)));
+    let mut claims = serde_json::Map::new();
+    for (component, claim) in shared {
+        // `converge` adds the second replica, because an adopted release may have the operator's claim.
+        patches.push(patch(COMPONENT, component, &json!({ "replicas": 1 })));
+        if let Some(class) = class {
+            claims.insert((*component).to_owned(), parse(&rainbond6::shared_claim(cluster, *claim, class))?);
+        }
+    }
+    Ok(Configuration { values, objects: vec![], patches, settings: json!({ "replicas": replicas, "claims": claims }) })
+}
+
+pub(super) fn of_6(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
+    require_version(version, OLDEST_6)?;
+    let (cluster, class) = (site.cluster, storage_class(site.cluster));
+    let mut values = parse(&rainbond6::values(site, class)?)?;
+    let variable = |name: &str, value: &str| json!({ "name": name, "value": value });
+    let mut environment = vec![];
+    let mut shared = vec![(CONSOLE, ("rbd-app-ui-data", rainbond6::CONSOLE_GIB))];
+    if has_built_in_registry(cluster) {
+        shared.push((REGISTRY, rainbond6::REGISTRY_CLAIM));
+        // It replaces a published default. The operator reads it once, and gives it to the components and to pods.
+        let missing = || Note::new("handover-no-password").with("user", PROFILE_6.administrator);
+        let seed = site.passwords.get(PROFILE_6.administrator_secret).ok_or_else(missing)?;
+        let password = helm::archive::sha256(format!("{REGISTRY} {}", seed.expose()).as_bytes());
+        // The prefix keeps YAML from reading it as a number.
+        environment.push(variable("RBD_HUB_PASSWORD", &format!("hub{}", &password[..32])));
+    }
+    if is_air_gapped(cluster) {
+        // The operator's reports to the vendor, and the console's requests to the public market, would wait for timeouts.
+        environment.push(variable("DISABLE_LOG", "true"));
+        values["Component"]["rbd_app_ui"]["env"] = json!([variable("DISABLE_DEFAULT_APP_MARKET", "true")]);
+    }
+    if let Some(list) = values["operator"]["env"].as_array_mut() {
+        list.extend(environment);
+    }
+    let mut configuration = common(cluster, values, class, &shared)?;
+    let nodes = cluster.workers().len();
+    let apart = ["rbd-api", "rbd-worker", CONSOLE].map(|name| (name, anti_affinity("name", name, nodes)));
+    let apart = apart.into_iter().chain([(REGISTRY, rainbond6::registry_affinity(nodes))]);
+    configuration.patches.extend(apart.map(|(name, rule)| patch(COMPONENT, name, &json!({ "affinity": rule }))));
+    Ok(configuration)
+}
+
+/// The RbdComponents of 5.17 have no affinity, so only the scheduler's default spreading separates their replicas.
+pub(super) fn of_5(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
+    require_version(version, OLDEST_5)?;
+    let cluster = site.cluster;
+    let written = json!(cluster.install().map(|install| &install.values));
+    let class = written.pointer(CLASS_5).and_then(Value::as_str).or(storage_class(cluster));
+    let class = class.ok_or_else(|| Note::new("rainbond-install-storage"))?;
+    let mut values = parse(&rainbond::values(site, version.2, Some(class))?)?;
+    // The preflight checks cover these ports, and the hook's image has no fixed version.
+    values["Cluster"]["enableEnvCheck"] = json!(false);
+    values["Cluster"]["replicas"] = json!(cluster.workers().len().min(2));
+    if let Some(address) = rainbond::registry_address(cluster) {
+        values["Component"]["rbd_node"]["args"] = json!([format!("--gateway-vip={address}")]);
+    }
+    if is_air_gapped(cluster) {
+        values["Component"]["rbd_app_ui"]["env"] = json!({ "DISABLE_DEFAULT_APP_MARKET": "true" });
+    }
+    let objects = Vec::from_iter(has_built_in_registry(cluster).then(plain_registry_route));
+    Ok(Configuration { objects, ..common(cluster, values, Some(class), &[])? })
+}
+
+/// The operator of 5.17 routes to its registry only over HTTPS, with a certificate that it installs only for Docker.
+fn plain_registry_route() -> Value {
+    let backend = json!({ "service": { "name": REGISTRY, "port": { "number": 5000 } } });
+    let paths = json!([{ "path": "/v2/", "pathType": "Prefix", "backend": backend }]);
+    json!({
+        "apiVersion": "networking.k8s.io/v1",
+        "kind": "Ingress",
+        // The gateway ignores objects without this label.
+        "metadata": { "name": "rbd-hub-http", "namespace": NAMESPACE, "labels": { "creator": "Rainbond" } },
+        "spec": { "rules": [{ "host": Platform::RAINBOND_REGISTRY, "http": { "paths": paths } }] },
+    })
+}
