@@ -1,6 +1,7 @@
 //! Kubernetes on lab hosts: it comes from one file and one bundle, and survives its masters.
 
 mod emulated;
+mod install;
 mod life;
 mod production;
 mod readdress;

@@ -29,7 +29,7 @@ pub const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl 
     --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done'";
 
 /// A JSON file of `scripts/kubernetes`, which first builds these releases if they are not cached.
-fn built(versions: &[&str], name: &str) -> Value {
+pub fn built(versions: &[&str], name: &str) -> Value {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/kubernetes");
     let cache = Ended::from(Command::new(script).args(versions).output().unwrap()).expect(0).stdout;
     serde_json::from_slice(&fs::read(format!("{}/{name}.json", cache.trim())).unwrap()).unwrap()

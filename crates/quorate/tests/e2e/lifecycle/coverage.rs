@@ -10,10 +10,13 @@ const REFERENCE: &str = include_str!("../../../../../docs/cli.md");
 const CONNECTS: &str = "--accept-new-host-keys";
 
 /// Commands that need Kubernetes, a platform or the bootstrap pair, with the tests that run them instead.
-const ELSEWHERE: [(&str, &str); 9] = [
+const ELSEWHERE: [(&str, &str); 12] = [
     ("node fence", include_str!("../kubernetes/production/failover.rs")),
     ("kubeconfig", include_str!("../kubernetes/production/nodes.rs")),
     ("handover", include_str!("../platforms/mod.rs")),
+    ("platform backup", include_str!("../kubernetes/install/versions.rs")),
+    ("platform restore", include_str!("../kubernetes/install/versions.rs")),
+    ("platform password", include_str!("../kubernetes/install/mod.rs")),
     ("bootstrap status", include_str!("../bootstrap/mod.rs")),
     ("bootstrap push", include_str!("../bootstrap/pair.rs")),
     ("bootstrap rollback", include_str!("../bootstrap/pair.rs")),

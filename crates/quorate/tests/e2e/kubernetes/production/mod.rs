@@ -20,7 +20,7 @@ use super::EXAMPLE;
 use crate::support::{Demo, timed};
 
 /// A check that receives a healthy cluster and leaves it healthy.
-type Stage = (&'static str, fn(&mut Demo));
+pub(super) type Stage = (&'static str, fn(&mut Demo));
 
 const LAB: &str = "e2e-kube-stages";
 const PREVIOUS: &str = "1.33.4";
@@ -87,11 +87,15 @@ fn deploy(versions: &[&str]) -> Demo {
     demo
 }
 
-/// A failed stage does not hide the results of the later ones.
 fn run_stages(versions: &[&str], stages: &[Stage]) {
+    run_stages_on(deploy(versions), stages);
+}
+
+/// A failed stage does not hide the results of the later ones.
+pub(super) fn run_stages_on(mut demo: Demo, stages: &[Stage]) {
     let selection = env::var("STAGES").ok();
     let is_selected = |stage: &&Stage| selection.as_ref().is_none_or(|all| all.split(',').any(|name| name == stage.0));
-    let (mut demo, mut failed) = (deploy(versions), vec![]);
+    let mut failed = vec![];
     for (name, stage) in stages.iter().filter(is_selected) {
         let file = fs::read(demo.file()).unwrap();
         if timed(&format!("stage {name}"), || catch_unwind(AssertUnwindSafe(|| stage(&mut demo)))).is_err() {

@@ -1,0 +1,61 @@
+//! Changes to `platform.install` that keep the version.
+
+use std::fs;
+
+use super::fixture::*;
+use crate::messages::{Says, msg};
+use crate::support::Demo;
+
+pub fn unchanged_input_runs_nothing(demo: &mut Demo) {
+    let before = (revisions(demo), hook_runs(demo));
+    demo.nothing_to_do();
+    let applied = demo.run(&["apply", "--yes"]).expect(0);
+    assert!(!output(&applied).says(msg!("note-platform-ready")), "{applied:?}");
+    assert_eq!((revisions(demo), hook_runs(demo)), before);
+}
+
+pub fn a_changed_value_is_shown_and_applied_in_place(demo: &mut Demo) {
+    // As the vendor's operator does with the passwords that it generates.
+    kubectl(
+        demo,
+        &format!(r#"patch {CLUSTER} --field-manager operator --type merge -p '{{"spec":{{"generated":"kept"}}}}'"#),
+    );
+    let (objects, count, runs) = (identities(demo), revisions(demo).len(), hook_runs(demo));
+    set_value(demo, "region", "north");
+    fs::write(demo.directory().join(SECRET_VALUES), "bootstrapPassword: second-secret\n").unwrap();
+
+    let plans = [&["plan"][..], &["plan", "--json"]].map(|words| output(&demo.run(words)));
+    for plan in &plans {
+        assert!(["values.region", "north", "values.bootstrapPassword"].iter().all(|it| plan.contains(it)), "{plan}");
+    }
+    let applied = demo.settles(&["apply", "--yes"]);
+    assert_ready(demo, &applied);
+    let shown = plans.concat() + &output(&applied) + &demo.sh("node1", "journalctl -u quorate-release");
+    let passwords =
+        [administrator(demo)["password"].as_str().unwrap().to_owned(), field(demo, CLUSTER, ".spec.mysql.password")];
+    for secret in passwords.iter().map(String::as_str).chain(["first-secret", "second-secret"]) {
+        assert!(!shown.contains(secret), "{secret}: {shown}");
+    }
+
+    let fields = [".spec.region", ".spec.keystone.bootstrapPassword", ".spec.generated"];
+    assert_eq!(fields.map(|path| field(demo, CLUSTER, path)), ["north", "second-secret", "kept"]);
+    assert_eq!((identities(demo), revisions(demo).len(), hook_runs(demo)), (objects, count + 1, runs + 1));
+    demo.nothing_to_do();
+}
+
+pub fn removing_the_key_deletes_nothing(demo: &mut Demo) {
+    write_state(demo, "unmanaged");
+    let (account, before) = (administrator(demo), (identities(demo), revisions(demo)));
+    let install = edit_platform(demo, |platform| platform.as_object_mut().unwrap().remove("install").unwrap());
+    demo.settles(&["apply", "--yes"]);
+    demo.nothing_to_do();
+    assert_eq!((identities(demo), revisions(demo)), before);
+    assert_state(demo, "unmanaged");
+    await_login(demo, &account);
+
+    // The passwords and Quorate's record have stayed too, so the key's return needs no release.
+    edit_platform(demo, |platform| platform["install"] = install);
+    demo.settles(&["apply", "--yes"]);
+    assert_eq!((identities(demo), revisions(demo)), before);
+    assert_eq!(administrator(demo), account);
+}

@@ -1,0 +1,27 @@
+//! The platform is healthy if a user can log in.
+
+use super::fixture::*;
+use crate::drills::{assert_as_predicted, said};
+use crate::kubernetes::site::LIMIT;
+use crate::support::{Demo, eventually};
+
+pub fn status_needs_a_login(demo: &mut Demo) {
+    query(demo, "RENAME TABLE users TO hidden");
+    eventually("status reports the failed logins", LIMIT, || {
+        let status = demo.status();
+        status.code != 0 && status.stdout.contains(wire::platform::login::FAILED)
+    });
+    let ready = field(demo, WEB, ".status.readyReplicas");
+    query(demo, "RENAME TABLE hidden TO users");
+    assert_eq!(ready, "3");
+    demo.is_well();
+}
+
+pub fn a_drill_uses_the_platform(demo: &mut Demo) {
+    let written = |demo: &Demo| query(demo, "SELECT value FROM parameters WHERE user = 'quorate-monitor'");
+    let (before, fault) = (written(demo), format!("kill host {}", demo.api_holder()));
+    let report = assert_as_predicted(&demo.drill_for("40", &["--fault", &fault]), 1);
+    assert_eq!(said(&report, &fault, "platform"), (true, "served"));
+    demo.is_well();
+    assert_ne!(written(demo), before, "the drill must write through the platform");
+}

@@ -1,0 +1,59 @@
+//! Releases that are interrupted while Helm waits for a hook.
+
+use std::process::Child;
+
+use serde_json::json;
+
+use super::fixture::*;
+use crate::kubernetes::site::LIMIT;
+use crate::support::{Demo, Ended, eventually};
+
+/// Starts a release that sets the region to `name`, and whose hook waits for [`end_hook`].
+fn start_release(demo: &Demo, name: &str) -> Child {
+    let runs = hook_runs(demo);
+    set_value(demo, "region", name);
+    set_value(demo, "hook", &format!("until [ -e /data/{name} ]; do sleep 1; done"));
+    let run = demo.spawn(&["apply", "--yes"]);
+    eventually("the hook runs", LIMIT, || hook_runs(demo) > runs);
+    run
+}
+
+fn end_hook(demo: &Demo, name: &str) {
+    demo.sh(OBSERVER, &format!("cd {VOLUME} && touch {name}"));
+}
+
+pub fn a_release_outlives_the_cli(demo: &mut Demo) {
+    let (count, runs) = (revisions(demo).len(), hook_runs(demo));
+    demo.kill_run(start_release(demo, "killed"));
+    assert_eq!(revisions(demo)[count..], ["pending-upgrade"]);
+    end_hook(demo, "killed");
+    // The plan is empty only after the steps that follow Helm, too.
+    eventually("the release finishes", LIMIT, || demo.run(&["plan", "--json"]).json()["steps"] == json!([]));
+    assert_eq!(revisions(demo)[count..], ["deployed"]);
+    assert_eq!((field(demo, CLUSTER, ".spec.region").as_str(), hook_runs(demo)), ("killed", runs + 1));
+    demo.is_well();
+}
+
+pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
+    write_state(demo, "resumed");
+    let (count, objects, account) = (revisions(demo).len(), identities(demo), administrator(demo));
+    let run = start_release(demo, "lost");
+    assert_eq!(revisions(demo)[count..], ["pending-upgrade"]);
+    demo.sh("node1", "systemctl is-active quorate-release");
+    demo.lab.kill("node1").unwrap();
+    end_hook(demo, "lost");
+    let interrupted = Ended::from(run.wait_with_output().unwrap());
+    assert_ne!(interrupted.code, 0, "{interrupted:?}");
+
+    // Exit code 3 reports the host that was skipped.
+    demo.run(&["apply", "--yes"]).expect(3);
+    assert_eq!(revisions(demo)[count..], ["failed", "deployed"]);
+    assert_eq!(field(demo, CLUSTER, ".spec.region"), "lost");
+    await_login(demo, &account);
+
+    demo.lab.start("node1").unwrap();
+    demo.is_well();
+    demo.settles(&["apply", "--yes"]);
+    assert_eq!((revisions(demo).len(), identities(demo)), (count + 2, objects));
+    assert_state(demo, "resumed");
+}
