@@ -9,6 +9,7 @@ mod names;
 mod replay;
 pub mod seal;
 pub mod search;
+pub mod sets;
 pub mod snapshot;
 mod turn;
 mod whose;

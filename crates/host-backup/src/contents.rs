@@ -110,7 +110,7 @@ mod tests {
         let tables: BTreeSet<_> = [("shop", "orders"), ("shop", "items")].map(|(s, t)| (s.into(), t.into())).into();
         let schema = |name: &str| Piece::Schema { schema: name.into(), under: "x".into() };
         let table = |name: &str| LoadTable { schema: "shop".into(), table: name.into(), under: "x".into() };
-        let lacks = |piece| lacking(&Load { piece, replace: false }, &tables);
+        let lacks = |piece| lacking(&Load { piece, replace: false, accounts: vec![] }, &tables);
         assert_eq!([lacks(schema("shop")), lacks(schema("web"))], [None, Some("web".into())]);
         let both = Piece::Tables(vec![table("items"), table("order")]);
         assert_eq!([lacks(Piece::Tables(vec![table("items")])), lacks(both)], [None, Some("shop.order".into())]);

@@ -23,7 +23,7 @@ use wire::{Note, code};
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::sealing::broken;
-use super::{now_s, tar, whose};
+use super::{now_s, sets, tar, whose};
 
 /// With this host's name behind it, at the top of the storage.
 const UNPACKING: &str = ".quorate.restoring-";
@@ -60,7 +60,7 @@ fn one(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) ->
 }
 
 /// Not while it is unmounted: the empty directory beneath would pass for a backup.
-fn mount() -> Result<PathBuf, Error> {
+pub(super) fn mount() -> Result<PathBuf, Error> {
     let (begun, mut seen) = (Instant::now(), shared_mount::probe());
     while seen.note.as_ref().is_some_and(|note| note.code.ends_with(code::HANGS_SUFFIX)) && begun.elapsed() < PATIENCE {
         std::thread::sleep(ROUND);
@@ -120,7 +120,9 @@ pub(super) fn take(
     }
     super::record(Note::new("history-files-backup").with("name", new.name()));
     progress::stage("remove");
-    for old in self::present(context)?.outdated(context.config.keep, own(context), now_s()) {
+    let in_sets = sets::parts(context, |set| set.files)?;
+    let outdated = self::present(context)?.outdated(context.config.keep, own(context), now_s());
+    for old in outdated.into_iter().filter(|old| !in_sets.contains(&old.name())) {
         [VERIFIED, ARCHIVE].iter().try_for_each(|kind| target.remove(&object(&old, kind)))?;
     }
     Ok(one(context, &new, verified))

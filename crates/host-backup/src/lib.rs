@@ -4,6 +4,7 @@
 //! What is decided stands in the crate `backup`; here it is done. Nothing rests on a disk in between, and what fails
 //! leaves nothing half done: a backup counts once its record lies beside it, which is written last.
 
+mod accounts;
 mod adjust;
 mod catch_up;
 mod change;
@@ -29,6 +30,7 @@ mod scratch;
 mod script;
 mod sealing;
 mod search;
+mod sets;
 mod ship;
 mod snapshots;
 mod staged;
@@ -38,6 +40,7 @@ mod take;
 mod tar;
 mod target;
 mod timers;
+mod volumes;
 mod whose;
 
 pub(crate) use catch_up::is_diverged;
@@ -125,6 +128,21 @@ pub fn answer(
             let _turn = context::files_turn()?;
             let (path, missed) = files::restore(&context, &backup, &identity, &paths, &under)?;
             BackupReply::FilesRestored { path, missed }
+        }
+        BackupRequest::StageVolumes { backup, identity } => {
+            let _turn = context::files_turn()?;
+            let (path, missed) = volumes::stage(&context, &backup, &identity)?;
+            BackupReply::FilesRestored { path, missed }
+        }
+        BackupRequest::ReplaceVolumes => {
+            let _turn = context::files_turn()?;
+            BackupReply::VolumesReplaced { previous: volumes::replace()? }
+        }
+        BackupRequest::ListSchemas => BackupReply::Schemas(accounts::by_schema()?),
+        BackupRequest::ListSets => BackupReply::Sets(sets::list(&context)?),
+        BackupRequest::StoreSet(set) => {
+            sets::store(&context, &set)?;
+            BackupReply::Sets(vec![set])
         }
         // Answered above, before anything is read.
         BackupRequest::Progress | BackupRequest::Settle => progress::read(),

@@ -13,7 +13,7 @@ use super::change::Asked;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::Scratch;
-use super::{check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship, whose};
+use super::{accounts, check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship, whose};
 
 /// A trial applies what was logged since the backup began, but no more than so many logs, of 128 MiB each: it is there
 /// to see that they fit, and a backup that is tried late may have a long tail.
@@ -157,6 +157,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
         let loaded = load::load(context, (&scratch, &mut session), (asked, *lead), restored);
         safety::settle(saved.as_mut(), &loaded);
         restored = loaded.map_err(|error| contents::explain(context, &parsed, &asked.load, keys, error))?;
+        accounts::restore(&mut session, &asked.load.accounts)?;
     }
     progress::stage("remove");
     drop((session, scratch));

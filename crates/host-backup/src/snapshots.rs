@@ -13,7 +13,7 @@ use wire::etcd::snapshot::{Of, SnapshotReply};
 use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
 
 use super::context::{self, Context};
-use super::{now_s, sealing, status, whose};
+use super::{now_s, sealing, sets, status, whose};
 
 /// Every snapshot at the target, oldest first.
 fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
@@ -88,7 +88,9 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
         sealing::seal_into(context, &new.authorities(), &mut pki?.expose().as_bytes())?;
     }
     super::record(Note::new("history-snapshot").with("name", new.name()));
-    for old in outdated(config.keep, &present, cluster, now_s) {
+    let in_sets = if has_kubernetes { sets::parts(context, |set| Some(set.snapshot))? } else { vec![] };
+    for old in outdated(config.keep, &present, cluster, now_s).into_iter().filter(|old| !in_sets.contains(&old.name()))
+    {
         if has_kubernetes && has_authorities(context, old)? {
             context.target.remove(&old.authorities())?;
         }

@@ -18,7 +18,7 @@ use super::catch_up::Has;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::sealing::broken;
-use super::{contents, live, now_s, restore, whose};
+use super::{contents, live, now_s, restore, sets, whose};
 
 /// The copy's own description lies here for a moment; nothing of the data does.
 const DESCRIPTION: &str = "/run/quorate/backup";
@@ -180,7 +180,10 @@ pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> 
 pub(super) fn tidy(context: &Context, proven: bool) -> Result<Vec<String>, Error> {
     context.target.forget_lost(&context.config.host, now_s());
     let (backups, binlogs) = (context.backups()?, context.binlogs()?);
-    let gone = backup::retention(context.config.keep, &backups, &binlogs, context.own(proven), now_s());
+    let mut gone = backup::retention(context.config.keep, &backups, &binlogs, context.own(proven), now_s());
+    // A set is restored without binary logs, so it keeps none.
+    let in_sets = sets::parts(context, |set| Some(set.database?.backup))?;
+    gone.backups.retain(|name| !in_sets.contains(name));
     for name in gone.backups.iter().filter_map(|n| BackupName::parse(n)) {
         remove(context, &name)?;
     }

@@ -36,6 +36,7 @@ mod rollout;
 mod serving;
 mod stale;
 mod static_pod;
+mod suspension;
 mod tokens;
 mod turn;
 pub mod upstream;
@@ -99,6 +100,8 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::RestartPods => restart::outdated(),
         Work::Unenrol { .. } => node::unenrol(),
         Work::Halt { .. } => reset::halt(),
+        Work::Suspend { suspension, .. } => suspension::suspend(suspension),
+        Work::Resume { .. } => suspension::resume(),
         Work::Readdress { master, .. } => relocation::readdress(master.as_ref()),
         Work::Leave { node } => drain::forget(node),
     }

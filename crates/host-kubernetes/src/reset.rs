@@ -105,6 +105,7 @@ pub fn reset() -> Result<(), Error> {
         systemctl("stop", KEEPER)?;
     }
     stop_pods()?;
+    crate::suspension::remove()?;
     // Only containerd 2 keeps these records. The first line is a heading.
     for id in ctr::best_effort(&["sandboxes", "list"]).lines().skip(1).filter_map(|line| line.split_whitespace().next())
     {

@@ -13,6 +13,7 @@ use runner::renew::Renew;
 use runner::{ApplyOptions, Fleet, Report};
 use ssh::Limits;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+use wire::backup::SetReason;
 use wire::encryption::Keyring;
 use wire::{Note, code};
 
@@ -23,7 +24,7 @@ use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 use crate::session::boxed;
-use crate::{backup, inputs};
+use crate::{backup, inputs, platform};
 
 /// The steps to include. The default is all of them.
 #[derive(Clone, Debug, Default)]
@@ -79,7 +80,7 @@ pub struct RunOptions {
     pub recover_with: Option<HostName>,
     /// Engine images or `packages`, instead of the file's setting.
     pub engines: Vec<PathBuf>,
-    /// Omit the etcd snapshot before a minor version upgrade of Kubernetes.
+    /// Omit the backup set before an upgrade of the platform, and the etcd snapshot before one of Kubernetes.
     pub no_backup: bool,
     /// Where to pause, for tests that kill the process.
     pub hold: Option<HoldAt>,
@@ -169,7 +170,7 @@ pub(crate) async fn run(
     Ok(Some(report))
 }
 
-/// The phases that hold the run lock: plan, confirm, take the safety snapshot, execute.
+/// The phases that hold the run lock: plan, confirm, take the safety backup, execute.
 async fn run_locked(
     session: &Session,
     file: &ClusterFile,
@@ -178,21 +179,29 @@ async fn run_locked(
     announced: &mut Vec<HostName>,
 ) -> Result<Report, Failure> {
     let failure = |error| file.failure(error);
+    let upgrade = platform::Upgrade::of(&inputs.cluster);
     let prepared = boxed(|| runner::apply::prepare(inputs, fleet)).await.map_err(failure)?;
     let plan = prepared.plan();
     if plan.is_empty() {
         return boxed(|| prepared.execute()).await.map_err(failure);
     }
     announced.extend(plan.absent.keys().cloned());
-    let approved = approve(session, file, plan, mode).await && !session.is_cancelled();
-    if approved && !options.no_backup && needs_snapshot(&file.cluster, plan) {
-        match session.phase(Phase::SafetyBackup, backup::request_snapshots(session, file)).await {
-            Ok(()) => session.report(Level::Progress, Note::new("snapshot-before-upgrade")),
-            Err(_) if session.is_cancelled() => {}
-            Err(why) => {
+    let upgrade = upgrade.filter(|_| !options.no_backup && platform::releases(plan));
+    let announcement = match upgrade.as_ref().map(|upgrade| upgrade.announcement(&file.cluster)).transpose() {
+        Ok(announcement) => announcement,
+        Err(refusal) => {
+            boxed(|| prepared.decline()).await.map_err(failure)?;
+            return Err(Failure::input(refusal));
+        }
+    };
+    let approved = approve(session, file, plan, announcement, mode).await && !session.is_cancelled();
+    if approved && !options.no_backup {
+        match boxed(|| back_up(session, file, plan, upgrade.is_some())).await {
+            Err(why) if !session.is_cancelled() => {
                 boxed(|| prepared.decline()).await.map_err(failure)?;
-                return Err(Failure::failed(Note::new("apply-no-snapshot")).after(why));
+                return Err(why);
             }
+            _ => {}
         }
     }
     if !approved || session.is_cancelled() {
@@ -202,12 +211,27 @@ async fn run_locked(
     session.phase(Phase::Execute { steps: plan.steps.len() }, boxed(|| prepared.execute())).await.map_err(failure)
 }
 
-async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, mode: &Mode) -> bool {
+/// The platform's backup set includes the snapshot that an upgrade of Kubernetes needs.
+async fn back_up(session: &Session, file: &ClusterFile, plan: &Plan, upgrades_platform: bool) -> Result<(), Failure> {
+    if upgrades_platform {
+        let taken =
+            session.phase(Phase::SafetyBackup, platform::sets::take_for(session, file, SetReason::Upgrade)).await;
+        taken.map_err(|why| Failure::new(why.kind, Note::new("platform-upgrade-set-failed")).after(why))?;
+    } else if needs_snapshot(&file.cluster, plan) {
+        let taken = session.phase(Phase::SafetyBackup, backup::request_snapshots(session, file)).await;
+        taken.map_err(|why| Failure::failed(Note::new("apply-no-snapshot")).after(why))?;
+        session.report(Level::Progress, Note::new("snapshot-before-upgrade"));
+    }
+    Ok(())
+}
+
+async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, remark: Option<Note>, mode: &Mode) -> bool {
     if mode.approval == Approval::Given {
         return true;
     }
-    let mut preview = Preview::default();
-    preview.add_plan(&file.cluster, plan.clone());
+    let (mut preview, mut plan) = (Preview::default(), plan.clone());
+    plan.remarks.extend(remark);
+    preview.add_plan(&file.cluster, plan);
     if mode.first_part {
         preview.add(Level::Info, Note::new("apply-first-part"));
     }
@@ -277,6 +301,9 @@ pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
     if let Some(why) = &cluster.kubernetes_lacks {
         return Some(Note::new("kubernetes-lacks").with("why", why));
     }
+    if cluster.bootstrap.as_ref().is_some_and(model::Bootstrap::lacks_signer) {
+        return Some(Note::new("bootstrap-signer-pending"));
+    }
     let placements: Vec<_> = components::later(cluster)
         .iter()
         .map(|(component, hosts)| format!("{} ({})", component.id(), comma_separated(hosts.iter().map(|h| &h.name))))
@@ -292,5 +319,16 @@ pub(crate) async fn plan(
     mode: &Mode,
 ) -> Result<Planned, Failure> {
     let (inputs, mut fleet) = inputs::load(session, file, options, mode).await?;
-    runner::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
+    let mut planned = runner::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
+    if let Some(upgrade) =
+        platform::Upgrade::of(&inputs.cluster).filter(|_| !options.no_backup && platform::releases(&planned.plan))
+    {
+        // The set is taken before the file is applied.
+        let applied = planner::preflight::applied(planned.facts.values());
+        let remark = upgrade
+            .announcement(&file.cluster)
+            .and_then(|_| upgrade.announcement(applied.as_ref().unwrap_or(&file.cluster)));
+        planned.plan.remarks.push(remark.unwrap_or_else(|refusal| refusal));
+    }
+    Ok(planned)
 }

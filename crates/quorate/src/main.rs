@@ -82,6 +82,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Snapshot(_)
         | Command::Secret(_)
         | Command::Destroy(_)
+        | Command::Platform(commands::platform::Action::Restore(_))
         | Command::Service(commands::service::Action::Restart(_))
         | Command::Storage(commands::storage::Work::Restore(_)) => true,
         Command::Handover(args) => args.update_region,
@@ -126,6 +127,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Node(args) => block_on(commands::node::run(args, texts)),
         Command::Upgrade(args) => block_on(commands::upgrade::run(args, texts)),
         Command::Maintenance(args) => block_on(commands::maintenance::run(&args, texts)),
+        Command::Platform(action) => block_on(commands::platform::run(action, texts)),
         Command::Handover(args) => block_on(commands::handover::run(&args, texts)),
         Command::Snapshot(args) => block_on(commands::snapshot::run(args.action, texts)),
         Command::Lab(args) => linux::run_lab(args, texts),

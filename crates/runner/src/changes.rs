@@ -56,6 +56,8 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
             BackupRequest::Maker
             | BackupRequest::List
             | BackupRequest::ListFiles
+            | BackupRequest::ListSchemas
+            | BackupRequest::ListSets
             | BackupRequest::Progress
             | BackupRequest::Search { .. }
             | BackupRequest::CheckRestore { .. },

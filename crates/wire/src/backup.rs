@@ -1,5 +1,6 @@
 //! Backups of the database, as they are spoken of between the operator's program, the helper and a host's own timers.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -282,6 +283,9 @@ pub struct Load {
     pub piece: Piece,
     /// What is there under those names goes first, after a fresh backup of everything.
     pub replace: bool,
+    /// Users whose accounts get the passwords and privileges that they have in the backup.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accounts: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -365,6 +369,18 @@ pub enum BackupRequest {
         paths: Vec<String>,
         under: String,
     },
+    /// Unpack the Kubernetes volumes of a backup of the shared files, for [`Self::ReplaceVolumes`].
+    StageVolumes {
+        backup: String,
+        identity: Secret,
+    },
+    /// Move the live volumes aside, and the staged ones into their place.
+    ReplaceVolumes,
+    /// List the live schemas that have tables.
+    ListSchemas,
+    ListSets,
+    /// Record a set, which protects its parts from retention.
+    StoreSet(BackupSet),
     /// Archive the current binary log, and search all archived ones. `identity` holds the keys, one per line.
     Search {
         filter: SearchFilter,
@@ -417,6 +433,13 @@ pub enum BackupReply {
         /// See [`FilesVerified::missed`].
         missed: u64,
     },
+    VolumesReplaced {
+        /// The directory with the previous volumes, if there were any.
+        previous: Option<PathBuf>,
+    },
+    Schemas(SchemaUsers),
+    /// Oldest first.
+    Sets(Vec<BackupSet>),
     Progress {
         stage: String,
         bytes: u64,
@@ -424,6 +447,53 @@ pub enum BackupReply {
         #[serde(default)]
         total: Option<u64>,
     },
+}
+
+/// Each schema with the users that have privileges on it.
+pub type SchemaUsers = BTreeMap<String, BTreeSet<String>>;
+
+/// The backups that restore a platform together. It is stored unencrypted at the target, because retention must read it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupSet {
+    pub name: String,
+    /// Seconds since 1970.
+    pub taken_s: i64,
+    /// See [`Release::platform`](crate::platform::Release::platform).
+    pub platform: String,
+    pub version: String,
+    /// See [`Installed::complete`](crate::platform::Installed::complete).
+    pub complete: bool,
+    pub reason: SetReason,
+    /// The name of the snapshot of Kubernetes' etcd.
+    pub snapshot: String,
+    pub database: Option<SetDatabase>,
+    /// The name of the backup of the shared files.
+    pub files: Option<String>,
+    /// A digest of the cluster's passwords that the platform stores. It includes a random one, so it cannot be guessed.
+    pub credentials: Option<String>,
+    /// Another cluster of this name took it.
+    #[serde(default)]
+    pub of_another: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum SetReason {
+    Manual,
+    /// Taken before an upgrade.
+    Upgrade,
+    /// The safety set that was taken before a restore.
+    Restore,
+}
+
+/// The database backup of a set, and the platform's schemas in it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetDatabase {
+    pub backup: String,
+    pub schemas: Vec<String>,
+    /// The users that the platform has created for them.
+    pub accounts: Vec<String>,
 }
 
 /// Selects destructive statements in the binary logs. Names are compared without regard to case.

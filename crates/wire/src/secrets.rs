@@ -64,6 +64,8 @@ impl Resource {
                 | Work::NoStorageClass { name: _ }
                 | Work::Unenrol { node: _ }
                 | Work::Halt { node: _ }
+                | Work::Suspend { node: _, suspension: _ }
+                | Work::Resume { node: _ }
                 | Work::Readdress { node: _, master: _ }
                 | Work::AwaitControlPlane
                 | Work::ForgetAuthorities

@@ -72,3 +72,61 @@ note-db-verify-index-zone = indexes of { $table } were built in another time zon
 note-db-verify-stored-zone = stored generated columns of { $table } were computed in another time zone for some rows: { $names }. Unless your clients use that zone, rebuild the table on the writer. This blocks its writes, and with Galera all writes, until it ends: ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-zone-too-large = cannot check the generated columns of { $table } within 30 s. If an earlier release restored or imported it, rebuild the table on the writer. This blocks its writes, and with Galera all writes, until it ends: ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-default = the default of { $column } in { $table } is { $own } here and { $other } on another host (UTC). Run on the writer, with the right value in the database's time zone: ALTER TABLE { $table } ALTER COLUMN { $column } SET DEFAULT '…'
+
+platform-password = The generated password of { $user } at { $url }:
+platform-sets-empty = There are no backup sets. Take one with `quorate platform backup`.
+platform-column-set = SET
+platform-column-version = VERSION
+platform-column-reason = REASON
+platform-reason-manual = manual
+platform-reason-upgrade = before an upgrade
+platform-reason-restore = before a restore
+platform-set-incomplete = its release had not finished
+note-platform-set-parts = { $parts ->
+        [all] Kubernetes' etcd, the database and the shared files
+        [database] Kubernetes' etcd and the database
+        [files] Kubernetes' etcd and the shared files
+       *[etcd] Kubernetes' etcd
+    }
+note-platform-set-lacks = cannot take a backup set: { $why }
+note-platform-set-no-key = `{ $key }` is not configured. Add it to the cluster file, and run `quorate apply --except release` first
+note-platform-set-no-external = Quorate cannot back up the platform's external database. Back it up with its own tools
+note-platform-set-no-control-host = no control host takes snapshots of Kubernetes. Set `backup.to.directory.host` to a control host, or use an object store, and run `quorate apply --except release` first
+note-platform-set-not-installed = the platform is not installed yet. Run `quorate apply`
+note-platform-set-database-stale = cannot complete the backup set: the database on { $host } may be missing writes. Check `quorate db status`, and try again
+note-platform-set-missed = some paths ({ $count }) were moved or deleted during the backup { $backup } of the shared files, and may be missing from it
+note-platform-set-taking = Backing up { $parts }.
+note-platform-set-taken = Created the backup set { $set } of { $title } { $version }.
+note-platform-set-unknown = this platform has no backup set { $set }. List the sets with `quorate platform backup --list`
+note-platform-set-none = this platform has no backup set to restore by default. List the sets with `quorate platform backup --list`
+note-platform-release-running = the platform's release is still running on { $host }. Wait for it to end, and try again
+note-platform-upgrade-set = Before the upgrade, a backup set of version { $from } is taken: { $parts }. `quorate platform restore` returns to it.
+note-platform-upgrade-no-set = cannot back up the platform before its upgrade: { $why }. To upgrade without a backup, run `quorate apply --no-backup`
+note-platform-upgrade-set-failed = the upgrade did not start, because its backup set failed. Fix the cause and run `quorate apply` again, or add `--no-backup` to upgrade without a backup
+note-platform-restore = The platform returns to version { $version } and to the backup set { $set }.
+note-platform-restore-schemas = These schemas are replaced, and lose the tables that were added later: { $names }.
+note-platform-restore-accounts = These database accounts get their passwords and privileges from the set: { $names }.
+note-platform-restore-other-schemas = The schemas of other applications stay as they are: { $names }.
+note-platform-restore-volumes = All volumes of Quorate's storage class are replaced, and the present ones are kept in another directory. Other volumes and shared files are not restored.
+note-platform-restore-no-volumes = The set has no volumes, so the files in volumes stay as they are.
+note-platform-restore-outage = All pods on all nodes stop until the restore ends, and all Kubernetes objects return to the set, including those of other applications. Later changes are undone; a safety set of the present state is taken first if possible.
+note-platform-restore-shared-etcd = Kubernetes shares the cluster's etcd, so the keys of its other clients return to the set too.
+note-platform-restore-of-another = Another cluster with the same name took this set. The administrator gets that cluster's password, which `quorate platform password` cannot show.
+note-platform-restore-incomplete = The platform's release had not finished when this set was taken, so the restored platform may not work.
+note-platform-restore-added = These schemas are not in the set, and stay as they are: { $schemas } (accounts: { $accounts }). If a newer version of the platform created them, drop them and their accounts before you upgrade again.
+note-platform-restore-set-version = The cluster file names version { $named }, which the next `apply` would install. To stay on the restored version, set `platform.version` to { $version }, and revert any `chart`, `sha256` or values that you changed in `platform.install` for the other version.
+note-platform-restore-passwords = cannot restore with this file: the cluster's passwords have changed since the set was taken, so its release must be applied again. Set `platform.version` to { $version }, with the `platform.install` settings of that version, and run this command again
+note-platform-restore-release = The cluster's passwords have changed since the set was taken, so the restore ends with a release of the platform from this file.
+note-platform-restore-unreachable = cannot restore the platform while nodes are unreachable ({ $hosts }): their pods could write to the restored data. Bring them back, or remove them from the cluster first
+note-platform-restore-resumes = An interrupted restore of { $set } has already replaced the schemas and volumes. Kubernetes' etcd is restored now, and the pods start.
+note-platform-restore-verifying = Verifying the backup set.
+note-platform-restore-no-safety-set = continuing without a safety set. The replaced schemas are backed up separately, and the replaced volumes and etcd data stay on the hosts
+note-platform-restore-stopping = Stopping all pods.
+note-platform-restore-volumes-kept = The previous volumes are in { $path }. Delete that directory when you no longer need it.
+note-platform-restore-run-failed = Kubernetes or the platform did not start completely
+note-platform-restore-interrupted = the restore is unfinished, and the platform stays down until it ends. Fix the cause, and run `quorate platform restore { $set }`
+note-platform-restore-unfinished = the restore of the backup set { $set } is unfinished, so no kubelet can start. Finish it with `quorate platform restore { $set }`
+note-platform-restore-waiting = Waiting for the platform to accept logins.
+note-platform-restore-no-login = the set was restored, but no login has succeeded yet. Check the platform with `quorate status`
+note-platform-restored = { $title } { $version } was restored from the set { $set }, and accepts logins at { $url }.
+note-platform-restore-undo = To undo this restore, run `quorate platform restore { $set }`.

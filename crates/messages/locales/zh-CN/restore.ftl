@@ -72,3 +72,61 @@ note-db-verify-index-zone = { $table } 的索引是在其他时区下建立的�
 note-db-verify-stored-zone = { $table } 中部分行的存储生成列是在其他时区下计算的：{ $names }。除非客户端使用该时区，否则请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-zone-too-large = 无法在 30 秒内检查完 { $table } 的生成列。如果该表由旧版本恢复或导入，请在写节点上重建该表。重建期间该表无法写入，Galera 下所有写入都会等待：ALTER TABLE { $table } FORCE, ALGORITHM=COPY
 note-db-verify-default = { $table } 中 { $column } 的默认值在本机为 { $own }，在另一台主机上为 { $other }（UTC）。请在写节点上运行以下语句，并按数据库时区填写正确的值：ALTER TABLE { $table } ALTER COLUMN { $column } SET DEFAULT '…'
+
+platform-password = { $url } 的用户 { $user } 的生成密码：
+platform-sets-empty = 还没有备份集。请运行 `quorate platform backup` 创建。
+platform-column-set = 备份集
+platform-column-version = 版本
+platform-column-reason = 原因
+platform-reason-manual = 手动
+platform-reason-upgrade = 升级前
+platform-reason-restore = 恢复前
+platform-set-incomplete = 当时发布尚未完成
+note-platform-set-parts = { $parts ->
+        [all] Kubernetes 的 etcd、数据库和共享文件
+        [database] Kubernetes 的 etcd 和数据库
+        [files] Kubernetes 的 etcd 和共享文件
+       *[etcd] Kubernetes 的 etcd
+    }
+note-platform-set-lacks = 无法创建备份集：{ $why }
+note-platform-set-no-key = 未配置 `{ $key }`。请将其加入集群文件，并先运行 `quorate apply --except release`
+note-platform-set-no-external = Quorate 无法备份平台的外部数据库。请使用该数据库自己的工具备份
+note-platform-set-no-control-host = 没有控制主机负责创建 Kubernetes 快照。请将 `backup.to.directory.host` 设为控制主机或改用对象存储，并先运行 `quorate apply --except release`
+note-platform-set-not-installed = 平台尚未安装。请运行 `quorate apply`
+note-platform-set-database-stale = 无法完成备份集：{ $host } 上的数据库可能缺少部分写入。请查看 `quorate db status` 后重试
+note-platform-set-missed = 创建共享文件备份 { $backup } 期间有 { $count } 个路径被移动或删除，备份中可能缺少它们
+note-platform-set-taking = 正在备份 { $parts }。
+note-platform-set-taken = 已创建 { $title } { $version } 的备份集 { $set }。
+note-platform-set-unknown = 该平台没有备份集 { $set }。请用 `quorate platform backup --list` 查看
+note-platform-set-none = 该平台没有可默认恢复的备份集。请用 `quorate platform backup --list` 查看
+note-platform-release-running = 平台的发布仍在 { $host } 上运行。请等待其结束后重试
+note-platform-upgrade-set = 升级前将为版本 { $from } 创建备份集，包含 { $parts }。可用 `quorate platform restore` 恢复到该备份集。
+note-platform-upgrade-no-set = 无法在升级前备份平台：{ $why }。如需不备份直接升级，请运行 `quorate apply --no-backup`
+note-platform-upgrade-set-failed = 备份集创建失败，因此未开始升级。请排除原因后再次运行 `quorate apply`，或加上 `--no-backup` 不备份直接升级
+note-platform-restore = 平台将恢复到版本 { $version } 和备份集 { $set }。
+note-platform-restore-schemas = 以下 schema 将被替换，之后新增的表会被移除：{ $names }。
+note-platform-restore-accounts = 以下数据库账号的密码和权限将从备份集恢复：{ $names }。
+note-platform-restore-other-schemas = 其他应用的 schema 保持不变：{ $names }。
+note-platform-restore-volumes = Quorate 存储类的所有卷将被替换，现有的卷保留在另一个目录中。其他卷和共享文件不会恢复。
+note-platform-restore-no-volumes = 该备份集不含卷，卷中的文件保持不变。
+note-platform-restore-outage = 恢复结束前，所有节点上的所有 Pod 都会停止；所有 Kubernetes 对象（包括其他应用的对象）都会回到备份集的状态。之后的更改将被撤销；如有可能，会先为当前状态创建安全备份集。
+note-platform-restore-shared-etcd = Kubernetes 与集群共用 etcd，因此其他客户端的键也会回到备份集的状态。
+note-platform-restore-of-another = 该备份集由另一个同名集群创建。管理员将使用那个集群的密码，`quorate platform password` 无法显示该密码。
+note-platform-restore-incomplete = 创建该备份集时平台的发布尚未完成，恢复后的平台可能无法工作。
+note-platform-restore-added = 以下 schema 不在备份集中，保持不变：{ $schemas }（账号：{ $accounts }）。如果它们由平台的较新版本创建，请在再次升级前删除这些 schema 及其账号。
+note-platform-restore-set-version = 集群文件中的版本是 { $named }，下一次 `apply` 会安装该版本。如需保持恢复后的版本，请将 `platform.version` 设为 { $version }，并还原为另一版本在 `platform.install` 中修改过的 `chart`、`sha256` 和 values。
+note-platform-restore-passwords = 无法使用该文件恢复：创建备份集之后集群的密码已更改，因此必须重新执行发布。请将 `platform.version` 设为 { $version }，并使用该版本的 `platform.install` 设置，然后再次运行此命令
+note-platform-restore-release = 创建备份集之后集群的密码已更改，因此恢复结束时会按该文件重新发布平台。
+note-platform-restore-unreachable = 有节点不可达（{ $hosts }），无法恢复平台：其上的 Pod 可能写入恢复后的数据。请先恢复这些节点，或将其移出集群
+note-platform-restore-resumes = 被中断的 { $set } 恢复已替换 schema 和卷。现在将恢复 Kubernetes 的 etcd 并启动 Pod。
+note-platform-restore-verifying = 正在验证备份集。
+note-platform-restore-no-safety-set = 未能创建安全备份集，继续恢复。被替换的 schema 会单独备份，被替换的卷和 etcd 数据仍保留在主机上
+note-platform-restore-stopping = 正在停止所有 Pod。
+note-platform-restore-volumes-kept = 原有的卷位于 { $path }。不再需要时请删除该目录。
+note-platform-restore-run-failed = Kubernetes 或平台未能完全启动
+note-platform-restore-interrupted = 恢复尚未完成，完成前平台保持停止。请排除原因后运行 `quorate platform restore { $set }`
+note-platform-restore-unfinished = 备份集 { $set } 的恢复尚未完成，kubelet 无法启动。请运行 `quorate platform restore { $set }` 完成恢复
+note-platform-restore-waiting = 正在等待平台接受登录。
+note-platform-restore-no-login = 备份集已恢复，但尚未成功登录。请用 `quorate status` 检查平台
+note-platform-restored = 已从备份集 { $set } 恢复 { $title } { $version }，可在 { $url } 登录。
+note-platform-restore-undo = 如需撤销本次恢复，请运行 `quorate platform restore { $set }`。

@@ -91,7 +91,11 @@ impl<'a> Client<'a> {
     pub async fn request_on(&self, link: Link, request: BackupRequest) -> Result<(HostName, BackupReply), Failure> {
         let session = self.session;
         let phase = match request {
-            BackupRequest::List | BackupRequest::ListFiles | BackupRequest::Search { .. } => Phase::ListBackups,
+            BackupRequest::List
+            | BackupRequest::ListFiles
+            | BackupRequest::ListSchemas
+            | BackupRequest::ListSets
+            | BackupRequest::Search { .. } => Phase::ListBackups,
             _ => Phase::Backup { host: link.host.clone() },
         };
         let progress =
@@ -123,7 +127,7 @@ fn read_key(path: &Path) -> Result<Secret, Failure> {
     Ok(keys)
 }
 
-pub(super) fn unexpected_reply(host: &HostName) -> Failure {
+pub(crate) fn unexpected_reply(host: &HostName) -> Failure {
     Note::new("host-answer").with("host", host).into()
 }
 

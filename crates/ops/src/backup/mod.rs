@@ -12,9 +12,9 @@ use serde::Serialize;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup};
 
-pub(crate) use self::client::Client;
 pub use self::client::Listing;
-use self::client::unexpected_reply;
+pub(crate) use self::client::{Client, unexpected_reply};
+pub(crate) use self::restore::Source;
 pub use self::restore::{RestoreOptions, parse_recovery_target, recovery_target, restore};
 pub use self::search::{SearchOptions, search};
 pub use self::selection::LoadSelection;

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use model::HostName;
 use runner::backup::For;
+use secret::Secret;
 use ssh::Limits;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadTable, Piece, Restored, Until};
@@ -43,23 +44,68 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     if let Some(made) = backups.iter().map(|b| &b.record).find(|r| r.name == backup && r.without_primary) {
         session.report(Level::Progress, Note::new("restore-may-lack").with("backup", &backup).with("host", &made.host));
     }
-    let (mut promoted, mut work, mut if_disconnected) = (None, For::Copying, Note::new("restore-trial-cut-off"));
-    if let Some(load) = &load {
-        promoted = promotion::candidate(&mut client).await?;
-        let (backup, until, identity, lead) = (backup.clone(), until.clone(), identity.clone(), promoted.is_some());
-        let preview = preview(&backup, &until, load, promoted.as_ref());
-        let request = BackupRequest::CheckRestore { backup, until, identity, load: load.clone(), lead };
-        check(&mut client, promoted.as_ref(), request).await?;
-        session.confirm(&preview, Question::LoadBackup, Note::new("restore-declined")).await?;
-        // A load must go through the host that takes writes; a mere test restore spares it.
-        (work, if_disconnected) = (For::Writing, Note::new("restore-cut-off").with("what", names(load).1));
+    let source = Source { backup, until, identity };
+    let Some(load) = load else { return source.test(&mut client).await };
+    let promoted = source.check(&mut client, &load).await?;
+    let preview = preview(&source.backup, &source.until, &load, promoted.as_ref());
+    session.confirm(&preview, Question::LoadBackup, Note::new("restore-declined")).await?;
+    source.load(&mut client, load, promoted).await
+}
+
+/// The state to restore, with the keys that may open its backup.
+pub(crate) struct Source {
+    pub backup: String,
+    pub until: Until,
+    pub identity: Secret,
+}
+
+impl Source {
+    fn request(&self, load: Option<Load>, lead: bool) -> BackupRequest {
+        let Self { backup, until, identity } = self;
+        BackupRequest::Restore { backup: backup.clone(), until: until.clone(), identity: identity.clone(), load, lead }
     }
-    session.checkpoint()?;
-    let request = BackupRequest::Restore { backup, until, identity, load, lead: promoted.is_some() };
-    let answer = match promoted {
-        Some(host) => promotion::restore_as_primary(&client, &host, request).await.map(|reply| (host, reply)),
-        None => client.request(work, request).await,
-    };
+
+    /// Restores into a scratch instance only, which spares the host that takes writes.
+    pub async fn test(&self, client: &mut Client<'_>) -> Result<Restored, Failure> {
+        client.session.checkpoint()?;
+        restored(client.request(For::Copying, self.request(None, false)).await, Note::new("restore-trial-cut-off"))
+    }
+
+    /// Has the host that will restore check the request. Returns that host if it must be promoted for the load.
+    pub async fn check(&self, client: &mut Client<'_>, load: &Load) -> Result<Option<HostName>, Failure> {
+        let promoted = promotion::candidate(client).await?;
+        let link = match &promoted {
+            Some(host) => client.fleet.links.get(host).cloned().ok_or_else(|| unexpected_reply(host))?,
+            None => client.host_for(For::Writing).await?,
+        };
+        let (backup, until, identity) = (self.backup.clone(), self.until.clone(), self.identity.clone());
+        let request =
+            BackupRequest::CheckRestore { backup, until, identity, load: load.clone(), lead: promoted.is_some() };
+        match runner::backup::ask(&link, request, |_, _, _| ()).await? {
+            BackupReply::RestoreChecked => Ok(promoted),
+            _ => Err(unexpected_reply(&link.host)),
+        }
+    }
+
+    /// `promoted` is the result of [`Self::check`].
+    pub async fn load(
+        &self,
+        client: &mut Client<'_>,
+        load: Load,
+        promoted: Option<HostName>,
+    ) -> Result<Restored, Failure> {
+        client.session.checkpoint()?;
+        let if_disconnected = Note::new("restore-cut-off").with("what", names(&load).1);
+        let request = self.request(Some(load), promoted.is_some());
+        let answer = match promoted {
+            Some(host) => promotion::restore_as_primary(client, &host, request).await.map(|reply| (host, reply)),
+            None => client.request(For::Writing, request).await,
+        };
+        restored(answer, if_disconnected)
+    }
+}
+
+fn restored(answer: Result<(HostName, BackupReply), Failure>, if_disconnected: Note) -> Result<Restored, Failure> {
     match answer.map_err(|failure| failure.on_disconnect(if_disconnected))? {
         (_, BackupReply::Restored(restored)) => Ok(restored),
         (host, _) => Err(unexpected_reply(&host)),
@@ -78,18 +124,6 @@ async fn settle(client: &Client<'_>) {
                 failure.note().into_iter().for_each(|note| client.session.report(Level::Warning, note.clone()))
             }
         }
-    }
-}
-
-/// Has the host that will restore check the request.
-async fn check(client: &mut Client<'_>, promoted: Option<&HostName>, request: BackupRequest) -> Result<(), Failure> {
-    let link = match promoted {
-        Some(host) => client.fleet.links.get(host).cloned().ok_or_else(|| unexpected_reply(host))?,
-        None => client.host_for(For::Writing).await?,
-    };
-    match runner::backup::ask(&link, request, |_, _, _| ()).await? {
-        BackupReply::RestoreChecked => Ok(()),
-        _ => Err(unexpected_reply(&link.host)),
     }
 }
 

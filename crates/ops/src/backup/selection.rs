@@ -51,7 +51,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
         _ => Some(Piece::Schemas(schemas)),
     };
     if let Some(piece) = piece {
-        return Ok(Some(Load { piece, replace: selection.replace }));
+        return Ok(Some(Load { piece, replace: selection.replace, accounts: vec![] }));
     }
     let mut tables: Vec<LoadTable> = Vec::new();
     for text in &selection.tables {
@@ -69,7 +69,8 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
             tables.push(one);
         }
     }
-    Ok((!tables.is_empty()).then_some(Load { piece: Piece::Tables(tables), replace: selection.replace }))
+    let piece = (!tables.is_empty()).then_some(Piece::Tables(tables));
+    Ok(piece.map(|piece| Load { piece, replace: selection.replace, accounts: vec![] }))
 }
 
 /// Schema and table of `schema.table`; a name with dots stands in backquotes, as in SQL.

@@ -86,6 +86,9 @@ pub(crate) async fn complete(
     fleet: &Fleet,
 ) -> Result<(), Failure> {
     let Some((definition, wanted)) = release::of(cluster) else { return Ok(()) };
+    if let Some(unfinished) = super::suspension::read(cluster, fleet).await.into_iter().flatten().next() {
+        session.warn_once(Note::new("platform-restore-unfinished").with("set", unfinished.set));
+    }
     let installed = super::installed(cluster, fleet).await.map(|it| it.version.as_deref().and_then(Version::parse));
     if let Some(missing) = missing {
         // Another operator must be able to repair the cluster with only its file and an SSH key.

@@ -1,15 +1,43 @@
 //! The platform that `apply` installs.
 
 pub mod inputs;
+pub mod login;
+mod parts;
+mod preview;
+pub mod restore;
+pub mod sets;
+mod suspension;
+mod upgrade;
 
-use components::release;
-use model::{Cluster, HostName};
+use components::release::{self, Definition};
+use model::{Cluster, HostName, Version};
+use planner::Plan;
 use runner::{FACTS_LIMIT, Fleet, Report, call};
 use wire::platform::Installed;
 use wire::{Note, query};
 
+pub(crate) use self::upgrade::Upgrade;
+use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
+
+fn managed(cluster: &Cluster) -> Result<(&'static dyn Definition, Version), Failure> {
+    release::of(cluster).ok_or_else(|| Failure::input(Note::new("platform-not-installed-by-apply")))
+}
+
+fn is_release(step: &str) -> bool {
+    step.split('/').next() == Some(components::RELEASE) && step.ends_with("/once")
+}
+
+/// Whether the plan installs or changes the platform.
+pub(crate) fn releases(plan: &Plan) -> bool {
+    plan.steps.iter().any(|step| is_release(&step.id))
+}
+
+/// A backup or a restore would mix the states before and after the release.
+fn require_idle(installed: &Installed) -> Result<(), Note> {
+    installed.running_on.as_ref().map_or(Ok(()), |host| Err(Note::new("platform-release-running").with("host", host)))
+}
 
 /// The state of the release, from the first control host that can tell.
 pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Installed, Note> {
@@ -30,10 +58,9 @@ pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Instal
 
 /// Ends a run that has installed or changed the platform with the way to log in.
 pub(crate) fn announce(session: &Session, cluster: &Cluster, report: &Report) {
-    let is_release = |step: &String| step.split('/').next() == Some(components::RELEASE) && step.ends_with("/once");
     if let Some((definition, version)) = release::of(cluster)
         && report.complete()
-        && report.outcomes.keys().any(is_release)
+        && report.outcomes.keys().any(|step| is_release(step))
         && let Ok(url) = definition.url(cluster)
     {
         let profile = definition.profile();

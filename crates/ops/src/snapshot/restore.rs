@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use components::kubernetes::authorities::unenrol;
-use runner::snapshot::{self, Members};
+use runner::snapshot::{self, Members, Steps};
 use runner::{Fleet, Report};
 use wire::Note;
 use wire::etcd::snapshot::Of;
@@ -16,7 +16,7 @@ use crate::failure::Failure;
 use crate::frontend::Phase;
 use crate::preview::{Level, Preview};
 use crate::run::{self, Approval, Mode, RunOptions};
-use crate::session::Session;
+use crate::session::{Session, boxed};
 
 #[derive(Clone, Debug)]
 pub struct RestoreOptions {
@@ -28,50 +28,103 @@ pub struct RestoreOptions {
 
 /// Returns the run in which the other members join.
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Report, Failure> {
-    let (cluster, from) = (&file.cluster, options.snapshot.as_path());
     let etcd = check_snapshot(file, options)?;
     session.require_applied(file).await?;
-    let mut fleet = session.connect(file).await?;
-    let members = snapshot::members(etcd.component(), cluster, &mut fleet).await?;
-    runner::lock::obtainable(cluster, &fleet)?;
-    if members.facts.values().all(|facts| facts.state.is_none()) {
-        return Err(Failure::input(Note::new("snapshot-nothing-there")));
-    }
-    let ((authorities, ca_warning), encryption_keys) = match etcd.has_kubernetes {
-        true => {
-            let (authorities, keys) = kubernetes::present(&mut fleet).await?;
-            (kubernetes::to_take(from, &authorities)?, encryption::keys_to_import(from, &keys)?)
-        }
-        false => ((None, None), None),
-    };
-    let with_data = comma_separated(members.with_data.iter().chain(&members.absent));
-    if !with_data.is_empty() && !options.replace {
-        let note = if members.works { Note::new("snapshot-etcd-works") } else { Note::new("snapshot-etcd-has-data") };
-        return Err(Failure::input(fleet.explain(note.with("hosts", with_data))));
-    }
-    let replaces_cas = authorities.is_some();
-    // A plain `apply` cannot continue until the `.pki` file has been imported.
-    let needs_pki = replaces_cas || encryption_keys.is_some();
-    let mode = Mode { approval: Approval::ShowOnly, authorities, encryption_keys, ..Mode::default() };
-    check_rejoin(session, file, &mode).await?;
-    session.confirm_workflow(&preview(file, options, etcd, &members, &fleet, ca_warning)).await?;
+    let mode = Mode { approval: Approval::ShowOnly, ..Mode::default() };
+    let prepared = boxed(|| Prepared::new(session, file, options.clone(), etcd, mode)).await?;
+    session.confirm_workflow(&preview(file, &prepared)).await?;
+    boxed(|| prepared.execute(session, file, vec![])).await
+}
 
-    let (then, holder) = (if replaces_cas { unenrol(cluster) } else { vec![] }, session.settings.lock_holder());
-    let restore = snapshot::restore(etcd.component(), cluster, &mut fleet, &members.facts, (from, then), holder);
-    let recover_with = session.phase(Phase::RestoreEtcd, restore).await?;
-    drop(fleet);
-    let flag = recover_with.as_ref().map(|host| format!(" --recover-with {host}")).unwrap_or_default();
-    let apply = Note::new("snapshot-then-apply").with("word", flag);
-    let cancelled = Failure::cancelled(if needs_pki { Note::new("kubernetes-restore-again") } else { apply });
-    if session.is_cancelled() {
-        return Err(cancelled);
+/// A restore that has passed all checks. No host has been changed yet.
+pub(crate) struct Prepared {
+    options: RestoreOptions,
+    etcd: Etcd,
+    pub fleet: Fleet,
+    members: Members,
+    /// Of the run in which the other members join.
+    mode: Mode,
+    ca_warning: Option<Note>,
+}
+
+impl Prepared {
+    /// For a workflow that has its own confirmation, and has compared the file with the applied one.
+    pub async fn of_kubernetes(
+        session: &Session,
+        file: &ClusterFile,
+        snapshot: PathBuf,
+        mode: Mode,
+    ) -> Result<Self, Failure> {
+        let options = RestoreOptions { snapshot, kubernetes: true, replace: true };
+        let etcd = check_snapshot(file, &options)?;
+        Self::new(session, file, options, etcd, mode).await
     }
-    session.report(Level::Info, Note::new("snapshot-restored"));
-    let report = run::run(session, file, &RunOptions { recover_with, ..RunOptions::default() }, mode).await?;
-    if let Some(note) = database_waits(&members) {
-        session.report(Level::Notice, note);
+
+    async fn new(
+        session: &Session,
+        file: &ClusterFile,
+        options: RestoreOptions,
+        etcd: Etcd,
+        mode: Mode,
+    ) -> Result<Self, Failure> {
+        let (cluster, from) = (&file.cluster, options.snapshot.as_path());
+        let mut fleet = session.connect(file).await?;
+        let members = snapshot::members(etcd.component(), cluster, &mut fleet).await?;
+        runner::lock::obtainable(cluster, &fleet)?;
+        if members.facts.values().all(|facts| facts.state.is_none()) {
+            return Err(Failure::input(Note::new("snapshot-nothing-there")));
+        }
+        let ((authorities, ca_warning), encryption_keys) = match etcd.has_kubernetes {
+            true => {
+                let (authorities, keys) = kubernetes::present(&mut fleet).await?;
+                (kubernetes::to_take(from, &authorities)?, encryption::keys_to_import(from, &keys)?)
+            }
+            false => ((None, None), None),
+        };
+        let with_data = comma_separated(members.with_data.iter().chain(&members.absent));
+        if !with_data.is_empty() && !options.replace {
+            let note =
+                if members.works { Note::new("snapshot-etcd-works") } else { Note::new("snapshot-etcd-has-data") };
+            return Err(Failure::input(fleet.explain(note.with("hosts", with_data))));
+        }
+        let mode = Mode { authorities, encryption_keys, ..mode };
+        check_rejoin(session, file, &mode).await?;
+        Ok(Self { options, etcd, fleet, members, mode, ca_warning })
     }
-    report.ok_or(cancelled)
+
+    fn other_minor(&self, file: &ClusterFile) -> Option<Note> {
+        kubernetes::of_another_minor(&self.options.snapshot, file.cluster.kubernetes.as_ref()?.minor)
+    }
+
+    /// The warnings for the preview of another workflow.
+    pub fn cautions(&self, file: &ClusterFile) -> impl Iterator<Item = Note> {
+        [self.other_minor(file), self.ca_warning.clone(), database_waits(&self.members)].into_iter().flatten()
+    }
+
+    /// `then` is done after the data has been replaced, and before Kubernetes starts again.
+    pub async fn execute(self, session: &Session, file: &ClusterFile, then: Steps) -> Result<Report, Failure> {
+        let (cluster, Self { options, etcd, mut fleet, members, mode, .. }) = (&file.cluster, self);
+        let replaces_cas = mode.authorities.is_some();
+        // A plain `apply` cannot continue until the `.pki` file has been imported.
+        let needs_pki = replaces_cas || mode.encryption_keys.is_some();
+        let then = [if replaces_cas { unenrol(cluster) } else { vec![] }, then].concat();
+        let (from, holder) = (options.snapshot.as_path(), session.settings.lock_holder());
+        let restore = snapshot::restore(etcd.component(), cluster, &mut fleet, &members.facts, (from, then), holder);
+        let recover_with = session.phase(Phase::RestoreEtcd, restore).await?;
+        drop(fleet);
+        let flag = recover_with.as_ref().map(|host| format!(" --recover-with {host}")).unwrap_or_default();
+        let apply = Note::new("snapshot-then-apply").with("word", flag);
+        let cancelled = Failure::cancelled(if needs_pki { Note::new("kubernetes-restore-again") } else { apply });
+        if session.is_cancelled() {
+            return Err(cancelled);
+        }
+        session.report(Level::Info, Note::new("snapshot-restored"));
+        let report = run::run(session, file, &RunOptions { recover_with, ..RunOptions::default() }, mode).await?;
+        if let Some(note) = database_waits(&members) {
+            session.report(Level::Notice, note);
+        }
+        report.ok_or(cancelled)
+    }
 }
 
 fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, Failure> {
@@ -93,23 +146,15 @@ async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Res
     runner::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
 }
 
-fn preview(
-    file: &ClusterFile,
-    options: &RestoreOptions,
-    etcd: Etcd,
-    members: &Members,
-    fleet: &Fleet,
-    ca_warning: Option<Note>,
-) -> Preview {
+fn preview(file: &ClusterFile, prepared: &Prepared) -> Preview {
+    let Prepared { options, etcd, fleet, members, ca_warning, .. } = prepared;
     let (mut preview, from) = (Preview::default(), &options.snapshot);
     if etcd.of == Of::Cluster {
         preview.add(Level::Info, Note::new("snapshot-restore").with("path", from.display()));
     }
     if etcd.has_kubernetes {
         preview.add(Level::Info, Note::new("snapshot-restore-kubernetes").with("path", from.display()));
-        preview.add_cautions(
-            file.cluster.kubernetes.as_ref().and_then(|runs| kubernetes::of_another_minor(from, runs.minor)),
-        );
+        preview.add_cautions(prepared.other_minor(file));
         let has_volumes = file.cluster.kubernetes.is_some() && file.cluster.storage.is_some();
         preview.add_cautions(has_volumes.then(|| Note::new("kubernetes-restore-volumes")));
         let nodes = file.cluster.nodes();
@@ -119,7 +164,7 @@ fn preview(
             preview.add(Level::Caution, Note::new("kubernetes-restore-unreachable").with("hosts", absent));
         }
     }
-    preview.add_cautions(ca_warning);
+    preview.add_cautions(ca_warning.clone());
     if !members.absent.is_empty() {
         let note = if members.majority_absent {
             Note::new("snapshot-absent")

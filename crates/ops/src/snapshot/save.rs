@@ -83,11 +83,32 @@ pub async fn fetch(
     {
         session.report(Level::Warning, Note::new("snapshot-of-another").with("name", &other.name));
     }
+    open(&mut client, etcd, name, identity, partial).await
+}
+
+/// Like [`fetch`], for a snapshot of Kubernetes whose name is known.
+pub(crate) async fn fetch_kubernetes(
+    client: &mut Client<'_>,
+    name: &str,
+    identity: Secret,
+    to: &Path,
+) -> Result<Saved, Failure> {
+    let etcd = Etcd::select(&client.file.cluster, true)?;
+    open(client, etcd, name.to_owned(), identity, PartialFile::create(to, etcd)?).await
+}
+
+async fn open(
+    client: &mut Client<'_>,
+    etcd: Etcd,
+    name: String,
+    identity: Secret,
+    partial: PartialFile<'_>,
+) -> Result<Saved, Failure> {
     let (link, mut authorities) = (client.host_for(For::Reading).await?, None);
     if etcd.has_kubernetes {
         authorities = snapshot::authorities(&link, name.clone(), identity.clone()).await?;
         if authorities.is_none() {
-            session.report(Level::Warning, Note::new("snapshot-without-authorities"));
+            client.session.report(Level::Warning, Note::new("snapshot-without-authorities"));
         }
     }
     partial.download(&link, SnapshotRequest::Open { of: etcd.of, name, identity }, authorities).await

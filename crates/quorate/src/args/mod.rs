@@ -78,6 +78,9 @@ pub enum Command {
     Config(ConfigAction),
     /// Collect status, history, configuration and logs in a redacted archive
     SupportBundle(SupportBundleArgs),
+    /// Back up and restore the installed platform, and show its password
+    #[command(subcommand)]
+    Platform(crate::commands::platform::Action),
     /// Generate configuration and commands for a platform's installer
     Handover(HandoverArgs),
     /// Test failover by injecting faults into the running cluster

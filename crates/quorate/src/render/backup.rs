@@ -6,7 +6,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use model::HostName;
 use report::Tone;
-use wire::backup::{BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored};
+use wire::backup::{BackupSet, BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, Restored, SetReason};
 use wire::transfer::bytes_of;
 pub use wire::transfer::size;
 
@@ -52,6 +52,34 @@ pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
             bytes,
             said.join(&texts.plain("page-semicolon")),
         ]);
+    }
+    for (index, line) in table(&rows).iter().enumerate() {
+        let style = if index == 0 { DIM } else { anstyle::Style::new() };
+        println!("{style}{line}{style:#}");
+    }
+}
+
+/// The backup sets of the platform.
+pub fn sets(sets: &[BackupSet], now_s: i64, texts: &Texts) {
+    if sets.is_empty() {
+        return println!("{}", texts.plain("platform-sets-empty"));
+    }
+    let columns = ["platform-column-set", "backup-column-age", "platform-column-version", "platform-column-reason"];
+    let mut rows = vec![columns.map(|column| texts.plain(column)).to_vec()];
+    for set in sets {
+        let reason = match set.reason {
+            SetReason::Manual => "platform-reason-manual",
+            SetReason::Upgrade => "platform-reason-upgrade",
+            SetReason::Restore => "platform-reason-restore",
+        };
+        let remarks = [
+            Some(reason),
+            (!set.complete).then_some("platform-set-incomplete"),
+            set.of_another.then_some("backup-of-another"),
+        ];
+        let remarks: Vec<_> = remarks.into_iter().flatten().map(|id| texts.plain(id)).collect();
+        let age = age(now_s - set.taken_s, texts);
+        rows.push(vec![set.name.clone(), age, set.version.clone(), remarks.join(&texts.plain("page-semicolon"))]);
     }
     for (index, line) in table(&rows).iter().enumerate() {
         let style = if index == 0 { DIM } else { anstyle::Style::new() };
@@ -151,6 +179,11 @@ pub fn restored(restored: &Restored, texts: &Texts) {
     for (index, line) in table(&rows).iter().enumerate() {
         if index == 0 { println!("{BOLD}{line}{BOLD:#}") } else { println!("{line}") }
     }
+    restored_remarks(restored, texts);
+}
+
+/// The result of a restore without its table of schemas.
+pub fn restored_remarks(restored: &Restored, texts: &Texts) {
     for line in report::backup::restored(restored, texts) {
         if line.tone == Tone::Plain { println!("  {line}") } else { println!("{}", signed(&line)) }
     }

@@ -13,7 +13,7 @@ const GROUPS: [(&str, &str, &[&str]); 6] = [
     ),
     ("operate", "Operate", &["node", "maintenance", "service", "upgrade", "secret", "exec"]),
     ("data", "Database, backup and restore", &["db", "snapshot", "storage"]),
-    ("integrate", "Platforms and integrations", &["handover", "kubeconfig", "export"]),
+    ("integrate", "Platforms and integrations", &["platform", "handover", "kubeconfig", "export"]),
     ("offline", "Air-gapped installation", &["engines", "bundle", "bootstrap"]),
 ];
 

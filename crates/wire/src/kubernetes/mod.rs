@@ -7,6 +7,7 @@ mod nodes;
 mod pki;
 mod release;
 mod settings;
+mod suspension;
 mod work;
 
 pub use check::{
@@ -28,4 +29,5 @@ pub use release::{
     CURRENT, FOLDER, PACKAGES, PAUSE, PROGRAMS, RELEASES, Release, images, lists_images, minor, nested, program,
 };
 pub use settings::{Addons, FailoverTiming, Master, Node, Proxy, Roles};
+pub use suspension::{SUSPENSION, Suspension};
 pub use work::Work;

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
-use super::{Addons, ETCD_SECRET, Master, NodeLabels, Release, Roles, Taint};
+use super::{Addons, ETCD_SECRET, Master, NodeLabels, Release, Roles, Suspension, Taint};
 use crate::encryption::WriteKey;
 use crate::resource::Issued;
 
@@ -87,6 +87,10 @@ pub enum Work {
     Unenrol { node: String },
     /// The kubelet and Kubernetes' own pods end, until the next run: what they have seen of its etcd will be untrue.
     Halt { node: String },
+    /// The node stops all pods, and its kubelet cannot start until [`Self::Resume`].
+    Suspend { node: String, suspension: Suspension },
+    /// The next run may start the kubelet.
+    Resume { node: String },
     /// The node stops all pods, and drops its certificates and its bridge. A control plane node records `master`, which
     /// the next run starts.
     Readdress { node: String, master: Option<Master> },
@@ -120,6 +124,8 @@ impl Work {
             Self::RestartPods => "kubernetesOutdatedPods:all".to_owned(),
             Self::Unenrol { node } => format!("kubeletCertificateEnd:{node}"),
             Self::Halt { node } => format!("kubernetesHalt:{node}"),
+            Self::Suspend { node, .. } => format!("kubernetesSuspend:{node}"),
+            Self::Resume { node } => format!("kubernetesResume:{node}"),
             Self::Readdress { node, .. } => format!("kubernetesNodeAddress:{node}"),
             Self::Leave { node } => format!("kubernetesLeave:{node}"),
         }

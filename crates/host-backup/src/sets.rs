@@ -1,0 +1,38 @@
+//! The records of a platform's backup sets at the target.
+
+use backup::sets::{PREFIX, object, of_object, outdated};
+use host_system::Error;
+use wire::backup::BackupSet;
+
+use super::context::Context;
+use super::files::own;
+
+/// With the names of a few thousand schemas and accounts.
+const LONGEST_RECORD: u64 = 1 << 20;
+
+/// Oldest first.
+pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
+    let mut sets = Vec::new();
+    for object in context.target.list(PREFIX)? {
+        let Some((name, cluster)) = of_object(&object) else { continue };
+        match serde_json::from_slice::<BackupSet>(&context.target.get(&object, LONGEST_RECORD)?) {
+            Ok(set) => sets.push(BackupSet { name: name.to_owned(), of_another: cluster != own(context), ..set }),
+            Err(error) => tracing::warn!(%error, object, "skipping a damaged record of a backup set"),
+        }
+    }
+    sets.sort_by_key(|set| set.taken_s);
+    Ok(sets)
+}
+
+/// The parts of outdated sets are left to the retention of their kind.
+pub(super) fn store(context: &Context, set: &BackupSet) -> Result<(), Error> {
+    let bytes = serde_json::to_vec_pretty(set).map_err(|error| Error::Damaged(error.to_string()))?;
+    context.target.put(&object(&set.name, own(context)), &bytes)?;
+    let all = list(context)?;
+    outdated(&all, set.reason).iter().try_for_each(|old| context.target.remove(&object(&old.name, own(context))))
+}
+
+/// The names of the parts of one kind, which retention must keep.
+pub(super) fn parts(context: &Context, name: fn(BackupSet) -> Option<String>) -> Result<Vec<String>, Error> {
+    Ok(list(context)?.into_iter().filter_map(name).collect())
+}

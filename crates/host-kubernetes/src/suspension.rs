@@ -1,0 +1,40 @@
+//! Keeps all pods off a node while the platform's data is restored. A newer version would migrate that data again.
+
+use std::fs;
+use std::path::Path;
+
+use host_system::{Error, store, systemd};
+use wire::kubernetes::{SUSPENSION, Suspension};
+
+use super::{heartbeat, put, release, reset, settings};
+
+pub(super) fn suspend(suspension: &Suspension) -> Result<(), Error> {
+    put(Path::new(SUSPENSION), suspension.drop_in().as_bytes(), 0o644)?;
+    systemd::reload()?;
+    if release::current().is_none() {
+        return Ok(());
+    }
+    heartbeat::stop_kubelet()?;
+    reset::terminate_containers();
+    reset::halt()?;
+    reset::stop_pods()
+}
+
+pub(super) fn resume() -> Result<(), Error> {
+    // Another host has replaced the volumes' directory. Opening its parent makes an NFS client drop the cached entry.
+    if let Some(storage) = settings().ok().and_then(|node| node.storage) {
+        let _ = fs::read_dir(storage);
+    }
+    remove()
+}
+
+pub(super) fn remove() -> Result<(), Error> {
+    let path = Path::new(SUSPENSION);
+    if !path.exists() {
+        return Ok(());
+    }
+    store::remove_if_present(path)?;
+    // It stays if it has other drop-ins.
+    let _ = path.parent().map(fs::remove_dir);
+    systemd::reload()
+}

@@ -1,0 +1,61 @@
+//! The administrator's login, and the wait until the platform accepts logins.
+
+use std::time::{Duration, Instant};
+
+use model::{Cluster, HostName, Install};
+use runner::{FACTS_LIMIT, call};
+use secret::Secret;
+use wire::platform::Check;
+use wire::{Note, Probe, ProbeKind};
+
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::session::Session;
+
+const PAUSE: Duration = Duration::from_secs(3);
+
+pub struct Administrator {
+    pub user: &'static str,
+    pub url: String,
+    /// The generated one. A user may have changed it in the platform.
+    pub password: Secret,
+}
+
+pub async fn administrator(session: &Session, file: &ClusterFile) -> Result<Administrator, Failure> {
+    let (definition, _) = super::managed(&file.cluster)?;
+    let (profile, url) = (definition.profile(), definition.url(&file.cluster).map_err(Failure::input)?);
+    let mut fleet = session.connect_with(file, Required::AnyHost, ssh::Limits::default()).await?;
+    let password = runner::status::kept_secrets(&mut fleet).await?.passwords.remove(profile.administrator_secret);
+    let password = password.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
+    Ok(Administrator { user: profile.administrator, url, password })
+}
+
+/// The probe with which `status` logs in from this host.
+fn probe(cluster: &Cluster, host: &HostName) -> Option<Probe> {
+    let host = cluster.host(host)?;
+    let mut probes = components::on(cluster, host).flat_map(|component| component.monitoring().probes(cluster, host));
+    probes.find(|probe| matches!(probe.kind, ProbeKind::Platform(Check::Login { .. })))
+}
+
+/// Waits for as long as a release may take.
+pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
+    let timeout_s = file.cluster.install().map_or(Install::TIMEOUT_S, |install| install.timeout_s);
+    let (fleet, begun) = (session.connect(file).await?, Instant::now());
+    loop {
+        let request = |host: &HostName| probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));
+        let mut why = Note::new("platform-no-control-host");
+        for answer in session.cancellable(runner::fleet::ask(&fleet.links, FACTS_LIMIT, request)).await?.into_values() {
+            match answer.map(|mut reports| reports.pop()) {
+                // With a note, the probe only tolerates a failed or pending login.
+                Ok(Some(report)) if report.ok && report.note.is_none() => return Ok(()),
+                Ok(report) => why = report.and_then(|report| report.note).unwrap_or(why),
+                Err(note) => why = note,
+            }
+        }
+        if begun.elapsed().as_secs() >= timeout_s {
+            return Err(why.into());
+        }
+        session.cancellable(tokio::time::sleep(PAUSE)).await?;
+    }
+}

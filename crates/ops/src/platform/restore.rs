@@ -1,0 +1,339 @@
+//! Restores a backup set: verifies it, stops all pods, replaces the schemas, the volumes and etcd, and awaits a login.
+//!
+//! etcd comes last, because its restore starts the pods again. Until then the nodes stay suspended, even across a reboot.
+
+use std::fs;
+use std::path::PathBuf;
+
+use model::{Cluster, HostName};
+use runner::backup::For;
+use runner::lock::Held;
+use runner::{FACTS_LIMIT, Report};
+use secret::Secret;
+use serde::Serialize;
+use wire::Note;
+use wire::backup::{BackupReply, BackupRequest, BackupSet, Load, Piece, SetDatabase, SetReason, Until};
+use wire::kubernetes::Suspension;
+
+use super::parts::{self, Untouched};
+use super::{login, preview, sets, suspension};
+use crate::backup::{Client, Source, unexpected_reply};
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::frontend::{Event, Phase};
+use crate::preview::{Level, Preview};
+use crate::run::{self, Approval, Mode, RunOptions};
+use crate::session::{Session, boxed};
+use crate::snapshot;
+
+#[derive(Clone, Debug, Default)]
+pub struct RestoreOptions {
+    /// The default is the set of an unfinished restore, or else the latest one.
+    pub set: Option<String>,
+    /// A file with the backup key, if neither the cluster nor this machine has it.
+    pub key_file: Option<PathBuf>,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Restored {
+    pub set: BackupSet,
+    /// The set of the state before the restore.
+    pub safety_set: Option<String>,
+    /// The directory on the shared storage that has the previous volumes.
+    pub replaced_volumes: Option<PathBuf>,
+    pub url: String,
+    /// The platform's version in the cluster file.
+    pub file_version: String,
+    /// The report of the database's restore.
+    pub database: Option<wire::backup::Restored>,
+}
+
+pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
+    let (cluster, (definition, version)) = (&file.cluster, super::managed(&file.cluster)?);
+    let url = definition.url(cluster).map_err(Failure::input)?;
+    let (applied, _) = boxed(|| session.connect_applied_quietly(file, Required::AllHosts)).await?;
+    if !differs_only_in_release(cluster, &applied.cluster) {
+        session.require_applied(file).await?;
+    }
+    let mut client = Client::for_snapshots(session, file).await?;
+    suspension::require_all_nodes(cluster, &client.fleet)?;
+    let unfinished = suspension::read(cluster, &client.fleet).await.into_iter().flatten().next();
+    let name = options.set.clone().or(unfinished.map(|it| it.set));
+    let set =
+        choose(&sets::listed(&mut client).await?, name.as_deref(), definition.profile().id).map_err(Failure::input)?;
+
+    // The snapshot has the passwords of its time. Only a release of the set's version can replace them.
+    let passwords = runner::status::kept_secrets(&mut client.fleet).await?.passwords;
+    let needs_release = set.credentials.is_none() || set.credentials != parts::credentials(cluster, &passwords);
+    let file_version = version.to_string();
+    if needs_release && file_version != set.version {
+        return Err(Failure::input(Note::new("platform-restore-passwords").with("version", &set.version)));
+    }
+    let set_version = (file_version != set.version)
+        .then(|| Note::new("platform-restore-set-version").with("version", &set.version).with("named", &file_version));
+
+    let (keys, download) = (client.keys(options.key_file.as_deref()).await?, Download::new(file)?);
+    boxed(|| snapshot::fetch_kubernetes(&mut client, &set.snapshot, keys.clone(), &download.snapshot)).await?;
+    let etcd =
+        boxed(|| snapshot::Prepared::of_kubernetes(session, file, download.snapshot.clone(), quiet_run())).await?;
+    suspension::require_all_nodes(cluster, &etcd.fleet)?;
+    let release = needs_release.then(|| Note::new("platform-restore-release"));
+    let cautions = etcd.cautions(file).chain(release).chain(set_version.clone()).collect();
+
+    let database = set.database.clone().map(|saved| parts::still_owned(cluster, saved));
+    let restored = Restored { set, safety_set: None, replaced_volumes: None, url, file_version, database: None };
+    let mut data = Data { client, keys, database, untouched: Untouched::default(), restored };
+    boxed(|| data.restore(cautions)).await?;
+    let Data { restored, untouched, .. } = data;
+
+    // A run that stops halfway would leave Kubernetes down.
+    let (whole, set) = (session.ignoring_cancellation(), &restored.set);
+    let report = boxed(|| etcd.execute(&whole, file, suspension::resumption(cluster))).await;
+    report.and_then(|report| require_complete(Some(report))).map_err(|why| interrupted(set, why))?;
+    drop(download);
+
+    let started = boxed(|| start(session, file, needs_release)).await;
+    if started.is_ok() {
+        let note =
+            Note::new("platform-restored").with("title", definition.profile().title).with("version", &set.version);
+        session.report(Level::Paragraph, note.with("set", &set.name).with("url", &restored.url));
+    }
+    let undo = restored.safety_set.as_ref().map(|name| Note::new("platform-restore-undo").with("set", name));
+    [undo, preview::added(&untouched), set_version]
+        .into_iter()
+        .flatten()
+        .for_each(|note| session.report(Level::Notice, note));
+    started.map_err(|why| Failure::new(why.kind, Note::new("platform-restore-no-login")).after(why))?;
+    Ok(restored)
+}
+
+/// The restore's runs leave the release alone, so the file may name either version, with its chart and values.
+fn differs_only_in_release(file: &Cluster, applied: &Cluster) -> bool {
+    let without_release = |cluster: &Cluster| {
+        let mut cluster = cluster.clone();
+        cluster.doubts.clear();
+        cluster.platform.iter_mut().for_each(|platform| (platform.version, platform.patch) = (None, None));
+        cluster.kubernetes.iter_mut().for_each(|kubernetes| kubernetes.install = None);
+        cluster
+    };
+    without_release(file) == without_release(applied)
+}
+
+fn choose(sets: &[BackupSet], name: Option<&str>, platform: &str) -> Result<BackupSet, Note> {
+    let sets: Vec<_> = sets.iter().filter(|set| set.platform == platform).cloned().collect();
+    match name.filter(|name| *name != "latest") {
+        Some(name) => {
+            sets.iter().find(|set| set.name == name).ok_or_else(|| Note::new("platform-set-unknown").with("set", name))
+        }
+        None => backup::sets::latest(&sets).ok_or_else(|| Note::new("platform-set-none")),
+    }
+    .cloned()
+}
+
+/// A run that is reported only if it fails, because the platform is still down when it ends.
+fn quiet_run() -> Mode {
+    Mode { approval: Approval::Given, first_part: true, explains_resumption: true, ..Mode::default() }
+}
+
+fn require_complete(report: Option<Report>) -> Result<(), Failure> {
+    match report {
+        Some(report) if report.complete() && !report.cut_short => Ok(()),
+        Some(_) => Err(Note::new("platform-restore-run-failed").into()),
+        None => Err(Failure::cancelled(Note::new("workflow-stopped"))),
+    }
+}
+
+fn interrupted(set: &BackupSet, why: Failure) -> Failure {
+    let cancelled = why.kind == crate::failure::Kind::Cancelled;
+    Failure::incomplete(cancelled, Note::new("platform-restore-interrupted").with("set", &set.name)).after(why)
+}
+
+async fn start(session: &Session, file: &ClusterFile, needs_release: bool) -> Result<(), Failure> {
+    if needs_release {
+        require_complete(
+            run::run(session, file, &RunOptions::default(), Mode { releases: true, ..quiet_run() }).await?,
+        )?;
+    }
+    session.report(Level::Progress, Note::new("platform-restore-waiting"));
+    login::await_login(session, file).await
+}
+
+/// The decrypted snapshot on this machine. It has the keys of Kubernetes, so it is deleted after use.
+struct Download {
+    directory: PathBuf,
+    snapshot: PathBuf,
+}
+
+impl Download {
+    fn new(file: &ClusterFile) -> Result<Self, Failure> {
+        let directory = file.directory.join("platform-restore");
+        // Left by a process that was killed.
+        let _ = fs::remove_dir_all(&directory);
+        let unwritable =
+            |error| Note::new("snapshot-unwritable").with("path", directory.display()).with("error", error);
+        fs::create_dir_all(&directory).map_err(unwritable)?;
+        Ok(Self { snapshot: directory.join("snapshot"), directory })
+    }
+}
+
+impl Drop for Download {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.directory);
+    }
+}
+
+/// The restore of the schemas and the volumes.
+struct Data<'a> {
+    client: Client<'a>,
+    keys: Secret,
+    database: Option<SetDatabase>,
+    untouched: Untouched,
+    restored: Restored,
+}
+
+impl Data<'_> {
+    /// Holds the run lock from the confirmation until the data is replaced, so that no release can start.
+    async fn restore(&mut self, cautions: Vec<Note>) -> Result<(), Failure> {
+        let (session, cluster) = (self.client.session, &self.client.file.cluster);
+        let facts = runner::observe::facts(cluster, &mut self.client.fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+        let run = runner::unique::name("platform-restore");
+        let held = Held::take(cluster, &self.client.fleet, &facts, session.settings.lock_holder(), run.clone()).await?;
+        let outcome = boxed(|| self.restore_locked((held.token, &run), cautions)).await;
+        held.release().await;
+        outcome
+    }
+
+    async fn restore_locked(&mut self, lock: (u64, &str), cautions: Vec<Note>) -> Result<(), Failure> {
+        let (session, file) = (self.client.session, self.client.file);
+        let nodes = suspension::read(&file.cluster, &self.client.fleet).await;
+        if suspension::is_data_restored(&nodes, &self.restored.set.name) {
+            // The database may be waiting for the etcd that it shares with Kubernetes.
+            let mut preview =
+                Preview::of(Level::Info, Note::new("platform-restore-resumes").with("set", &self.restored.set.name));
+            preview.add_cautions(cautions);
+            return session.confirm_workflow(&preview).await;
+        }
+        // Without the API no job can run, because it could not renew its lock.
+        if let Ok(installed) = super::installed(&file.cluster, &self.client.fleet).await {
+            super::require_idle(&installed)?;
+        }
+        let preview = self.check(cautions).await?;
+        session.confirm_workflow(&preview).await?;
+        self.verify().await?;
+        // If all nodes are suspended, an interrupted restore has taken the safety set, and the data may be half restored.
+        if nodes.iter().any(Option::is_none) {
+            match session.phase(Phase::SafetyBackup, sets::take_for(session, file, SetReason::Restore)).await {
+                Ok(safety) => self.restored.safety_set = Some(safety.name),
+                Err(why) => {
+                    session.checkpoint()?;
+                    session.emit(Event::Failed(&why));
+                    session.report(Level::Warning, Note::new("platform-restore-no-safety-set"));
+                }
+            }
+        }
+        session.checkpoint()?;
+        let replaced = boxed(|| self.replace(lock)).await;
+        replaced.map_err(|why| interrupted(&self.restored.set, why))
+    }
+
+    fn load(&self) -> Option<(Source, Load)> {
+        let SetDatabase { backup, schemas, accounts } = self.database.clone().filter(|it| !it.schemas.is_empty())?;
+        let source = Source { backup, until: Until::Backup, identity: self.keys.clone() };
+        Some((source, Load { piece: Piece::Schemas(schemas), replace: true, accounts }))
+    }
+
+    /// The checks that take no time.
+    async fn check(&mut self, cautions: Vec<Note>) -> Result<Preview, Failure> {
+        let (cluster, mut promoted) = (&self.client.file.cluster, None::<HostName>);
+        if let Some((source, load)) = self.load() {
+            promoted = source.check(&mut self.client, &load).await?;
+        }
+        if let Some(saved) = &self.database {
+            self.untouched = parts::untouched(cluster, saved, sets::live_schemas(&mut self.client).await?);
+        }
+        let mut preview = preview::of_restore(cluster, &self.restored.set, self.database.as_ref(), &self.untouched);
+        preview.add_cautions(promoted.map(|host| Note::new("restore-lead-warning").with("host", host)));
+        preview.add_cautions(cautions);
+        Ok(preview)
+    }
+
+    /// Reads both backups completely while the platform is still running. The volumes stay unpacked for [`Self::replace`].
+    async fn verify(&mut self) -> Result<(), Failure> {
+        let session = self.client.session;
+        session.report(Level::Progress, Note::new("platform-restore-verifying"));
+        if let Some((source, load)) = self.load() {
+            let tested = source.test(&mut self.client).await?.schemas;
+            if let Some((schema, _)) =
+                load.piece.schemas().into_iter().find(|(name, _)| tested.iter().all(|it| it.name != *name))
+            {
+                return Err(Note::new(wire::code::BACKUP_LOAD_NO_SCHEMA).with("schema", schema).into());
+            }
+        }
+        let Some(backup) = &self.restored.set.files else { return Ok(()) };
+        session.checkpoint()?;
+        let request = BackupRequest::StageVolumes { backup: backup.clone(), identity: self.keys.clone() };
+        let (host, reply) = self.client.request(For::Files, request).await?;
+        let BackupReply::FilesRestored { missed, .. } = reply else { return Err(unexpected_reply(&host)) };
+        sets::warn_of_missed(session, backup, missed);
+        Ok(())
+    }
+
+    async fn replace(&mut self, lock: (u64, &str)) -> Result<(), Failure> {
+        let (session, cluster) = (self.client.session, &self.client.file.cluster);
+        let mut progress = Suspension { set: self.restored.set.name.clone(), data_restored: false };
+        session.report(Level::Progress, Note::new("platform-restore-stopping"));
+        suspension::suspend(cluster, &self.client.fleet, lock, &progress).await?;
+        if let Some((source, load)) = self.load() {
+            // A request that only completes an interrupted swap does not restore the accounts.
+            while self.restored.database.as_ref().is_none_or(|database| database.ended) {
+                let promoted = source.check(&mut self.client, &load).await?;
+                self.restored.database = Some(source.load(&mut self.client, load.clone(), promoted).await?);
+            }
+        }
+        if self.restored.set.files.is_some() {
+            session.checkpoint()?;
+            let (host, reply) = self.client.request(For::Files, BackupRequest::ReplaceVolumes).await?;
+            let BackupReply::VolumesReplaced { previous } = reply else { return Err(unexpected_reply(&host)) };
+            if let Some(path) = &previous {
+                session.report(Level::Info, Note::new("platform-restore-volumes-kept").with("path", path.display()));
+            }
+            self.restored.replaced_volumes = previous;
+        }
+        progress.data_restored = true;
+        suspension::suspend(cluster, &self.client.fleet, lock, &progress).await?;
+        session.checkpoint()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_file_may_name_either_version_but_no_other_change() {
+        let applied = model::parse(include_str!("../../../../examples/cloudpods-kubernetes.yaml")).unwrap();
+        let mut file = applied.clone();
+        file.platform.as_mut().unwrap().patch = Some(99);
+        assert!(file != applied && differs_only_in_release(&file, &applied));
+        file.hosts.pop();
+        assert!(!differs_only_in_release(&file, &applied));
+    }
+
+    #[test]
+    fn only_a_set_of_the_same_platform_is_chosen() {
+        let set = |name: &str, taken_s: i64, platform: &str, reason: &str| -> BackupSet {
+            let record = serde_json::json!({
+                "name": name, "takenS": taken_s, "platform": platform, "version": "1.0.0", "complete": true,
+                "reason": reason, "snapshot": "s",
+            });
+            serde_json::from_value(record).unwrap()
+        };
+        let sets = [set("a", 1, "ours", "upgrade"), set("b", 2, "ours", "restore"), set("c", 3, "other", "manual")];
+        let chosen = |name, platform| choose(&sets, name, platform).map_or_else(|why| why.code, |set| set.name);
+        let names = [None, Some("latest"), Some("b"), Some("c")];
+        assert_eq!(names.map(|name| chosen(name, "ours")), ["a", "a", "b", "platform-set-unknown"]);
+        assert_eq!(chosen(None, "third"), "platform-set-none");
+    }
+}

@@ -1,0 +1,123 @@
+//! Takes and lists the platform's backup sets.
+//!
+//! The platform keeps running, so the parts are from different moments. Their order follows the references: etcd names
+//! schemas, accounts and volumes, and rows name files. Each part is older than those that it refers to.
+
+use runner::backup::For;
+use wire::Note;
+use wire::backup::{BackupReply, BackupRequest, BackupSet, ListedSnapshot, SchemaUsers, SetDatabase, SetReason};
+
+use super::parts::{self, Parts};
+use crate::backup::{Client, files, unexpected_reply};
+use crate::cluster_file::ClusterFile;
+use crate::connect::Required;
+use crate::failure::Failure;
+use crate::preview::Level;
+use crate::session::{Session, boxed};
+
+/// Takes a set now. The run lock keeps a release from starting meanwhile.
+pub async fn take(session: &Session, file: &ClusterFile) -> Result<BackupSet, Failure> {
+    super::managed(&file.cluster)?;
+    Parts::of(&file.cluster).map_err(lacks)?;
+    let fleet = session.connect(file).await?;
+    session.exclusively(&file.cluster, fleet, "platform-backup", take_for(session, file, SetReason::Manual)).await
+}
+
+/// Oldest first.
+pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<BackupSet>, Failure> {
+    listed(&mut Client::for_snapshots(session, file).await?).await
+}
+
+pub(super) async fn listed(client: &mut Client<'_>) -> Result<Vec<BackupSet>, Failure> {
+    match client.request(For::Reading, BackupRequest::ListSets).await? {
+        (_, BackupReply::Sets(sets)) => Ok(sets),
+        (host, _) => Err(unexpected_reply(&host)),
+    }
+}
+
+pub(super) async fn live_schemas(client: &mut Client<'_>) -> Result<SchemaUsers, Failure> {
+    match client.request(For::Copying, BackupRequest::ListSchemas).await? {
+        (_, BackupReply::Schemas(schemas)) => Ok(schemas),
+        (host, _) => Err(unexpected_reply(&host)),
+    }
+}
+
+fn lacks(why: Note) -> Failure {
+    Failure::input(Note::new("platform-set-lacks").with_note("why", &why))
+}
+
+/// The caller holds the run lock. The hosts back up as the applied file says, which may not be `file` yet.
+pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetReason) -> Result<BackupSet, Failure> {
+    let profile = super::managed(&file.cluster)?.0.profile();
+    let (applied, mut fleet) = boxed(|| session.connect_applied_quietly(file, Required::AllHosts)).await?;
+    let parts = Parts::of(&applied.cluster).map_err(lacks)?;
+    let installed = super::installed(&file.cluster, &fleet).await?;
+    super::require_idle(&installed)?;
+    let version = installed.version.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
+    let credentials = parts::credentials(&applied.cluster, &runner::status::kept_secrets(&mut fleet).await?.passwords);
+    let client = &mut Client { session, file: &applied, fleet };
+
+    session.report(Level::Progress, Note::new("platform-set-taking").with_note("parts", &parts.note()));
+    let snapshot = take_snapshot(client).await?;
+    let database = if parts.database { Some(take_database(client).await?) } else { None };
+    let files = if parts.files { Some(take_files(client).await?) } else { None };
+    let set = BackupSet {
+        name: backup::stamp(snapshot.taken_s),
+        taken_s: snapshot.taken_s,
+        platform: profile.id.to_owned(),
+        version,
+        complete: installed.complete,
+        reason,
+        snapshot: snapshot.name,
+        database,
+        files,
+        credentials,
+        of_another: false,
+    };
+    client.request(For::Snapshots, BackupRequest::StoreSet(set.clone())).await?;
+    let note = Note::new("platform-set-taken").with("set", &set.name).with("title", profile.title);
+    session.report(Level::Info, note.with("version", &set.version));
+    Ok(set)
+}
+
+async fn own_snapshots(client: &mut Client<'_>) -> Result<Vec<ListedSnapshot>, Failure> {
+    let listing = client.list().await?;
+    let all = if client.file.cluster.shares_etcd() { listing.snapshots } else { listing.kubernetes_snapshots };
+    Ok(all.into_iter().filter(|snapshot| !snapshot.of_another).collect())
+}
+
+async fn take_snapshot(client: &mut Client<'_>) -> Result<ListedSnapshot, Failure> {
+    let before = own_snapshots(client).await?;
+    client.session.checkpoint()?;
+    let (host, _) = client.request(For::Snapshots, BackupRequest::TakeSnapshots).await?;
+    // A scheduled snapshot of another host may lack the CAs.
+    let is_new = |it: &ListedSnapshot| !before.contains(it) && it.name.ends_with(&format!("Z-{host}"));
+    own_snapshots(client).await?.into_iter().rfind(is_new).ok_or_else(|| unexpected_reply(&host))
+}
+
+async fn take_database(client: &mut Client<'_>) -> Result<SetDatabase, Failure> {
+    let (identity, schemas) = (Some(client.key().await?), live_schemas(client).await?);
+    client.session.checkpoint()?;
+    let (host, reply) = client.request(For::Copying, BackupRequest::Take { identity, etcd: false }).await?;
+    let BackupReply::Taken { backup, .. } = reply else { return Err(unexpected_reply(&host)) };
+    if backup.record.without_primary || backup.record.diverged {
+        return Err(Note::new("platform-set-database-stale").with("host", host).into());
+    }
+    Ok(parts::in_backup(&client.file.cluster, backup.record.name, schemas))
+}
+
+async fn take_files(client: &mut Client<'_>) -> Result<String, Failure> {
+    let identity = client.key().await?;
+    client.session.checkpoint()?;
+    let Some(backup) = files::request_listing(client, BackupRequest::TakeFiles { identity }).await?.pop() else {
+        return Err(unexpected_reply(&client.host_for(For::Files).await?.host));
+    };
+    warn_of_missed(client.session, &backup.name, backup.verified.map_or(0, |verified| verified.missed));
+    Ok(backup.name)
+}
+
+pub(super) fn warn_of_missed(session: &Session, backup: &str, missed: u64) {
+    if missed > 0 {
+        session.report(Level::Warning, Note::new("platform-set-missed").with("backup", backup).with("count", missed));
+    }
+}

@@ -1,0 +1,24 @@
+//! What a plan says about the backup set that precedes an upgrade.
+
+use model::Cluster;
+use wire::Note;
+
+use super::parts::Parts;
+
+/// A checked change of the platform's version.
+pub(crate) struct Upgrade {
+    from: String,
+}
+
+impl Upgrade {
+    /// `cluster` has the inputs of a run.
+    pub fn of(cluster: &Cluster) -> Option<Self> {
+        Some(Self { from: cluster.install()?.inputs.as_ref()?.upgrade_from.clone()? })
+    }
+
+    /// Announces the set, or explains why `cluster` cannot take one.
+    pub fn announcement(&self, cluster: &Cluster) -> Result<Note, Note> {
+        let parts = Parts::of(cluster).map_err(|why| Note::new("platform-upgrade-no-set").with_note("why", &why))?;
+        Ok(Note::new("platform-upgrade-set").with("from", &self.from).with_note("parts", &parts.note()))
+    }
+}
