@@ -20,5 +20,6 @@ mod nfs_server;
 mod once;
 mod placement;
 mod plans;
+mod presets;
 mod rendered;
 mod service_inputs;

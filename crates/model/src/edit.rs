@@ -140,6 +140,16 @@ fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -
     Some(text)
 }
 
+/// The file with another `bootstrap.signer`; `None` as above.
+pub fn with_signer(text: &str, signer: &str) -> Option<String> {
+    let mut changed = Source::new(text).text.to_string();
+    let file: raw::File = yaml::read(&changed).ok()?;
+    let span = file.spec.bootstrap?.value.signer.span;
+    changed.get(span.offset..span.offset + span.len)?;
+    changed.replace_range(span.offset..span.offset + span.len, signer);
+    (crate::parse(&changed).ok()?.bootstrap?.signer == signer).then_some(changed)
+}
+
 /// A name as other readers of YAML take it for text, too.
 fn scalar(name: &str) -> String {
     let number = name.bytes().all(|b| b.is_ascii_digit() || b"+-._eExXoOaAbBcCdDfF".contains(&b))

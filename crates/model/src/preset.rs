@@ -13,6 +13,15 @@ pub enum Preset {
     Kubernetes,
     /// Three hosts with separate management, cluster and service networks.
     Networks,
+    Cloudpods,
+    Rainbond6,
+    Rainbond517,
+    Rancher2,
+}
+
+impl Preset {
+    /// Those in which `apply` installs a platform on three hosts.
+    pub const PLATFORMS: [Self; 4] = [Self::Cloudpods, Self::Rainbond6, Self::Rainbond517, Self::Rancher2];
 }
 
 /// The text of the example, ready to be saved and edited.
@@ -23,6 +32,10 @@ pub fn preset(preset: Preset) -> &'static str {
         Preset::FiveNode => include_str!("../../../examples/five-node.yaml"),
         Preset::Kubernetes => include_str!("../../../examples/kubernetes.yaml"),
         Preset::Networks => include_str!("../../../examples/networks.yaml"),
+        Preset::Cloudpods => include_str!("../../../examples/install/cloudpods.yaml"),
+        Preset::Rainbond6 => include_str!("../../../examples/install/rainbond-6.yaml"),
+        Preset::Rainbond517 => include_str!("../../../examples/install/rainbond-5.17.yaml"),
+        Preset::Rancher2 => include_str!("../../../examples/install/rancher-2.yaml"),
     }
 }
 
@@ -34,5 +47,9 @@ pub fn preset_in_chinese(preset: Preset) -> &'static str {
         Preset::FiveNode => include_str!("../../../examples/zh-CN/five-node.yaml"),
         Preset::Kubernetes => include_str!("../../../examples/zh-CN/kubernetes.yaml"),
         Preset::Networks => include_str!("../../../examples/zh-CN/networks.yaml"),
+        Preset::Cloudpods => include_str!("../../../examples/zh-CN/install/cloudpods.yaml"),
+        Preset::Rainbond6 => include_str!("../../../examples/zh-CN/install/rainbond-6.yaml"),
+        Preset::Rainbond517 => include_str!("../../../examples/zh-CN/install/rainbond-5.17.yaml"),
+        Preset::Rancher2 => include_str!("../../../examples/zh-CN/install/rancher-2.yaml"),
     }
 }

@@ -22,6 +22,15 @@ pub struct Bootstrap {
     pub dns: Option<BootstrapDns>,
 }
 
+impl Bootstrap {
+    /// Stands for the signer until the first bundle is created, which generates the key.
+    pub const PENDING_SIGNER: &str = "pending";
+
+    pub fn lacks_signer(&self) -> bool {
+        self.signer == Self::PENDING_SIGNER
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BootstrapDns {
     pub ttl_s: u32,

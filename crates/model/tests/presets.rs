@@ -9,9 +9,14 @@ fn cluster(text: &str) -> model::Cluster {
     parse(text).expect("no problems")
 }
 
+fn all() -> impl Iterator<Item = Preset> {
+    let foundations = [Preset::Single, Preset::ThreeNode, Preset::FiveNode, Preset::Kubernetes, Preset::Networks];
+    foundations.into_iter().chain(Preset::PLATFORMS)
+}
+
 #[test]
 fn examples_have_no_problems() {
-    for which in [Preset::Single, Preset::ThreeNode, Preset::FiveNode, Preset::Kubernetes, Preset::Networks] {
+    for which in all() {
         let text = preset(which);
         cluster(text);
         assert_eq!(mask_secrets(text), text, "nothing in an example looks like a secret");
@@ -20,7 +25,7 @@ fn examples_have_no_problems() {
 
 #[test]
 fn only_the_comments_are_translated() {
-    for which in [Preset::Single, Preset::ThreeNode, Preset::FiveNode, Preset::Kubernetes, Preset::Networks] {
+    for which in all() {
         let keys = |text: &str| -> Vec<String> {
             let written = text.lines().map(|l| l.split('#').next().unwrap_or_default().trim_end().to_owned());
             written.filter(|l| !l.is_empty()).collect()

@@ -57,11 +57,21 @@ pub async fn apply_from_bundle(
     options: &RunOptions,
 ) -> Result<Outcome, Failure> {
     let bundle = registry::open_bundle(file, bundle)?;
+    let mut cluster = file.cluster.clone();
+    let missing = crate::platform::inputs::read(session, &file.path, &mut cluster)?;
+    let check = builder::bundles::check_platform(&cluster, &bundle, &session.settings.state_directory);
+    if let Some(warning) = check.map_err(Failure::input)? {
+        session.warn_once(warning);
+    }
     let images = bundle.catalogue.images.keys().map(String::as_str);
     if let Some(warning) = components::kubernetes::unmirrored_registries(&file.cluster, images) {
         session.warn_once(warning);
     }
-    registry::check_architectures(session, &file.cluster, &session.connect(file).await?, &bundle).await?;
+    let fleet = session.connect(file).await?;
+    registry::check_architectures(session, &file.cluster, &fleet, &bundle).await?;
+    // The last run would refuse an unsupported version too, but only after the push has replaced the pair's content.
+    crate::platform::inputs::complete(session, missing, &mut cluster, &fleet).await?;
+    drop(fleet);
     let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };
     first.steps.except.extend(components::after_the_push(&file.cluster).into_iter().map(str::to_owned));
     let first_part = file.cluster.kubernetes.is_some();

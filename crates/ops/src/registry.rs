@@ -81,6 +81,9 @@ pub(crate) async fn activate(
     match prepared.difference.removed.as_slice() {
         [] => session.emit(Event::Preview(&preview(&prepared))),
         removed => {
+            if let Some(warning) = builder::bundles::dropped_platform(&file.cluster, removed) {
+                session.warn_once(warning);
+            }
             let declined = Note::new("bootstrap-declined").with("names", some_of(removed));
             session.confirm(&preview(&prepared), Question::RemoveContent, declined).await?;
         }

@@ -5,11 +5,15 @@ use model::{Preset, Role};
 
 use crate::api::{Template, Templates};
 
-const PRESETS: [(&str, Preset); 4] = [
+const PRESETS: [(&str, Preset); 8] = [
     ("three-node", Preset::ThreeNode),
     ("five-node", Preset::FiveNode),
     ("kubernetes", Preset::Kubernetes),
     ("single", Preset::Single),
+    ("install-cloudpods", Preset::Cloudpods),
+    ("install-rainbond-6", Preset::Rainbond6),
+    ("install-rainbond-5-17", Preset::Rainbond517),
+    ("install-rancher-2", Preset::Rancher2),
 ];
 
 const GUIDES: [(&str, &str); 5] = [

@@ -18,9 +18,10 @@ use crate::bundles::download::shown;
 use crate::bundles::mirror::Mirror;
 use crate::bundles::order::Order;
 use crate::bundles::packages::{self, Apt, Listed};
-use crate::bundles::recipe::Packages;
+use crate::bundles::recipe::{Packages, PlatformSources};
+use crate::bundles::release::{self, Platform};
 use crate::bundles::writer::Writer;
-use crate::bundles::{charts, ends_all, files, images, kubernetes, platforms, unwritable, upstream};
+use crate::bundles::{charts, cluster, ends_all, files, images, kubernetes, platforms, unwritable, upstream};
 
 /// Everything that could not be had.
 #[derive(Default)]
@@ -54,6 +55,10 @@ fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
         return Err(Note::new("bundle-needs-linux").with("key", key));
     }
     platforms::check(&order.recipe.platforms)?;
+    platforms::check(&order.recipe.platform.helm_for)?;
+    if order.recipe.platform != PlatformSources::default() && order.cluster.and_then(Platform::of).is_none() {
+        (order.warns)(Note::new("bundle-platform-unused"));
+    }
     let mirrors = Mirror::parse_all(&order.recipe.registry_mirrors)?;
     let output = order.output;
     let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());
@@ -135,6 +140,13 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
             failed.of(&what, upstream::add(into, project, version, release.upstream.from.as_deref()))?;
         }
     }
+    let platform = into.order.cluster.and_then(Platform::of);
+    if let Some(platform) = platform {
+        begin(&platform.title());
+        for image in failed.of(&platform.title(), release::add(into, platform))?.into_iter().flatten() {
+            wanted.extend((!wanted.contains(&image) && !recipe.supplies(&image)).then_some(image));
+        }
+    }
     for image in &wanted {
         begin(image);
         let other = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
@@ -146,6 +158,7 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
         begin(&what);
         failed.of(&what, images::load(into, archive))?;
     }
+    platform.map(|platform| release::keep_previous(into, platform)).transpose()?;
     let mut listed = Vec::new();
     for chart in &recipe.charts {
         let what = [Some(shown(&chart.from)), chart.name.clone(), chart.version.clone()]
@@ -166,9 +179,14 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
         begin(&what);
         failed.of(&what, files::engines(into, &recipe.engines))?;
     }
+    collect_packages(into, failed)
+}
+
+fn collect_packages(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
+    let Order { recipe, begins, .. } = into.order;
     let mut listed = Vec::new();
     let mut wanted = recipe.packages.clone().unwrap_or_default();
-    if !recipe.kubernetes.is_empty() {
+    if !recipe.kubernetes.is_empty() && into.order.cluster.is_none_or(cluster::takes_packages) {
         wanted.names.extend(
             wire::kubernetes::PACKAGES
                 .iter()
@@ -178,7 +196,7 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
     }
     for architecture in host_architectures(&into.platforms).into_iter().filter(|_| !wanted.names.is_empty()) {
         let what = format!("{} ({architecture})", wire::registry::some_of(&wanted.names));
-        begin(&what);
+        begins(&what);
         let fetched = of_debian(into, &wanted, architecture, failed);
         listed.extend(failed.of(&what, fetched)?.into_iter().flatten());
     }

@@ -51,10 +51,7 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
         &version,
         repository,
     )?;
-    let archives = &into.order.recipe.archives;
-    let at_hand =
-        |image: &String| archives.iter().any(|archive| Reference::parse(&archive.name) == Reference::parse(image));
-    Ok(images(&listed, repository, true).into_iter().filter(|image| !at_hand(image)).collect())
+    Ok(images(&listed, repository, true).into_iter().filter(|image| !into.order.recipe.supplies(image)).collect())
 }
 
 /// What is published beside a program.

@@ -2,6 +2,7 @@
 
 mod charts;
 mod client;
+mod cluster;
 mod collector;
 mod create;
 mod download;
@@ -16,6 +17,7 @@ mod platforms;
 mod recipe;
 mod reference;
 mod registry;
+mod release;
 #[cfg(test)]
 mod tests;
 mod upstream;
@@ -26,6 +28,7 @@ use wire::{Note, code};
 pub use create::create;
 pub use order::Order;
 pub use recipe::Recipe;
+pub use release::{check_platform, dropped_platform};
 
 /// The bundle cannot be written: unlike the failure of one thing, that ends the work.
 fn unwritable(error: std::io::Error) -> Note {

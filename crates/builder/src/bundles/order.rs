@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use bundle::Bundle;
 use engine_image::Key;
+use model::Cluster;
 use wire::Note;
 
 use crate::bundles::recipe::Recipe;
@@ -11,6 +12,8 @@ use crate::bundles::recipe::Recipe;
 /// What to make, of what, and where.
 pub struct Order<'o> {
     pub recipe: &'o Recipe,
+    /// The cluster that was added to the recipe, with the inputs of its platform.
+    pub cluster: Option<&'o Cluster>,
     /// Where the recipe's paths begin, and those with `~`.
     pub directory: &'o Path,
     pub home: &'o Path,

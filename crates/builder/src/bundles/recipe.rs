@@ -8,11 +8,17 @@ use serde::de::value::{MapAccessDeserializer, MapDeserializer};
 use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
+use crate::bundles::reference::Reference;
+
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Recipe {
     /// What `status` calls the bundle, such as `site 2026-12`.
     pub name: String,
+    /// A cluster file, whose needs are added to the other keys.
+    pub cluster: Option<PathBuf>,
+    #[serde(default)]
+    pub platform: PlatformSources,
     /// For container images, Kubernetes and packages; this machine's if there is none.
     #[serde(default)]
     pub platforms: Vec<String>,
@@ -44,6 +50,11 @@ pub struct Recipe {
 }
 
 impl Recipe {
+    /// Whether the image is among its archives, and must not be pulled.
+    pub(super) fn supplies(&self, image: &str) -> bool {
+        self.archives.iter().any(|archive| Reference::parse(&archive.name) == Reference::parse(image))
+    }
+
     /// Kubernetes releases need kubeadm, and packages need apt.
     pub(super) fn key_that_needs_linux(&self) -> Option<&'static str> {
         if self.kubernetes.is_empty() { self.packages.as_ref().map(|_| "packages") } else { Some("kubernetes") }
@@ -59,6 +70,19 @@ pub struct Kubernetes {
     pub image_repository: Option<String>,
     #[serde(default)]
     pub upstream: Upstream,
+}
+
+/// Overrides where the cluster's Helm and chart come from.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct PlatformSources {
+    /// An HTTPS URL or a directory with Helm's archives and their checksum files.
+    pub helm_from: Option<String>,
+    /// Other machines on which `apply --from` runs, such as `darwin/arm64`.
+    #[serde(default)]
+    pub helm_for: Vec<String>,
+    /// The path or HTTPS URL of the chart's archive.
+    pub chart: Option<String>,
 }
 
 /// The same keys as under `platform.upstream` in the cluster file.

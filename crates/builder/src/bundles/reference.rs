@@ -36,7 +36,7 @@ impl Reference {
     }
 
     /// Its repository at the pair.
-    fn place(&self) -> String {
+    pub fn place(&self) -> String {
         format!("{}/{}", components::registry::folder(&self.registry), self.repository)
     }
 

@@ -60,6 +60,7 @@ fn made(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle,
     let (directory, home) = (place, place);
     create(&Order {
         recipe,
+        cluster: None,
         directory,
         home,
         logins: &[],

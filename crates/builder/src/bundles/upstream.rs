@@ -25,15 +25,8 @@ pub fn add(into: &mut Collector<'_>, project: Project, version: &str, from: Opti
     }
     for platform in into.platforms.clone() {
         let asset = project.asset(&version, platform.split('/').nth(1).unwrap_or_default());
-        let [source, sums_source] = [&asset.path, &asset.checksums].map(|path| format!("{from}/{path}"));
-        let client = into.client.clone();
-        let checksums = if is_url(from) {
-            into.fetch(&mut |headers| client.get(&sums_source, headers), None, Asset::CHECKSUMS_LIMIT)?
-        } else {
-            fs::read(into.here(&sums_source)).map_err(unreadable(&into.here(&sums_source)))?
-        };
-        let sum = asset.checksum(&String::from_utf8_lossy(&checksums)).and_then(|hex| Digest::from_hex(&hex));
-        let sum = sum.ok_or_else(|| Note::new("bundle-upstream-unlisted").with("file", &asset.path))?;
+        let (source, client) = (format!("{from}/{}", asset.path), into.client.clone());
+        let (checksums, sum) = checksums(into, &asset, from)?;
         let blob = if is_url(from) {
             into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
         } else {
@@ -44,4 +37,16 @@ pub fn add(into: &mut Collector<'_>, project: Project, version: &str, from: Opti
         into.name_file(format!("{FILES}{FOLDER}/{}", asset.checksums), blob)?;
     }
     Ok(())
+}
+
+/// An asset's checksum file, and its checksum in that file.
+pub fn checksums(into: &Collector<'_>, asset: &Asset, from: &str) -> Result<(Vec<u8>, Digest), Note> {
+    let source = format!("{from}/{}", asset.checksums);
+    let checksums = if is_url(from) {
+        into.fetch(&mut |headers| into.client.get(&source, headers), None, Asset::CHECKSUMS_LIMIT)?
+    } else {
+        fs::read(into.here(&source)).map_err(unreadable(&into.here(&source)))?
+    };
+    let sum = asset.checksum(&String::from_utf8_lossy(&checksums)).and_then(|hex| Digest::from_hex(&hex));
+    Ok((checksums, sum.ok_or_else(|| Note::new("bundle-upstream-unlisted").with("file", &asset.path))?))
 }

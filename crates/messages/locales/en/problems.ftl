@@ -832,7 +832,7 @@ problem-bootstrap-beside-dce = DCE installs its own registry on the bootstrap ho
 
 problem-bootstrap-signer = Invalid bundle signer.
     .reason = A signer is 128 Base64 characters.
-    .hint = Copy the line that `quorate bundle create` has printed; `quorate bundle inspect` prints it again.
+    .hint = Copy the line that `quorate bundle create` has printed; `quorate bundle inspect` prints it again. Before the first bundle, write `pending`.
 
 problem-bootstrap-mirror = Invalid registry name `{ $value }`.
     .reason = The registry is the part of an image reference before the first slash, without https://.

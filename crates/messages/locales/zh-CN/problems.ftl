@@ -832,7 +832,7 @@ problem-bootstrap-beside-dce = DCE 会在火种节点上安装自己的镜像仓
 
 problem-bootstrap-signer = 离线包签名者无效。
     .reason = 签名者由 128 个字母、数字、+ 和 / 组成。
-    .hint = 复制 `quorate bundle create` 输出的那一行；`quorate bundle inspect` 会再次输出它。
+    .hint = 复制 `quorate bundle create` 输出的那一行；`quorate bundle inspect` 会再次输出它。制作第一个离线包之前，请写 `pending`。
 
 problem-bootstrap-mirror = `{ $value }` 不是镜像仓库的名称。
     .reason = 它是镜像名称中第一个斜杠之前的部分，不带 https://。

@@ -32,7 +32,9 @@ pub(super) fn check(
     }
     // Editors fold a line of this length.
     let signer: String = raw.signer.value.split_whitespace().collect();
-    if signer.len() != SIGNER_LENGTH || !signer.bytes().all(|b| b.is_ascii_alphanumeric() || b"+/".contains(&b)) {
+    let is_key =
+        signer.len() == SIGNER_LENGTH && signer.bytes().all(|b| b.is_ascii_alphanumeric() || b"+/".contains(&b));
+    if !is_key && signer != Bootstrap::PENDING_SIGNER {
         found.add(codes::BOOTSTRAP_SIGNER.at(raw.signer.span));
     }
     let mut mirrors: Vec<_> = raw.mirrors.iter().map(|at| registry(at, found)).collect();

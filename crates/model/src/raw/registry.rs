@@ -10,7 +10,7 @@ use crate::yaml::At;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(crate) struct Bootstrap {
-    /// Public key that bundles must be signed with.
+    /// Public key that bundles must be signed with. `bundle create` replaces the word `pending` with its key.
     ///
     /// Example: the line that `bundle create` prints
     pub signer: At<String>,

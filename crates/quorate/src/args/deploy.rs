@@ -25,6 +25,13 @@ pub enum PresetName {
     FiveNode,
     Kubernetes,
     Networks,
+    Cloudpods,
+    #[value(name = "rainbond-6")]
+    Rainbond6,
+    #[value(name = "rainbond-5.17")]
+    Rainbond517,
+    #[value(name = "rancher-2")]
+    Rancher2,
 }
 
 #[derive(Debug, Args)]
@@ -140,7 +147,7 @@ pub struct ApplyArgs {
     /// Use this bundle's engine image, if it has one, then push the bundle to the bootstrap pair
     #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["engines", "plan", "json", "only", "except", "numbers"])]
     pub from: Option<PathBuf>,
-    /// Skip the etcd snapshot before a Kubernetes minor version upgrade
+    /// Skip the backup before an upgrade of the platform or a Kubernetes minor version upgrade
     #[arg(long)]
     pub no_backup: bool,
     /// Remove hosts that are no longer in the cluster file

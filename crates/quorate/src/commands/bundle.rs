@@ -3,23 +3,24 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use builder::bundles::{Order, Recipe};
+use builder::bundles::Order;
 use bundle::{Bundle, Difference};
 use clap::Subcommand;
 use engine_image::Key;
 use messages::{Texts, clock};
-use ops::{Failure, InvalidFile, Reason, files};
+use ops::Failure;
 use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES};
 use wire::{Architecture, Note, code};
 
+use super::bundle_input;
 use crate::render::backup::size;
 use crate::render::{self, DIM, GOOD};
 
 #[derive(Debug, Subcommand)]
 pub enum Work {
-    /// Download the items of a recipe into a signed archive; rerun to resume
+    /// Download the items of a recipe or a cluster file into a signed archive; rerun to resume
     Create {
-        /// The recipe
+        /// The recipe, or a cluster file
         #[arg(value_name = "BUNDLE.YAML", default_value = "bundle.yaml")]
         recipe: PathBuf,
         /// Output file; never overwritten
@@ -88,10 +89,10 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             let former = from.as_deref().map(|path| open(path, None)).transpose()?;
             let key =
                 key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("bundle.key"));
-            let made = create(recipe, arch, (output, *part_size), former.as_ref(), &key, texts)?;
+            let (made, is_trusted) = create(recipe, arch, (output, *part_size), former.as_ref(), &key, texts)?;
             made.files().iter().for_each(|path| println!("{}", path.display()));
             summary(&made, texts);
-            show_signer(&made, "bundle-signer", texts);
+            show_signer(&made, if is_trusted { "bundle-signer-trusted" } else { "bundle-signer" }, texts);
         }
         Work::Verify { bundle, signer } => {
             if signer.as_deref().is_some_and(|signer| !signer::is_signer(signer)) {
@@ -125,6 +126,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Also returns whether a cluster file names the bundle's signer.
 fn create(
     path: &Path,
     architectures: &[Architecture],
@@ -132,21 +134,11 @@ fn create(
     former: Option<&Bundle>,
     key_file: &Path,
     texts: &Texts,
-) -> Result<Bundle, Failure> {
-    let text = files::recipe(path)?;
-    let doubts = model::without_value(&text);
-    let mut recipe: Recipe = model::read(&text).map_err(|problems| {
-        Failure::input(Reason::InvalidFile(Box::new(InvalidFile {
-            path: path.to_owned(),
-            text,
-            problems,
-            edited: false,
-        })))
-    })?;
+) -> Result<(Bundle, bool), Failure> {
+    let (mut recipe, file) = bundle_input::read(path, texts)?;
     if !architectures.is_empty() {
         recipe.platforms = architectures.iter().map(ToString::to_string).collect();
     }
-    render::file::show_warnings(&report::warnings::doubts(&doubts, texts), texts);
     let (home, is_new) = (ops::Settings::from_environment().home, !key_file.exists());
     if is_new && former.is_some() {
         return Err(Failure::input(Note::new(code::BUNDLE_FORMER_SIGNER)));
@@ -154,6 +146,9 @@ fn create(
     let key = Key::at(key_file).map_err(|error| Failure::failed(error.note()))?;
     if is_new {
         render::warning(&Note::new("bundle-new-key").with("path", key_file.display()), texts);
+    }
+    if let Some(file) = &file {
+        bundle_input::settle_signer(file, &signer::of(key.pair()), key_file, texts)?;
     }
     let named = |variable| std::env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
     let config = named("XDG_CONFIG_HOME").unwrap_or_else(|| home.join(".config"));
@@ -168,6 +163,7 @@ fn create(
     ];
     let order = Order {
         recipe: &recipe,
+        cluster: file.as_ref().map(|file| &file.cluster),
         directory: path.parent().unwrap_or(Path::new("")),
         home: &home,
         logins: &logins.into_iter().flatten().collect::<Vec<_>>(),
@@ -181,7 +177,8 @@ fn create(
         begins: &|what| eprintln!("{DIM}{what}{DIM:#}"),
         warns: &|note| render::warning(&note, texts),
     };
-    builder::bundles::create(&order).map_err(|mut notes| {
+    let is_trusted = order.cluster.is_some_and(|cluster| cluster.bootstrap.is_some());
+    builder::bundles::create(&order).map(|made| (made, is_trusted)).map_err(|mut notes| {
         let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
         notes.into_iter().for_each(|note| render::failure::show(&Failure::failed(note), texts));
         let input = [code::BUNDLE_EXISTS, code::BUNDLE_MIRROR, code::BUNDLE_NO_PLACE, code::BUNDLE_FORMER_SIGNER];

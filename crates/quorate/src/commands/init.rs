@@ -18,6 +18,10 @@ pub fn run(args: &InitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         PresetName::FiveNode => model::Preset::FiveNode,
         PresetName::Kubernetes => model::Preset::Kubernetes,
         PresetName::Networks => model::Preset::Networks,
+        PresetName::Cloudpods => model::Preset::Cloudpods,
+        PresetName::Rainbond6 => model::Preset::Rainbond6,
+        PresetName::Rainbond517 => model::Preset::Rainbond517,
+        PresetName::Rancher2 => model::Preset::Rancher2,
     };
     let text = if texts.is_english() { model::preset(preset) } else { model::preset_in_chinese(preset) };
     let Some(path) = &args.output else {

@@ -12,6 +12,7 @@ mod messages;
 mod wares;
 
 mod bundle;
+mod bundle_cluster;
 mod bundle_sources;
 mod completion;
 mod earlier;

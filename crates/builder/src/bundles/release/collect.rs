@@ -1,0 +1,119 @@
+//! Adds Helm and the chart to a bundle.
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::{self, Cursor, Read};
+
+use bundle::unreadable;
+use components::release;
+use helm::fetch::Verified;
+use net::oci;
+use wire::Note;
+use wire::platform::{Chart, Release, Source};
+use wire::upstream::HELM_ORIGIN;
+
+use super::{MAX_BYTES, Platform, path, this_machine, verify};
+use crate::bundles::cluster::mirror;
+use crate::bundles::collector::{Collector, checked};
+use crate::bundles::download::{is_url, shown};
+use crate::bundles::upstream;
+
+/// Returns the platform's images, which the caller must add.
+pub fn add(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<String>, Note> {
+    let sources = &into.order.recipe.platform;
+    if [&sources.chart, &sources.helm_from].into_iter().flatten().any(|source| source.starts_with("http://")) {
+        return Err(Note::new("bundle-platform-plain"));
+    }
+    let (release, paths) = (release::preview(platform.cluster)?, platform.paths(platform.version));
+    let helm = add_helm(into, platform)?;
+    let chart = chart(into, platform, &release)?;
+    let images = platform.images(&release, &helm, &chart.files, &into.work)?;
+    let mut files =
+        vec![(paths.images, images.iter().flat_map(|image| [image, "\n"]).collect::<String>().into_bytes())];
+    if !platform.has_local_chart() {
+        files.extend([
+            (paths.checksum, helm::archive::sha256(&chart.archive).into_bytes()),
+            (paths.chart, chart.archive),
+        ]);
+    }
+    // `apply --from` reads these, so an incremental bundle has them too.
+    for (path, bytes) in files {
+        let blob = into.carry(&bytes)?;
+        into.name_file(path, blob)?;
+    }
+    if let Some(warning) = platform.unmirrored(&images).filter(|_| platform.cluster.bootstrap.is_some()) {
+        (into.order.warns)(warning);
+    }
+    Ok(images)
+}
+
+/// Adds Helm for the hosts and for the operators' machines, and returns the archive for this machine.
+fn add_helm(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec<u8>, Note> {
+    let sources = &into.order.recipe.platform;
+    let from = sources.helm_from.clone().or_else(|| mirror(platform.install.helm_from.as_deref()));
+    let from = from.as_deref().unwrap_or(HELM_ORIGIN).trim_end_matches('/');
+    let operators: BTreeSet<_> = sources.helm_for.iter().map(|it| oci::platform(it)).chain([this_machine()]).collect();
+    let mut own = Vec::new();
+    for machine in &operators | &into.platforms.iter().cloned().collect() {
+        let asset = platform.helm(&machine);
+        let source = format!("{from}/{}", asset.path);
+        let fetched = upstream::checksums(into, &asset, from).and_then(|(checksums, sum)| {
+            let archive = if is_url(from) {
+                into.fetch(&mut |headers| into.client.get(&source, headers), Some(&sum), MAX_BYTES)?
+            } else {
+                checked(read(into, &source)?, Some(&sum))?
+            };
+            Ok((checksums, archive))
+        });
+        let (checksums, archive) = fetched.map_err(|why| about(&source, why))?;
+        let blob = if operators.contains(&machine) { into.carry(&archive) } else { into.bytes(&archive) }?;
+        into.name_file(path(&asset.path), blob)?;
+        let blob = into.bytes(&checksums)?;
+        into.name_file(path(&asset.checksums), blob)?;
+        if machine == this_machine() {
+            own = archive;
+        }
+    }
+    Ok(own)
+}
+
+fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<Verified, Note> {
+    let from = |source| Chart { source, ..release.chart.clone() };
+    match into.order.recipe.platform.chart.as_deref() {
+        _ if platform.has_local_chart() => platform.local_chart(release),
+        Some(url) if is_url(url) => {
+            // Messages name the source, whose URL may have a password.
+            let public = shown(url);
+            download(into, &from(Source::Archive { url: public.clone() }), |it| it.replacen(&public, url, 1))
+        }
+        Some(file) => verify(&release.chart, file, &read(into, file)?),
+        None if platform.install.chart.is_some() => download(into, &release.chart, str::to_owned),
+        // The release's own source is the pair.
+        None => download(into, &from(platform.definition.chart(platform.version).source), str::to_owned),
+    }
+}
+
+fn download(into: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String) -> Result<Verified, Note> {
+    // The client's own message has advice, which an `io::Error` would lose.
+    let failure = RefCell::new(None);
+    let open = |url: &str| -> io::Result<Box<dyn Read>> {
+        let fetched = into.fetch(&mut |headers| into.client.get(&locate(url), headers), None, MAX_BYTES);
+        failure.replace(fetched.as_ref().err().map(|why| about(url, why.clone())));
+        Ok(Box::new(Cursor::new(fetched.map_err(|why| io::Error::other(why.code))?)))
+    };
+    helm::fetch::fetch(chart, None, &open).map_err(|why| failure.take().unwrap_or(why))
+}
+
+fn read(into: &Collector<'_>, file: &str) -> Result<Vec<u8>, Note> {
+    let path = into.here(file);
+    fs::read(&path).map_err(unreadable(&path))
+}
+
+/// Names the download that failed.
+fn about(source: &str, why: Note) -> Note {
+    if crate::bundles::ends_all(&why) || !is_url(source) {
+        return why;
+    }
+    Note::new("bundle-item").with("item", shown(source)).with_note("why", &why)
+}

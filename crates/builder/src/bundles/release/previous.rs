@@ -1,0 +1,35 @@
+//! Keeps the platform's previous version in an incremental bundle. It runs until the upgrade ends, and a restore needs it.
+
+use net::oci::{Descriptor, Manifest};
+use wire::Note;
+
+use super::{Paths, Platform, find_image, read_blob, read_file, read_list};
+use crate::bundles::collector::Collector;
+
+/// Must run after the images are added, because a tag that both versions use gets the new content.
+pub fn keep_previous(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<(), Note> {
+    let Some(former) = into.order.former else { return Ok(()) };
+    let versions = platform.versions(former.catalogue.files.keys());
+    let Some(&previous) = versions.range(..platform.version).next_back() else { return Ok(()) };
+    let Paths { chart, checksum, images } = platform.paths(previous);
+    for listed in read_list(former, &images)?.unwrap_or_default() {
+        let found = find_image(&former.catalogue, &listed).filter(|(name, _)| !into.images.contains_key(*name));
+        let Some((name, image)) = found else { continue };
+        for digest in &image.platforms {
+            into.carry(&read_blob(former, digest)?)?;
+        }
+        for digest in &image.layers {
+            into.known(digest);
+        }
+        let top = read_blob(former, &image.manifest)?;
+        let descriptor = Descriptor::new(Manifest::read(&top)?.kind(), into.carry(&top)?);
+        into.name_image(name.clone(), descriptor)?;
+    }
+    for path in [chart, checksum, images] {
+        if let Some(bytes) = read_file(former, &path)? {
+            let blob = into.carry(&bytes)?;
+            into.name_file(path, blob)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,88 @@
+//! Runs Helm on this machine to find a release's images.
+#![allow(clippy::disallowed_methods, reason = "only Helm can render a chart")]
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+use std::process::{Command, Output, Stdio};
+
+use flate2::read::GzDecoder;
+use helm::archive::ChartFiles;
+use helm::objects;
+use serde_json::Value;
+use wire::Note;
+use wire::platform::Release;
+
+use super::Platform;
+
+/// Shorter values would match ordinary words in Helm's messages.
+const SHORTEST_SECRET: usize = 4;
+
+fn unpack(archive: &[u8], program: &Path) -> io::Result<()> {
+    for entry in tar::Archive::new(GzDecoder::new(archive)).entries()? {
+        let mut entry = entry?;
+        if entry.header().entry_type().is_file() && entry.path()?.ends_with("helm") {
+            let mut file = File::options().write(true).create_new(true).mode(0o700).open(program)?;
+            return io::copy(&mut entry, &mut file).map(drop);
+        }
+    }
+    Err(io::Error::other("its archive has no file named helm"))
+}
+
+/// Removes the values that come from values files, which may be secrets.
+fn redact(text: String, value: &Value) -> String {
+    match value {
+        Value::String(secret) if secret.len() >= SHORTEST_SECRET => text.replace(secret, "…"),
+        Value::Array(items) => items.iter().fold(text, redact),
+        Value::Object(map) => map.values().fold(text, redact),
+        _ => text,
+    }
+}
+
+impl Platform<'_> {
+    fn template(self, release: &Release, helm: &[u8], chart: &ChartFiles, within: &Path) -> io::Result<Output> {
+        // Not in /tmp, which may be mounted with noexec.
+        fs::create_dir_all(within)?;
+        let home = tempfile::tempdir_in(within)?;
+        let (program, directory) = (home.path().join("helm"), home.path().join("chart"));
+        unpack(helm, &program)?;
+        chart.write(&directory)?;
+        let profile = self.definition.profile();
+        let kubernetes = self.cluster.kubernetes.as_ref().map(model::Kubernetes::version).unwrap_or_default();
+        let mut command = Command::new(program);
+        command.args(["template", profile.release]).arg(directory).args(["--namespace", profile.namespace]);
+        command.args(["--values", "-", "--include-crds", "--kube-version", &kubernetes]);
+        // The operator's plugins and kubeconfig must not affect the result.
+        command.env_clear().env("HOME", home.path());
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+        if let Some(mut input) = child.stdin.take() {
+            // If Helm ends early, its own error is the useful one.
+            let _ = input.write_all(release.values.to_string().as_bytes());
+        }
+        child.wait_with_output()
+    }
+
+    /// The images for which nodes depend on the bundle. `helm` is Helm's archive for this machine.
+    pub(super) fn images(
+        self,
+        release: &Release,
+        helm: &[u8],
+        chart: &ChartFiles,
+        within: &Path,
+    ) -> Result<BTreeSet<String>, Note> {
+        let output = self.template(release, helm, chart, within);
+        let output = output.map_err(|error| Note::new("bundle-helm-unusable").with("error", error))?;
+        if !output.status.success() {
+            let secrets = self.install.inputs.iter().flat_map(|inputs| &inputs.values).flat_map(|file| file.values());
+            let said = secrets.fold(String::from_utf8_lossy(&output.stderr).into_owned(), redact);
+            return Err(Note::new("bundle-helm-failed").with("said", net::tame(&said)));
+        }
+        let objects = objects::patched(&String::from_utf8_lossy(&output.stdout), &release.patches)?;
+        objects::require_matches(&objects, &release.patches)?;
+        let mut images = self.definition.images(release, &objects);
+        images.retain(|image| self.needs_bundled(image));
+        Ok(images)
+    }
+}

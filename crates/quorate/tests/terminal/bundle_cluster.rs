@@ -1,0 +1,178 @@
+//! Bundles that are derived from a cluster file. Scripts stand in for kubeadm and Helm; the lab tests use the real ones.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::messages::{Expected, Says, msg};
+use crate::run::Place;
+use crate::wares::{image, noise};
+
+/// Helm prints the chart's pod, and another one if a value asks for it.
+const SOURCES: &str = r#"set -e
+mkdir -p k/v1.34.3/bin/linux/$arch helm/$system chart
+for name in kubeadm kubelet kubectl; do
+  file=k/v1.34.3/bin/linux/$arch/$name
+  printf '#!/bin/sh\n' > $file; sha256sum $file > $file.sha256
+done
+cat > helm/$system/helm <<'END'
+#!/bin/sh
+cat "$3/pod.yaml"
+case $(cat) in
+  *extraPod*) sed 's|team/web|team/extra|' "$3/pod.yaml";;
+  *breaks-helm*) echo 'Error: bad value breaks-helm' >&2; exit 1;;
+esac
+END
+for version in 2.14.4 2.15.0; do
+  echo "name: rancher" > chart/Chart.yaml
+  printf -- '---\napiVersion: v1\nkind: Pod\nspec: { containers: [{ image: "team/web:%s" }] }\n' $version > chart/pod.yaml
+  tar -czf chart-$version.tgz chart
+done
+cd helm; file=helm-v4.2.0-$system.tar.gz; tar -czf $file $system; sha256sum $file > $file.sha256sum
+"#;
+
+const CLUSTER: &str = "\
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata: { name: demo }
+spec:
+  ssh: { user: root, keyFile: absent.key }
+  networks: [{ name: lan, cidr: 10.88.0.0/24 }]
+  hosts: [{ name: node1, address: 10.88.0.11, roles: [control, bootstrap] }]
+  endpoints:
+    - { name: control, vip: 10.88.0.100, names: [rancher.example.com] }
+    - { name: bootstrap, host: node1, ports: [5443], names: [bootstrap.example.com] }
+  bootstrap: { signer: pending, packages: false } # kept
+  platform:
+    kind: rancher
+    version: 2.14.4
+    kubernetes: 1.34.3
+    install: { values: { quorateImages: ['team/hidden:1'] } }
+";
+
+struct Site(Place);
+
+impl Site {
+    fn new() -> Self {
+        let site = Self(Place::new());
+        let arch = wire::Architecture::NATIVE.debian();
+        assert_eq!(site.0.shell(&format!("arch={arch}; system=linux-{arch}; {SOURCES}")).code, 0);
+        fs::write(site.0.path().join("cluster.yaml"), CLUSTER).unwrap();
+        site.recipe("2.14.4", 1);
+        site
+    }
+
+    /// Supplies every image, so that none is pulled.
+    fn recipe(&self, version: &str, seed: u64) {
+        image(&self.0.path().join(version), &noise(seed, 1000));
+        let names = [&format!("team/web:{version}"), "team/hidden:1", "registry.k8s.io/pause:3.9"];
+        let recipe = json!({
+            "name": "site", "cluster": "cluster.yaml", "kubernetes": [{ "version": "1.34.3", "programs": "k" }],
+            "platform": { "helmFrom": "helm", "chart": format!("chart-{version}.tgz") },
+            "archives": names.map(|name| json!({ "from": version, "as": name })),
+        });
+        fs::write(self.0.path().join("bundle.yaml"), recipe.to_string()).unwrap();
+    }
+
+    fn file(&self) -> String {
+        fs::read_to_string(self.0.path().join("cluster.yaml")).unwrap()
+    }
+
+    fn edit(&self, from: &str, to: &str) {
+        assert!(self.file().contains(from), "{from}");
+        fs::write(self.0.path().join("cluster.yaml"), self.file().replace(from, to)).unwrap();
+    }
+
+    /// Any download fails at a closed local port.
+    #[track_caller]
+    fn ends(&self, code: i32, words: &str, said: &[Expected]) -> String {
+        let ended = self.0.shell(&format!("all_proxy=http://127.0.0.1:1 $quorate {words}"));
+        let all = format!("{}{}", ended.stdout, ended.stderr);
+        assert!(ended.code == code && said.iter().all(|words| all.says(words)), "{}: {all}", ended.code);
+        all
+    }
+
+    fn listed(&self, bundle: &str, kind: &str) -> Vec<String> {
+        let all: Value = serde_json::from_str(&self.0.run(&["bundle", "inspect", bundle, "--json"]).stdout).unwrap();
+        all[kind].as_object().unwrap().keys().cloned().collect()
+    }
+}
+
+#[test]
+fn a_bundle_has_helm_the_chart_and_the_platforms_images() {
+    let site = Site::new();
+    site.ends(0, "bundle create", &[msg!("note-bundle-without-engines")]);
+    let images = ["docker.io/team/hidden:1", "docker.io/team/web:2.14.4", "registry.k8s.io/pause:3.9"];
+    assert_eq!(site.listed("bundle.tar", "images"), images);
+    let helm = format!("helm-v4.2.0-linux-{}.tar.gz", wire::Architecture::NATIVE.debian());
+    let files = site.listed("bundle.tar", "files");
+    let of_platform: Vec<_> = files.iter().filter_map(|path| path.strip_prefix("files/platform/")).collect();
+    let chart = ["rancher-2-2.14.4.images", "rancher-2-2.14.4.tgz", "rancher-2-2.14.4.tgz.sha256"];
+    assert_eq!(of_platform, [&[helm.as_str(), &format!("{helm}.sha256sum")][..], &chart].concat());
+    assert!(files.iter().any(|path| path.ends_with("/kubelet")), "{files:?}");
+}
+
+#[test]
+fn the_first_bundle_sets_the_signer_and_another_key_is_refused() {
+    let site = Site::new();
+    site.ends(1, "apply --yes", &[msg!("note-bootstrap-signer-pending")]);
+    site.ends(0, "bundle create", &[msg!("note-bundle-signer-written"), msg!("bundle-signer-trusted")]);
+    let signer = model::parse(&site.file()).unwrap().bootstrap.unwrap().signer;
+    assert_eq!(site.file(), CLUSTER.replace("pending", &signer));
+    site.ends(0, &format!("bundle verify --signer {signer}"), &[]);
+    site.ends(2, "bundle create cluster.yaml -o other.tar --key other.key", &[msg!("note-bundle-cluster-signer")]);
+}
+
+#[test]
+fn apply_names_everything_that_the_bundle_lacks_before_it_connects() {
+    let site = Site::new();
+    site.ends(0, "bundle create", &[]);
+    let lacks = |names: &str| {
+        site.ends(2, "apply --yes --from bundle.tar", &[msg!("note-bundle-lacks-platform", names = names)]);
+    };
+    site.edit("['team/hidden:1']", "['team/hidden:2'], extraPod: true");
+    lacks("docker.io/team/extra:2.14.4, docker.io/team/hidden:2");
+    site.edit("2.14.4", "2.15.0");
+    lacks("files/platform/rancher-2-2.15.0.tgz, files/platform/rancher-2-2.15.0.tgz.sha256");
+    site.edit("install: {", "install: { helm: 4.2.1,");
+    lacks("files/platform/helm-v4.2.1-linux-*");
+}
+
+#[test]
+fn a_registry_that_nodes_would_not_ask_the_pair_for_is_refused() {
+    let site = Site::new();
+    site.edit("team/hidden", "hub.example.com/hidden");
+    assert_eq!(site.0.shell("sed -i 's|team/hidden|hub.example.com/hidden|' bundle.yaml").code, 0);
+    let unmirrored = [msg!("note-bundle-platform-unmirrored", registries = "hub.example.com")];
+    site.ends(0, "bundle create", &unmirrored);
+    site.ends(2, "apply --yes --from bundle.tar", &unmirrored);
+}
+
+#[test]
+fn an_incremental_bundle_keeps_the_previous_version() {
+    let site = Site::new();
+    site.ends(0, "bundle create", &[]);
+    site.edit("2.14.4", "2.15.0");
+    site.recipe("2.15.0", 2);
+    site.ends(0, "bundle create --from bundle.tar -o next.tar", &[]);
+    site.ends(0, "bundle create --from next.tar -o last.tar", &[]);
+    site.ends(0, "bundle verify last.tar", &[]);
+    let difference = site.ends(0, "bundle diff bundle.tar last.tar --json", &[]);
+    let difference: Value = serde_json::from_str(&difference).unwrap();
+    assert_eq!(difference["removed"], json!([]));
+    assert_eq!(difference["changed"], json!(["docker.io/team/hidden:1", "registry.k8s.io/pause:3.9"]));
+    assert!(site.listed("last.tar", "images").contains(&"docker.io/team/web:2.15.0".to_owned()));
+}
+
+#[test]
+fn a_wrong_chart_and_a_failing_helm_leave_no_bundle_and_show_no_secret() {
+    let site = Site::new();
+    let pin = format!("install: {{ sha256: {},", "ab".repeat(32));
+    site.edit("install: {", &pin);
+    site.ends(1, "bundle create", &[msg!("note-chart-mismatch")]);
+    site.edit(&pin, "install: { valuesFiles: [secret.yaml],");
+    site.ends(2, "bundle create", &[msg!("note-source-missing")]);
+    fs::write(site.0.path().join("secret.yaml"), "password: breaks-helm\n").unwrap();
+    let said = site.ends(1, "bundle create", &[msg!("note-bundle-helm-failed")]);
+    assert!(!said.contains("breaks-helm") && !site.0.path().join("bundle.tar").exists(), "{said}");
+}

@@ -1,0 +1,40 @@
+# 三台主机上的 Rainbond 5.17。`quorate apply` 会部署 Kubernetes 并安装平台（docs/zh-CN/platform-install.md）。
+# `quorate survive` 会列出因主机故障而中断的部分。离线站点见 docs/zh-CN/bootstrap.md。
+apiVersion: quorate.dev/v1alpha1
+kind: Cluster
+metadata:
+  name: demo
+spec:
+  ssh:
+    user: root
+    keyFile: ~/.ssh/id_ed25519
+
+  networks:
+    - { name: lan, cidr: 10.88.0.0/24 }
+
+  hosts:
+    - { name: node1, address: 10.88.0.11, roles: [control, gateway, compute, build, database, storage] }
+    - { name: node2, address: 10.88.0.12, roles: [control, gateway, compute, build, database, storage] }
+    - { name: node3, address: 10.88.0.13, roles: [control, gateway, compute, build, database, storage] }
+
+  endpoints:
+    - { name: platform, vip: 10.88.0.100, portsBy: platform, ports: [80, 443, 6060, 7070, 8443], names: [rainbond.example.com] }
+    - { name: database, vip: 10.88.0.101 }
+    - { name: control, vip: 10.88.0.102 }
+
+  database:
+    replication: {}
+    schemas: [{ name: console }, { name: region }]
+    # 备份数据库、etcd 和共享文件，以便撤销升级。请在 node3 的此路径挂载独立的磁盘。
+    backup: { to: { directory: { host: node3, path: /mnt/backup } } }
+
+  storage:
+    glusterfs: {}                           # 需要在 /srv/glusterfs 挂载专用文件系统
+    backup: true
+
+  platform:
+    kind: rainbond
+    version: 5.17.3
+    kubernetes: 1.20.3                      # Rainbond 5.17 支持 1.19 至 1.27
+    storageClass: shared
+    install: {}                             # 自定义的 Helm 配置写在 `values` 下
