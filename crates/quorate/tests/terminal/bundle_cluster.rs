@@ -65,7 +65,8 @@ impl Site {
     /// Supplies every image, so that none is pulled.
     fn recipe(&self, version: &str, seed: u64) {
         image(&self.0.path().join(version), &noise(seed, 1000));
-        let names = [&format!("team/web:{version}"), "team/hidden:1", "registry.k8s.io/pause:3.9"];
+        let web = format!("team/web:{version}");
+        let names = [web.as_str(), "team/hidden:1", "registry.k8s.io/pause:3.9"];
         let recipe = json!({
             "name": "site", "cluster": "cluster.yaml", "kubernetes": [{ "version": "1.34.3", "programs": "k" }],
             "platform": { "helmFrom": "helm", "chart": format!("chart-{version}.tgz") },
