@@ -62,13 +62,13 @@ impl<'a> Keystone<'a> {
     }
 
     fn change_user(&self, method: &'static str, path: &str, user: &Value) -> Result<Value, Note> {
-        Ok(send(self.http, &self.request(method, path).json(&json!({ "user": user })))?.json()["user"].take())
+        Ok(send(self.http, &self.request(method, path).json(&json!({ "user": user })))?.json()["user"].clone())
     }
 
     /// Returns the user, and leaves an existing one unchanged.
     fn ensure_user(&self, account: &Account) -> Result<Value, Note> {
         if let Some(found) = find(self.http, &self.request("GET", &format!("users/{}", account.user)))? {
-            return Ok(found.json()["user"].take());
+            return Ok(found.json()["user"].clone());
         }
         let user = json!({
             "name": account.user, "password": account.password.expose(),
@@ -114,6 +114,12 @@ pub(super) fn log_in(http: Http<'_>, url: &str, account: &Account) -> Result<Ses
     let session = Session { token, user_id: String::new() };
     send(http, &in_session("GET", url, "auth/user", &session))?;
     Ok(session)
+}
+
+/// This also protects keystone. It exits if it writes its first audit record while the database is unavailable, which a
+/// failed login during a failover would cause. A logout writes that record earlier.
+pub(super) fn log_out(http: Http<'_>, url: &str, session: &Session) -> Result<(), Note> {
+    send(http, &in_session("POST", url, "auth/logout", session)).map(drop)
 }
 
 pub(super) fn write(http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note> {

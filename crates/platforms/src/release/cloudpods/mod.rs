@@ -141,10 +141,8 @@ impl Definition for Cloudpods {
         api::log_in(http, url, account)
     }
 
-    /// The token expires after a day. A logout would add two audit records, and an entry to the list of revoked tokens that
-    /// every service downloads.
-    fn log_out(&self, _http: Http<'_>, _url: &str, _session: &Session) -> Result<(), Note> {
-        Ok(())
+    fn log_out(&self, http: Http<'_>, url: &str, session: &Session) -> Result<(), Note> {
+        api::log_out(http, url, session)
     }
 
     fn write(&self, http: Http<'_>, url: &str, session: &Session, text: &str) -> Result<(), Note> {

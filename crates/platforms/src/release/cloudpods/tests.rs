@@ -214,14 +214,17 @@ fn an_administrator_who_is_in_use_is_not_changed() {
 #[test]
 fn a_session_writes_and_reads_its_parameter() {
     let (url, status) = ("https://c", |status: u16| (status, json!({ "value": "a1" })));
-    let (read, sent) = exchange(&[200, 200, 404, 404, 200, 200].map(status), |http| {
+    let (read, sent) = exchange(&[200, 200, 404, 404, 200, 200, 200].map(status), |http| {
         let session = Cloudpods.log_in(http, url, &account("monitor")).unwrap();
         let before = Cloudpods.read(http, url, &session).unwrap();
         Cloudpods.write(http, url, &session, "a1").unwrap();
-        [before, Cloudpods.read(http, url, &session).unwrap()]
+        let after = Cloudpods.read(http, url, &session).unwrap();
+        Cloudpods.log_out(http, url, &session).unwrap();
+        [before, after]
     });
     assert_eq!(read, [None, Some("a1".to_owned())]);
-    assert_eq!(lines(&sent[3..5], "https://c/api/v1/"), ["PUT parameters/quorate", "POST parameters"]);
+    let expected = ["PUT parameters/quorate", "POST parameters", "GET parameters/quorate", "POST auth/logout"];
+    assert_eq!(lines(&sent[3..], "https://c/api/v1/"), expected);
     assert!(sent[0].body.as_ref().unwrap().contains("c2VjcmV0") && sent[1].headers["cookie"] == "yunionauth=c");
 
     for answers in [[401, 200], [200, 502]] {
