@@ -28,6 +28,7 @@ spec:
 
   storage:
     glusterfs: {}                           # needs a dedicated filesystem at /srv/glusterfs
+    mounts: [{ path: /opt/cloud/workspace/data/glance }]   # Cloudpods stores its images here
     backup: true
 
   platform:

@@ -16,7 +16,9 @@ use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 use super::api::{kubelet_version, node_path, readiness};
 use super::master::Written;
 use super::network_plugin::require_ready;
-use super::{api, authorities, credentials, etcd_secret, note_file, patiently, put, release, tokens, volumes};
+use super::{
+    api, authorities, credentials, etcd_secret, locality, note_file, patiently, put, release, tokens, volumes,
+};
 
 /// The ConfigMap that says what they were made of.
 const RECORD: &str = "quorate-addons";

@@ -151,6 +151,7 @@ impl<'a> Run<'a> {
             release: self.release.clone(),
             public: self.job.public.clone(),
             inherited: self.state.inherited(),
+            monitor: self.job.monitor.clone(),
             chart: chart_digest,
             completed: None,
             helm_started: true,

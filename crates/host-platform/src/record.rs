@@ -6,7 +6,7 @@ use net::kubernetes::Api;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wire::Note;
-use wire::platform::Release;
+use wire::platform::{Account, Release};
 
 use crate::kubernetes::secret_file;
 
@@ -21,6 +21,7 @@ pub(crate) struct Record {
     pub public: Release,
     /// The values of a release that was installed by hand. They stay in effect under those of the cluster file.
     pub inherited: Value,
+    pub monitor: Account,
     /// The digest of the chart's files.
     pub chart: String,
     /// Helm's revision, once the release has ended with a login.

@@ -44,6 +44,11 @@ impl State {
         self.revision.as_ref().is_some_and(|it| completed == Some(it.number) && it.status() == "deployed")
     }
 
+    /// Whether Helm's latest revision is not Quorate's.
+    fn is_by_hand(&self) -> bool {
+        self.record.as_ref().is_none_or(|record| record.completed.is_some() && !self.is_complete())
+    }
+
     /// The values that the release had before Quorate adopted it.
     pub fn inherited(&self) -> Value {
         let by_hand = || self.revision.as_ref().map(|revision| revision.release["config"].clone());
@@ -63,7 +68,7 @@ impl State {
         let desired = self.desired(job);
         let (mut before, public, state) = match &self.record {
             None => {
-                let before = Release { values: self.inherited(), objects: vec![], patches: vec![], ..desired.clone() };
+                let before = Release { objects: vec![], patches: vec![], ..desired.clone() };
                 (before, &job.public, Some(("installed by hand", "adopted")))
             }
             Some(record) => {
@@ -71,6 +76,8 @@ impl State {
                     Some(("unfinished", "resumed"))
                 } else if !self.is_complete() {
                     Some(("changed by hand", "reapplied"))
+                } else if record.monitor != job.monitor {
+                    Some(("old monitoring password", "reapplied"))
                 } else {
                     (!client.exist(definition.profile().namespace, &record.applied))
                         .then_some(("objects missing", "reapplied"))
@@ -78,6 +85,9 @@ impl State {
                 (record.release.clone(), &record.public, state)
             }
         };
+        if self.is_by_hand() {
+            before.values = revision.release["config"].clone();
+        }
         before.version = self.version.clone().unwrap_or(before.version);
         let mut found = changes(Side { release: &before, public }, Side { release: &desired, public: &job.public });
         found.extend(state.map(|(before, after)| Change {
@@ -104,7 +114,7 @@ impl State {
         }
         let profile = definition.profile();
         let moved = moved_data(&revision.release, &self.desired(job).values, profile.data_values);
-        moved.filter(|_| self.record.is_none()).map_or(Ok(()), |pointer| {
+        moved.filter(|_| self.is_by_hand()).map_or(Ok(()), |pointer| {
             let note = Note::new("platform-adoption").with("key", pointer[1..].replace('/', "."));
             Err(note.with("namespace", profile.namespace).with("release", profile.release))
         })

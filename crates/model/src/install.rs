@@ -24,7 +24,7 @@ pub struct Install {
     pub values_files: Vec<PathBuf>,
     pub patches: Vec<ObjectPatch>,
     pub timeout_s: u64,
-    /// `None` in runs that leave the release alone: all but a plain `apply`, and those that lack one of its files.
+    /// `None` in runs that leave the release alone: those of most other workflows, and those that lack one of its files.
     #[serde(skip)]
     pub inputs: Option<InstallInputs>,
 }

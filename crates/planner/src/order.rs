@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::{LEFTOVERS, MembershipPlan, Rollout, Start, VIP};
 use model::HostName;
-use wire::Resource;
+use wire::{Note, Resource};
 
 use crate::plan::{ChangeKind, Stage, Step};
 
@@ -19,11 +19,14 @@ pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, Membership
     finish_with_final_steps(steps);
 }
 
-/// Lets the steps that depend on the whole cluster wait for all others.
+/// Lets the steps that depend on the whole cluster wait for all others, including those of later passes.
 fn finish_with_final_steps(steps: &mut [Step]) {
     let is_final = |step: &Step| step.resources.iter().any(|resource| resource.final_step_limit_s().is_some());
     let (last, others): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| is_final(step));
+    let stops = |step: &Step| step.changes.iter().any(|change| change.kind == ChangeKind::Stop);
+    let is_unfinished = others.iter().any(|it| it.suspends() || (it.clears_the_way() && stops(it)));
     for step in last {
+        step.blocked = is_unfinished.then(|| Note::new("platform-next-pass"));
         step.needs = others.iter().map(|other| other.id.clone()).collect();
     }
 }

@@ -13,6 +13,7 @@ mod kubernetes;
 mod laws;
 mod moves;
 mod preflight;
+mod release;
 mod relocation;
 mod replication;
 mod steps;

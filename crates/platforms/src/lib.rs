@@ -11,6 +11,7 @@
 //!    (default networks), `inspection/pages.rs` (health checks), `placement/scope.rs` (namespaces) and
 //!    `components/src/database/external/version.rs` (accepted databases).
 //! 4. Add cases to `components/tests/handover.rs`.
+//! 5. If it has a Helm chart, implement [`release::Definition`], list it in `release/mod.rs`, and add a preset.
 
 mod cloudpods;
 mod cloudpods_chart;

@@ -67,6 +67,7 @@ pub fn generated(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
     let own = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
     let accounts = own.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
     let names = accounts.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
+    let names = names.filter(|name| !components::release::is_administrator_secret(cluster, name));
     names.filter(|name| !given.contains(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 

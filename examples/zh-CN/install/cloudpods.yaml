@@ -28,6 +28,7 @@ spec:
 
   storage:
     glusterfs: {}                           # 需要在 /srv/glusterfs 挂载专用文件系统
+    mounts: [{ path: /opt/cloud/workspace/data/glance }]   # Cloudpods 在此保存镜像
     backup: true
 
   platform:

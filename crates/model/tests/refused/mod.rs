@@ -7,6 +7,7 @@ mod databases;
 mod endpoints;
 mod file;
 mod hosts;
+mod install;
 mod kubernetes;
 mod misread;
 mod node_sources;
@@ -84,6 +85,7 @@ fn every_kind_of_problem_has_a_case_here() {
         include_str!("endpoints.rs"),
         include_str!("file.rs"),
         include_str!("hosts.rs"),
+        include_str!("install.rs"),
         include_str!("kubernetes.rs"),
         include_str!("node_sources.rs"),
         include_str!("calculated.rs"),

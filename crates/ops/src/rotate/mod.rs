@@ -5,6 +5,7 @@ mod encryption_key;
 
 use std::collections::BTreeMap;
 
+use components::release;
 use model::{Cluster, Console, HostName, Role};
 use runner::renew::Renew;
 use serde::Serialize;
@@ -48,6 +49,9 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     let supplied = secrets::names(&file.cluster);
     if let Some(account) = options.accounts.iter().find(|account| supplied.contains(*account)) {
         return Err(Failure::input(Note::new("secret-given").with("name", account)));
+    }
+    if let Some(account) = options.accounts.iter().find(|it| release::is_administrator_secret(&file.cluster, it)) {
+        return Err(Failure::input(Note::new("platform-administrator-fixed").with("name", account)));
     }
     let all = options.all;
     let scope = Rotated {
@@ -105,8 +109,14 @@ async fn confirm(
     );
     let (mut preview, mut has_steps, several) = (Preview::default(), false, runs.len() > 1);
     for (title, renew) in runs {
-        let (inputs, mut fleet) =
-            crate::inputs::load(session, file, &RunOptions::default(), &Mode::confirmed(renew)).await?;
+        let mode = mode(file, renew);
+        // Without its files, the platform would keep a password that no longer works.
+        if mode.releases
+            && let Some(missing) = crate::platform::inputs::read(session, &file.path, &mut file.cluster.clone())?
+        {
+            return Err(Failure::input(missing.note(Note::new("source-missing"))));
+        }
+        let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), &mode).await?;
         // Each run must reach every host before the next one starts.
         if several && !fleet.absent.is_empty() {
             return Err(fleet.explain(Note::new("rotate-needs-all")).into());
@@ -129,9 +139,15 @@ async fn confirm(
     Ok(())
 }
 
+/// The platform gets its new passwords in the same run.
+fn mode(file: &ClusterFile, renew: Renew) -> Mode {
+    let is_used = |name: &String| release::uses_secret(&file.cluster, name);
+    Mode { releases: matches!(&renew, Renew::Passwords(names) if names.iter().any(is_used)), ..Mode::confirmed(renew) }
+}
+
 /// Renews secrets that a single run distributes to all hosts.
 async fn renew_everywhere(session: &Session, file: &ClusterFile, renew: Renew) -> Result<(), Failure> {
-    match run::run(session, file, &RunOptions::default(), Mode::confirmed(renew.clone())).await? {
+    match run::run(session, file, &RunOptions::default(), mode(file, renew.clone())).await? {
         None => Err(Failure::cancelled(Note::new("secret-as-before"))),
         Some(report) if run::reached_all_hosts(&report) => Ok(()),
         Some(report) => {

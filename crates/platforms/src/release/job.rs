@@ -56,7 +56,7 @@ fn chart(cluster: &Cluster, install: &Install, definition: &dyn Definition, vers
     Chart { source, directory: vendor.directory, sha256, contents }
 }
 
-fn release(
+pub(super) fn release(
     cluster: &Cluster,
     passwords: &BTreeMap<String, Secret>,
     files: &[BTreeMap<String, Value>],
@@ -88,7 +88,7 @@ fn not_installed() -> Note {
     Note::new("platform-not-installed-by-apply")
 }
 
-fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
+pub(super) fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
     let users = cluster.database.iter().flat_map(|database| database.logins()).map(|(user, _)| user.to_owned());
     let own = super::component::secrets(cluster).into_iter().chain(crate::installers_login(cluster)).map(str::to_owned);
     let of_services = cluster.service_secrets().map(|(name, _)| name);

@@ -3,8 +3,8 @@
 //! The operator's machine turns the cluster file into a [`Job`](wire::platform::Job). A control host compares it with its
 //! record of the last release, and runs it (`host-platform`). `docs/design/release.md` explains the stages.
 
-mod cloudpods;
 mod changes;
+mod cloudpods;
 mod component;
 mod definition;
 pub mod difference;
@@ -21,7 +21,8 @@ pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile,
 pub use self::health::{LOGIN_RESULT, login_endpoint, url_host};
 pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
 
-const ALL: &[&dyn Definition] = &[&cloudpods::Cloudpods, &rancher2::Rancher2, &rainbond::Rainbond::V5, &rainbond::Rainbond::V6];
+const ALL: &[&dyn Definition] =
+    &[&cloudpods::Cloudpods, &rancher2::Rancher2, &rainbond::Rainbond::V5, &rainbond::Rainbond::V6];
 
 /// The definition with this [`Profile::id`].
 pub fn by_id(id: &str) -> Option<&'static dyn Definition> {

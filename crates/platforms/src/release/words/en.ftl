@@ -11,7 +11,7 @@ note-platform-upgrade-skips = the vendor does not support an upgrade from { $fro
 note-platform-upgrade-unchecked = the platform runs version { $installed }, but this run could not check and back up its upgrade to { $version }. Run `quorate apply` again
 note-platform-no-control-host = cannot read the state of the platform, because no control host is reachable. Check them with `quorate status`
 note-platform-next-pass = it follows in a later pass of this run, when all other changes are complete
-note-platform-data-moves = this file changes the platform's value `{ $key }` from { $from } to { $to }, so the platform could lose access to its data. Set `{ $key }` in `install.values`: to the old value to keep it, or to the new one if the data is there
+note-platform-data-moves = this file changes the platform's value `{ $key }` from { $from } to { $to }, so the platform could lose its data or its clients. Set `{ $key }` in `install.values`: to the old value to keep it, or to the new one if the data is there
 note-platform-administrator-fixed = { $name } is only the administrator's first password. Change the password in the platform itself
 note-platform-unknown = this binary has no definition of the platform { $platform }. Use the release of Quorate that deployed the cluster, or a later one
 
@@ -29,7 +29,7 @@ note-release-failed = the platform's release failed: { $why }. Nothing was rolle
 note-release-interrupted = the platform's release was interrupted on this host. Run `quorate apply` to resume it. Its log: journalctl -u { $unit }
 note-platform-helm = `helm { $command }` failed: { $said }
 note-platform-kubectl = `kubectl { $command }` failed: { $said }
-note-platform-adoption = the existing release has a different `{ $key }` than Quorate would set, so the platform could lose access to its data. Copy the value that `helm -n { $namespace } get values --all { $release }` shows to `install.values`, or move the data first
+note-platform-adoption = the existing release has a different `{ $key }` than Quorate would set, so the platform could lose its data or its clients. Copy the value that `helm -n { $namespace } get values --all { $release }` shows to `install.values`, or move the data first
 note-platform-helm-busy = Helm's release is { $status }, and Quorate did not start that operation. Wait for it to end; an installation or upgrade counts as abandoned after { $minutes } minutes
 note-platform-helm-record = cannot read Helm's Secret { $name }. Inspect it with `helm history`
 note-platform-record = cannot read the Secret kube-system/{ $name }. Delete it, and `quorate apply` adopts the release again

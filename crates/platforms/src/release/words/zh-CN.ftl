@@ -11,7 +11,7 @@ note-platform-upgrade-skips = 厂商不支持从 { $from } 直接升级到 { $to
 note-platform-upgrade-unchecked = 平台当前为 { $installed } 版，但本次运行未能检查并备份到 { $version } 的升级。请再次运行 `quorate apply`
 note-platform-no-control-host = 无法读取平台的状态，因为没有可达的控制主机。请用 `quorate status` 检查
 note-platform-next-pass = 它将在本次运行的后续一轮中执行，届时其他变更均已完成
-note-platform-data-moves = 此文件会把平台的 `{ $key }` 从 { $from } 改为 { $to }，平台可能因此无法访问其数据。请在 `install.values` 中设置 `{ $key }`：写旧值以保持不变；若数据已在新位置，则写新值
+note-platform-data-moves = 此文件会把平台的 `{ $key }` 从 { $from } 改为 { $to }，平台可能因此丢失数据或与客户端断开。请在 `install.values` 中设置 `{ $key }`：写旧值以保持不变；若数据已在新位置，则写新值
 note-platform-administrator-fixed = { $name } 只是管理员的初始密码。请在平台中修改密码
 note-platform-unknown = 此程序没有平台 { $platform } 的定义。请使用部署该集群的 Quorate 版本或更新的版本
 
@@ -29,7 +29,7 @@ note-release-failed = 平台发布失败：{ $why }。没有回滚或卸载任�
 note-release-interrupted = 平台发布在此主机上被中断。运行 `quorate apply` 可继续。日志：journalctl -u { $unit }
 note-platform-helm = `helm { $command }` 失败：{ $said }
 note-platform-kubectl = `kubectl { $command }` 失败：{ $said }
-note-platform-adoption = 现有 release 的 `{ $key }` 与 Quorate 将要设置的不同，平台可能因此无法访问其数据。请把 `helm -n { $namespace } get values --all { $release }` 显示的值写入 `install.values`，或先迁移数据
+note-platform-adoption = 现有 release 的 `{ $key }` 与 Quorate 将要设置的不同，平台可能因此丢失数据或与客户端断开。请把 `helm -n { $namespace } get values --all { $release }` 显示的值写入 `install.values`，或先迁移数据
 note-platform-helm-busy = Helm release 处于 { $status } 状态，且该操作不是 Quorate 发起的。请等待它结束；安装或升级超过 { $minutes } 分钟即视为已放弃
 note-platform-helm-record = 无法读取 Helm 的 Secret { $name }。请用 `helm history` 检查
 note-platform-record = 无法读取 Secret kube-system/{ $name }。请删除它，`quorate apply` 会重新接管该 release

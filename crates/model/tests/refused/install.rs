@@ -1,0 +1,47 @@
+//! The `platform.install` key.
+
+use model::{ChartLocation, Preset};
+
+use crate::refused::findings;
+
+fn file(install: &str) -> String {
+    model::preset(Preset::Rancher2).replace("install: {}", &format!("install: {install}"))
+}
+
+fn found(file: &str) -> String {
+    findings(file).iter().filter_map(|finding| Some(finding.split_once(' ')?.1)).collect::<Vec<_>>().join("; ")
+}
+
+#[test]
+fn helm_and_the_chart_must_be_verifiable() {
+    for (install, expected) in [
+        ("{ helm: v4.3.1, helmFrom: /srv/helm/, valuesFiles: [~/a.yaml] }", ""),
+        ("{ helm: 3.19.0 }", "install-value key=helm value=3.19.0"),
+        ("{ helmFrom: 'http://a.example.com' }", "install-value key=helmFrom value=http://a.example.com"),
+        ("{ chart: 'https://me:hunter2@a.example.com' }", "install-value key=chart value=***@a.example.com"),
+        ("{ chart: 'oci://a.example.com/rancher' }", "install-value key=chart value=oci://a.example.com/rancher"),
+        ("{ sha256: abc }", "install-value key=sha256 value=abc"),
+        ("{ valuesFiles: ['https://a.example.com/v'] }", "install-value key=valuesFiles value=https://a.example.com/v"),
+    ] {
+        assert_eq!(found(&file(install)).trim(), expected, "{install}");
+    }
+}
+
+#[test]
+fn it_needs_one_version_of_a_platform_with_a_chart() {
+    assert_eq!(found(&file("{}").replace("version: 2.15.0", "version: '2.15'")).trim(), "install-platform why=version");
+    let kubernetes = model::preset(Preset::Kubernetes).replace("platform: {", "platform: { install: {},");
+    assert_eq!(found(&kubernetes).trim(), "install-platform why=kind");
+}
+
+#[test]
+fn the_form_of_the_chart_selects_its_source() {
+    for (chart, expected) in [
+        ("https://a.example.com/charts/", ChartLocation::Repository("https://a.example.com/charts".to_owned())),
+        ("https://a.example.com/a.tgz", ChartLocation::Archive("https://a.example.com/a.tgz".to_owned())),
+        ("/srv/a.tgz", ChartLocation::Local("/srv/a.tgz".into())),
+    ] {
+        let cluster = model::parse(&file(&format!("{{ chart: '{chart}' }}"))).unwrap();
+        assert_eq!(cluster.install().unwrap().chart, Some(expected));
+    }
+}

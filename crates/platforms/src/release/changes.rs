@@ -1,0 +1,68 @@
+//! Changes elsewhere in the cluster that affect the platform.
+
+use model::Cluster;
+use secret::Secret;
+use serde_json::json;
+use wire::Note;
+
+use super::job::{MONITOR_SECRET, placeholders, release};
+
+/// Whether the platform needs a release after this secret has changed.
+pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
+    let mut changed = placeholders(cluster);
+    changed.insert(name.to_owned(), Secret::new("changed".to_owned()));
+    let differs = || release(cluster, &changed, &[]) != release(cluster, &placeholders(cluster), &[]);
+    super::of(cluster).is_some() && (name == MONITOR_SECRET || differs())
+}
+
+/// Whether this is the first password of the administrator. The platform would not take up a new one.
+pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
+    super::of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
+}
+
+/// Refuses to point the platform to another database or storage class as a side effect of another key.
+pub(super) fn moves_data(before: &Cluster, after: &Cluster) -> Option<Note> {
+    let (profile, explicit) = (super::of(after)?.0.profile(), json!(after.install()?.values));
+    let [old, new] = [before, after].map(|cluster| release(cluster, &placeholders(cluster), &[]).ok());
+    let (old, new) = old.zip(new).filter(|(old, new)| old.platform == new.platform)?;
+    let moves = |pointer: &&&str| {
+        old.values.pointer(pointer) != new.values.pointer(pointer) && explicit.pointer(pointer).is_none()
+    };
+    let pointer = profile.data_values.iter().find(moves)?;
+    let [from, to] = [old, new].map(|release| json!(release.values.pointer(pointer)));
+    Some(Note::new("platform-data-moves").with("key", pointer[1..].replace('/', ".")).with("from", from).with("to", to))
+}
+
+#[cfg(test)]
+mod tests {
+    use model::Preset;
+
+    use super::*;
+
+    fn cloudpods(edits: &[(&str, &str)]) -> Cluster {
+        let file =
+            edits.iter().fold(model::preset(Preset::Cloudpods).to_owned(), |file, (from, to)| file.replace(from, to));
+        model::parse(&file).unwrap()
+    }
+
+    #[test]
+    fn a_new_database_address_must_be_confirmed() {
+        let moved = ("vip: 10.88.0.101", "vip: 10.88.0.111");
+        let key = |edits: &[_]| moves_data(&cloudpods(&[]), &cloudpods(edits)).map(|note| note.args["key"].clone());
+        assert_eq!(key(&[]), None);
+        assert_eq!(key(&[moved]).as_deref(), Some("cluster.mysql.host"));
+        assert_eq!(
+            key(&[moved, ("install: {}", "install: { values: { cluster: { mysql: { host: 10.88.0.111 } } } }")]),
+            None
+        );
+        assert_eq!(key(&[("storageClass: shared", "storageClass: other")]).as_deref(), Some("cluster.storageClass"));
+    }
+
+    #[test]
+    fn only_the_platforms_own_passwords_need_a_release() {
+        let cluster = cloudpods(&[]);
+        let names = [crate::installers_login(&cluster).unwrap(), MONITOR_SECRET, "console/password"];
+        assert_eq!(names.map(|name| uses_secret(&cluster, name)), [true, true, false]);
+        assert!(is_administrator_secret(&cluster, "platform/admin-password"));
+    }
+}
