@@ -192,23 +192,17 @@ impl<'a> Run<'a> {
     fn await_login(&self, deadline: Instant) -> Result<(), Note> {
         let (definition, client, url) = (self.definition, self.client, &self.release.url);
         let http = |request: &HttpRequest| net::web::exchange(request, REQUEST);
-        let stage =
-            |stage: Note, result: Result<(), Note>| result.inspect_err(|why| announce(&stage.with_note("why", why)));
-        let ready = retry(deadline, || {
-            let converged = definition.converge(&self.release, client);
+        let attempt = || {
             let pods = || workloads::rolled_out(&client.api, definition.profile().namespace);
             // A pod that cannot start explains more than an operator that waits for it.
-            let result = converged.map_or_else(|why| pods().and(Err(why)), |()| pods());
-            stage(Note::new("platform-stage-pods"), result)?;
+            definition.converge(&self.release, client).map_or_else(|why| pods().and(Err(why)), |()| pods())?;
             host_kubernetes::localize(&client.api, definition.profile().namespace)?;
-            let session = definition
-                .create_accounts(self.job, client, &http)
-                .and_then(|()| definition.log_in(&http, url, &self.job.monitor));
-            stage(
-                Note::new("platform-stage-login"),
-                session.map(|session| drop(definition.log_out(&http, url, &session))),
-            )
-        });
+            definition.create_accounts(self.job, client, &http)?;
+            let session = definition.log_in(&http, url, &self.job.monitor)?;
+            let _ = definition.log_out(&http, url, &session);
+            Ok(())
+        };
+        let ready = retry(deadline, || attempt().inspect_err(announce));
         ready.map_err(|why| Note::new("platform-timeout").with("seconds", self.job.timeout_s).with_note("why", &why))
     }
 }

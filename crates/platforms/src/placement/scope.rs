@@ -24,7 +24,7 @@ pub enum Scope {
     Other,
 }
 
-pub(super) fn of(cluster: &Cluster, namespace: &str) -> (Scope, Option<Capability>) {
+pub(super) fn of(cluster: &Cluster, namespace: &str, workload: &str) -> (Scope, Option<Capability>) {
     use PlatformKind::{Cloudpods, Dce, Rainbond, Rancher};
     let capability = match (cluster.platform.map(|platform| platform.kind), namespace) {
         _ if SYSTEM.contains(&namespace) => return (Scope::System, None),
@@ -39,6 +39,9 @@ pub(super) fn of(cluster: &Cluster, namespace: &str) -> (Scope, Option<Capabilit
         _ => return (Scope::Other, None),
     };
     // A platform that `apply` installs has a capability of its own.
-    let is_own = capability == Some(Capability::Control) && crate::release::of(cluster).is_some();
-    (Scope::Platform, if is_own { Some(Capability::Platform) } else { capability })
+    let Some((definition, _)) = crate::release::of(cluster).filter(|_| capability == Some(Capability::Control)) else {
+        return (Scope::Platform, capability);
+    };
+    let is_unneeded = definition.single_parts(cluster).contains(&workload) && !definition.login_needs(workload);
+    (Scope::Platform, (!is_unneeded).then_some(Capability::Platform))
 }

@@ -68,13 +68,23 @@ impl Volumes {
             Some(claim) => {
                 self.local_claims.get(&(text(&pod["metadata"]["namespace"]).to_owned(), claim.to_owned())).copied()
             }
-            None => (self.holds_data(&volume["hostPath"]) && is_writable(pod, volume)).then_some(Constraint::HostPath),
+            None => {
+                let is_local = self.holds_data(&volume["hostPath"]) && !self.leads_to_shared(pod, volume);
+                (is_local && mounts(pod, volume).any(|mount| mount["readOnly"] != true)).then_some(Constraint::HostPath)
+            }
         };
         items(&pod["spec"]["volumes"]).filter_map(of_volume).min()
     }
 
     fn is_shared(&self, path: &Path) -> bool {
         self.shared_paths.iter().any(|shared| path.starts_with(shared))
+    }
+
+    /// A pod that follows the host's mounts below a directory, as Cloudpods' image service does, stores its data in them.
+    fn leads_to_shared(&self, pod: &Value, volume: &Value) -> bool {
+        let follows = |mount: &Value| ["HostToContainer", "Bidirectional"].contains(&text(&mount["mountPropagation"]));
+        self.shared_paths.iter().any(|shared| Path::new(shared).starts_with(text(&volume["hostPath"]["path"])))
+            && mounts(pod, volume).all(follows)
     }
 
     fn holds_data(&self, host_path: &Value) -> bool {
@@ -88,7 +98,28 @@ impl Volumes {
     }
 }
 
-fn is_writable(pod: &Value, volume: &Value) -> bool {
-    let mut mounts = items(&pod["spec"]["containers"]).flat_map(|container| items(&container["volumeMounts"]));
-    mounts.any(|mount| mount["name"] == volume["name"] && mount["readOnly"] != true)
+fn mounts<'v>(pod: &'v Value, volume: &'v Value) -> impl Iterator<Item = &'v Value> {
+    let all = items(&pod["spec"]["containers"]).flat_map(|container| items(&container["volumeMounts"]));
+    all.filter(|mount| mount["name"] == volume["name"])
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_parent_of_the_shared_storage_is_shared_only_with_mount_propagation() {
+        let volumes = Volumes::new(vec!["/opt/cloud/images".to_owned()]);
+        for (path, propagation, expected) in [
+            ("/opt/cloud", "Bidirectional", None),
+            ("/opt/cloud", "None", Some(Constraint::HostPath)),
+            ("/opt/other", "Bidirectional", Some(Constraint::HostPath)),
+        ] {
+            let container = json!({ "volumeMounts": [{ "name": "a", "mountPropagation": propagation }] });
+            let spec = json!({ "containers": [container], "volumes": [{ "name": "a", "hostPath": { "path": path } }] });
+            assert_eq!(volumes.constraint(&json!({ "spec": spec })), expected, "{path} {propagation}");
+        }
+    }
 }

@@ -32,8 +32,7 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
             return Err(pending(service.deployment));
         }
     }
-    // It is first set when the operator has registered all services.
-    if !object["status"]["specChecksum"].is_string() {
+    if object["status"]["specChecksum"].as_str().is_none_or(str::is_empty) {
         return Err(pending(KIND));
     }
 

@@ -41,7 +41,7 @@ fn storage_class(cluster: &Cluster) -> Option<&str> {
     cluster.kubernetes.as_ref()?.storage_class.as_deref().filter(|_| is_shared)
 }
 
-fn failover() -> Patch {
+fn cluster_patch() -> Patch {
     let tolerate = |state: &str| {
         let key = format!("node.kubernetes.io/{state}");
         json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": TOLERATION_S })
@@ -55,7 +55,9 @@ fn failover() -> Patch {
         (service.key.to_owned(), json!({ "affinity": affinity, "tolerations": tolerations, "dnsConfig": dns }))
     };
     let spec: Map<_, _> = services::replicated().map(spread).collect();
-    Patch { kind: KIND.to_owned(), name: None, merge: json!({ "spec": spec }), required: false }
+    // The operator sets the checksum again when it has reconciled all services, which is how a release sees its end.
+    let merge = json!({ "spec": spec, "status": { "specChecksum": "" } });
+    Patch { kind: KIND.to_owned(), name: None, merge, required: false }
 }
 
 /// kube-proxy on the node that holds the address forwards port 443 to the console, so no ingress controller is necessary.
@@ -99,5 +101,5 @@ pub(super) fn configure(site: Site<'_>, version: Version) -> Result<Configuratio
         etcd_nodes: workers.get(..3).unwrap_or_default().to_vec(),
     };
     let objects = is_direct.then(|| console(&address)).into_iter().collect();
-    Ok(Configuration { values, objects, patches: vec![failover()], settings: json!(settings) })
+    Ok(Configuration { values, objects, patches: vec![cluster_patch()], settings: json!(settings) })
 }

@@ -39,12 +39,10 @@ note-platform-workload-pod = { $why } ({ $pod }: { $reason })
 note-platform-no-response = no response from { $url }: { $error }
 note-platform-response = { $url } responded with status { $status }
 
-note-platform-stage-lock = the release that runs on { $host }
-note-platform-stage-chart = the download of the chart
-note-platform-stage-image = the platform's images, now { $image }
-note-platform-stage-helm = Helm
-note-platform-stage-pods = the platform's pods: { $why }
-note-platform-stage-login = the first login: { $why }
+note-platform-stage-lock = another release is running on { $host }
+note-platform-stage-chart = the chart is being downloaded
+note-platform-stage-image = images are being pulled ({ $image })
+note-platform-stage-helm = Helm is running
 
 note-platform-cloudpods-old = Cloudpods { $version } cannot be installed with its chart. Set `platform.version` to 3.11 or later, or remove `platform.install`
 note-platform-cloudpods-pending = Cloudpods' operator has not yet set up { $object }. Its log: kubectl -n onecloud logs deployment/default-cloudpods-operator

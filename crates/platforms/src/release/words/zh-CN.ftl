@@ -39,12 +39,10 @@ note-platform-workload-pod = { $why }（{ $pod }：{ $reason }）
 note-platform-no-response = { $url } 没有响应：{ $error }
 note-platform-response = { $url } 返回了状态码 { $status }
 
-note-platform-stage-lock = 正在 { $host } 上运行的发布
-note-platform-stage-chart = chart 下载
-note-platform-stage-image = 平台的镜像，当前为 { $image }
-note-platform-stage-helm = Helm
-note-platform-stage-pods = 平台的 Pod：{ $why }
-note-platform-stage-login = 首次登录：{ $why }
+note-platform-stage-lock = { $host } 上有另一个发布正在运行
+note-platform-stage-chart = 正在下载 chart
+note-platform-stage-image = 正在拉取镜像（{ $image }）
+note-platform-stage-helm = Helm 正在运行
 
 note-platform-cloudpods-old = Cloudpods { $version } 无法通过 chart 安装。请把 `platform.version` 设为 3.11 或更高，或删除 `platform.install`
 note-platform-cloudpods-pending = Cloudpods 的 operator 尚未配置好 { $object }。查看其日志：kubectl -n onecloud logs deployment/default-cloudpods-operator

@@ -38,9 +38,11 @@ pub fn hosts(name: &str) -> Demo {
     let mut upstream = built(&[], "upstream");
     upstream.as_object_mut().unwrap().remove("from");
     let values = json!({ "cluster": { "imageRepository": REPOSITORY } });
+    // The chart has no operator that would set it.
+    let reconciled = json!({ "kind": "OnecloudCluster", "merge": { "status": { "specChecksum": "none" } } });
     let platform = json!({
         "kind": "cloudpods", "version": VERSIONS[0], "kubernetes": KUBERNETES, "upstream": upstream, "storageClass": "shared",
-        "install": { "helm": tool("helm"), "timeoutSeconds": 240, "values": values },
+        "install": { "helm": tool("helm"), "timeoutSeconds": 240, "values": values, "patches": [reconciled] },
     });
     let file = format!("{}{KEY}{platform}\n", include_str!("cluster.yaml"));
     let demo = Demo::of_options(&file, Options { bare: false, nested: true, ..options(name, 3) });

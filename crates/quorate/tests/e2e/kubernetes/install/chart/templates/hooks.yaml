@@ -16,7 +16,7 @@ spec:
       schema:
         openAPIV3Schema: { description: {{ $cluster.version }}, type: object, x-kubernetes-preserve-unknown-fields: true }
 ---
-# There is no operator: the chart creates the one enabled service, and the status, itself.
+# There is no operator: the chart creates the one enabled service itself.
 apiVersion: onecloud.yunion.io/v1alpha1
 kind: OnecloudCluster
 metadata:
@@ -35,7 +35,6 @@ spec:
       "victoriaMetrics" "webconsole" "yunionconf" }}
   {{ . }}: { disable: true }
   {{- end }}
-status: { specChecksum: none }
 ---
 apiVersion: batch/v1
 kind: Job
