@@ -66,7 +66,7 @@ def respond(method: str, path: str, body: Any, token: str, user: str) -> Respons
             return OK
         case _, "api", *_ if not passwords(user):
             return DENIED
-        case "GET", "api", "v1", "auth", "user":
+        case ("GET", "api", "v1", "auth", "user") | ("POST", "api", "v1", "auth", "logout"):
             return OK
         case "GET", "api", "v1", "parameters", name:
             found = sql("SELECT value FROM keystone.parameters WHERE user = %s AND name = %s", user, name)
