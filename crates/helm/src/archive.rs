@@ -25,6 +25,15 @@ fn too_large() -> io::Error {
     io::Error::other(format!("its files exceed {} MiB", MAX_BYTES >> 20))
 }
 
+/// Replaces the decoder's own text. The message catalogues translate this phrase and that of [`no_chart`].
+fn damaged(_: io::Error) -> io::Error {
+    io::Error::other("damaged archive")
+}
+
+fn no_chart() -> io::Error {
+    io::Error::other("no chart metadata")
+}
+
 /// `None` if the path could lead out of its directory.
 fn confined(path: &Path) -> Option<PathBuf> {
     let parts = path.components().filter(|part| *part != Component::CurDir);
@@ -35,19 +44,21 @@ impl ChartFiles {
     /// Takes the chart whose path ends with `directory`, or else the outermost one.
     pub fn unpack(archive: &[u8], directory: Option<&str>) -> io::Result<Self> {
         let (mut files, mut bytes) = (BTreeMap::new(), 0_u64);
-        for entry in tar::Archive::new(GzDecoder::new(archive)).entries()? {
-            let mut entry = entry?;
+        for entry in tar::Archive::new(GzDecoder::new(archive)).entries().map_err(damaged)? {
+            let mut entry = entry.map_err(damaged)?;
             bytes = bytes.saturating_add(entry.size()).saturating_add(512);
             if bytes > MAX_BYTES {
                 return Err(too_large());
             }
-            if let Some(path) = confined(&entry.path()?).filter(|_| entry.header().entry_type().is_file()) {
-                entry.read_to_end(files.entry(path).or_default())?;
+            if let Some(path) =
+                confined(&entry.path().map_err(damaged)?).filter(|_| entry.header().entry_type().is_file())
+            {
+                entry.read_to_end(files.entry(path).or_default()).map_err(damaged)?;
             }
         }
         let roots = files.keys().filter(|path| path.ends_with(MARKER)).filter_map(|path| path.parent());
         let rank = |root: &&Path| (!directory.is_some_and(|it| root.ends_with(it)), root.components().count());
-        let root = roots.min_by_key(rank).ok_or_else(|| io::Error::other(format!("it has no {MARKER}")))?.to_owned();
+        let root = roots.min_by_key(rank).ok_or_else(no_chart)?.to_owned();
         let inside = |(path, bytes): (PathBuf, _)| Some((path.strip_prefix(&root).ok()?.to_owned(), bytes));
         Ok(Self(files.into_iter().filter_map(inside).collect()))
     }
@@ -55,7 +66,7 @@ impl ChartFiles {
     /// Reads a chart's directory, without the data of version control.
     pub fn read(root: &Path) -> io::Result<Self> {
         if !root.join(MARKER).is_file() {
-            return Err(io::Error::other(format!("it has no {MARKER}")));
+            return Err(no_chart());
         }
         let (mut files, mut pending, mut bytes) = (BTreeMap::new(), vec![PathBuf::new()], 0);
         while let Some(directory) = pending.pop() {

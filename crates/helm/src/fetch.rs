@@ -64,7 +64,8 @@ pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<Veri
         }
     };
     let compare = |expected: &str, actual: &str| {
-        let note = Note::new("chart-mismatch").with("url", &url).with("expected", net::tame(expected));
+        let note = if chart.sha256.is_some() { Note::new("chart-pin-mismatch") } else { Note::new("chart-mismatch") };
+        let note = note.with("url", &url).with("expected", net::tame(expected));
         let is_equal = expected.trim_start_matches("sha256:").eq_ignore_ascii_case(actual);
         if is_equal { Ok(()) } else { Err(note.with("actual", actual)) }
     };
@@ -110,7 +111,7 @@ mod tests {
         let digest = chart.digest();
         for (source, sha256, contents, expected) in [
             (listed("1.0.0"), None, None, "ok"),
-            (listed("1.0.0"), Some(&bad), None, "chart-mismatch"),
+            (listed("1.0.0"), Some(&bad), None, "chart-pin-mismatch"),
             (listed("2.0.0"), None, None, "chart-mismatch"),
             (listed("3.0.0"), None, None, "chart-unverified"),
             (listed("4.0.0"), None, None, "chart-not-listed"),

@@ -3,6 +3,7 @@
 //! Callers run Helm and open URLs themselves.
 
 pub mod archive;
+pub mod errors;
 pub mod fetch;
 pub mod objects;
 pub mod values;

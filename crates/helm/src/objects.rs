@@ -92,8 +92,16 @@ pub fn patched(text: &str, patches: &[Patch]) -> Result<Vec<Object>, Note> {
 pub fn require_matches(objects: &[Object], patches: &[Patch]) -> Result<(), Note> {
     let unmatched = patches.iter().find(|patch| patch.required && !objects.iter().any(|object| selects(patch, object)));
     unmatched.map_or(Ok(()), |Patch { kind, name, .. }| {
-        let object = name.as_ref().map_or_else(|| kind.clone(), |name| format!("{kind}/{name}"));
-        Err(Note::new("chart-patch-unmatched").with("object", object))
+        let list = |items: BTreeSet<&str>| Vec::from_iter(items).join(", ");
+        let of_kind = objects.iter().filter(|object| object.kind() == kind.as_str());
+        let names: BTreeSet<_> = of_kind.map(|it| it.value["metadata"]["name"].as_str().unwrap_or_default()).collect();
+        let note = match name {
+            Some(name) if !names.is_empty() => {
+                Note::new("chart-patch-no-name").with("name", name).with("names", list(names))
+            }
+            _ => Note::new("chart-patch-no-kind").with("kinds", list(objects.iter().map(Object::kind).collect())),
+        };
+        Err(note.with("kind", kind))
     })
 }
 
@@ -164,7 +172,16 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
         assert!(text.starts_with(RENDERED.split("---\napiVersion: a").next().unwrap()));
         assert_eq!(patched(&text, &[]).unwrap()[1].value, objects[1].value);
         assert_eq!(require_matches(&objects, &patch("main")), Ok(()));
-        assert_eq!(require_matches(&objects, &patch("mian")).unwrap_err().args["object"], "Site/mian");
+    }
+
+    #[test]
+    fn a_patch_without_an_object_is_refused_with_the_existing_names_or_kinds() {
+        let (objects, mut patches) = (patched(RENDERED, &[]).unwrap(), patch("mian"));
+        let refusal = require_matches(&objects, &patches).unwrap_err();
+        assert_eq!(refusal.to_string(), "chart-patch-no-name kind=Site name=mian names=main");
+        patches[0].kind = "site".to_owned();
+        let refusal = require_matches(&objects, &patches).unwrap_err();
+        assert_eq!(refusal.to_string(), "chart-patch-no-kind kind=site kinds=Pod, Site");
     }
 
     #[test]

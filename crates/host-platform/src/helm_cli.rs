@@ -60,7 +60,7 @@ impl<'a> Helm<'a> {
         if output.success {
             return Ok(output.stdout);
         }
-        Err(Note::new("platform-helm").with("command", command).with("said", self.client.quote(&output.stderr)))
+        Err(Note::new("platform-helm").with("command", command).with("said", self.client.secrets.quote(&output.stderr)))
     }
 
     /// Renders the chart without changing anything. It sees no CRD of the cluster, so the chart's own always appear.

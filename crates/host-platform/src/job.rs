@@ -83,8 +83,9 @@ fn run_locked(definition: &dyn Definition, job: &Job, client: &mut Client) -> Re
         return Ok(false);
     }
     let release = state.desired(job);
-    let passwords = [&job.administrator, &job.monitor].map(|account| account.password.expose().to_owned());
-    (Side { release: &release, public: &job.public }).secrets().iter().chain(&passwords).for_each(|it| client.hide(it));
+    let side = Side { release: &release, public: &job.public };
+    side.secrets().iter().for_each(|(path, value)| client.secrets.add(path, value));
+    client.secrets.add("password", &json!([job.administrator.password.expose(), job.monitor.password.expose()]));
     let run = Run { definition, job, client, state, release };
     let checked = run.check().map_err(refused)?;
     run.change(checked).map(|()| true).map_err(|why| Note::new("release-failed").with_note("why", &why))

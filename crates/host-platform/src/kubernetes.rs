@@ -4,23 +4,22 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use helm::errors::Secrets;
 use host_system::command;
 use net::kubernetes::Api;
 use platforms::release::Kubernetes;
-use secret::{Redactor, Secret};
+use secret::Secret;
 use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::ADMIN_CONFIG;
 
 const LIMIT: Duration = Duration::from_secs(120);
-/// The end of a program's error output names the cause.
-const LONGEST_ERROR: usize = 1000;
 
 pub(crate) struct Client {
     pub api: Api,
     /// Errors of Helm and kubectl can quote the objects that they sent.
-    redactor: Redactor,
+    pub secrets: Secrets,
 }
 
 /// A file in a Secret.
@@ -30,20 +29,7 @@ pub(crate) fn secret_file(secret: &Value, name: &str) -> Option<Vec<u8>> {
 
 impl Client {
     pub fn new() -> Result<Self, Note> {
-        Ok(Self { api: host_kubernetes::any_master()?, redactor: Redactor::default() })
-    }
-
-    pub fn hide(&mut self, secret: &str) {
-        self.redactor.add(secret);
-        self.redactor.add(&STANDARD.encode(secret));
-    }
-
-    /// A program's error output as one line, without secrets.
-    pub fn quote(&self, stderr: &str) -> String {
-        let text = self.redactor.redact(stderr);
-        let words = text.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
-        let line: Vec<_> = words.collect::<Vec<_>>().join(" ").chars().collect();
-        line[line.len().saturating_sub(LONGEST_ERROR)..].iter().collect()
+        Ok(Self { api: host_kubernetes::any_master()?, secrets: Secrets::default() })
     }
 
     fn kubectl(&self, namespace: &str, arguments: &[&str], input: &Secret) -> Result<String, Note> {
@@ -51,8 +37,9 @@ impl Client {
         let start = [program.as_str(), "--kubeconfig", ADMIN_CONFIG, "--namespace", namespace];
         let words: Vec<_> = start.iter().chain(arguments).map(|word| (*word).to_owned()).collect();
         let output = command::of_list(&words, Some(input), LIMIT).map_err(|error| error.note())?;
-        let failed =
-            || Note::new("platform-kubectl").with("command", arguments[0]).with("said", self.quote(&output.stderr));
+        let failed = || {
+            Note::new("platform-kubectl").with("command", arguments[0]).with("said", self.secrets.quote(&output.stderr))
+        };
         if output.success { Ok(output.stdout.clone()) } else { Err(failed()) }
     }
 

@@ -50,3 +50,5 @@ verb-reload-or-restart = reload or restart
 
 error-no-answer-in-time = request timed out
 error-no-connection-in-time = connection timed out
+error-damaged-archive = it is damaged, or is not a .tgz archive
+error-no-chart-metadata = it has no Chart.yaml

@@ -49,6 +49,8 @@ verb-reload-or-restart = 重新加载或重启
 
 error-no-answer-in-time = 请求超时
 error-no-connection-in-time = 连接超时
+error-damaged-archive = 文件已损坏，或不是 .tgz 压缩包
+error-no-chart-metadata = 其中没有 Chart.yaml
 
 os-error-2 = 文件或目录不存在（os error 2）
 os-error-13 = 权限不足（os error 13）

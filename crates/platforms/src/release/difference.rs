@@ -43,10 +43,10 @@ impl Side<'_> {
         leaves(self.release).into_iter().map(classify).collect()
     }
 
-    /// The texts that must not appear in messages.
-    pub fn secrets(self) -> Vec<String> {
-        let hidden = self.settings().into_values().filter(|(_, is_public)| !is_public);
-        hidden.filter_map(|(value, _)| value.as_str().map(str::to_owned)).collect()
+    /// The settings that must not appear in messages, by their paths.
+    pub fn secrets(self) -> BTreeMap<String, Value> {
+        let hidden = self.settings().into_iter().filter(|(_, (_, is_public))| !is_public);
+        hidden.map(|(path, (value, _))| (path, value)).collect()
     }
 }
 
@@ -110,7 +110,7 @@ mod tests {
     fn only_settings_from_the_cluster_file_are_shown() {
         let public = |replicas| release(json!({ "password": "hidden", "replicas": replicas, "same": 1 }));
         let old = release(json!({ "password": "hunter2", "replicas": 2, "same": 1 }));
-        let new = release(json!({ "password": "hunter3", "replicas": 3, "same": 1, "env": [{ "value": "4711" }] }));
+        let new = release(json!({ "password": "hunter3", "replicas": 3, "same": 1, "env": [{ "value": 4711 }] }));
         let (before, after) = (Side { release: &old, public: &public(2) }, Side { release: &new, public: &public(3) });
         assert_eq!(changes(before, before), []);
         let [change] = &changes(before, after)[..] else { panic!() };
@@ -118,6 +118,6 @@ mod tests {
         let added =
             format!("values.env[0].value: {REDACTED} (new)\nvalues.password: {REDACTED} (new)\nvalues.replicas: 3\n");
         assert_eq!(change.after, added);
-        assert_eq!(after.secrets(), ["4711", "hunter3"]);
+        assert_eq!(json!(after.secrets()), json!({ "values.env[0].value": 4711, "values.password": "hunter3" }));
     }
 }

@@ -20,7 +20,7 @@ cat > helm/$system/helm <<'END'
 cat "$3/pod.yaml"
 case $(cat) in
   *extraPod*) sed 's|team/web|team/extra|' "$3/pod.yaml";;
-  *breaks-helm*) echo 'Error: bad value breaks-helm' >&2; exit 1;;
+  *breaks-helm*) printf 'level=WARN %0400d\nError: bad value breaks-helm\n\nUse --debug flag\n' 0 >&2; exit 1;;
 esac
 END
 for version in 2.14.4 2.15.0; do
@@ -170,10 +170,28 @@ fn a_wrong_chart_and_a_failing_helm_leave_no_bundle_and_show_no_secret() {
     let site = Site::new();
     let pin = format!("install: {{ sha256: {},", "ab".repeat(32));
     site.edit("install: {", &pin);
-    site.ends(1, "bundle create", &[msg!("note-chart-mismatch")]);
+    site.ends(1, "bundle create", &[msg!("note-chart-pin-mismatch", expected = "ab".repeat(32))]);
     site.edit(&pin, "install: { valuesFiles: [secret.yaml],");
     site.ends(2, "bundle create", &[msg!("note-source-missing")]);
     fs::write(site.0.path().join("secret.yaml"), "password: breaks-helm\n").unwrap();
-    let said = site.ends(1, "bundle create", &[msg!("note-bundle-helm-failed")]);
+    let said = site.ends(1, "bundle create", &[msg!("note-bundle-helm-failed", said = "Error: bad value [redacted]")]);
+    assert!(!said.contains("--debug") && !said.contains("recipe"), "{said}");
     assert!(!said.contains("breaks-helm") && !site.0.path().join("bundle.tar").exists(), "{said}");
+}
+
+#[test]
+fn a_missing_unpacked_or_damaged_chart_is_explained() {
+    let site = Site::new();
+    let unreadable = [msg!("note-bundle-platform-chart-unreadable")];
+    let chart = site.0.path().join("chart-2.14.4.tgz");
+    let archive = fs::read(&chart).unwrap();
+    // The gzip header, and then an invalid block.
+    fs::write(&chart, [&archive[..10], &[0xff_u8; 64][..]].concat()).unwrap();
+    site.ends(1, "bundle create", &[msg!("note-chart-invalid"), msg!("error-damaged-archive")]);
+    let chinese = site.0.shell("all_proxy=http://127.0.0.1:1 $quorate --lang zh bundle create").stderr;
+    assert!(chinese.contains("文件已损坏") && !chinese.contains("deflate"), "{chinese}");
+    fs::remove_file(&chart).unwrap();
+    site.ends(1, "bundle create", &unreadable);
+    fs::create_dir(&chart).unwrap();
+    site.ends(1, "bundle create", &unreadable);
 }

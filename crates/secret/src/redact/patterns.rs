@@ -23,11 +23,13 @@ const LAST_PARTS: [&str; 6] = ["pass", "pwd", "auth", "requirepass", "masterauth
 const PARAMETERS: [&str; 4] = ["key", "sig", "sign", "signature"];
 /// A name that ends with one of these refers to the location of a secret.
 const LOCATIONS: [&str; 4] = ["file", "path", "dir", "from"];
+/// A path that ends with one of these names the file of an error, as in `templates/secret.yaml: line 3`.
+const EXTENSIONS: [&str; 3] = [".yaml", ".yml", ".tpl"];
 /// As in `using password: YES`.
 const HARMLESS: [&str; 6] = ["yes", "no", "true", "false", "null", "none"];
-/// The next word or quoted string is a secret. In lower case.
-const INTRODUCTIONS: [&str; 5] =
-    ["bearer ", "identified by password ", "identified by ", "password(", "age-secret-key-"];
+/// The next word or quoted string is a secret. In lower case. YAML reads an unquoted `*password` as an anchor's name.
+const INTRODUCTIONS: [&str; 6] =
+    ["bearer ", "identified by password ", "identified by ", "password(", "age-secret-key-", "unknown anchor "];
 /// The lines of the largest RSA keys, with room for other log lines between them.
 const KEY_LINES: usize = 400;
 
@@ -90,7 +92,9 @@ fn assigned_value(line: &str, range: Range<usize>) -> Option<Range<usize>> {
         None => return None,
     };
     let in_query = line[..range.start].ends_with(['?', '&']);
-    if separated.starts_with("::") || !(is_sensitive_name(name) || (in_query && PARAMETERS.contains(&name))) {
+    let is_file = line[..range.start].ends_with('/') && EXTENSIONS.iter().any(|extension| name.ends_with(extension));
+    if is_file || separated.starts_with("::") || !(is_sensitive_name(name) || (in_query && PARAMETERS.contains(&name)))
+    {
         return None;
     }
     let start = line.len() - rest.trim_start().len();

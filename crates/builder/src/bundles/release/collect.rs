@@ -87,7 +87,11 @@ fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Res
             let public = shown(url);
             download(into, &from(Source::Archive { url: public.clone() }), |it| it.replacen(&public, url, 1))
         }
-        Some(file) => verify(&release.chart, file, &read(into, file)?),
+        Some(file) => {
+            let path = into.here(file);
+            let note = Note::new("bundle-platform-chart-unreadable").with("path", path.display());
+            verify(&release.chart, file, &fs::read(&path).map_err(|error| note.with("error", error))?)
+        }
         None if platform.install.chart.is_some() => download(into, &release.chart, str::to_owned),
         // The release's own source is the pair.
         None => download(into, &from(platform.definition.chart(platform.version).source), str::to_owned),

@@ -10,15 +10,12 @@ use std::process::{Command, Output, Stdio};
 
 use flate2::read::GzDecoder;
 use helm::archive::ChartFiles;
+use helm::errors::Secrets;
 use helm::objects;
-use serde_json::Value;
 use wire::Note;
 use wire::platform::Release;
 
 use super::Platform;
-
-/// Shorter values would match ordinary words in Helm's messages.
-const SHORTEST_SECRET: usize = 4;
 
 fn unpack(archive: &[u8], program: &Path) -> io::Result<()> {
     for entry in tar::Archive::new(GzDecoder::new(archive)).entries()? {
@@ -29,16 +26,6 @@ fn unpack(archive: &[u8], program: &Path) -> io::Result<()> {
         }
     }
     Err(io::Error::other("its archive has no file named helm"))
-}
-
-/// Removes the values that come from values files, which may be secrets.
-fn redact(text: String, value: &Value) -> String {
-    match value {
-        Value::String(secret) if secret.len() >= SHORTEST_SECRET => text.replace(secret, "…"),
-        Value::Array(items) => items.iter().fold(text, redact),
-        Value::Object(map) => map.values().fold(text, redact),
-        _ => text,
-    }
 }
 
 impl Platform<'_> {
@@ -75,9 +62,12 @@ impl Platform<'_> {
         let output = self.template(release, helm, chart, within);
         let output = output.map_err(|error| Note::new("bundle-helm-unusable").with("error", error))?;
         if !output.status.success() {
-            let secrets = self.install.inputs.iter().flat_map(|inputs| &inputs.values).flat_map(|file| file.values());
-            let said = secrets.fold(String::from_utf8_lossy(&output.stderr).into_owned(), redact);
-            return Err(Note::new("bundle-helm-failed").with("said", net::tame(&said)));
+            let mut secrets = Secrets::default();
+            for (key, value) in self.install.inputs.iter().flat_map(|inputs| &inputs.values).flatten() {
+                secrets.add(key, value);
+            }
+            let said = secrets.quote(&String::from_utf8_lossy(&output.stderr));
+            return Err(Note::new("bundle-helm-failed").with("said", said));
         }
         let objects = objects::patched(&String::from_utf8_lossy(&output.stdout), &release.patches)?;
         objects::require_matches(&objects, &release.patches)?;
