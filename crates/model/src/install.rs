@@ -56,7 +56,7 @@ pub struct ObjectPatch {
 /// The release's inputs that are not in the cluster file.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct InstallInputs {
-    /// The contents of each values file.
+    /// The documents of the values files, in order.
     pub values: Vec<BTreeMap<String, Value>>,
     /// A local chart, as a compressed archive.
     pub chart: Option<Vec<u8>>,

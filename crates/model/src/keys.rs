@@ -13,6 +13,7 @@ use crate::problem::Problem;
 use crate::schema::schema;
 use crate::typed::source::Source;
 use crate::types::Doubt;
+use crate::values;
 use crate::yaml::{self, At};
 
 /// Generated once, for it takes longer than to read most files.
@@ -40,16 +41,34 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
 pub fn without_value(text: &str) -> Vec<Doubt> {
     let mut found = Found::default();
     // Without the schema, so that it also works for a recipe.
-    let _ = yaml::read_with(&Source::new(text).text, Keys { root: &Value::Null, here: None, found: &mut found });
-    let empty = found.empty.into_iter();
-    // The checks know what that one means.
-    empty.filter(|key| key.value != "tls").map(|key| Doubt::NoValue(key.value, key.span.line)).collect()
+    let source = Source::new(text);
+    let _ = yaml::read_with(&source.text, Keys { root: &Value::Null, here: None, found: &mut found });
+    let doubt = |(parents, key): (Vec<String>, At<String>)| {
+        let parents: Vec<&str> = parents.iter().map(String::as_str).collect();
+        let misread = |kind: &'static str| Doubt::Misread { kind, args: vec![("line", key.span.line.to_string())] };
+        if values::INLINE.iter().any(|root| parents.starts_with(root)) {
+            // Here a null removes a setting, which is intended if it is spelled out.
+            let rest = source.text.get(key.span.offset + key.span.len..).unwrap_or_default();
+            let value = rest.trim_start_matches(['"', '\'', ':', ' ', '\t']);
+            let is_explicit = ["null", "Null", "NULL", "~"].iter().any(|null| value.starts_with(null));
+            (!is_explicit).then(|| misread("values-empty"))
+        } else if parents == ["spec", "platform"] && key.value == "install" {
+            Some(misread("install-empty"))
+        } else {
+            // The checks know what that one means.
+            (key.value != "tls").then(|| Doubt::NoValue(key.value.clone(), key.span.line))
+        }
+    };
+    found.empty.into_iter().filter_map(doubt).collect()
 }
 
 #[derive(Default)]
 struct Found {
     unknown: Vec<Problem>,
-    empty: Vec<At<String>>,
+    /// Each with the keys that lead to it.
+    empty: Vec<(Vec<String>, At<String>)>,
+    /// The keys that lead to the value that is being read.
+    path: Vec<String>,
 }
 
 impl Found {
@@ -132,8 +151,11 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
             }
             // Services may be a mapping by name instead of a list.
             let here = value.or(others.filter(|others| others.is_object())).or(here.and_then(|here| here.get("items")));
-            if !map.next_value_seed(Keys { root: self.root, here, found: self.found })? {
-                self.found.empty.push(key);
+            self.found.path.push(key.value.clone());
+            let has_value = map.next_value_seed(Keys { root: self.root, here, found: self.found })?;
+            self.found.path.pop();
+            if !has_value {
+                self.found.empty.push((self.found.path.clone(), key));
             }
         }
         Ok(true)

@@ -43,6 +43,7 @@ mod typed;
 mod types;
 mod units;
 mod upstream;
+mod values;
 mod yaml;
 
 pub use availability::{Availabilities, Availability};
@@ -81,6 +82,7 @@ pub use time::Time;
 use typed::source::Source;
 pub use types::*;
 pub use upstream::{RuntimeVersions, Upstream, Version};
+pub use values::{parse_values, values_mistakes};
 
 /// Largest cluster file that is read, in bytes.
 pub const MAX_BYTES: usize = yaml::MAX_BYTES;

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use serde::de::DeserializeSeed;
 use serde::{Deserialize, Deserializer};
-use serde_saphyr::options::MergeKeyPolicy;
+use serde_saphyr::options::{DuplicateKeyPolicy, MergeKeyPolicy};
 use serde_saphyr::{Error, ExternalMessageSource, Location, Spanned};
 
 use crate::problem::{Problem, Span};
@@ -96,14 +96,24 @@ pub(crate) fn read<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, Proble
 
 /// Reads a document of another tool, which may be deeply nested and repeat keys. The error is the line of the problem.
 pub(crate) fn read_foreign<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T, usize> {
-    let options = serde_saphyr::options! {
+    serde_saphyr::from_str_with_options(text, foreign_options(DuplicateKeyPolicy::FirstWins))
+        .map_err(|e| problem(&e, text).span.line as usize)
+}
+
+/// Reads the documents of another tool's file that are not empty. A repeated key is refused.
+pub(crate) fn read_foreign_documents<'de, T: Deserialize<'de>>(text: &'de str) -> Result<Vec<T>, Problem> {
+    serde_saphyr::from_multiple_with_options(text, foreign_options(DuplicateKeyPolicy::Error))
+        .map_err(|e| problem(&e, text))
+}
+
+fn foreign_options(duplicates: DuplicateKeyPolicy) -> serde_saphyr::Options {
+    serde_saphyr::options! {
         budget: serde_saphyr::budget! { max_depth: 128, max_events: 4_000_000, max_nodes: 2_000_000 },
-        duplicate_keys: serde_saphyr::options::DuplicateKeyPolicy::FirstWins,
+        duplicate_keys: duplicates,
         legacy_octal_numbers: true,
         non_finite_float_policy: serde_saphyr::options::NonFiniteFloatPolicy::AsString,
         with_snippet: false,
-    };
-    serde_saphyr::from_str_with_options(text, options).map_err(|e| problem(&e, text).span.line as usize)
+    }
 }
 
 /// Goes through one document with a visitor of the caller's own.
@@ -264,6 +274,7 @@ fn hint_for_key(kind: &str, before: &str) -> &'static str {
         ("mapping", Some("args")) => "flags",
         ("mapping", Some("labels")) => "labels",
         ("mapping", Some("audit")) => "audit",
+        ("mapping", Some("install")) => "install",
         ("text", Some("taints")) => "taints",
         ("text", Some("env" | "environment")) if before.trim_end().ends_with(['-', '[', ',']) => "assignment",
         _ => "none",

@@ -33,6 +33,8 @@ pub struct Failure {
 #[serde(rename_all = "camelCase")]
 pub enum Reason {
     Note(Note),
+    /// Independent errors.
+    Notes(Vec<Note>),
     /// An error that has no translation.
     Text(String),
     Host(HostName, Note),
@@ -108,6 +110,7 @@ impl Failure {
         let text = |text: &dyn std::fmt::Display| Note::new(code::HOST_ERROR).with("error", text);
         let first = match &self.reason {
             Reason::Note(note) | Reason::Host(_, note) | Reason::StaleFile { note, .. } => Some(note.clone()),
+            Reason::Notes(notes) => notes.first().cloned(),
             Reason::Hosts(errors) => errors.first().map(|(_, note)| note.clone()),
             Reason::Findings(findings) => findings.first().map(|finding| finding.note.clone()),
             Reason::Text(error) => Some(text(error)),

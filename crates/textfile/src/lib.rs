@@ -109,7 +109,17 @@ fn line(bytes: &[u8], at: usize) -> usize {
     bytes.iter().take(at).filter(|b| **b == b'\n').count() + 1
 }
 
+/// Whether the text has only a few characters beyond ASCII, all of them common in GBK. The detector often takes so few for
+/// Korean.
+fn is_short_gbk(bytes: &[u8]) -> bool {
+    let is_common = |run: &[u8]| run.chunks(2).all(|pair| matches!(pair, [0xa1..=0xa3 | 0xb0..=0xd7, 0xa1..=0xfe]));
+    bytes.iter().filter(|b| !b.is_ascii()).count() <= 40 && bytes.split(u8::is_ascii).all(is_common)
+}
+
 fn probable(bytes: &[u8]) -> &'static Encoding {
+    if is_short_gbk(bytes) {
+        return encoding_rs::GBK;
+    }
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
     detector.guess(None, Utf8Detection::Deny)
@@ -182,6 +192,15 @@ mod tests {
         assert_eq!(decode(b"\x1f\x8b\x08\x00\x00\x00"), Err(NotText::Binary));
         assert_eq!(decode("a: 1\n# 集群".as_bytes().split_last().unwrap().1), Err(NotText::CutOff { line: 2 }));
         assert_eq!(decode(b""), Ok(String::new()));
+    }
+
+    #[test]
+    fn a_few_chinese_characters_are_not_taken_for_korean() {
+        for word in ["密码", "测试", "副本数", "管理员：公司"] {
+            let text = format!("a: 1 # {word}\n");
+            let decoded = decode(&encoding_rs::GBK.encode(&text).0);
+            assert_eq!(decoded, Err(NotText::OtherEncoding { line: 1, encoding: "GBK" }), "{word}");
+        }
     }
 
     #[test]

@@ -78,6 +78,7 @@ pub fn messages(failure: &Failure, texts: &Texts) -> Vec<Message> {
     match &failure.reason {
         Reason::Text(text) => all.push(Message::plain(text)),
         Reason::Note(note) | Reason::StaleFile { note, .. } => all.push(Message::of(note, texts)),
+        Reason::Notes(notes) => all.extend(notes.iter().map(|note| Message::of(note, texts))),
         Reason::Host(host, note) => all.push(Message::of(note, texts).on(host)),
         Reason::Hosts(errors) => all.extend(errors.iter().map(|(hosts, note)| Message::of(note, texts).on(hosts))),
         Reason::Findings(findings) => all.extend(findings.iter().map(|finding| Message {

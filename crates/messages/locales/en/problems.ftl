@@ -92,6 +92,7 @@ problem-wrong-type = { $expected ->
             [flags] Map each flag, without its dashes, to its value: {"{ audit-log-maxage: 30 }"}.
             [labels] Map each label to its value: {"{ disk: ssd }"}.
             [audit] To turn the audit log off, write {"audit: { enabled: false }"}.
+            [install] To install the platform with its defaults, write {"install: {}"}. Otherwise remove the key.
            *[other] Use {"{ key: value }"}, or the keys indented on the lines below.
         }
         [list] { $meant ->

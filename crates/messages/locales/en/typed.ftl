@@ -81,7 +81,7 @@ problem-not-decimal = `{ $written }` is not a plain decimal number.
 
 problem-path-windows = This is a Windows path.
     .reason = Quorate runs on Linux and cannot open it.
-    .hint = Use a Linux path, such as ~/.ssh/id_ed25519. Under WSL, drive C: is /mnt/c.
+    .hint = Use a Linux path with forward slashes, such as ./dir/file or ~/dir/file. Under WSL, drive C: is /mnt/c.
 
 problem-path-url = This is a URL, not a path.
     .reason = A local file path is required.
@@ -209,6 +209,11 @@ misread-mail-user = notify.email: `user` is ignored without `passwordFrom`, so m
 misread-loopback = { $key }: { $host } refers to each cluster host itself, not to your machine. Use an address that the hosts can reach, unless this server runs on each of them
 misread-uid-reserved = { $key }: 65534 belongs to the shared account `nobody`, and 65535 is not a valid uid. Choose another uid, or remove the key
 misread-mail-port = notify.email: `tls` does not match `port`. Port 465 uses `implicit`; ports 25 and 587 use `starttls`
+misread-install-empty = `install` on line { $line } has no value, so `apply` does not install the platform. Write `install: {"{}"}`, or remove the key
+misread-values-empty = the key on line { $line } has no value, so it removes that setting. Set a value, or write `null` if that is intended
+misread-values-dots = the key on line { $line } contains dots, but unlike with `--set` it is not a path. Nest the keys, as in `a: {"{ b: 1 }"}`, or quote the key if that is its name
+misread-values-space = a full-width or non-breaking space on line { $line } becomes part of the key or value, and does not indent it. Replace it with ordinary spaces
+misread-values-tag = the word that begins with ! on line { $line } is a YAML tag and is dropped. Remove it, or quote the value if the word belongs to it
 no-value = `{ $key }` on line { $line } has no value and is ignored. Set a value, or remove the key
 no-address = `{ $name }` is not a valid IP address and will be resolved as a hostname. An IPv4 address has four numbers from 0 to 255, without leading zeros
 key-public-missing = `keyFile: { $path }` refers to a public key that does not exist on this machine. Specify the private key, usually the same path without the extension

@@ -92,6 +92,7 @@ problem-wrong-type = { $expected ->
             [flags] 请把每个参数（不带开头的连字符）映射到它的值：{"{ audit-log-maxage: 30 }"}。
             [labels] 请把每个标签映射到它的值：{"{ disk: ssd }"}。
             [audit] 如需关闭审计日志，请写 {"audit: { enabled: false }"}。
+            [install] 如需按默认设置安装平台，请写 {"install: {}"}；否则请删除该键。
            *[other] 请写成 {"{ 键: 值 }"}，或在下面各行缩进写出各个键。
         }
         [list] { $meant ->

@@ -81,7 +81,7 @@ problem-not-decimal = `{ $written }` 不是普通的十进制数。
 
 problem-path-windows = 这是 Windows 的路径。
     .reason = Quorate 在 Linux 上运行，那里没有这样的文件。
-    .hint = 请写本机上的路径，例如 ~/.ssh/id_ed25519；在 WSL 中，C: 盘是 /mnt/c。
+    .hint = 请用正斜杠写本机上的路径，例如 ./dir/file 或 ~/dir/file；在 WSL 中，C: 盘是 /mnt/c。
 
 problem-path-url = 这是 URL，不是路径。
     .reason = 此处需要本地文件路径。
@@ -209,6 +209,11 @@ misread-mail-user = notify.email：没有 `passwordFrom` 时 `user` 被忽略，
 misread-loopback = { $key }：{ $host } 指每台集群主机自身，而不是您的机器。除非每台主机都运行该服务，否则请使用主机能访问的地址
 misread-uid-reserved = { $key }：65534 属于共用账号 `nobody`，65535 不是有效的 uid。请改用其他 uid，或删除该键
 misread-mail-port = notify.email：`tls` 与 `port` 不匹配。465 端口用 `implicit`，25 和 587 端口用 `starttls`
+misread-install-empty = 第 { $line } 行的 `install` 没有值，因此 `apply` 不会安装平台。请写 `install: {"{}"}`，或删除该键
+misread-values-empty = 第 { $line } 行的键没有值，因此会删除该设置。请设置一个值；如果确实要删除，请写 `null`
+misread-values-dots = 第 { $line } 行的键含有点号，但与 `--set` 不同，它不表示路径。请嵌套书写，例如 `a: {"{ b: 1 }"}`；如果键名本就如此，请加引号
+misread-values-space = 第 { $line } 行的全角空格或不换行空格会成为键或值的一部分，不起缩进作用。请换成普通空格
+misread-values-tag = 第 { $line } 行以 ! 开头的词是 YAML 标签，会被丢弃。请删除它；如果它属于值，请给值加引号
 no-value = 第 { $line } 行的 `{ $key }` 没有值，已被忽略。请设置一个值，或删去该键
 no-address = `{ $name }` 不是 IP 地址，将被当作名称解析。IPv4 地址由四个 0 到 255 的数字组成，且不带前导零
 key-public-missing = `keyFile: { $path }` 指向公钥，而且本机没有这个文件。请指定私钥，通常是去掉扩展名的同一路径

@@ -9,8 +9,8 @@ use super::{Findings, paths};
 use crate::install::{ChartLocation, Install, ObjectPatch};
 use crate::platform::{Platform, PlatformKind};
 use crate::upstream::Version;
-use crate::yaml::At;
-use crate::{Capability, Endpoint, Kubernetes, PLATFORM, Service, ServicePlace, codes, raw};
+use crate::yaml::{self, At};
+use crate::{Capability, Endpoint, Kubernetes, PLATFORM, Service, ServicePlace, codes, raw, values};
 
 pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findings) -> Install {
     let raw = &at.value;
@@ -26,14 +26,29 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
         (hex.len() == 64 && hex.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| hex.to_ascii_lowercase())
     };
     let timeout_s = raw.timeout_seconds.as_ref().and_then(|at| found.number("timeoutSeconds", at, 30, 7200));
+    let source = found.text;
+    for (kind, line) in values::INLINE.iter().flat_map(|root| values::values_mistakes(source, root)) {
+        found.warn(kind, &[("line", &line.to_string())]);
+    }
+    // Helm and Kubernetes read YAML 1.1, in which `0644` is an octal number.
+    let file: Value = yaml::read_foreign(source).unwrap_or_default();
+    let foreign = |key: &str, written: &BTreeMap<String, At<Value>>| {
+        let map = file.pointer(&format!("/spec/platform/install/{key}")).and_then(Value::as_object);
+        map.cloned().unwrap_or_else(|| without_positions(written))
+    };
+    let patches = raw.patches.iter().flatten().enumerate().map(|(index, patch)| ObjectPatch {
+        kind: patch.kind.value.trim().to_owned(),
+        name: patch.name.as_ref().map(|at| at.value.trim().to_owned()),
+        merge: foreign(&format!("patches/{index}/merge"), &patch.merge),
+    });
     Install {
         helm: parse("helm", raw.helm.as_ref(), helm, found).unwrap_or(Install::HELM),
         helm_from: parse("helmFrom", raw.helm_from.as_ref(), place, found),
         chart: raw.chart.as_ref().and_then(|at| chart(at, found)),
         sha256: parse("sha256", raw.sha256.as_ref(), digest, found),
-        values: raw.values.as_ref().map(without_positions).unwrap_or_default(),
+        values: raw.values.as_ref().map(|written| foreign("values", written)).unwrap_or_default(),
         values_files: raw.values_files.iter().flatten().filter_map(|at| local("valuesFiles", at, found)).collect(),
-        patches: raw.patches.iter().flatten().map(patch).collect(),
+        patches: patches.collect(),
         timeout_s: timeout_s.unwrap_or(Install::TIMEOUT_S),
         inputs: None,
     }
@@ -69,6 +84,11 @@ fn parse<T>(key: &str, at: Option<&At<String>>, read: impl Fn(&str) -> Option<T>
 
 fn local(key: &str, at: &At<String>, found: &mut Findings) -> Option<std::path::PathBuf> {
     parse(key, Some(at), |text| (!text.is_empty() && !text.contains("://")).then_some(()), found)?;
+    // In double quotes, the `\a` of `.\a.yaml` has become a control character.
+    if at.value.trim().contains(|c: char| c == '\\' || c.is_ascii_control()) {
+        found.add(codes::PATH_WINDOWS.at(at.span));
+        return None;
+    }
     Some(paths::here(at, found))
 }
 
@@ -79,11 +99,6 @@ fn chart(at: &At<String>, found: &mut Findings) -> Option<ChartLocation> {
     }
     let is_archive = [".tgz", ".tar.gz"].iter().any(|suffix| url.ends_with(suffix));
     Some(if is_archive { ChartLocation::Archive(url.to_owned()) } else { ChartLocation::Repository(url.to_owned()) })
-}
-
-fn patch(raw: &raw::ObjectPatch) -> ObjectPatch {
-    let name = raw.name.as_ref().map(|at| at.value.trim().to_owned());
-    ObjectPatch { kind: raw.kind.value.trim().to_owned(), name, merge: without_positions(&raw.merge) }
 }
 
 fn without_positions(map: &BTreeMap<String, At<Value>>) -> Map<String, Value> {

@@ -1,6 +1,6 @@
 //! The `platform.install` key.
 
-use model::{ChartLocation, Preset};
+use model::{ChartLocation, Doubt, Preset};
 
 use crate::refused::findings;
 
@@ -43,5 +43,41 @@ fn the_form_of_the_chart_selects_its_source() {
     ] {
         let cluster = model::parse(&file(&format!("{{ chart: '{chart}' }}"))).unwrap();
         assert_eq!(cluster.install().unwrap().chart, Some(expected));
+    }
+}
+
+#[test]
+fn a_switch_and_a_windows_path_get_their_own_advice() {
+    for (install, expected) in [
+        ("true", "wrong-type expected=mapping meant=install"),
+        (r"{ valuesFiles: ['.\conf/a.yaml'] }", "path-windows"),
+        (r#"{ valuesFiles: [".\a.yaml"] }"#, "path-windows"),
+    ] {
+        assert_eq!(found(&file(install)).trim(), expected, "{install}");
+    }
+}
+
+#[test]
+fn a_leading_zero_means_octal_in_values_and_patches() {
+    let text = file("{ values: { a: [0644, '0644'] }, patches: [{ kind: Pod, merge: { mode: 0644 } }] }");
+    let cluster = model::parse(&text).unwrap();
+    let install = cluster.install().unwrap();
+    assert_eq!(install.values["a"], serde_json::json!([420, "0644"]));
+    assert_eq!(install.patches[0].merge["mode"], 420);
+}
+
+#[test]
+fn likely_mistakes_get_a_warning_and_an_explicit_null_gets_none() {
+    for (install, expected) in [
+        ("{ values: { a: null, b: { c.d: ~ } }, patches: [{ kind: Pod, merge: { spec: { a: null } } }] }", ""),
+        ("{ values: { a: , b: 1 } }", "values-empty"),
+        ("{ values: { cluster.replicas: 2, a: !secret b } }", "values-dots values-tag"),
+        ("{ patches: [{ kind: Pod, merge: { spec.replicas: 2 } }] }", "values-dots"),
+        ("", "install-empty"),
+    ] {
+        let text = file(install);
+        let doubts = [model::parse(&text).unwrap().doubts, model::without_value(&text)].concat();
+        let kinds = doubts.iter().map(|doubt| if let Doubt::Misread { kind, .. } = doubt { *kind } else { "other" });
+        assert_eq!(kinds.collect::<Vec<_>>().join(" "), expected, "{install}");
     }
 }

@@ -1,80 +1,112 @@
 //! Reads the release's local files, and checks its version against the installed one.
 
 use std::collections::BTreeMap;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use components::release;
-use helm::archive::ChartFiles;
 use model::{ChartLocation, Cluster, InstallInputs, Version};
 use runner::Fleet;
 use serde_json::Value;
 use wire::Note;
 use wire::note::FILE_KEY;
 
-use crate::failure::Failure;
+use super::local_chart;
+use crate::failure::{Failure, Reason};
 use crate::files;
 use crate::session::Session;
 
-/// A local chart travels to a host in one message.
-const MAX_CHART_BYTES: usize = 4 << 20;
+/// How many likely mistakes of one values file are reported.
+const MAX_WARNINGS: usize = 5;
 
-fn values(path: &Path) -> Result<BTreeMap<String, Value>, Failure> {
-    let invalid = |line: usize| {
-        Failure::input(Note::new("platform-values-invalid").with("path", path.display()).with("line", line))
-    };
-    match model::parse_foreign_yaml(&files::saved(path, "source-unreadable")?).map_err(invalid)? {
-        Value::Null => Ok(BTreeMap::new()),
-        Value::Object(map) => Ok(map.into_iter().collect()),
-        _ => Err(invalid(1)),
-    }
-}
-
-fn chart(path: &Path) -> Result<Vec<u8>, Failure> {
-    let invalid = |error| Failure::input(Note::new("chart-invalid").with("url", path.display()).with("error", error));
-    let mut archive = Vec::new();
+fn values(path: &Path, warnings: &mut Vec<Note>) -> Result<Vec<BTreeMap<String, Value>>, Note> {
     if path.is_dir() {
-        archive = ChartFiles::read(path).and_then(|files| files.pack()).map_err(invalid)?;
-    } else {
-        let file = std::fs::File::open(path).map_err(invalid)?;
-        file.take(MAX_CHART_BYTES as u64 + 1).read_to_end(&mut archive).map_err(invalid)?;
+        return Err(Note::new("platform-values-directory").with("path", path.display()));
     }
-    if archive.len() > MAX_CHART_BYTES {
-        let note = Note::new("platform-chart-large").with("path", path.display());
-        return Err(Failure::input(note.with("mib", MAX_CHART_BYTES >> 20)));
+    let text = files::saved(path, "source-unreadable").map_err(|failure| failure.to_note())?;
+    for (kind, line) in model::values_mistakes(&text, &[]).into_iter().take(MAX_WARNINGS) {
+        let note = Note::new("platform-values-misread").with("path", path.display());
+        warnings.push(note.with("kind", kind).with("line", line));
     }
-    ChartFiles::unpack(&archive, None).map_err(invalid)?;
-    Ok(archive)
+    model::parse_values(&text).map_err(|problem| {
+        let note = Note::new("platform-values-invalid").with("path", path.display()).with("line", problem.span.line);
+        let shown = problem.args.iter().filter(|(name, _)| ["detail", "key", "expected"].contains(*name));
+        shown.fold(note.with("kind", problem.code), |note, (name, value)| note.with(name, value))
+    })
 }
 
-/// A file of the release that does not exist on this machine.
-pub struct Missing(PathBuf);
+/// The files of the release that do not exist on this machine.
+pub struct Missing(Vec<PathBuf>);
 
 impl Missing {
-    pub fn note(&self, note: Note) -> Note {
-        note.with("path", self.0.display()).with(FILE_KEY, "platform.install")
+    /// The note once for each file.
+    pub fn notes(&self, note: &Note) -> Vec<Note> {
+        self.0.iter().map(|path| note.clone().with("path", path.display()).with(FILE_KEY, "platform.install")).collect()
+    }
+
+    pub fn failure(&self) -> Failure {
+        self.failure_with(Vec::new())
+    }
+
+    fn failure_with(&self, others: Vec<Note>) -> Failure {
+        Failure::input(Reason::Notes([self.notes(&Note::new("source-missing")), others].concat()))
     }
 }
 
 /// Adds the contents of its values files and its local chart to `cluster`, unless one of them is missing.
 pub fn read(session: &Session, cluster_file: &Path, cluster: &mut Cluster) -> Result<Option<Missing>, Failure> {
-    let Some(install) = cluster.kubernetes.as_mut().and_then(|it| it.install.as_mut()) else { return Ok(None) };
+    let (missing, warnings) = inspect(session, cluster_file, cluster)?;
+    warnings.into_iter().for_each(|note| session.warn_once(note));
+    Ok(missing)
+}
+
+/// Like [`read`], but on success it returns the warnings instead of reporting them.
+pub fn inspect(
+    session: &Session,
+    cluster_file: &Path,
+    cluster: &mut Cluster,
+) -> Result<(Option<Missing>, Vec<Note>), Failure> {
+    let platform = release::of(cluster);
+    let Some(install) = cluster.kubernetes.as_mut().and_then(|it| it.install.as_mut()) else {
+        return Ok((None, Vec::new()));
+    };
     let directory = cluster_file.parent().unwrap_or(Path::new(""));
-    let resolve = |written: &PathBuf| directory.join(runner::targets::expand(written, &session.settings.home));
-    let values_files: Vec<_> = install.values_files.iter().map(resolve).collect();
-    let chart_path =
-        if let Some(ChartLocation::Local(written)) = &install.chart { Some(resolve(written)) } else { None };
-    if let Some(path) = values_files.iter().chain(&chart_path).find(|path| path.try_exists().is_ok_and(|it| !it)) {
-        return Ok(Some(Missing(path.clone())));
+    let mut missing = Missing(Vec::new());
+    let mut locate = |written: &PathBuf| {
+        let path = directory.join(runner::targets::expand(written, &session.settings.home));
+        if path.try_exists().is_ok_and(|exists| !exists) {
+            missing.0.push(path);
+            return None;
+        }
+        Some(path)
+    };
+    let (mut inputs, mut errors, mut warnings) = (InstallInputs::default(), Vec::new(), Vec::new());
+    for path in install.values_files.iter().filter_map(&mut locate) {
+        match values(&path, &mut warnings) {
+            Ok(documents) => inputs.values.extend(documents),
+            Err(error) => errors.push(error),
+        }
     }
-    install.inputs = Some(InstallInputs {
-        values: values_files.iter().map(|path| values(path)).collect::<Result<_, _>>()?,
-        chart: chart_path.as_deref().map(chart).transpose()?,
-        upgrade_from: None,
-    });
+    if let Some(ChartLocation::Local(written)) = &install.chart
+        && let Some(path) = locate(written)
+        && let Some((definition, version)) = platform
+    {
+        match local_chart::read(&path, definition, version, &mut warnings) {
+            Ok(archive) => inputs.chart = Some(archive),
+            Err(error) => errors.push(error),
+        }
+    }
+    if !errors.is_empty() {
+        // A warning may explain an error.
+        warnings.into_iter().for_each(|note| session.warn_once(note));
+        return Err(missing.failure_with(errors));
+    }
+    if !missing.0.is_empty() {
+        return Ok((Some(missing), warnings));
+    }
+    install.inputs = Some(inputs);
     release::preview(cluster)
         .map_err(|why| Failure::input(Note::new("platform-install-lacks").with_note("why", &why)))?;
-    Ok(None)
+    Ok((None, warnings))
 }
 
 /// Refuses an unsupported change of version, and notes a supported one. If Kubernetes cannot tell the installed version,
@@ -93,9 +125,9 @@ pub(crate) async fn complete(
     if let Some(missing) = missing {
         // Another operator must be able to repair the cluster with only its file and an SSH key.
         if installed.is_ok_and(|installed| installed != Some(wanted)) {
-            return Err(Failure::input(missing.note(Note::new("source-missing"))));
+            return Err(missing.failure());
         }
-        session.warn_once(missing.note(Note::new("platform-inputs-kept")));
+        missing.notes(&Note::new("platform-inputs-kept")).into_iter().for_each(|note| session.warn_once(note));
     } else if let Some(from) = installed.ok().flatten().filter(|installed| *installed != wanted) {
         definition.check_version_change(from, wanted).map_err(Failure::input)?;
         if let Some(inputs) = cluster.kubernetes.as_mut().and_then(|it| it.install.as_mut()?.inputs.as_mut()) {
@@ -103,4 +135,51 @@ pub(crate) async fn complete(
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::session::tests::unattended;
+
+    /// The cluster, and the codes of the warnings or the errors.
+    fn inspected(install: &str, contents: &[(&str, &str)]) -> (Cluster, Result<String, String>) {
+        let directory = tempfile::tempdir().unwrap();
+        for (name, text) in contents {
+            std::fs::write(directory.path().join(name), text).unwrap();
+        }
+        let text = model::preset(model::Preset::Rancher2).replace("install: {}", &format!("install: {install}"));
+        let mut cluster = model::parse(&text).unwrap();
+        let codes = |notes: &[Note]| notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>().join(" ");
+        let outcome = match inspect(&unattended(), &directory.path().join("cluster.yaml"), &mut cluster) {
+            Ok((_, warnings)) => Ok(codes(&warnings)),
+            Err(Failure { reason: Reason::Notes(errors), .. }) => Err(codes(&errors)),
+            Err(other) => panic!("{other:?}"),
+        };
+        (cluster, outcome)
+    }
+
+    #[test]
+    fn the_problems_of_all_files_are_reported_together() {
+        let (_, outcome) = inspected("{ valuesFiles: [a, b, ., c], chart: b }", &[("b", "x: 1\nx: 2\n")]);
+        let expected = "source-missing source-missing platform-values-invalid platform-values-directory chart-invalid";
+        assert_eq!(outcome, Err(expected.to_owned()));
+    }
+
+    #[test]
+    fn later_documents_take_precedence() {
+        let (cluster, outcome) =
+            inspected("{ valuesFiles: [a] }", &[("a", "x: { a: 1, b: 1 }\n---\nx: { b: 2 }\n---\n")]);
+        assert_eq!(outcome, Ok(String::new()));
+        assert_eq!(release::preview(&cluster).unwrap().values["x"], serde_json::json!({ "a": 1, "b": 2 }));
+    }
+
+    #[test]
+    fn a_dotted_key_and_the_chart_of_another_product_get_a_warning() {
+        for (text, expected) in [("name: rancher\n", ""), ("name: nginx\n", "platform-chart-name")] {
+            assert_eq!(inspected("{ chart: . }", &[("Chart.yaml", text)]).1, Ok(expected.to_owned()));
+        }
+        let (_, outcome) = inspected("{ valuesFiles: [a] }", &[("a", "cluster.replicas: 2\n")]);
+        assert_eq!(outcome, Ok("platform-values-misread".to_owned()));
+    }
 }

@@ -1,6 +1,7 @@
 //! The platform that `apply` installs.
 
 pub mod inputs;
+mod local_chart;
 pub mod login;
 mod parts;
 mod preview;

@@ -114,7 +114,7 @@ async fn confirm(
         if mode.releases
             && let Some(missing) = crate::platform::inputs::read(session, &file.path, &mut file.cluster.clone())?
         {
-            return Err(Failure::input(missing.note(Note::new("source-missing"))));
+            return Err(missing.failure());
         }
         let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), &mode).await?;
         // Each run must reach every host before the next one starts.

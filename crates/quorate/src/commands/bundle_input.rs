@@ -31,7 +31,7 @@ pub fn read(path: &Path, texts: &Texts) -> Result<(Recipe, Option<ClusterFile>),
     };
     let mut file = terminal::load(&path, texts)?;
     if let Some(missing) = ops::platform::inputs::read(&session, &path, &mut file.cluster)? {
-        return Err(Failure::input(missing.note(Note::new("source-missing"))));
+        return Err(missing.failure());
     }
     let mut recipe = written.unwrap_or_else(|| Recipe::named_after(&file.cluster));
     let absolute = std::path::absolute(&path).map_err(bundle::unreadable(&path))?;

@@ -32,13 +32,14 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // An image that the file names is read as well; where it is somewhere else, hosts may have it all the same.
     let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
-    let missing_values = ops::platform::inputs::read(&session, &file.path, &mut file.cluster)?;
+    let (missing_values, of_release) = ops::platform::inputs::inspect(&session, &file.path, &mut file.cluster)?;
     for note in engines::missing(source.as_ref()) {
         render::warning(note, texts);
     }
     let (refused, mut foreseen) = foreseen(&session, &file.cluster, texts);
     foreseen.extend(uploads.missing().map(|note| texts.note(&note)));
-    foreseen.extend(missing_values.map(|missing| texts.note(&missing.note(wire::Note::new("source-missing-here")))));
+    let absent = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
+    foreseen.extend(absent.iter().flatten().chain(&of_release).map(|note| texts.note(note)));
     let files = engines::files(source.as_ref()).iter();
     let left_out =
         files.map(|it| components::installed::left_out(&file.cluster, &it.image)).find(|names| !names.is_empty());

@@ -18,6 +18,7 @@ pub fn show(failure: &Failure, texts: &Texts) {
     match &failure.reason {
         Reason::Text(text) => error(None, text),
         Reason::Note(note) => error(None, &texts.note(note)),
+        Reason::Notes(notes) => notes.iter().for_each(|note| error(None, &texts.note(note))),
         Reason::Host(host, note) => error(Some(host.as_str()), &texts.note(note)),
         Reason::Hosts(errors) => errors.iter().for_each(|(hosts, note)| error(Some(hosts), &texts.note(note))),
         Reason::Findings(findings) => {
@@ -41,6 +42,7 @@ pub fn json(failure: &Failure, texts: &Texts) {
     let errors = match &failure.reason {
         Reason::Text(text) => vec![serde_json::json!({ "message": text })],
         Reason::Note(note) | Reason::StaleFile { note, .. } => vec![of(None, note)],
+        Reason::Notes(notes) => notes.iter().map(|note| of(None, note)).collect(),
         Reason::Host(host, note) => vec![of(Some(host.as_str()), note)],
         Reason::Hosts(errors) => {
             errors.iter().flat_map(|(hosts, note)| hosts.split(", ").map(|host| of(Some(host), note))).collect()

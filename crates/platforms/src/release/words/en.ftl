@@ -4,7 +4,22 @@ note-platform-install-lacks = `platform.install` cannot be used with this file: 
 note-platform-not-installed-by-apply = the cluster file has no `platform.install`, so Quorate does not manage the platform. Add `install: {"{}"}` to `platform`, and run `quorate apply`
 note-platform-ready = { $title } { $version } accepts logins at { $url }. The administrator is { $user }; show its generated password with: quorate platform password
 note-platform-inputs-kept = { $path } does not exist on this machine, so the platform's release is left as it is
-note-platform-values-invalid = { $path } is not a valid values file (line { $line }). It must be one YAML map
+note-platform-values-invalid = { $path } is not a valid values file (line { $line }). { $kind ->
+        [duplicate-key] { problem-duplicate-key } { problem-duplicate-key.hint }
+        [yaml-syntax] { problem-yaml-syntax } { problem-yaml-syntax.hint }
+        [yaml-alias] { problem-yaml-alias } { problem-yaml-alias.hint }
+        [yaml-limit] { problem-yaml-limit } { problem-yaml-limit.hint }
+        [wrong-type] { problem-wrong-type }
+       *[other] It must be a YAML map.
+    }
+note-platform-values-misread = { $path }: { $kind ->
+        [values-dots] { misread-values-dots }
+        [values-space] { misread-values-space }
+       *[values-tag] { misread-values-tag }
+    }
+note-platform-values-directory = { $path } is a directory. List each values file in `install.valuesFiles`
+note-platform-chart-link = cannot follow the symbolic link { $path }: its target is missing or unreadable, or it forms a loop. Fix or delete the link, or add it to the chart's .helmignore
+note-platform-chart-name = the chart { $path } is named { $name }, but this platform's chart is named { $expected }. Unless it is a fork of that chart, correct `install.chart`
 note-platform-chart-large = the chart { $path } exceeds { $mib } MiB. Serve it over HTTPS, and put its URL in `install.chart`
 note-platform-downgrade = cannot change the platform from { $from } to the older { $to }: { $from } may have migrated its data. Set `platform.version` back to { $from }, or return to the backup from before the upgrade: quorate platform restore
 note-platform-upgrade-skips = the vendor does not support an upgrade from { $from } directly to { $to }. Set `platform.version` to the next minor version after { $from }, apply it, and repeat

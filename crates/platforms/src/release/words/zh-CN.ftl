@@ -4,7 +4,22 @@ note-platform-install-lacks = 此文件不能使用 `platform.install`：{ $why 
 note-platform-not-installed-by-apply = 集群文件中没有 `platform.install`，因此平台不由 Quorate 管理。请在 `platform` 中添加 `install: {"{}"}`，然后运行 `quorate apply`
 note-platform-ready = { $title } { $version } 已可在 { $url } 登录。管理员为 { $user }；查看为其生成的密码：quorate platform password
 note-platform-inputs-kept = 本机上没有 { $path }，因此平台的 release 保持不变
-note-platform-values-invalid = { $path } 不是有效的 values 文件（第 { $line } 行）。它必须是一个 YAML 映射
+note-platform-values-invalid = { $path } 不是有效的 values 文件（第 { $line } 行）。{ $kind ->
+        [duplicate-key] { problem-duplicate-key }{ problem-duplicate-key.hint }
+        [yaml-syntax] { problem-yaml-syntax }{ problem-yaml-syntax.hint }
+        [yaml-alias] { problem-yaml-alias }{ problem-yaml-alias.hint }
+        [yaml-limit] { problem-yaml-limit }{ problem-yaml-limit.hint }
+        [wrong-type] { problem-wrong-type }
+       *[other] 它必须是 YAML 映射。
+    }
+note-platform-values-misread = { $path }：{ $kind ->
+        [values-dots] { misread-values-dots }
+        [values-space] { misread-values-space }
+       *[values-tag] { misread-values-tag }
+    }
+note-platform-values-directory = { $path } 是目录。请在 `install.valuesFiles` 中逐个列出 values 文件
+note-platform-chart-link = 无法跟随符号链接 { $path }：其目标不存在、不可读或形成循环。请修复或删除该链接，或把它加入 chart 的 .helmignore
+note-platform-chart-name = chart { $path } 的名称是 { $name }，而此平台的 chart 名为 { $expected }。除非它是该 chart 的分支版本，否则请更正 `install.chart`
 note-platform-chart-large = chart { $path } 超过了 { $mib } MiB。请通过 HTTPS 提供它，并把地址写入 `install.chart`
 note-platform-downgrade = 不能把平台从 { $from } 改为更旧的 { $to }：{ $from } 可能已迁移了数据。请把 `platform.version` 改回 { $from }，或恢复升级前的备份：quorate platform restore
 note-platform-upgrade-skips = 厂商不支持从 { $from } 直接升级到 { $to }。请把 `platform.version` 设为 { $from } 的下一个次版本并应用，然后依次重复

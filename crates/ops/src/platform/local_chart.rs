@@ -1,0 +1,193 @@
+//! A chart on the operator's machine: an archive, or a directory that is packed as by `helm package`.
+
+use std::fs;
+use std::io::{self, Read};
+use std::path::Path;
+
+use components::release::Definition;
+use flate2::Compression;
+use flate2::read::GzDecoder;
+use flate2::write::GzEncoder;
+use glob::{MatchOptions, Pattern};
+use helm::archive::ChartFiles;
+use model::Version;
+use walkdir::WalkDir;
+use wire::Note;
+use wire::platform::Source;
+
+use crate::files;
+
+/// A local chart travels to a host in one message.
+const MAX_BYTES: usize = 4 << 20;
+/// A larger directory is refused before the rest of it is read.
+const MAX_UNPACKED_BYTES: u64 = 64 << 20;
+/// The path of a chart's metadata in the archives that Quorate packs.
+const METADATA: &str = "chart/Chart.yaml";
+
+fn invalid(path: &Path, error: impl ToString) -> Note {
+    Note::new("chart-invalid").with("url", path.display()).with("error", error)
+}
+
+fn unreadable(path: &Path, error: impl ToString) -> Note {
+    Note::new("source-unreadable").with("path", path.display()).with("error", error)
+}
+
+fn too_large(path: &Path) -> Note {
+    Note::new("platform-chart-large").with("path", path.display()).with("mib", MAX_BYTES >> 20)
+}
+
+/// The chart as a compressed archive.
+pub(super) fn read(
+    path: &Path,
+    definition: &dyn Definition,
+    version: Version,
+    warnings: &mut Vec<Note>,
+) -> Result<Vec<u8>, Note> {
+    let mut archive = Vec::new();
+    if path.is_dir() {
+        archive = pack(path)?;
+    } else {
+        let file = fs::File::open(path).map_err(|error| invalid(path, error))?;
+        file.take(MAX_BYTES as u64 + 1).read_to_end(&mut archive).map_err(|error| invalid(path, error))?;
+    }
+    if archive.len() > MAX_BYTES {
+        return Err(too_large(path));
+    }
+    let vendor = definition.chart(version);
+    let chart = ChartFiles::unpack(&archive, vendor.directory.as_deref()).map_err(|error| invalid(path, error))?;
+    let expected =
+        if let Source::Repository { name, .. } = &vendor.source { name.as_str() } else { definition.profile().id };
+    if let Some(name) = chart_name(&chart).filter(|name| name != expected) {
+        let note = Note::new("platform-chart-name").with("path", path.display());
+        warnings.push(note.with("name", name.escape_debug()).with("expected", expected));
+    }
+    Ok(archive)
+}
+
+fn chart_name(chart: &ChartFiles) -> Option<String> {
+    let packed = chart.pack().ok()?;
+    let mut archive = tar::Archive::new(GzDecoder::new(packed.as_slice()));
+    let mut entries = archive.entries().ok()?.map_while(Result::ok);
+    let entry = entries.find(|entry| entry.path().is_ok_and(|path| *path == *Path::new(METADATA)))?;
+    let metadata = model::parse_foreign_yaml(&io::read_to_string(entry).ok()?).ok()?;
+    metadata.get("name")?.as_str().map(str::to_owned)
+}
+
+/// A line of `.helmignore`, whose rules differ from Git's.
+struct IgnoreRule {
+    pattern: Pattern,
+    /// It excludes every path that does not match.
+    is_negated: bool,
+    directories_only: bool,
+    /// It matches the path in the chart instead of the file name.
+    is_anchored: bool,
+}
+
+impl IgnoreRule {
+    fn parse(line: &str) -> Result<Self, glob::PatternError> {
+        let text = line.strip_prefix('!').unwrap_or(line).trim_end_matches('/');
+        Ok(Self {
+            pattern: Pattern::new(&text.trim_start_matches('/').replace("[^", "[!"))?,
+            is_negated: line.starts_with('!'),
+            directories_only: line.ends_with('/'),
+            is_anchored: text.contains('/'),
+        })
+    }
+
+    fn excludes(&self, path: &Path, is_directory: bool) -> bool {
+        let subject = path.file_name().filter(|_| !self.is_anchored).map_or(path, Path::new);
+        let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
+        let matches = (is_directory || !self.directories_only) && self.pattern.matches_path_with(subject, options);
+        matches != self.is_negated
+    }
+}
+
+/// The rules of the chart's `.helmignore`, and one for Git's data.
+fn ignore_rules(root: &Path) -> Result<Vec<IgnoreRule>, Note> {
+    let path = root.join(".helmignore");
+    let text = path.is_file().then(|| files::saved(&path, "source-unreadable")).transpose();
+    let text = text.map_err(|failure| failure.to_note())?.unwrap_or_default();
+    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let parse = |line: &str| {
+        IgnoreRule::parse(line).map_err(|error| invalid(root, format!(".helmignore: {line}: {}", error.msg)))
+    };
+    lines.chain([".git/"]).map(parse).collect()
+}
+
+/// Follows symbolic links. The same files always yield the same archive.
+fn pack(root: &Path) -> Result<Vec<u8>, Note> {
+    if !root.join("Chart.yaml").is_file() {
+        return Err(invalid(root, "no chart metadata"));
+    }
+    let rules = ignore_rules(root)?;
+    let is_ignored = |path: &Path| {
+        let (inside, is_directory) = (path.strip_prefix(root).unwrap_or(path), path.is_dir());
+        path != root && rules.iter().any(|rule| rule.excludes(inside, is_directory))
+    };
+    let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::default()));
+    let mut total = 0_u64;
+    let walk = WalkDir::new(root).follow_links(true).sort_by_file_name();
+    for entry in walk.into_iter().filter_entry(|entry| !is_ignored(entry.path())) {
+        let entry = match entry {
+            Ok(entry) if entry.file_type().is_file() => entry,
+            Ok(_) => continue,
+            Err(error) => match error.path() {
+                Some(path) if is_ignored(path) => continue,
+                Some(path) if path.is_symlink() => {
+                    return Err(Note::new("platform-chart-link").with("path", path.display()));
+                }
+                path => return Err(unreadable(path.unwrap_or(root), &error)),
+            },
+        };
+        let path = entry.path();
+        total = total.saturating_add(entry.metadata().map_err(|error| unreadable(path, error))?.len());
+        if total > MAX_UNPACKED_BYTES {
+            return Err(too_large(root));
+        }
+        let bytes = fs::read(path).map_err(|error| unreadable(path, error))?;
+        let mut header = tar::Header::new_gnu();
+        header.set_mode(0o644);
+        header.set_size(bytes.len() as u64);
+        let name = Path::new("chart").join(path.strip_prefix(root).unwrap_or(path));
+        builder.append_data(&mut header, name, bytes.as_slice()).map_err(|error| invalid(root, error))?;
+    }
+    builder.into_inner().and_then(GzEncoder::finish).map_err(|error| invalid(root, error))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::symlink;
+
+    use super::*;
+
+    fn chart(paths: &[&str]) -> tempfile::TempDir {
+        let root = tempfile::tempdir().unwrap();
+        for path in paths.iter().map(|path| root.path().join(path)) {
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, "x").unwrap();
+        }
+        fs::write(root.path().join(".helmignore"), "# comment\n*.bak\ndocs/\n/top\nci/*.yaml\n").unwrap();
+        root
+    }
+
+    #[test]
+    fn ignored_files_are_not_packed() {
+        let kept = ["Chart.yaml", "templates/docs", "templates/top", "ci/a/b.yaml"];
+        let ignored = [".git/HEAD", "templates/a.bak", "docs/a.md", "top", "ci/a.yaml"];
+        let (plain, cluttered) = (chart(&kept), chart(&[&kept[..], &ignored[..]].concat()));
+        symlink("absent", cluttered.path().join("link.bak")).unwrap();
+        let packed = pack(cluttered.path()).unwrap();
+        assert_eq!(packed, pack(plain.path()).unwrap());
+        assert_eq!(tar::Archive::new(GzDecoder::new(packed.as_slice())).entries().unwrap().count(), kept.len() + 1);
+    }
+
+    #[test]
+    fn a_dangling_or_looping_link_is_named() {
+        for target in ["absent", "link", "."] {
+            let root = chart(&["Chart.yaml"]);
+            let link = root.path().join("link");
+            symlink(target, &link).unwrap();
+            assert_eq!(pack(root.path()), Err(Note::new("platform-chart-link").with("path", link.display())));
+        }
+    }
+}
