@@ -9,13 +9,13 @@ use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 
-/// For the unpacked files of an archive.
-const MAX_BYTES: u64 = 64 << 20;
-const MARKER: &str = "Chart.yaml";
+/// For the unpacked files of a chart.
+pub const MAX_BYTES: u64 = 64 << 20;
+pub const MARKER: &str = "Chart.yaml";
 
 /// By their paths relative to the chart's directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ChartFiles(BTreeMap<PathBuf, Vec<u8>>);
+pub struct ChartFiles(pub BTreeMap<PathBuf, Vec<u8>>);
 
 pub fn sha256(bytes: &[u8]) -> String {
     net::hash::of(bytes).hex().to_owned()
@@ -25,12 +25,12 @@ fn too_large() -> io::Error {
     io::Error::other(format!("its files exceed {} MiB", MAX_BYTES >> 20))
 }
 
-/// Replaces the decoder's own text. The message catalogues translate this phrase and that of [`no_chart`].
+/// Replaces the decoder's own text. The message catalogues translate this phrase and that of `no_chart`.
 fn damaged(_: io::Error) -> io::Error {
     io::Error::other("damaged archive")
 }
 
-fn no_chart() -> io::Error {
+pub fn no_chart() -> io::Error {
     io::Error::other("no chart metadata")
 }
 
@@ -63,27 +63,10 @@ impl ChartFiles {
         Ok(Self(files.into_iter().filter_map(inside).collect()))
     }
 
-    /// Reads a chart's directory, without the data of version control.
-    pub fn read(root: &Path) -> io::Result<Self> {
-        if !root.join(MARKER).is_file() {
-            return Err(no_chart());
-        }
-        let (mut files, mut pending, mut bytes) = (BTreeMap::new(), vec![PathBuf::new()], 0);
-        while let Some(directory) = pending.pop() {
-            for entry in fs::read_dir(root.join(&directory))? {
-                let path = directory.join(entry?.file_name());
-                let metadata = fs::metadata(root.join(&path))?;
-                bytes += metadata.len();
-                if bytes > MAX_BYTES {
-                    return Err(too_large());
-                } else if metadata.is_file() {
-                    files.insert(path.clone(), fs::read(root.join(path))?);
-                } else if metadata.is_dir() && !path.ends_with(".git") {
-                    pending.push(path);
-                }
-            }
-        }
-        Ok(Self(files))
+    /// The name in the chart's metadata.
+    pub fn name(&self) -> Option<String> {
+        let metadata = model::parse_foreign_yaml(&String::from_utf8_lossy(self.0.get(Path::new(MARKER))?)).ok()?;
+        metadata.get("name")?.as_str().map(str::to_owned)
     }
 
     /// The same files always yield the same archive.
@@ -142,13 +125,9 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_directory_and_its_archive_have_the_same_files() {
-        let (chart, directory) = (files(&["Chart.yaml", "templates/a.yaml"]), tempfile::tempdir().unwrap());
-        chart.write(directory.path()).unwrap();
-        files(&[".git/HEAD"]).write(directory.path()).unwrap();
-        let packed = ChartFiles::read(directory.path()).unwrap().pack().unwrap();
-        assert_eq!(packed, chart.pack().unwrap());
-        assert_eq!(ChartFiles::unpack(&packed, None).unwrap().digest(), chart.digest());
+    fn an_archive_has_the_digest_of_its_files() {
+        let chart = files(&["Chart.yaml", "templates/a.yaml"]);
+        assert_eq!(ChartFiles::unpack(&chart.pack().unwrap(), None).unwrap().digest(), chart.digest());
         assert_ne!(files(&["Chart.yaml", "templates/b.yaml"]).digest(), chart.digest());
     }
 }

@@ -32,7 +32,7 @@ pub(crate) use engines::Engines;
 pub use engines::one_or_more;
 pub(crate) use forms::{Entries, FileEntry, FileValue, OrText, Words};
 pub(crate) use front::{Lvs, Tls};
-pub(crate) use install::{Install, ObjectPatch};
+pub(crate) use install::Install;
 pub(crate) use node_sources::{ImageRegistry, Upstream};
 pub(crate) use notify::{Email, Notify};
 pub(crate) use platform::*;

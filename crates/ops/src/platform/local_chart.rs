@@ -1,15 +1,13 @@
 //! A chart on the operator's machine: an archive, or a directory that is packed as by `helm package`.
 
+use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, Read};
+use std::io::Read;
 use std::path::Path;
 
 use components::release::Definition;
-use flate2::Compression;
-use flate2::read::GzDecoder;
-use flate2::write::GzEncoder;
 use glob::{MatchOptions, Pattern};
-use helm::archive::ChartFiles;
+use helm::archive::{self, ChartFiles};
 use model::Version;
 use walkdir::WalkDir;
 use wire::Note;
@@ -19,10 +17,6 @@ use crate::files;
 
 /// A local chart travels to a host in one message.
 const MAX_BYTES: usize = 4 << 20;
-/// A larger directory is refused before the rest of it is read.
-const MAX_UNPACKED_BYTES: u64 = 64 << 20;
-/// The path of a chart's metadata in the archives that Quorate packs.
-const METADATA: &str = "chart/Chart.yaml";
 
 fn invalid(path: &Path, error: impl ToString) -> Note {
     Note::new("chart-invalid").with("url", path.display()).with("error", error)
@@ -57,20 +51,11 @@ pub(super) fn read(
     let chart = ChartFiles::unpack(&archive, vendor.directory.as_deref()).map_err(|error| invalid(path, error))?;
     let expected =
         if let Source::Repository { name, .. } = &vendor.source { name.as_str() } else { definition.profile().id };
-    if let Some(name) = chart_name(&chart).filter(|name| name != expected) {
+    if let Some(name) = chart.name().filter(|name| name != expected) {
         let note = Note::new("platform-chart-name").with("path", path.display());
         warnings.push(note.with("name", name.escape_debug()).with("expected", expected));
     }
     Ok(archive)
-}
-
-fn chart_name(chart: &ChartFiles) -> Option<String> {
-    let packed = chart.pack().ok()?;
-    let mut archive = tar::Archive::new(GzDecoder::new(packed.as_slice()));
-    let mut entries = archive.entries().ok()?.map_while(Result::ok);
-    let entry = entries.find(|entry| entry.path().is_ok_and(|path| *path == *Path::new(METADATA)))?;
-    let metadata = model::parse_foreign_yaml(&io::read_to_string(entry).ok()?).ok()?;
-    metadata.get("name")?.as_str().map(str::to_owned)
 }
 
 /// A line of `.helmignore`, whose rules differ from Git's.
@@ -116,16 +101,15 @@ fn ignore_rules(root: &Path) -> Result<Vec<IgnoreRule>, Note> {
 
 /// Follows symbolic links. The same files always yield the same archive.
 fn pack(root: &Path) -> Result<Vec<u8>, Note> {
-    if !root.join("Chart.yaml").is_file() {
-        return Err(invalid(root, "no chart metadata"));
+    if !root.join(archive::MARKER).is_file() {
+        return Err(invalid(root, archive::no_chart()));
     }
     let rules = ignore_rules(root)?;
     let is_ignored = |path: &Path| {
         let (inside, is_directory) = (path.strip_prefix(root).unwrap_or(path), path.is_dir());
         path != root && rules.iter().any(|rule| rule.excludes(inside, is_directory))
     };
-    let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::default()));
-    let mut total = 0_u64;
+    let (mut files, mut total) = (BTreeMap::new(), 0_u64);
     let walk = WalkDir::new(root).follow_links(true).sort_by_file_name();
     for entry in walk.into_iter().filter_entry(|entry| !is_ignored(entry.path())) {
         let entry = match entry {
@@ -141,17 +125,13 @@ fn pack(root: &Path) -> Result<Vec<u8>, Note> {
         };
         let path = entry.path();
         total = total.saturating_add(entry.metadata().map_err(|error| unreadable(path, error))?.len());
-        if total > MAX_UNPACKED_BYTES {
+        if total > archive::MAX_BYTES {
             return Err(too_large(root));
         }
         let bytes = fs::read(path).map_err(|error| unreadable(path, error))?;
-        let mut header = tar::Header::new_gnu();
-        header.set_mode(0o644);
-        header.set_size(bytes.len() as u64);
-        let name = Path::new("chart").join(path.strip_prefix(root).unwrap_or(path));
-        builder.append_data(&mut header, name, bytes.as_slice()).map_err(|error| invalid(root, error))?;
+        files.insert(path.strip_prefix(root).unwrap_or(path).to_owned(), bytes);
     }
-    builder.into_inner().and_then(GzEncoder::finish).map_err(|error| invalid(root, error))
+    ChartFiles(files).pack().map_err(|error| invalid(root, error))
 }
 
 #[cfg(test)]
@@ -178,7 +158,7 @@ mod tests {
         symlink("absent", cluttered.path().join("link.bak")).unwrap();
         let packed = pack(cluttered.path()).unwrap();
         assert_eq!(packed, pack(plain.path()).unwrap());
-        assert_eq!(tar::Archive::new(GzDecoder::new(packed.as_slice())).entries().unwrap().count(), kept.len() + 1);
+        assert_eq!(ChartFiles::unpack(&packed, None).unwrap().0.len(), kept.len() + 1);
     }
 
     #[test]
