@@ -195,9 +195,9 @@ impl<'a> Run<'a> {
         let http = |request: &HttpRequest| net::web::exchange(request, REQUEST);
         let attempt = || {
             let pods = || workloads::rolled_out(&client.api, definition.profile().namespace);
+            host_kubernetes::localize(&client.api, definition.profile().namespace)?;
             // A pod that cannot start explains more than an operator that waits for it.
             definition.converge(&self.release, client).map_or_else(|why| pods().and(Err(why)), |()| pods())?;
-            host_kubernetes::localize(&client.api, definition.profile().namespace)?;
             definition.create_accounts(self.job, client, &http)?;
             let session = definition.log_in(&http, url, &self.job.monitor)?;
             let _ = definition.log_out(&http, url, &session);

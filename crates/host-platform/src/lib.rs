@@ -9,6 +9,7 @@ mod kubernetes;
 mod login_history;
 mod probe;
 mod record;
+mod repair;
 mod state;
 mod unit;
 mod workloads;
@@ -18,6 +19,7 @@ use wire::Note;
 
 pub use helm_cli::post_render;
 pub use probe::{latest_login, log_in_if_due, probe};
+pub use repair::delete_stuck_pods;
 pub use state::{installed, observe};
 pub use unit::{apply, run};
 

@@ -20,6 +20,7 @@ const INTERVAL: Duration = Duration::from_secs(30);
 const LOGIN_POLL: Duration = Duration::from_millis(200);
 /// How soon a changed login probe takes effect.
 const LOGIN_RELOAD: Duration = Duration::from_secs(2);
+const REPAIR_INTERVAL: Duration = Duration::from_secs(60);
 
 fn configured() -> Vec<Probe> {
     // A node that has not joined yet has no add-ons.
@@ -51,9 +52,22 @@ fn repeat_logins() {
     }
 }
 
+fn repeat_repairs() {
+    loop {
+        std::thread::sleep(REPAIR_INTERVAL);
+        let probes = configured();
+        if let Some(Err(error)) =
+            probes.iter().find_map(|probe| login(&probe.kind)).map(host_platform::delete_stuck_pods)
+        {
+            tracing::warn!("cannot check the platform's pods: {error}");
+        }
+    }
+}
+
 /// Runs until the process exits.
 pub fn run() {
     std::thread::spawn(repeat_logins);
+    std::thread::spawn(repeat_repairs);
     loop {
         for probe in configured().iter().filter(|probe| login(&probe.kind).is_none()) {
             if let Err(error) = publish(probe) {

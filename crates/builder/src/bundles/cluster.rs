@@ -109,10 +109,10 @@ mod tests {
             let recipe = completed("{ name: a, packages: { names: [vim] } }", preset);
             recipe.packages.unwrap().names.contains(&name.to_owned())
         };
-        for name in ["vim", "keepalived", "mariadb-server", "glusterfs-server"] {
+        for name in ["vim", "keepalived", "mariadb-server", "glusterfs-client"] {
             assert!(has(Preset::Cloudpods, name), "{name}");
         }
-        assert!(!has(Preset::Rancher2, "glusterfs-server"));
+        assert!(!has(Preset::Rancher2, "glusterfs-client"));
     }
 
     #[test]

@@ -16,7 +16,7 @@ pub fn faults(file: &str, text: &str) -> Vec<String> {
         "rainbond-values.yaml" => include_str!("rainbond-6-chart.yaml"),
         "rancher-values.yaml" => include_str!("rancher-chart.yaml"),
         // Kubernetes objects, which the API server validates in the lab tests.
-        "rancher-service.yaml" | "rainbond-console-volume.yaml" => {
+        "rancher-service.yaml" | "rainbond-console-volume.yaml" | "rainbond-registry-volume.yaml" => {
             "{apiVersion!: v1, kind!: text, metadata!: any, spec!: any}"
         }
         "clusterConfig.yaml" | "clusterConfig-standby.yaml" => include_str!("dce.yaml"),

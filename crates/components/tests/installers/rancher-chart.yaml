@@ -11,3 +11,6 @@ systemDefaultRegistry: text
 rancherImage: text
 proxy: text
 noProxy: text
+# Rancher passes these to the charts of its webhook and of Fleet.
+webhook: {replicaCount: number, podDisruptionBudget: {enabled: flag, minAvailable: number}, affinity: any}
+fleet: {controller: {replicas: number}, gitjob: {replicas: number}, helmops: {replicas: number}}

@@ -32,7 +32,7 @@ pub fn capabilities(
         .map(|capability| {
             let tally = tally(history, *capability, span.judged, span.undone);
             let observed = match (tally.good, tally.failed) {
-                (0, 0) => Observed::NotAsked,
+                (0, 0) if !was_waiting(history, *capability, span) => Observed::NotAsked,
                 (0, _) => Observed::Lost,
                 (good, failed) if failed * GOOD_PER_FAILURE <= good => Observed::Served,
                 _ => Observed::Unsteady,
@@ -47,6 +47,12 @@ pub fn capabilities(
             }
         })
         .collect()
+}
+
+/// A client that waits for a response sends nothing new, and may wait for longer than the time that is judged.
+fn was_waiting(history: &History, capability: Capability, span: &Moments) -> bool {
+    let mut overlapping = history.speaking(capability).filter(|o| o.sent < span.undone && o.ended >= span.judged);
+    overlapping.any(|o| o.failed() || (o.good() && o.ended >= span.undone))
 }
 
 /// Whether a capability served as the span began or at some time `since`, and failed an operation in the span.
@@ -226,6 +232,18 @@ mod tests {
         assert_eq!(of(&waited).observed, Observed::Lost);
         let late = history(vec![operation(PAGE, 3_000, 3_100, good()), operation(MEMBER, 2_000, 2_100, good())]);
         assert_eq!(of(&late).observed, Observed::NotAsked);
+    }
+
+    #[test]
+    fn a_client_that_waits_in_vain_has_asked() {
+        for (ended, outcome, expected) in [
+            (3_500, bad(), Observed::Lost),
+            (2_500, bad(), Observed::Lost),
+            (3_500, good(), Observed::Lost),
+            (1_900, bad(), Observed::NotAsked),
+        ] {
+            assert_eq!(of(&history(vec![operation(PAGE, 1_500, ended, outcome)])).observed, expected, "{ended}");
+        }
     }
 
     #[test]

@@ -179,6 +179,8 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
             FactQuery::OtherServer { .. } | FactQuery::Kernel { .. } | FactQuery::MountPoint(_) => Fact::Obstacle(None),
             FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("nobody answers".to_owned())),
             FactQuery::Packages(_) => Fact::Packages(BTreeMap::new()),
+            FactQuery::Kubernetes => Fact::Kubernetes(Box::default()),
+            FactQuery::Printed { .. } => Fact::Printed(Ok(String::new())),
             other => panic!("what does a host answer to {other:?}?"),
         };
         (query.key(), fact)

@@ -39,9 +39,11 @@ pub(super) fn of(cluster: &Cluster, namespace: &str, workload: &str) -> (Scope, 
         _ => return (Scope::Other, None),
     };
     // A platform that `apply` installs has a capability of its own.
-    let Some((definition, _)) = crate::release::of(cluster).filter(|_| capability == Some(Capability::Control)) else {
+    let Some((definition, version)) = crate::release::of(cluster).filter(|_| capability == Some(Capability::Control))
+    else {
         return (Scope::Platform, capability);
     };
-    let is_unneeded = definition.single_parts(cluster).contains(&workload) && !definition.login_needs(workload);
+    let is_unneeded =
+        definition.single_parts(cluster).contains(&workload) && !definition.login_needs(workload, version);
     (Scope::Platform, (!is_unneeded).then_some(Capability::Platform))
 }

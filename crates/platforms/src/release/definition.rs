@@ -86,7 +86,7 @@ pub trait Definition: Sync {
     fn single_parts(&self, cluster: &Cluster) -> Vec<&'static str>;
 
     /// Whether logins fail without one of [`Self::single_parts`]. Drills promise logins only if none is needed.
-    fn login_needs(&self, part: &str) -> bool;
+    fn login_needs(&self, part: &str, version: Version) -> bool;
 
     /// The version that is deployed now, also if it was changed by hand. `release` is Helm's latest revision, as stored.
     fn installed_version(&self, release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note>;
@@ -105,6 +105,11 @@ pub trait Definition: Sync {
     /// Repeated after Helm until it succeeds, which means that the platform's operator has taken up the release. It may add
     /// replicas once the first one has migrated the database. The caller then waits for the namespace's workloads.
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note>;
+
+    /// The pods that hold no data and that keep the platform from repairing itself. The node daemons delete them.
+    fn stuck_pods(&self, _kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {
+        Ok(Vec::new())
+    }
 
     /// Repeated until it succeeds. It creates the administrator if the platform has none, replaces default passwords, and
     /// gives the monitoring account its password. A password that a user has chosen stays.

@@ -15,7 +15,7 @@ fn help_lists_the_commands_in_the_order_of_the_work() {
         .filter(|l| l.starts_with("  ") && !l.starts_with("   "))
         .filter_map(|l| l.split_whitespace().next())
         .collect();
-    let expected = "init console check survive plan apply config destroy status history logs support-bundle alerts watch drill lab node maintenance service upgrade secret exec db snapshot storage handover kubeconfig export engines bundle bootstrap schema completions help";
+    let expected = "init console check survive plan apply config destroy status history logs support-bundle alerts watch drill lab node maintenance service upgrade secret exec db snapshot storage platform handover kubeconfig export engines bundle bootstrap schema completions help";
     assert_eq!(listed.join(" "), expected, "{help}");
 }
 

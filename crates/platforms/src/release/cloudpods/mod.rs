@@ -1,6 +1,8 @@
 //! Cloudpods' multi-cloud edition. Its chart installs an operator, which runs the services of one OnecloudCluster.
 
 mod api;
+mod etcd;
+mod read_replicas;
 mod rollout;
 mod services;
 mod settings;
@@ -109,8 +111,11 @@ impl Definition for Cloudpods {
         single.map(|service| service.deployment).chain([services::OPERATOR]).collect()
     }
 
-    fn login_needs(&self, part: &str) -> bool {
-        services::ALL.iter().any(|service| service.deployment == part && services::REPLICATED.contains(&service.key))
+    fn login_needs(&self, part: &str, version: Version) -> bool {
+        let is_needed = |key: &str| {
+            services::REPLICATED.contains(&key) || (key == read_replicas::KEYS.0 && version < read_replicas::OLDEST)
+        };
+        services::ALL.iter().any(|service| service.deployment == part && is_needed(service.key))
     }
 
     fn installed_version(&self, _release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
@@ -126,11 +131,16 @@ impl Definition for Cloudpods {
     }
 
     fn prepare(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-        rollout::label_etcd_nodes(release, kubernetes)
+        etcd::label_nodes(release, kubernetes)?;
+        read_replicas::remove_before_upgrade(release, kubernetes)
     }
 
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
         rollout::converge(release, kubernetes)
+    }
+
+    fn stuck_pods(&self, kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {
+        etcd::without_quorum(kubernetes)
     }
 
     fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, http: Http<'_>) -> Result<(), Note> {

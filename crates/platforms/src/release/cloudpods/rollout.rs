@@ -6,17 +6,14 @@ use wire::platform::Release;
 
 use super::services::{self, Service};
 use super::settings::Settings;
-use super::{KIND, Kubernetes, NAMESPACE, OBJECT, require};
+use super::{KIND, Kubernetes, NAMESPACE, OBJECT, read_replicas, require};
 
 pub(super) fn pending(object: &str) -> Note {
     Note::new("platform-cloudpods-pending").with("object", object)
 }
 
-/// The operator runs three members of its etcd only if three nodes have this label, which Kubernetes no longer sets.
-pub(super) fn label_etcd_nodes(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-    let label = json!({ "metadata": { "labels": { "node-role.kubernetes.io/master": "" } } });
-    let nodes = Settings::of(release).etcd_nodes;
-    nodes.iter().try_for_each(|node| kubernetes.merge(&format!("/api/v1/nodes/{node}"), &label))
+pub(super) fn deployment_path(name: &str) -> String {
+    format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
 }
 
 /// The OnecloudCluster has no `observedGeneration`, so its Deployments are compared with its `spec`.
@@ -25,8 +22,7 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     let spec = &object["spec"];
     let is_enabled = |service: &&Service| services::is_enabled(spec, service.key);
     for service in services::ALL.iter().filter(is_enabled) {
-        let path = format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{}", service.deployment);
-        let deployed = &require(kubernetes, &path)?["spec"];
+        let deployed = &require(kubernetes, &deployment_path(service.deployment))?["spec"];
         let image = &deployed["template"]["spec"]["containers"][0]["image"];
         if *image != service.image(spec) || deployed["replicas"] != spec[service.key]["replicas"] {
             return Err(pending(service.deployment));
@@ -37,15 +33,20 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     }
 
     // Only now: replicas that start together on an empty database would each create the first user and the token keys.
-    let is_patched = |service: &Service| {
-        release.patches.iter().any(|patch| patch.kind == KIND && patch.merge["spec"][service.key]["replicas"].is_u64())
+    let is_patched = |(service, key): (&str, &str)| {
+        release.patches.iter().any(|patch| patch.kind == KIND && patch.merge["spec"][service][key].is_u64())
     };
-    let differs = |service: &&Service| !is_patched(service) && spec[service.key]["replicas"] != settings.replicas;
-    let scale = |service: &Service| (service.key.to_owned(), json!({ "replicas": settings.replicas }));
-    let scaled: Map<_, _> = services::replicated().filter(is_enabled).filter(differs).map(scale).collect();
+    // An operator writes each field that it knows.
+    let differs =
+        |(service, key): (&str, &str)| spec[service][key].as_u64().is_some_and(|it| it != settings.replicas as u64);
+    let read_only = (settings.replicas > 1).then_some(read_replicas::KEYS);
+    let counts = services::REPLICATED.map(|service| (service, "replicas")).into_iter().chain(read_only);
+    let outdated = counts.filter(|&keys| services::is_enabled(spec, keys.0) && !is_patched(keys) && differs(keys));
+    let scaled: Map<_, _> =
+        outdated.map(|(service, key)| (service.to_owned(), json!({ key: settings.replicas }))).collect();
     if !scaled.is_empty() {
         kubernetes.merge(OBJECT, &json!({ "spec": scaled }))?;
         return Err(pending(KIND));
     }
-    Ok(())
+    read_replicas::converge(spec, kubernetes)
 }

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 use wire::Note;
 use wire::platform::{Patch, Release};
 
-use super::{Configuration, KIND, NAMESPACE, services};
+use super::{Configuration, KIND, NAMESPACE, read_replicas, services};
 use crate::shared::database::accounts::INSTALLER;
 use crate::site::{Site, text, unquoted};
 
@@ -41,20 +41,25 @@ fn storage_class(cluster: &Cluster) -> Option<&str> {
     cluster.kubernetes.as_ref()?.storage_class.as_deref().filter(|_| is_shared)
 }
 
-fn cluster_patch() -> Patch {
-    let tolerate = |state: &str| {
+/// For a replica, which should wait for its node.
+pub(super) fn tolerations() -> [Value; 2] {
+    ["unreachable", "not-ready"].map(|state| {
         let key = format!("node.kubernetes.io/{state}");
         json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": TOLERATION_S })
-    };
+    })
+}
+
+fn cluster_patch() -> Patch {
     // With the default of 5 s, lookups that reach a lost node's CoreDNS can block all of the gateway's workers for 40 s.
     let dns = json!({ "options": [{ "name": "timeout", "value": "1" }, { "name": "attempts", "value": "5" }] });
+    // With a replica on every node, a required rule would block each rolling update.
+    let apart = |app: &str| crate::replicas::anti_affinity("app", app, 0);
     let spread = |service: &services::Service| {
-        // With a replica on every node, a required rule would block each rolling update.
-        let affinity = crate::replicas::anti_affinity("app", service.name, 0);
-        let tolerations = ["unreachable", "not-ready"].map(tolerate);
-        (service.key.to_owned(), json!({ "affinity": affinity, "tolerations": tolerations, "dnsConfig": dns }))
+        let spec = json!({ "affinity": apart(service.name), "tolerations": tolerations(), "dnsConfig": dns });
+        (service.key.to_owned(), spec)
     };
-    let spec: Map<_, _> = services::replicated().map(spread).collect();
+    let region = (read_replicas::KEYS.0.to_owned(), json!({ "affinity": apart(read_replicas::APP), "dnsConfig": dns }));
+    let spec: Map<_, _> = services::replicated().map(spread).chain([region]).collect();
     // The operator sets the checksum again when it has reconciled all services, which is how a release sees its end.
     let merge = json!({ "spec": spec, "status": { "specChecksum": "" } });
     Patch { kind: KIND.to_owned(), name: None, merge, required: false }

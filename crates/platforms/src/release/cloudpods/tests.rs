@@ -182,6 +182,65 @@ fn replicas_are_added_after_the_first_complete_pass() {
 }
 
 #[test]
+fn logins_read_from_replicas_of_region_that_an_upgrade_removes_first() {
+    let (objects, release) = (Objects::installed(), release("", ""));
+    let converge = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
+    let (path, slaves) = (rollout::deployment_path, "default-cloudpods-region-slave");
+    let count = || objects.at(OBJECT)["spec"]["regionServer"]["slave_replicas"].take();
+    let template = |name| objects.at(&path(name))["spec"]["template"].take();
+    let known = json!({ "spec": { "regionServer": { "slave_replicas": 0 } }, "status": { "specChecksum": "a" } });
+    objects.merge(OBJECT, &known).unwrap();
+    assert_eq!((converge().unwrap().as_str(), count()), (KIND, json!(3)));
+    objects.reconcile();
+    objects.merge(&path(slaves), &json!({ "metadata": { "uid": "u" }, "spec": { "replicas": 3 } })).unwrap();
+    assert_eq!(converge().unwrap(), slaves);
+    assert_eq!(template(slaves)["spec"]["tolerations"], json!(settings::tolerations()));
+
+    let ready = json!({ "status": { "replicas": 3, "updatedReplicas": 3, "availableReplicas": 3 } });
+    for name in [slaves, "default-cloudpods-keystone"] {
+        assert_eq!(converge().unwrap(), name);
+        objects.merge(&path(name), &ready).unwrap();
+    }
+    assert_eq!(converge().unwrap(), "default-cloudpods-apigateway");
+    assert_eq!(template("default-cloudpods-apigateway")["metadata"]["annotations"]["quorate.dev/read-replicas"], "u");
+    assert_eq!(converge(), None);
+
+    Cloudpods.prepare(&self::release("4.0.3", "4.0.2"), &objects).unwrap();
+    assert_eq!(count(), 3);
+    Cloudpods.prepare(&release, &objects).unwrap();
+    assert_eq!(count(), 0);
+    let needs_region = |version| Cloudpods.login_needs("default-cloudpods-region", version);
+    assert!(needs_region(Version(3, 11, 14)) && !needs_region(Version(4, 0, 3)));
+}
+
+#[test]
+fn etcd_pods_are_deleted_only_if_their_quorum_cannot_return() {
+    let pod = |name: &str, patch: Value| {
+        let mut pod = json!({ "metadata": { "name": name }, "status": { "phase": "Running" } });
+        overlay(&mut pod, &patch);
+        pod
+    };
+    let running = |name| pod(name, json!({}));
+    let (failed, evicted) =
+        (json!({ "status": { "phase": "Failed" } }), json!({ "metadata": { "deletionTimestamp": "t" } }));
+    let persistent = json!({ "spec": { "volumes": [{ "persistentVolumeClaim": {} }] } });
+    for (pods, expected) in [
+        (vec![running("a")], "a"),
+        (vec![running("a"), pod("b", failed), pod("c", evicted)], "a"),
+        (vec![running("a"), running("b")], ""),
+        (vec![running("a"), running("joining")], ""),
+        (vec![running("seed")], ""),
+        (vec![pod("a", persistent)], ""),
+    ] {
+        let (objects, status) = (Objects::default(), json!({ "size": 3, "members": { "ready": ["a", "b", "c"] } }));
+        assert_eq!(Cloudpods.stuck_pods(&objects), Ok(vec![]));
+        objects.merge(OBJECT, &json!({ "status": { "etcd": status } })).unwrap();
+        objects.merge(&etcd::pods_path(), &json!({ "items": pods })).unwrap();
+        assert_eq!(Cloudpods.stuck_pods(&objects).unwrap().concat(), expected, "{pods:?}");
+    }
+}
+
+#[test]
 fn an_upgrade_skips_no_minor_version() {
     let allowed = |from, to| Cloudpods.check_upgrade(from, to).is_ok();
     assert!(allowed(Version(3, 11, 9), Version(3, 11, 14)) && allowed(Version(3, 11, 9), Version(4, 0, 3)));

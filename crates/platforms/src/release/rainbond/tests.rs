@@ -139,7 +139,7 @@ impl Kubernetes for Mock {
     }
 
     fn generate_ca(&self, _: &str) -> Result<(String, Secret), Note> {
-        Err(Note::new("unexpected"))
+        unreachable!("Rainbond needs no CA")
     }
 }
 
