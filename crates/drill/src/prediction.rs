@@ -234,7 +234,7 @@ fn as_served_by_platform(cluster: &Cluster, trial: &Trial, by_rules: Expected) -
     let workers = cluster.workers();
     let is_left = |lost: &Lost<'_>, host: &Host| lost.leaves(components::KUBELET, &host.name);
     let has_single_parts = components::release::of(cluster)
-        .is_some_and(|(it, version)| it.single_parts(cluster).iter().any(|part| it.login_needs(part, version)));
+        .is_some_and(|(it, version)| it.single_parts(cluster).iter().any(|part| it.login_needs(part, Some(version))));
     let may_lose_part = has_single_parts && !workers.iter().all(|host| is_left(&lost, host));
     // A host that receives nothing may keep the endpoint's address.
     let may_capture = trial.inbound_blocked().next().is_some();

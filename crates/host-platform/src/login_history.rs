@@ -19,8 +19,13 @@ const TOLERATED_ATTEMPTS: u32 = 3;
 
 pub(crate) enum Attempt {
     Succeeded,
+    /// It succeeded, but this pod on the node is not ready.
+    LacksReplica(String),
     NotInstalled,
-    Failed { why: Note, has_api: bool },
+    Failed {
+        why: Note,
+        has_api: bool,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -35,8 +40,15 @@ pub(crate) struct LoginHistory {
 #[serde(rename_all = "camelCase")]
 enum State {
     Works,
+    LacksReplica { pod: String, since_ms: u64 },
     NotInstalled,
     Failing(Failures),
+}
+
+impl State {
+    fn works(&self) -> bool {
+        matches!(self, Self::Works | Self::LacksReplica { .. })
+    }
 }
 
 /// Consecutive failed attempts.
@@ -56,13 +68,17 @@ impl LoginHistory {
         let previous = previous.filter(|it| it.is_current(now_ms)).map(|it| &it.state);
         let state = match (attempt, previous) {
             (Attempt::Succeeded, _) => State::Works,
+            (Attempt::LacksReplica(pod), Some(State::LacksReplica { since_ms, .. })) => {
+                State::LacksReplica { pod, since_ms: *since_ms }
+            }
+            (Attempt::LacksReplica(pod), _) => State::LacksReplica { pod, since_ms: now_ms },
             (Attempt::NotInstalled, _) => State::NotInstalled,
             (Attempt::Failed { why, has_api }, Some(State::Failing(earlier))) => {
                 let api_since_ms = if has_api { earlier.api_since_ms } else { now_ms };
                 State::Failing(Failures { why, count: earlier.count.saturating_add(1), api_since_ms, ..*earlier })
             }
             (Attempt::Failed { why, .. }, previous) => {
-                let follows_success = previous == Some(&State::Works);
+                let follows_success = previous.is_some_and(State::works);
                 State::Failing(Failures { why, count: 1, since_ms: now_ms, api_since_ms: now_ms, follows_success })
             }
         };
@@ -84,7 +100,7 @@ impl LoginHistory {
     }
 
     pub fn works(&self) -> bool {
-        self.state == State::Works
+        self.state.works()
     }
 
     pub fn is_due(&self, now_ms: u64, is_requested: bool) -> bool {
@@ -93,7 +109,7 @@ impl LoginHistory {
             // Reading the record involves no login.
             State::NotInstalled if is_requested => 0,
             _ if is_requested => FRESH_MS,
-            State::Works => INTERVAL_MS,
+            State::Works | State::LacksReplica { .. } => INTERVAL_MS,
             State::Failing(_) | State::NotInstalled => FAILED_INTERVAL_MS,
         };
         self.age_ms(now_ms) >= interval_ms
@@ -108,6 +124,14 @@ impl LoginHistory {
         let failures = match &self.state {
             _ if !self.is_current(now_ms) => return ProbeResult::bad(Note::new(login::UNCHECKED)),
             State::Works => return ProbeResult::good(),
+            State::LacksReplica { pod, since_ms } => {
+                let is_starting = now_ms.saturating_sub(*since_ms) < login::START_S * 1000;
+                let note = Note::new(if is_starting { login::STARTING } else { login::UNREADY });
+                return ProbeResult {
+                    note: Some(note.with("pod", pod).with("namespace", namespace)),
+                    ..ProbeResult::good()
+                };
+            }
             State::NotInstalled => return ProbeResult::bad(Note::new(login::NOT_INSTALLED)),
             State::Failing(failures) => failures,
         };
@@ -127,13 +151,14 @@ impl LoginHistory {
 mod tests {
     use super::*;
 
-    /// One attempt every `step_s`, the first at 0: `.` succeeds, `n` finds no release, `x` fails, `a` fails without an API.
+    /// One attempt every `step_s`, the first at 0: `.` succeeds, `r` too but lacks a replica, `n` finds no release, `x` fails, `a` fails without an API.
     /// Also returns the time of the last one.
     fn after(attempts: &str, step_s: u64) -> (LoginHistory, u64) {
         let mut history = None;
         for (number, letter) in (0_u64..).zip(attempts.chars()) {
             let attempt = match letter {
                 '.' => Attempt::Succeeded,
+                'r' => Attempt::LacksReplica("web".to_owned()),
                 'n' => Attempt::NotInstalled,
                 _ => Attempt::Failed { why: Note::new("refused"), has_api: letter == 'x' },
             };
@@ -149,6 +174,9 @@ mod tests {
         for (case, attempts, step_s, age_s, ok, code) in [
             ("a success", "x.", 2, 30, true, None),
             ("the daemon has stopped", ".", 2, 76, false, Some(login::UNCHECKED)),
+            ("a replica starts", "xrr", 30, 0, true, Some(login::STARTING)),
+            ("it does not start", "rrrrrr", 60, 0, true, Some(login::UNREADY)),
+            ("a lost node while it starts", "rx", 2, 0, true, Some(login::UNSTEADY)),
             ("no release", "n", 2, 0, false, Some(login::NOT_INSTALLED)),
             ("never worked", "nx", 2, 0, false, Some(login::FAILED)),
             ("a lost node", ".xxxxxx.xxxxxxxx", 2, 0, true, Some(login::UNSTEADY)),

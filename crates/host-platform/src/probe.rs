@@ -17,6 +17,7 @@ use wire::platform::{Account, Check, HttpRequest, login};
 use crate::kubernetes::Client;
 use crate::login_history::{Attempt, LoginHistory};
 use crate::record::Record;
+use crate::workloads;
 
 /// Exists while a command wants a fresh result.
 const REQUEST: &str = "/run/quorate-platform-login.requested";
@@ -74,7 +75,7 @@ pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
     let session = (is_installed != Ok(false)).then(|| log_in(definition, &http, url, password_file));
     let attempt = match &session {
         None => Attempt::NotInstalled,
-        Some(Ok(_)) => Attempt::Succeeded,
+        Some(Ok(_)) => unready_replica(definition).map_or(Attempt::Succeeded, Attempt::LacksReplica),
         Some(Err(why)) => Attempt::Failed { why: why.clone(), has_api: is_installed.is_ok() },
     };
     let _ = fs::remove_file(REQUEST);
@@ -83,6 +84,14 @@ pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
         let _ = definition.log_out(&http, url, &session);
     }
     stored.map_err(|error| error.note())
+}
+
+/// While its own replica is not ready, a node's logins depend on another node. Other probes report a failing API.
+fn unready_replica(definition: &dyn Definition) -> Option<String> {
+    let (namespace, node) = (definition.profile().namespace, host_kubernetes::node_name().ok()?);
+    let path = format!("/api/v1/namespaces/{namespace}/pods?fieldSelector=spec.nodeName%3D{node}");
+    let pods = Client::new().ok()?.api.get(&path).ok()??;
+    workloads::unready_pod(pods["items"].as_array()?, |deployment| definition.login_needs(deployment, None))
 }
 
 fn log_in(definition: &dyn Definition, http: Http<'_>, url: &str, password_file: &Path) -> Result<Session, Note> {

@@ -41,6 +41,20 @@ fn obstacle(pod: &Value) -> Option<String> {
     Some(net::tame(&format!("{}: {}", cause["reason"].as_str()?, cause["message"].as_str()?)))
 }
 
+/// The name of a pod of one of these Deployments that should be ready and is not.
+pub(crate) fn unready_pod(pods: &[Value], is_needed: impl Fn(&str) -> bool) -> Option<String> {
+    pods.iter().find_map(|pod| {
+        let (name, status) = (pod["metadata"]["name"].as_str()?, &pod["status"]);
+        let deployment = name.rsplitn(3, '-').nth(2)?;
+        let has_ended = !pod["metadata"]["deletionTimestamp"].is_null()
+            || status["phase"] == "Failed"
+            || status["phase"] == "Succeeded";
+        let mut conditions = status["conditions"].as_array().into_iter().flatten();
+        let is_ready = conditions.any(|it| it["type"] == "Ready" && it["status"] == "True");
+        (is_needed(deployment) && !has_ended && !is_ready).then(|| name.to_owned())
+    })
+}
+
 pub(crate) fn rolled_out(api: &Api, namespace: &str) -> Result<(), Note> {
     for (kind, pointers) in KINDS {
         for workload in api.list(&format!("/apis/apps/v1/namespaces/{namespace}/{kind}s"))? {
@@ -79,6 +93,20 @@ mod tests {
             let deployment = json!({ "metadata": { "generation": 2 }, "spec": { "replicas": 2 }, "status": status });
             let note = unfinished(KINDS[0].0, KINDS[0].1, &deployment);
             assert_eq!(note.as_ref().map(|note| note.args["ready"].as_str()), expected, "{status}");
+        }
+    }
+
+    #[test]
+    fn only_a_live_pod_of_a_needed_deployment_counts_as_unready() {
+        for (name, phase, ready, expected) in [
+            ("my-web-5d8f-x1", "Running", "False", true),
+            ("my-web-5d8f-x1", "Running", "True", false),
+            ("my-web-5d8f-x1", "Failed", "False", false),
+            ("my-web-jobs-5d8f-x1", "Running", "False", false),
+        ] {
+            let status = json!({ "phase": phase, "conditions": [{ "type": "Ready", "status": ready }] });
+            let pod = json!({ "metadata": { "name": name }, "status": status });
+            assert_eq!(unready_pod(&[pod], |it| it == "my-web").is_some(), expected, "{name} {phase} {ready}");
         }
     }
 }

@@ -24,7 +24,7 @@ pub fn is_pending(report: &ProbeReport) -> bool {
     report.note.as_ref().is_some_and(|note| note.code == login::PENDING)
 }
 
-/// A probe that passes with a note has no recent successful login to show.
+/// A probe that passes with a note has no recent successful login to show, or lacks a replica.
 pub(crate) fn finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let is_unsteady = |report: &ProbeReport| report.component == RELEASE && report.ok && report.note.is_some();
     seen.reports.values().flatten().any(is_unsteady).then(|| Finding::Wrong(Note::new("platform-logins-unsteady")))
@@ -43,7 +43,7 @@ impl Health {
             PlatformWait::Normal
         } else if has(login::NOT_INSTALLED) {
             PlatformWait::Skipped
-        } else if has(login::FAILED) && !has(login::DOWN) {
+        } else if (has(login::FAILED) || has(login::STARTING)) && !has(login::DOWN) {
             PlatformWait::Extended
         } else {
             PlatformWait::Normal

@@ -145,6 +145,10 @@ pub mod login {
     pub const PENDING: &str = "platform-login-pending";
     /// The latest attempts failed, as some do while a lost node's pods still receive requests. The probe passes.
     pub const UNSTEADY: &str = "platform-login-unsteady";
+    /// Logins work, but a pod that they need is starting on this node. The probe passes.
+    pub const STARTING: &str = "platform-login-starting";
+    /// That pod has needed longer than a start takes.
+    pub const UNREADY: &str = "platform-login-unready";
     /// Logins fail, but the platform may still be starting.
     pub const FAILED: &str = "platform-login-failed";
     /// Logins have failed for longer than a start takes.

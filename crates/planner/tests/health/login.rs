@@ -30,12 +30,13 @@ fn of(file: &str) -> Probed {
     Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
 }
 
-/// The login's result on each host: `.` works, `u` is unsteady, `f` failed, `d` is down, `n` is not installed, `s` is stale.
+/// The login's result on each host: `.` works, `u` is unsteady, `r` has a starting replica, `f` failed, `d` is down, `n` is not installed, `s` is stale.
 fn logins(results: &str) -> Probed {
     let host = |probed: Probed, (result, host): (char, &str)| {
         let code = match result {
             '.' => return probed,
             'u' => return probed.noted(RELEASE, host, login::UNSTEADY),
+            'r' => return probed.noted(RELEASE, host, login::STARTING),
             'f' => login::FAILED,
             'd' => login::DOWN,
             'n' => login::NOT_INSTALLED,
@@ -51,6 +52,7 @@ fn the_platform_works_while_one_host_logs_in() {
     for (results, state, wait) in [
         ("...", State::Healthy, PlatformWait::Normal),
         ("uuu", State::Degraded, PlatformWait::Normal),
+        ("r..", State::Degraded, PlatformWait::Extended),
         ("ffu", State::Degraded, PlatformWait::Extended),
         ("fff", State::Lost, PlatformWait::Extended),
         ("ddf", State::Lost, PlatformWait::Normal),
@@ -73,7 +75,7 @@ fn the_platform_works_while_one_host_logs_in() {
 
 #[test]
 fn a_platform_that_is_down_or_missing_blocks_no_repair() {
-    for results in ["...", "uuu", "fff", "nnn", "sss"] {
+    for results in ["...", "uuu", "rrr", "fff", "nnn", "sss"] {
         let probed = logins(results);
         for component in ["kubelet", "kubernetes", "vip"] {
             assert_eq!(probed.guard(component, "node1"), "go on", "{results} {component}");

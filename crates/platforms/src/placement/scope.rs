@@ -44,6 +44,6 @@ pub(super) fn of(cluster: &Cluster, namespace: &str, workload: &str) -> (Scope, 
         return (Scope::Platform, capability);
     };
     let is_unneeded =
-        definition.single_parts(cluster).contains(&workload) && !definition.login_needs(workload, version);
+        definition.single_parts(cluster).contains(&workload) && !definition.login_needs(workload, Some(version));
     (Scope::Platform, (!is_unneeded).then_some(Capability::Platform))
 }

@@ -85,8 +85,9 @@ pub trait Definition: Sync {
     /// The parts that cannot be replicated in this cluster, by their workloads' names.
     fn single_parts(&self, cluster: &Cluster) -> Vec<&'static str>;
 
-    /// Whether logins fail without one of [`Self::single_parts`]. Drills promise logins only if none is needed.
-    fn login_needs(&self, part: &str, version: Version) -> bool;
+    /// Whether logins fail without this workload, in this version or else in the latest. Drills promise logins only if none
+    /// of [`Self::single_parts`] is needed.
+    fn login_needs(&self, part: &str, version: Option<Version>) -> bool;
 
     /// The version that is deployed now, also if it was changed by hand. `release` is Helm's latest revision, as stored.
     fn installed_version(&self, release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note>;

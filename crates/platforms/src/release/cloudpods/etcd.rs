@@ -19,19 +19,14 @@ pub(super) fn label_nodes(release: &Release, kubernetes: &dyn Kubernetes) -> Res
 /// The operator then deletes them and starts a new cluster. But if it has restarted in the meantime, it waits forever for
 /// their list of members.
 pub(super) fn without_quorum(kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {
-    // In this order: the pods of a cluster that is rebuilt between the two requests are not in the old status.
     let object = kubernetes.get(OBJECT)?.unwrap_or_default();
     let pods = kubernetes.get(&pods_path())?.unwrap_or_default();
     let status = &object["status"]["etcd"];
     let is_alive = |pod: &&Value| pod["metadata"]["deletionTimestamp"].is_null() && pod["status"]["phase"] != "Failed";
     let alive: Vec<_> = items(&pods["items"]).filter(is_alive).collect();
-    let is_member = |pod: &&Value| {
-        let mut members = items(&status["members"]["ready"]).chain(items(&status["members"]["unready"]));
-        members.any(|name| *name == pod["metadata"]["name"])
-    };
     let has_claim = |pod: &&Value| items(&pod["spec"]["volumes"]).any(|it| it["persistentVolumeClaim"].is_object());
     let has_quorum = alive.len() as u64 * 2 > status["size"].as_u64().unwrap_or(0);
-    if has_quorum || !alive.iter().any(is_member) || alive.iter().any(has_claim) {
+    if has_quorum || status["phase"] != "Running" || alive.iter().any(has_claim) {
         return Ok(Vec::new());
     }
     Ok(alive.iter().filter_map(|pod| pod["metadata"]["name"].as_str().map(str::to_owned)).collect())

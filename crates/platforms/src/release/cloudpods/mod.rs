@@ -111,11 +111,10 @@ impl Definition for Cloudpods {
         single.map(|service| service.deployment).chain([services::OPERATOR]).collect()
     }
 
-    fn login_needs(&self, part: &str, version: Version) -> bool {
-        let is_needed = |key: &str| {
-            services::REPLICATED.contains(&key) || (key == read_replicas::KEYS.0 && version < read_replicas::OLDEST)
-        };
-        services::ALL.iter().any(|service| service.deployment == part && is_needed(service.key))
+    fn login_needs(&self, part: &str, version: Option<Version>) -> bool {
+        let has_read_replicas = version.is_none_or(|version| version >= read_replicas::OLDEST);
+        let region = if has_read_replicas { read_replicas::DEPLOYMENT } else { "default-cloudpods-region" };
+        part == region || services::replicated().any(|service| service.deployment == part)
     }
 
     fn installed_version(&self, _release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {

@@ -16,7 +16,7 @@ pub(super) const OLDEST: Version = Version(4, 0, 2);
 pub(super) const KEYS: (&str, &str) = ("regionServer", "slave_replicas");
 /// The value of the pods' label `app`.
 pub(super) const APP: &str = "region-slave";
-const DEPLOYMENT: &str = "default-cloudpods-region-slave";
+pub(super) const DEPLOYMENT: &str = "default-cloudpods-region-slave";
 const KEYSTONE: &str = "default-cloudpods-keystone";
 const GATEWAY: &str = "default-cloudpods-apigateway";
 /// On the gateway's pods: the UID of the replicas' Deployment when the pods started.

@@ -209,7 +209,7 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_removes_first() {
     assert_eq!(count(), 3);
     Cloudpods.prepare(&release, &objects).unwrap();
     assert_eq!(count(), 0);
-    let needs_region = |version| Cloudpods.login_needs("default-cloudpods-region", version);
+    let needs_region = |version| Cloudpods.login_needs("default-cloudpods-region", Some(version));
     assert!(needs_region(Version(3, 11, 14)) && !needs_region(Version(4, 0, 3)));
 }
 
@@ -224,15 +224,16 @@ fn etcd_pods_are_deleted_only_if_their_quorum_cannot_return() {
     let (failed, evicted) =
         (json!({ "status": { "phase": "Failed" } }), json!({ "metadata": { "deletionTimestamp": "t" } }));
     let persistent = json!({ "spec": { "volumes": [{ "persistentVolumeClaim": {} }] } });
-    for (pods, expected) in [
-        (vec![running("a")], "a"),
-        (vec![running("a"), pod("b", failed), pod("c", evicted)], "a"),
-        (vec![running("a"), running("b")], ""),
-        (vec![running("a"), running("joining")], ""),
-        (vec![running("seed")], ""),
-        (vec![pod("a", persistent)], ""),
+    for (phase, size, pods, expected) in [
+        ("Running", 3, vec![running("a")], "a"),
+        ("Running", 2, vec![running("a")], "a"),
+        ("Running", 3, vec![running("a"), pod("b", failed), pod("c", evicted)], "a"),
+        ("Running", 3, vec![running("a"), running("b")], ""),
+        ("Running", 1, vec![running("seed")], ""),
+        ("Creating", 3, vec![running("seed")], ""),
+        ("Running", 3, vec![pod("a", persistent)], ""),
     ] {
-        let (objects, status) = (Objects::default(), json!({ "size": 3, "members": { "ready": ["a", "b", "c"] } }));
+        let (objects, status) = (Objects::default(), json!({ "phase": phase, "size": size }));
         assert_eq!(Cloudpods.stuck_pods(&objects), Ok(vec![]));
         objects.merge(OBJECT, &json!({ "status": { "etcd": status } })).unwrap();
         objects.merge(&etcd::pods_path(), &json!({ "items": pods })).unwrap();

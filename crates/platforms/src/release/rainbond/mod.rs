@@ -145,7 +145,7 @@ impl Definition for Rainbond {
         parts.iter().filter(|(_, is_single)| *is_single).map(|(name, _)| *name).collect()
     }
 
-    fn login_needs(&self, part: &str, _version: Version) -> bool {
+    fn login_needs(&self, part: &str, _version: Option<Version>) -> bool {
         part == CONSOLE
     }
 

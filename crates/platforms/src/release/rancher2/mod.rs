@@ -103,7 +103,7 @@ impl Definition for Rancher2 {
         parts.into_iter().filter_map(|(name, is_single)| is_single.then_some(name)).collect()
     }
 
-    fn login_needs(&self, part: &str, _version: Version) -> bool {
+    fn login_needs(&self, part: &str, _version: Option<Version>) -> bool {
         [RELEASE, WEBHOOK].contains(&part)
     }
 

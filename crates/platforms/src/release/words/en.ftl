@@ -72,10 +72,12 @@ note-platform-rancher2-response = the response from { $url } is not that of Ranc
 note-platform-login-unchecked = this host has no recent result of a login to the platform. Check `journalctl -u quorate-kube-keeper`, and run `quorate apply`
 note-platform-login-not-installed = the platform is not installed yet. Run `quorate apply`
 note-platform-login-pending = the login to the platform has not finished yet
+note-platform-login-starting = the pod { $pod }, which serves logins, is starting
+note-platform-login-unready = the pod { $pod }, which serves logins, does not become ready. Check it with: kubectl -n { $namespace } describe pod { $pod }
 note-platform-login-unsteady = the latest login to the platform failed: { $why }
 note-platform-login-failed = cannot log in to the platform: { $why }. Its pods may still be starting; check them with `kubectl -n { $namespace } get pods`
 note-platform-login-down = logins to the platform have failed for { $minutes } minutes: { $why }. Check `kubectl -n { $namespace } get pods`
-note-platform-logins-unsteady = some logins fail or are slow
+note-platform-logins-unsteady = some logins fail or are slow, or a pod that serves them is not ready
 note-platform-single-parts = { $title } runs these parts only once: { $parts }. If their host fails, they are down until Kubernetes restarts them elsewhere, or until the host returns. `quorate status` shows their hosts
 
 note-rainbond-install-version = Quorate installs this series of Rainbond from { $oldest } on, but the file specifies { $version }. Raise `platform.version`, or remove `install` and use `quorate handover`

@@ -72,10 +72,12 @@ note-platform-rancher2-response = { $url } 的响应不是来自 Rancher 的 API
 note-platform-login-unchecked = 该主机没有近期的平台登录结果。请查看 `journalctl -u quorate-kube-keeper`，并运行 `quorate apply`
 note-platform-login-not-installed = 平台尚未安装。请运行 `quorate apply`
 note-platform-login-pending = 平台登录尚未完成
+note-platform-login-starting = 处理登录的 Pod { $pod } 正在启动
+note-platform-login-unready = 处理登录的 Pod { $pod } 一直未就绪。查看原因：kubectl -n { $namespace } describe pod { $pod }
 note-platform-login-unsteady = 最近一次登录平台失败：{ $why }
 note-platform-login-failed = 无法登录平台：{ $why }。其 Pod 可能仍在启动，请用 `kubectl -n { $namespace } get pods` 检查
 note-platform-login-down = 平台已有 { $minutes } 分钟无法登录：{ $why }。请检查 `kubectl -n { $namespace } get pods`
-note-platform-logins-unsteady = 部分登录失败或缓慢
+note-platform-logins-unsteady = 部分登录失败或缓慢，或处理登录的 Pod 未就绪
 note-platform-single-parts = { $title } 的以下部分只有一个实例：{ $parts }。其所在主机故障时，它们会中断，直到 Kubernetes 在其他主机上重启它们或该主机恢复。`quorate status` 会显示它们所在的主机
 
 note-rainbond-install-version = 对于 Rainbond 的这个系列，Quorate 只安装 { $oldest } 及更高版本，而文件中指定的是 { $version }。请提高 `platform.version`，或删除 `install` 并改用 `quorate handover`
