@@ -225,7 +225,7 @@ fn hosts_only(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String
 }
 
 /// Who has the endpoint's address now.
-fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
+pub(crate) fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
     let name = format!("holds-{}", endpoint.tag());
     let holds = |reports: &[ProbeReport]| {
         reports.iter().any(|r| r.name == name && r.readings.get("holds").is_some_and(|h| h == "yes"))

@@ -15,7 +15,6 @@ use crate::cluster_file::ClusterFile;
 use crate::failure::{Failure, Kind};
 use crate::files;
 use crate::frontend::{Event, Phase};
-use crate::preview::Level;
 use crate::session::Session;
 
 /// The content of the backup target, oldest first.
@@ -116,7 +115,7 @@ impl<'a> Client<'a> {
     /// Backups on the disk of the data would be lost with it.
     pub fn warn_of_shared_disk(&self, shared: bool, host: &HostName) {
         if shared {
-            self.session.report(Level::Warning, Note::new("backup-own-disk").with("host", host));
+            self.session.warn_once(Note::new("backup-own-disk").with("host", host));
         }
     }
 }

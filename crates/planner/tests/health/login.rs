@@ -30,7 +30,7 @@ fn of(file: &str) -> Probed {
     Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
 }
 
-/// The login's result on each host: `.` works, `u` is unsteady, `r` has a starting replica, `f` failed, `d` is down, `n` is not installed, `s` is stale.
+/// node1 has the virtual IP. The login's result on each host: `.` works, `u` is unsteady, `r` has a starting replica, `f` failed, `d` is down, `n` is not installed, `s` is stale.
 fn logins(results: &str) -> Probed {
     let host = |probed: Probed, (result, host): (char, &str)| {
         let code = match result {
@@ -48,12 +48,14 @@ fn logins(results: &str) -> Probed {
 }
 
 #[test]
-fn the_platform_works_while_one_host_logs_in() {
+fn the_platform_works_while_the_host_with_the_virtual_ip_logs_in() {
     for (results, state, wait) in [
         ("...", State::Healthy, PlatformWait::Normal),
         ("uuu", State::Degraded, PlatformWait::Normal),
         ("r..", State::Degraded, PlatformWait::Extended),
-        ("ffu", State::Degraded, PlatformWait::Extended),
+        ("uff", State::Degraded, PlatformWait::Extended),
+        ("..d", State::Degraded, PlatformWait::Normal),
+        ("f..", State::Lost, PlatformWait::Extended),
         ("fff", State::Lost, PlatformWait::Extended),
         ("ddf", State::Lost, PlatformWait::Normal),
         ("sss", State::Lost, PlatformWait::Normal),

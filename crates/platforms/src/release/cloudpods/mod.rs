@@ -113,7 +113,7 @@ impl Definition for Cloudpods {
 
     fn login_needs(&self, part: &str, version: Option<Version>) -> bool {
         let has_read_replicas = version.is_none_or(|version| version >= read_replicas::OLDEST);
-        let region = if has_read_replicas { read_replicas::DEPLOYMENT } else { "default-cloudpods-region" };
+        let region = if has_read_replicas { read_replicas::DEPLOYMENT } else { read_replicas::REGION };
         part == region || services::replicated().any(|service| service.deployment == part)
     }
 
@@ -131,7 +131,7 @@ impl Definition for Cloudpods {
 
     fn prepare(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
         etcd::label_nodes(release, kubernetes)?;
-        read_replicas::remove_before_upgrade(release, kubernetes)
+        read_replicas::pause_for_upgrade(release, kubernetes)
     }
 
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {

@@ -17,27 +17,47 @@ pub(super) const KEYS: (&str, &str) = ("regionServer", "slave_replicas");
 /// The value of the pods' label `app`.
 pub(super) const APP: &str = "region-slave";
 pub(super) const DEPLOYMENT: &str = "default-cloudpods-region-slave";
+pub(super) const REGION: &str = "default-cloudpods-region";
 const KEYSTONE: &str = "default-cloudpods-keystone";
 const GATEWAY: &str = "default-cloudpods-apigateway";
 /// On the gateway's pods: the UID of the replicas' Deployment when the pods started.
 const ANNOTATION: &str = "quorate.dev/read-replicas";
 
-fn count(spec: &Value) -> u64 {
-    spec[KEYS.0][KEYS.1].as_u64().unwrap_or(0)
+fn is_rolled_out(deployment: &Value) -> bool {
+    let (status, wanted) = (&deployment["status"], &deployment["spec"]["replicas"]);
+    status["observedGeneration"] == deployment["metadata"]["generation"]
+        && ["replicas", "updatedReplicas", "availableReplicas"].into_iter().all(|key| status[key] == *wanted)
 }
 
-/// A replica migrates the database too, so an upgrade leaves that to region and adds the replicas afterwards.
-pub(super) fn remove_before_upgrade(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-    let spec = kubernetes.get(OBJECT)?.unwrap_or_default()["spec"].take();
-    if count(&spec) == 0 || spec["version"] == release.values["cluster"]["version"] {
+fn set_paused(kubernetes: &dyn Kubernetes, paused: bool) -> Result<(), Note> {
+    kubernetes.merge(&deployment_path(DEPLOYMENT), &json!({ "spec": { "paused": paused } }))
+}
+
+/// A new replica would migrate the database at the same time as region. The old ones keep running until [`resume`]: without
+/// any, the operator itself fails before it removes them from the catalog.
+pub(super) fn pause_for_upgrade(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+    let is_upgrade = |object: Value| object["spec"]["version"] != release.values["cluster"]["version"];
+    if kubernetes.get(&deployment_path(DEPLOYMENT))?.is_some() && kubernetes.get(OBJECT)?.is_some_and(is_upgrade) {
+        set_paused(kubernetes, true)?;
+    }
+    Ok(())
+}
+
+/// Lets the replicas follow region, once it runs with this `spec`.
+pub(super) fn resume(spec: &Value, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+    if kubernetes.get(&deployment_path(DEPLOYMENT))?.is_none_or(|replicas| replicas["spec"]["paused"] != true) {
         return Ok(());
     }
-    kubernetes.merge(OBJECT, &json!({ "spec": { KEYS.0: { KEYS.1: 0 } } }))
+    let region = require(kubernetes, &deployment_path(REGION))?;
+    let image = &region["spec"]["template"]["spec"]["containers"][0]["image"];
+    let is_new = services::ALL.iter().any(|service| service.deployment == REGION && *image == service.image(spec));
+    if is_new && is_rolled_out(&region) { set_paused(kubernetes, false) } else { Err(pending(REGION)) }
 }
 
 /// The operator keeps a change to a Deployment's pod template until the OnecloudCluster changes that template.
 pub(super) fn converge(spec: &Value, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-    if count(spec) == 0 || !["keystone", "apiGateway", KEYS.0].iter().all(|key| services::is_enabled(spec, key)) {
+    let count = spec[KEYS.0][KEYS.1].as_u64().unwrap_or(0);
+    if count == 0 || !["keystone", "apiGateway", KEYS.0].iter().all(|key| services::is_enabled(spec, key)) {
         return Ok(());
     }
     let change = |name: &str, template: Value| {
@@ -56,9 +76,7 @@ pub(super) fn converge(spec: &Value, kubernetes: &dyn Kubernetes) -> Result<(), 
         return Ok(());
     }
     for name in [DEPLOYMENT, KEYSTONE] {
-        let deployment = require(kubernetes, &deployment_path(name))?;
-        let has_all = |key: &str| deployment["status"][key] == deployment["spec"]["replicas"];
-        if !["replicas", "updatedReplicas", "availableReplicas"].into_iter().all(has_all) {
+        if !is_rolled_out(&require(kubernetes, &deployment_path(name))?) {
             return Err(pending(name));
         }
     }

@@ -20,6 +20,7 @@ pub(super) fn deployment_path(name: &str) -> String {
 pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let (object, settings) = (require(kubernetes, OBJECT)?, Settings::of(release));
     let spec = &object["spec"];
+    read_replicas::resume(spec, kubernetes)?;
     let is_enabled = |service: &&Service| services::is_enabled(spec, service.key);
     for service in services::ALL.iter().filter(is_enabled) {
         let deployed = &require(kubernetes, &deployment_path(service.deployment))?["spec"];

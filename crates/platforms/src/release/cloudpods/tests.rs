@@ -182,7 +182,7 @@ fn replicas_are_added_after_the_first_complete_pass() {
 }
 
 #[test]
-fn logins_read_from_replicas_of_region_that_an_upgrade_removes_first() {
+fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     let (objects, release) = (Objects::installed(), release("", ""));
     let converge = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
     let (path, slaves) = (rollout::deployment_path, "default-cloudpods-region-slave");
@@ -206,9 +206,16 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_removes_first() {
     assert_eq!(converge(), None);
 
     Cloudpods.prepare(&self::release("4.0.3", "4.0.2"), &objects).unwrap();
-    assert_eq!(count(), 3);
+    let (is_paused, region) = (|| objects.at(&path(slaves))["spec"]["paused"] == true, "default-cloudpods-region");
+    assert!(!is_paused());
     Cloudpods.prepare(&release, &objects).unwrap();
-    assert_eq!(count(), 0);
+    objects.merge(OBJECT, &json!({ "spec": { "version": "v4.0.3" } })).unwrap();
+    assert_eq!(converge().unwrap(), region);
+    objects.reconcile();
+    assert!(converge().unwrap() == region && is_paused());
+    let ready = json!({ "status": { "replicas": 1, "updatedReplicas": 1, "availableReplicas": 1 } });
+    objects.merge(&path(region), &ready).unwrap();
+    assert_eq!((converge(), is_paused(), count()), (None, false, json!(3)));
     let needs_region = |version| Cloudpods.login_needs("default-cloudpods-region", Some(version));
     assert!(needs_region(Version(3, 11, 14)) && !needs_region(Version(4, 0, 3)));
 }

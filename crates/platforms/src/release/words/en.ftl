@@ -77,6 +77,7 @@ note-platform-login-unready = the pod { $pod }, which serves logins, does not be
 note-platform-login-unsteady = the latest login to the platform failed: { $why }
 note-platform-login-failed = cannot log in to the platform: { $why }. Its pods may still be starting; check them with `kubectl -n { $namespace } get pods`
 note-platform-login-down = logins to the platform have failed for { $minutes } minutes: { $why }. Check `kubectl -n { $namespace } get pods`
+note-platform-logins-holder = logins fail on { $hosts }, which has the platform's address
 note-platform-logins-unsteady = some logins fail or are slow, or a pod that serves them is not ready
 note-platform-single-parts = { $title } runs these parts only once: { $parts }. If their host fails, they are down until Kubernetes restarts them elsewhere, or until the host returns. `quorate status` shows their hosts
 

@@ -77,6 +77,7 @@ note-platform-login-unready = 处理登录的 Pod { $pod } 一直未就绪。查
 note-platform-login-unsteady = 最近一次登录平台失败：{ $why }
 note-platform-login-failed = 无法登录平台：{ $why }。其 Pod 可能仍在启动，请用 `kubectl -n { $namespace } get pods` 检查
 note-platform-login-down = 平台已有 { $minutes } 分钟无法登录：{ $why }。请检查 `kubectl -n { $namespace } get pods`
+note-platform-logins-holder = 持有平台地址的 { $hosts } 上登录失败
 note-platform-logins-unsteady = 部分登录失败或缓慢，或处理登录的 Pod 未就绪
 note-platform-single-parts = { $title } 的以下部分只有一个实例：{ $parts }。其所在主机故障时，它们会中断，直到 Kubernetes 在其他主机上重启它们或该主机恢复。`quorate status` 会显示它们所在的主机
 
