@@ -113,11 +113,12 @@ impl State {
             return Err(note.with("minutes", ABANDONED_AFTER.whole_minutes()));
         }
         let profile = definition.profile();
-        let moved = moved_data(&revision.release, &self.desired(job).values, profile.data_values);
-        moved.filter(|_| self.is_by_hand()).map_or(Ok(()), |pointer| {
-            let note = Note::new("platform-adoption").with("key", pointer[1..].replace('/', "."));
-            Err(note.with("namespace", profile.namespace).with("release", profile.release))
-        })
+        let is_guarded = |pointer: &&str| self.is_by_hand() || !job.confirmed.iter().any(|it| it == pointer);
+        let guarded: Vec<_> = profile.data_values.iter().copied().filter(is_guarded).collect();
+        let Some(pointer) = moved_data(&revision.release, &self.desired(job).values, &guarded) else { return Ok(()) };
+        let note = if self.is_by_hand() { Note::new("platform-adoption") } else { Note::new("platform-data-differs") };
+        let note = note.with("key", pointer[1..].replace('/', "."));
+        Err(note.with("namespace", profile.namespace).with("release", profile.release))
     }
 }
 

@@ -47,6 +47,8 @@ pub struct Job {
     pub helm: String,
     /// The only other version that the job may replace: its upgrade was checked and backed up.
     pub upgrade_from: Option<String>,
+    /// Pointers to the values that locate data and that the cluster file sets itself. Only these may change.
+    pub confirmed: Vec<String>,
     pub timeout_s: u64,
     pub administrator: Account,
     pub monitor: Account,

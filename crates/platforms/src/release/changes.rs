@@ -20,13 +20,29 @@ pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
     super::of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
 }
 
+/// The values that locate data and that the cluster file sets itself.
+pub(super) fn confirmed(cluster: &Cluster) -> Vec<String> {
+    let explicit = json!(cluster.install().map(|install| &install.values));
+    let pointers = super::of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);
+    pointers.filter(|pointer| explicit.pointer(pointer).is_some()).map(|pointer| (*pointer).to_owned()).collect()
+}
+
 /// Refuses to point the platform to another database or storage class as a side effect of another key.
+///
+/// It compares Quorate's own values: one that the previous file set may never have been released, so the job checks that.
 pub(super) fn moves_data(before: &Cluster, after: &Cluster) -> Option<Note> {
-    let (profile, explicit) = (super::of(after)?.0.profile(), json!(after.install()?.values));
-    let [old, new] = [before, after].map(|cluster| release(cluster, &placeholders(cluster), &[]).ok());
+    let (profile, confirmed) = (super::of(after)?.0.profile(), confirmed(after));
+    let mut before = before.clone();
+    let install = before.kubernetes.as_mut()?.install.as_mut()?;
+    let mut values = json!(install.values);
+    for (parent, key) in profile.data_values.iter().filter_map(|pointer| pointer.rsplit_once('/')) {
+        values.pointer_mut(parent).and_then(|it| it.as_object_mut()).and_then(|map| map.remove(key));
+    }
+    install.values = serde_json::from_value(values).ok()?;
+    let [old, new] = [&before, after].map(|cluster| release(cluster, &placeholders(cluster), &[]).ok());
     let (old, new) = old.zip(new).filter(|(old, new)| old.platform == new.platform)?;
     let moves = |pointer: &&&str| {
-        old.values.pointer(pointer) != new.values.pointer(pointer) && explicit.pointer(pointer).is_none()
+        old.values.pointer(pointer) != new.values.pointer(pointer) && !confirmed.iter().any(|it| it == **pointer)
     };
     let pointer = profile.data_values.iter().find(moves)?;
     let [from, to] = [old, new].map(|release| json!(release.values.pointer(pointer)));
@@ -56,6 +72,12 @@ mod tests {
             None
         );
         assert_eq!(key(&[("storageClass: shared", "storageClass: other")]).as_deref(), Some("cluster.storageClass"));
+        let mistyped = cloudpods(&[("install: {}", "install: { values: { cluster: { storageClass: shraed } } }")]);
+        assert_eq!(confirmed(&mistyped), ["/cluster/storageClass"]);
+        assert_eq!(moves_data(&mistyped, &cloudpods(&[])), None);
+        let pinned =
+            cloudpods(&[("install: {}", "install: { values: { cluster: { mysql: { host: 10.88.0.101 } } } }")]);
+        assert!(moves_data(&pinned, &cloudpods(&[moved])).is_some());
     }
 
     #[test]

@@ -117,6 +117,7 @@ pub fn job(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Result<Jo
         chart: chart.as_ref().map(|archive| STANDARD.encode(archive)),
         helm: install.helm.to_string(),
         upgrade_from: upgrade_from.clone(),
+        confirmed: super::changes::confirmed(cluster),
         timeout_s: install.timeout_s,
         administrator: account(profile.administrator, profile.administrator_secret)?,
         monitor: account(MONITOR, MONITOR_SECRET)?,

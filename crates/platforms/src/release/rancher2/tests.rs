@@ -148,6 +148,7 @@ fn accounts_follow_the_administrator_and_keep_an_existing_server_url() {
         chart: None,
         helm: String::new(),
         upgrade_from: None,
+        confirmed: vec![],
         timeout_s: 0,
         administrator: account(),
         monitor: account(),

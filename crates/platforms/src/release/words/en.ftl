@@ -46,6 +46,7 @@ note-release-failed = the platform's release failed: { $why }. Nothing was rolle
 note-release-interrupted = the platform's release was interrupted on this host. Run `quorate apply` to resume it. Its log: journalctl -u { $unit }
 note-platform-helm = `helm { $command }` failed: { $said }
 note-platform-kubectl = `kubectl { $command }` failed: { $said }
+note-platform-data-differs = the release would change `{ $key }`, so the platform could lose its data or its clients. Set it in `install.values`: to the value that `helm -n { $namespace } get values --all { $release }` shows to keep it, or to the new one if the data is there
 note-platform-adoption = the existing release has a different `{ $key }` than Quorate would set, so the platform could lose its data or its clients. Copy the value that `helm -n { $namespace } get values --all { $release }` shows to `install.values`, or move the data first
 note-platform-helm-busy = Helm's release is { $status }, and Quorate did not start that operation. Wait for it to end; an installation or upgrade counts as abandoned after { $minutes } minutes
 note-platform-helm-record = cannot read Helm's Secret { $name }. Inspect it with `helm history`

@@ -46,6 +46,7 @@ note-release-failed = 平台发布失败：{ $why }。没有回滚或卸载任�
 note-release-interrupted = 平台发布在此主机上被中断。运行 `quorate apply` 可继续。日志：journalctl -u { $unit }
 note-platform-helm = `helm { $command }` 失败：{ $said }
 note-platform-kubectl = `kubectl { $command }` 失败：{ $said }
+note-platform-data-differs = 此次发布会改变 `{ $key }`，平台可能因此丢失数据或客户端。请在 `install.values` 中设置它：要保持不变，设为 `helm -n { $namespace } get values --all { $release }` 显示的值；如果数据已在新位置，设为新值
 note-platform-adoption = 现有 release 的 `{ $key }` 与 Quorate 将要设置的不同，平台可能因此丢失数据或与客户端断开。请把 `helm -n { $namespace } get values --all { $release }` 显示的值写入 `install.values`，或先迁移数据
 note-platform-helm-busy = Helm release 处于 { $status } 状态，且该操作不是 Quorate 发起的。请等待它结束；安装或升级超过 { $minutes } 分钟即视为已放弃
 note-platform-helm-record = 无法读取 Helm 的 Secret { $name }。请用 `helm history` 检查

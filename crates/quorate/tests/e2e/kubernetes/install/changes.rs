@@ -2,7 +2,10 @@
 
 use std::fs;
 
+use serde_json::{Value, json};
+
 use super::fixture::*;
+use crate::kubernetes::life::refused;
 use crate::messages::{Says, msg};
 use crate::support::Demo;
 
@@ -41,6 +44,20 @@ pub fn a_changed_value_is_shown_and_applied_in_place(demo: &mut Demo) {
     assert_eq!(fields.map(|path| field(demo, CLUSTER, path)), ["north", "second-secret", "kept"]);
     assert_eq!((identities(demo), revisions(demo).len(), hook_runs(demo)), (objects, count + 1, runs + 1));
     demo.nothing_to_do();
+}
+
+pub fn dropping_a_value_that_locates_data_is_refused(demo: &mut Demo) {
+    let file = fs::read(demo.file()).unwrap();
+    let set = |value: Value| edit_platform(demo, |platform| platform["install"]["values"]["cluster"]["mysql"] = value);
+    // The chart ignores this value, so the platform keeps working with it.
+    set(json!({ "statefulset": { "enabled": true } }));
+    demo.settles(&["apply", "--yes"]);
+    let before = revisions(demo);
+    fs::write(demo.file(), &file).unwrap();
+    refused(demo, &["apply", "--yes"], msg!("note-platform-data-differs", key = "cluster.mysql.statefulset.enabled"));
+    assert_eq!(revisions(demo), before);
+    set(json!({ "statefulset": { "enabled": false } }));
+    demo.settles(&["apply", "--yes"]);
 }
 
 pub fn removing_the_key_deletes_nothing(demo: &mut Demo) {

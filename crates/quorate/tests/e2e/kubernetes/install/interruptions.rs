@@ -52,8 +52,9 @@ pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
     await_login(demo, &account);
 
     demo.lab.start("node1").unwrap();
+    // node1 reports its interrupted step until a run reaches it.
+    eventually("a run includes node1", LIMIT, || demo.run(&["apply", "--yes"]).code == 0);
     demo.is_well();
-    demo.settles(&["apply", "--yes"]);
     assert_eq!((revisions(demo).len(), identities(demo)), (count + 2, objects));
     assert_state(demo, "resumed");
 }
