@@ -21,10 +21,6 @@ pub fn sha256(bytes: &[u8]) -> String {
     net::hash::of(bytes).hex().to_owned()
 }
 
-fn too_large() -> io::Error {
-    io::Error::other(format!("its files exceed {} MiB", MAX_BYTES >> 20))
-}
-
 /// Replaces the decoder's own text. The message catalogues translate this phrase and that of `no_chart`.
 fn damaged(_: io::Error) -> io::Error {
     io::Error::other("damaged archive")
@@ -48,7 +44,7 @@ impl ChartFiles {
             let mut entry = entry.map_err(damaged)?;
             bytes = bytes.saturating_add(entry.size()).saturating_add(512);
             if bytes > MAX_BYTES {
-                return Err(too_large());
+                return Err(io::ErrorKind::FileTooLarge.into());
             }
             if let Some(path) =
                 confined(&entry.path().map_err(damaged)?).filter(|_| entry.header().entry_type().is_file())
@@ -63,10 +59,10 @@ impl ChartFiles {
         Ok(Self(files.into_iter().filter_map(inside).collect()))
     }
 
-    /// The name in the chart's metadata.
-    pub fn name(&self) -> Option<String> {
+    /// A field of the chart's metadata.
+    pub fn metadata(&self, key: &str) -> Option<String> {
         let metadata = model::parse_foreign_yaml(&String::from_utf8_lossy(self.0.get(Path::new(MARKER))?)).ok()?;
-        metadata.get("name")?.as_str().map(str::to_owned)
+        metadata.get(key).map(|value| value.as_str().map_or_else(|| value.to_string(), str::to_owned))
     }
 
     /// The same files always yield the same archive.

@@ -20,12 +20,32 @@ pub struct Verified {
 
 fn download(url: &str, open: Open<'_>) -> Result<Vec<u8>, Note> {
     let mut bytes = Vec::new();
-    let failed = |error: &dyn std::fmt::Display| Note::new("chart-download").with("url", url).with("error", error);
-    open(url).and_then(|body| body.take(MAX_BYTES + 1).read_to_end(&mut bytes)).map_err(|error| failed(&error))?;
+    let failed = |error| Note::new("chart-download").with("url", url).with("error", error);
+    open(url).and_then(|body| body.take(MAX_BYTES + 1).read_to_end(&mut bytes)).map_err(failed)?;
     if bytes.len() as u64 > MAX_BYTES {
-        Err(failed(&format!("larger than {} MiB", MAX_BYTES >> 20)))
+        Err(Note::new("chart-download-large").with("url", url).with("mib", MAX_BYTES >> 20))
     } else {
         Ok(bytes)
+    }
+}
+
+/// Refuses a chart of another version, which would change the platform's version without the checks and the backup.
+pub fn unpack(chart: &Chart, url: &str, archive: &[u8]) -> Result<ChartFiles, Note> {
+    let files = ChartFiles::unpack(archive, chart.directory.as_deref()).map_err(|error| match error.kind() {
+        io::ErrorKind::FileTooLarge => {
+            Note::new("chart-files-large").with("url", url).with("mib", crate::archive::MAX_BYTES >> 20)
+        }
+        _ => Note::new("chart-invalid").with("url", url).with("error", error),
+    })?;
+    match chart.version.as_deref().zip(files.metadata("version")) {
+        // A fork may add a suffix.
+        Some((expected, actual)) if actual.trim_start_matches('v').split(['-', '+']).next() != Some(expected) => {
+            Err(Note::new("chart-version")
+                .with("url", url)
+                .with("actual", net::tame(&actual))
+                .with("expected", expected))
+        }
+        _ => Ok(files),
     }
 }
 
@@ -72,8 +92,7 @@ pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<Veri
     let sha256 = crate::archive::sha256(&archive);
     let expected = chart.sha256.as_ref().or(published.as_ref());
     expected.map(|expected| compare(expected, &sha256)).transpose()?;
-    let files = ChartFiles::unpack(&archive, chart.directory.as_deref())
-        .map_err(|error| Note::new("chart-invalid").with("url", &url).with("error", error))?;
+    let files = unpack(chart, &url, &archive)?;
     match (expected, &chart.contents) {
         (Some(_), _) => {}
         (None, Some(contents)) => compare(contents, &files.digest())?,
@@ -122,12 +141,29 @@ mod tests {
             (at("b"), None, None, "ok"),
             (at("c"), Some(&good), None, "chart-download"),
         ] {
-            let chart = Chart { source, directory: None, sha256: sha256.cloned(), contents: contents.cloned() };
+            let (sha256, contents) = (sha256.cloned(), contents.cloned());
+            let chart = Chart { source, directory: None, sha256, contents, version: None };
             assert_eq!(
                 fetch(&chart, None, &open).map_or_else(|note| note.code, |_| "ok".into()),
                 expected,
                 "{chart:?}"
             );
         }
+    }
+
+    #[test]
+    fn oversized_charts_have_messages_of_their_own() {
+        let endless = |_: &str| -> io::Result<Box<dyn Read>> { Ok(Box::new(io::repeat(0))) };
+        assert_eq!(download("https://r/a.tgz", &endless).unwrap_err().code, "chart-download-large");
+
+        let mut header = tar::Header::new_gnu();
+        header.set_size(crate::archive::MAX_BYTES);
+        header.set_cksum();
+        let mut archive = Vec::new();
+        let mut packed = flate2::read::GzEncoder::new(&header.as_bytes()[..], flate2::Compression::fast());
+        packed.read_to_end(&mut archive).unwrap();
+        let source = Source::Local { sha256: String::new() };
+        let chart = Chart { source, directory: None, sha256: None, contents: None, version: None };
+        assert_eq!(unpack(&chart, "a.tgz", &archive).unwrap_err().code, "chart-files-large");
     }
 }

@@ -83,6 +83,8 @@ pub struct Chart {
     pub sha256: Option<String>,
     /// A digest of the chart's files, for archives that a server generates on demand.
     pub contents: Option<String>,
+    /// The version that the chart must have, if the chart selects the platform's images.
+    pub version: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

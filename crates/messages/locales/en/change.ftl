@@ -35,7 +35,7 @@ note-run-not-ended = the run started by { $holder } at { $at } did not complete.
         [0] {""}
        *[other] {" "}and { $more } more
     }. Fix the cause of any failed step, then run `quorate apply`
-note-run-under-way = a run is in progress: { $holder }, since { $at }
+note-run-under-way = a run is in progress: { $holder }, making changes since { $at }
 note-reach-outdated = this host missed configuration revision { $generation } and will not take its outdated address ({ $choice }). Run `quorate apply`
 
 ## What to know of a change before it is made, and while it is

@@ -32,7 +32,7 @@ note-run-not-ended = { $holder } 于 { $at } 开始的运行没有完成。还�
     [0] {""}
    *[other] {""}，另有 { $more } 步
 }。`quorate apply` 会完成它们；如果有步骤失败，请先排除其原因
-note-run-under-way = 有一次运行正在进行：{ $holder }，始于 { $at }
+note-run-under-way = 有一次运行正在进行：{ $holder }，自 { $at } 起执行变更
 note-reach-outdated = 本机错过了集群文件的一次改动（配置版本 { $generation }），该地址（{ $choice }）已不再属于本机，因此本机不占用它。请运行 `quorate apply`
 
 ## 改动之前和进行中需要知道的事

@@ -182,4 +182,17 @@ mod tests {
         let (_, outcome) = inspected("{ valuesFiles: [a] }", &[("a", "cluster.replicas: 2\n")]);
         assert_eq!(outcome, Ok("platform-values-misread".to_owned()));
     }
+
+    #[test]
+    fn a_local_chart_of_another_version_is_refused() {
+        let (_, version) = release::of(&inspected("{}", &[]).0).unwrap();
+        let outcome =
+            |it: &str| inspected("{ chart: . }", &[("Chart.yaml", &format!("name: rancher\nversion: {it}\n"))]).1;
+        for same in [format!("{version}"), format!("v{version}"), format!("{version}-fork.1+build")] {
+            assert_eq!(outcome(&same), Ok(String::new()), "{same}");
+        }
+        for other in ["2.99.0", "2.13", &format!("{version}0")] {
+            assert_eq!(outcome(other), Err("chart-version".to_owned()), "{other}");
+        }
+    }
 }

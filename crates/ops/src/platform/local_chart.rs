@@ -48,10 +48,10 @@ pub(super) fn read(
         return Err(too_large(path));
     }
     let vendor = definition.chart(version);
-    let chart = ChartFiles::unpack(&archive, vendor.directory.as_deref()).map_err(|error| invalid(path, error))?;
+    let chart = helm::fetch::unpack(&vendor, &path.display().to_string(), &archive)?;
     let expected =
         if let Source::Repository { name, .. } = &vendor.source { name.as_str() } else { definition.profile().id };
-    if let Some(name) = chart.name().filter(|name| name != expected) {
+    if let Some(name) = chart.metadata("name").filter(|name| name != expected) {
         let note = Note::new("platform-chart-name").with("path", path.display());
         warnings.push(note.with("name", name.escape_debug()).with("expected", expected));
     }

@@ -98,7 +98,7 @@ mod tests {
             platform: "a".to_owned(),
             version: "1.0.0".to_owned(),
             url: "https://a".to_owned(),
-            chart: Chart { source, directory: None, sha256: None, contents: None },
+            chart: Chart { source, directory: None, sha256: None, contents: None, version: None },
             values,
             objects: vec![],
             patches: vec![],

@@ -53,7 +53,7 @@ fn chart(cluster: &Cluster, install: &Install, definition: &dyn Definition, vers
     // The vendor's digests do not apply to a chart that the operator supplies.
     let pinned = |digest: Option<String>| digest.filter(|_| install.chart.is_none());
     let (sha256, contents) = (install.sha256.clone().or(pinned(vendor.sha256)), pinned(vendor.contents));
-    Chart { source, directory: vendor.directory, sha256, contents }
+    Chart { source, directory: vendor.directory, sha256, contents, version: vendor.version }
 }
 
 pub(super) fn release(

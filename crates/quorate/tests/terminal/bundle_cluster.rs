@@ -24,7 +24,7 @@ case $(cat) in
 esac
 END
 for version in 2.14.4 2.15.0; do
-  echo "name: rancher" > chart/Chart.yaml
+  printf 'name: rancher\nversion: %s\n' $version > chart/Chart.yaml
   printf -- '---\napiVersion: v1\nkind: Pod\nspec: { containers: [{ image: "team/web:%s" }] }\n' $version > chart/pod.yaml
   tar -czf chart-$version.tgz chart
 done
@@ -177,6 +177,13 @@ fn a_wrong_chart_and_a_failing_helm_leave_no_bundle_and_show_no_secret() {
     let said = site.ends(1, "bundle create", &[msg!("note-bundle-helm-failed", said = "Error: bad value [redacted]")]);
     assert!(!said.contains("--debug") && !said.contains("recipe"), "{said}");
     assert!(!said.contains("breaks-helm") && !site.0.path().join("bundle.tar").exists(), "{said}");
+}
+
+#[test]
+fn the_chart_of_another_version_is_not_bundled() {
+    let site = Site::new();
+    site.recipe("2.15.0", 1);
+    site.ends(1, "bundle create", &[msg!("note-chart-version", actual = "2.15.0", expected = "2.14.4")]);
 }
 
 #[test]

@@ -81,7 +81,7 @@ impl Definition for Cloudpods {
     fn chart(&self, version: Version) -> Chart {
         let url = format!("https://github.com/yunionio/ocboot/archive/refs/tags/v{version}.tar.gz");
         let (directory, contents) = (Some("charts/cloudpods".to_owned()), chart_digest(version).map(str::to_owned));
-        Chart { source: Source::Archive { url }, directory, sha256: None, contents }
+        Chart { source: Source::Archive { url }, directory, sha256: None, contents, version: None }
     }
 
     fn url(&self, cluster: &Cluster) -> Result<String, Note> {

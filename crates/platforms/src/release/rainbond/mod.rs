@@ -92,7 +92,7 @@ impl Definition for Rainbond {
             Self::V6 => (rainbond6::CHARTS, "rainbond"),
         };
         let source = Source::Repository { url: url.to_owned(), name: name.to_owned(), version: version.to_string() };
-        Chart { source, directory: None, sha256: None, contents: None }
+        Chart { source, directory: None, sha256: None, contents: None, version: Some(version.to_string()) }
     }
 
     fn url(&self, cluster: &Cluster) -> Result<String, Note> {

@@ -63,7 +63,7 @@ impl Definition for Rancher2 {
     fn chart(&self, version: Version) -> Chart {
         let (url, name) = (shared::CHARTS.to_owned(), RELEASE.to_owned());
         let source = Source::Repository { url, name, version: version.to_string() };
-        Chart { source, directory: None, sha256: None, contents: None }
+        Chart { source, directory: None, sha256: None, contents: None, version: Some(version.to_string()) }
     }
 
     fn url(&self, cluster: &Cluster) -> Result<String, Note> {

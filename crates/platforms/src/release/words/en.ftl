@@ -31,11 +31,14 @@ note-platform-administrator-fixed = { $name } is only the administrator's first 
 note-platform-unknown = this binary has no definition of the platform { $platform }. Use the release of Quorate that deployed the cluster, or a later one
 
 note-chart-download = cannot download { $url }: { $error }. At an air-gapped site, push a bundle that was created from this cluster file; otherwise, check `platform.proxy` or set `install.chart`
+note-chart-download-large = cannot download { $url }: it exceeds { $mib } MiB. Correct `install.chart`, or set it to a local chart
 note-chart-not-listed = { $url } does not list version { $version } of the chart { $name }. Correct `platform.version` or `install.chart`
 note-chart-mismatch = the chart { $url } has the SHA-256 { $actual } instead of { $expected }. Get the original archive, or, if you trust this one, set `install.sha256`
 note-chart-pin-mismatch = the chart { $url } has the SHA-256 { $actual }, but `platform.install.sha256` in the cluster file is { $expected }. Get the original archive, or, if you trust this one, correct that key
 note-chart-unverified = cannot verify the chart { $url }, because no checksum is published for it. If you trust it, set `install.sha256` to { $sha256 }
 note-chart-invalid = { $url } is not a Helm chart: { $error }. Get the chart again, or correct its location: `install.chart` in the cluster file, or `platform.chart` in a bundle's recipe
+note-chart-files-large = the files in { $url } exceed { $mib } MiB. Use an archive that has only the chart
+note-chart-version = the chart { $url } has version { $actual }, but `platform.version` is { $expected }. The chart selects the platform's images, so use the chart of { $expected }, or change `platform.version`
 note-chart-replaced = the chart of the installed version has different files than at its last release. If you trust it, set `install.sha256` to { $sha256 }
 note-chart-output = line { $line } of the rendered chart is not part of a valid Kubernetes object. Check the chart and its values with `helm template`
 note-chart-patch-no-kind = the chart renders no object of the kind { $kind }. Its kinds are: { $kinds }. Correct `kind` under `install.patches` in the cluster file

@@ -31,11 +31,14 @@ note-platform-administrator-fixed = { $name } 只是管理员的初始密码。�
 note-platform-unknown = 此程序没有平台 { $platform } 的定义。请使用部署该集群的 Quorate 版本或更新的版本
 
 note-chart-download = 无法下载 { $url }：{ $error }。离线站点请推送由此集群文件创建的离线包；否则请检查 `platform.proxy` 或设置 `install.chart`
+note-chart-download-large = 无法下载 { $url }：它超过了 { $mib } MiB。请更正 `install.chart`，或将其设为本地 chart
 note-chart-not-listed = { $url } 未列出 chart { $name } 的 { $version } 版。请更正 `platform.version` 或 `install.chart`
 note-chart-mismatch = chart { $url } 的 SHA-256 是 { $actual }，而不是 { $expected }。请获取原始压缩包；若信任这一份，请设置 `install.sha256`
 note-chart-pin-mismatch = chart { $url } 的 SHA-256 是 { $actual }，但集群文件中的 `platform.install.sha256` 是 { $expected }。请获取原始压缩包；若信任这一份，请更正该配置项
 note-chart-unverified = 无法校验 chart { $url }，因为它没有发布校验和。若信任它，请把 `install.sha256` 设为 { $sha256 }
 note-chart-invalid = { $url } 不是 Helm chart：{ $error }。请重新获取 chart，或更正其位置：集群文件中的 `install.chart`，或离线包清单中的 `platform.chart`
+note-chart-files-large = { $url } 中的文件超过了 { $mib } MiB。请使用只包含该 chart 的压缩包
+note-chart-version = chart { $url } 的版本是 { $actual }，但 `platform.version` 是 { $expected }。平台的镜像由 chart 决定，因此请使用 { $expected } 版的 chart，或修改 `platform.version`
 note-chart-replaced = 已安装版本的 chart 与上次发布时的文件不同。若信任它，请把 `install.sha256` 设为 { $sha256 }
 note-chart-output = chart 渲染结果的第 { $line } 行不属于有效的 Kubernetes 对象。请用 `helm template` 检查 chart 及其 values
 note-chart-patch-no-kind = chart 没有渲染出类型为 { $kind } 的对象。现有类型：{ $kinds }。请更正集群文件中 `install.patches` 下的 `kind`
