@@ -6,6 +6,7 @@ mod read_replicas;
 mod rollout;
 mod services;
 mod settings;
+mod spread;
 #[cfg(test)]
 mod tests;
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::platform::Release;
 
-use super::rollout::{deployment_path, pending};
+use super::rollout::{deployment_path, is_rolled_out, pending};
 use super::{Kubernetes, OBJECT, items, require, services, settings};
 
 pub(super) const OLDEST: Version = Version(4, 0, 2);
@@ -18,16 +18,9 @@ pub(super) const KEYS: (&str, &str) = ("regionServer", "slave_replicas");
 pub(super) const APP: &str = "region-slave";
 pub(super) const DEPLOYMENT: &str = "default-cloudpods-region-slave";
 pub(super) const REGION: &str = "default-cloudpods-region";
-const KEYSTONE: &str = "default-cloudpods-keystone";
 const GATEWAY: &str = "default-cloudpods-apigateway";
 /// On the gateway's pods: the UID of the replicas' Deployment when the pods started.
 const ANNOTATION: &str = "quorate.dev/read-replicas";
-
-fn is_rolled_out(deployment: &Value) -> bool {
-    let (status, wanted) = (&deployment["status"], &deployment["spec"]["replicas"]);
-    status["observedGeneration"] == deployment["metadata"]["generation"]
-        && ["replicas", "updatedReplicas", "availableReplicas"].into_iter().all(|key| status[key] == *wanted)
-}
 
 fn set_paused(kubernetes: &dyn Kubernetes, paused: bool) -> Result<(), Note> {
     kubernetes.merge(&deployment_path(DEPLOYMENT), &json!({ "spec": { "paused": paused } }))
@@ -54,31 +47,34 @@ pub(super) fn resume(spec: &Value, kubernetes: &dyn Kubernetes) -> Result<(), No
     if is_new && is_rolled_out(&region) { set_paused(kubernetes, false) } else { Err(pending(REGION)) }
 }
 
-/// The operator keeps a change to a Deployment's pod template until the OnecloudCluster changes that template.
-pub(super) fn converge(spec: &Value, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-    let count = spec[KEYS.0][KEYS.1].as_u64().unwrap_or(0);
-    if count == 0 || !["keystone", "apiGateway", KEYS.0].iter().all(|key| services::is_enabled(spec, key)) {
-        return Ok(());
-    }
-    let change = |name: &str, template: Value| {
-        kubernetes.merge(&deployment_path(name), &json!({ "spec": { "template": template } })).and(Err(pending(name)))
-    };
-    // The replicas inherit region's tolerations, but only region should move to another node at once.
+pub(super) fn are_used(spec: &Value) -> bool {
+    spec[KEYS.0][KEYS.1].as_u64().is_some_and(|count| count > 0)
+        && ["keystone", "apiGateway", KEYS.0].iter().all(|key| services::is_enabled(spec, key))
+}
+
+/// Starts a rollout. The operator keeps the change until the OnecloudCluster changes that template.
+fn change_template(name: &str, template: &Value, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+    kubernetes.merge(&deployment_path(name), &json!({ "spec": { "template": template } })).and(Err(pending(name)))
+}
+
+/// The replicas inherit region's tolerations, but only region should move to another node at once.
+pub(super) fn keep_on_their_nodes(kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let replicas = require(kubernetes, &deployment_path(DEPLOYMENT))?;
     let inherited: Vec<_> = items(&replicas["spec"]["template"]["spec"]["tolerations"]).cloned().collect();
-    if !inherited.iter().any(|toleration| toleration["effect"] == "NoExecute") {
-        let tolerations = [inherited, settings::tolerations().into()].concat();
-        return change(DEPLOYMENT, json!({ "spec": { "tolerations": tolerations } }));
+    if inherited.iter().any(|toleration| toleration["effect"] == "NoExecute") {
+        return Ok(());
     }
-    // A gateway reads the catalog when it starts. It also keeps its connections, which should lead to its own node.
-    let (gateway, uid) = (require(kubernetes, &deployment_path(GATEWAY))?, &replicas["metadata"]["uid"]);
+    let tolerations = [inherited, settings::tolerations().into()].concat();
+    change_template(DEPLOYMENT, &json!({ "spec": { "tolerations": tolerations } }), kubernetes)
+}
+
+/// A gateway reads the catalog when it starts. It also keeps its connections, which should lead to its own node, so the
+/// services that it calls must be in place.
+pub(super) fn restart_gateway_once(kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+    let uid = &require(kubernetes, &deployment_path(DEPLOYMENT))?["metadata"]["uid"];
+    let gateway = require(kubernetes, &deployment_path(GATEWAY))?;
     if gateway["spec"]["template"]["metadata"]["annotations"][ANNOTATION] == *uid {
         return Ok(());
     }
-    for name in [DEPLOYMENT, KEYSTONE] {
-        if !is_rolled_out(&require(kubernetes, &deployment_path(name))?) {
-            return Err(pending(name));
-        }
-    }
-    change(GATEWAY, json!({ "metadata": { "annotations": { ANNOTATION: uid } } }))
+    change_template(GATEWAY, &json!({ "metadata": { "annotations": { ANNOTATION: uid } } }), kubernetes)
 }

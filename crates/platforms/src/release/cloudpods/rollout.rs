@@ -1,11 +1,12 @@
 //! Follows the operator, and adds the replicas.
 
-use serde_json::{Map, json};
+use serde_json::{Map, Value, json};
 use wire::Note;
 use wire::platform::Release;
 
 use super::services::{self, Service};
 use super::settings::Settings;
+use super::spread::spread;
 use super::{KIND, Kubernetes, NAMESPACE, OBJECT, read_replicas, require};
 
 pub(super) fn pending(object: &str) -> Note {
@@ -14,6 +15,12 @@ pub(super) fn pending(object: &str) -> Note {
 
 pub(super) fn deployment_path(name: &str) -> String {
     format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
+}
+
+pub(super) fn is_rolled_out(deployment: &Value) -> bool {
+    let (status, wanted) = (&deployment["status"], &deployment["spec"]["replicas"]);
+    status["observedGeneration"] == deployment["metadata"]["generation"]
+        && ["replicas", "updatedReplicas", "availableReplicas"].into_iter().all(|key| status[key] == *wanted)
 }
 
 /// The OnecloudCluster has no `observedGeneration`, so its Deployments are compared with its `spec`.
@@ -49,5 +56,17 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
         kubernetes.merge(OBJECT, &json!({ "spec": scaled }))?;
         return Err(pending(KIND));
     }
-    read_replicas::converge(spec, kubernetes)
+
+    let has_read_replicas = read_replicas::are_used(spec);
+    if has_read_replicas {
+        read_replicas::keep_on_their_nodes(kubernetes)?;
+    }
+    for service in services::replicated().filter(is_enabled) {
+        spread(service.deployment, service.name, kubernetes)?;
+    }
+    if has_read_replicas {
+        spread(read_replicas::DEPLOYMENT, read_replicas::APP, kubernetes)?;
+        read_replicas::restart_gateway_once(kubernetes)?;
+    }
+    Ok(())
 }

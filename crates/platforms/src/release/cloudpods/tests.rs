@@ -60,6 +60,13 @@ impl Objects {
         }
     }
 
+    fn roll_out(&self, deployment: &str) {
+        let path = rollout::deployment_path(deployment);
+        let count = self.at(&path)["spec"]["replicas"].take();
+        let status = json!({ "replicas": count, "updatedReplicas": count, "availableReplicas": count });
+        self.merge(&path, &json!({ "status": status })).unwrap();
+    }
+
     fn installed() -> Self {
         let objects = Self::default();
         let spec = json!({ "version": "v4.0.2", "imageRepository": "r", "keystone": { "bootstrapPassword": "boot" } });
@@ -79,8 +86,8 @@ impl Kubernetes for Objects {
         Ok(())
     }
 
-    fn create(&self, _: &str, _: &Value) -> Result<(), Note> {
-        unreachable!("the operator creates all objects")
+    fn create(&self, collection: &str, object: &Value) -> Result<(), Note> {
+        self.merge(collection, object)
     }
 
     fn exec(&self, _: &str, _: &str, _: &[&str], _: &Secret) -> Result<String, Note> {
@@ -174,6 +181,10 @@ fn replicas_are_added_after_the_first_complete_pass() {
     assert_eq!(replicas(), [3, 1, 1]);
     assert_eq!(pending().unwrap(), "default-cloudpods-keystone");
     objects.reconcile();
+    for service in services::replicated() {
+        assert_eq!(pending().unwrap(), service.deployment);
+        objects.roll_out(service.deployment);
+    }
     assert_eq!(pending(), None);
 
     objects.merge(OBJECT, &json!({ "spec": { "version": "v4.0.3-20260606.0" } })).unwrap();
@@ -196,10 +207,9 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     assert_eq!(converge().unwrap(), slaves);
     assert_eq!(template(slaves)["spec"]["tolerations"], json!(settings::tolerations()));
 
-    let ready = json!({ "status": { "replicas": 3, "updatedReplicas": 3, "availableReplicas": 3 } });
-    for name in [slaves, "default-cloudpods-keystone"] {
+    for name in services::replicated().map(|service| service.deployment).chain([slaves]) {
         assert_eq!(converge().unwrap(), name);
-        objects.merge(&path(name), &ready).unwrap();
+        objects.roll_out(name);
     }
     assert_eq!(converge().unwrap(), "default-cloudpods-apigateway");
     assert_eq!(template("default-cloudpods-apigateway")["metadata"]["annotations"]["quorate.dev/read-replicas"], "u");
@@ -213,11 +223,50 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     assert_eq!(converge().unwrap(), region);
     objects.reconcile();
     assert!(converge().unwrap() == region && is_paused());
-    let ready = json!({ "status": { "replicas": 1, "updatedReplicas": 1, "availableReplicas": 1 } });
-    objects.merge(&path(region), &ready).unwrap();
+    objects.roll_out(region);
     assert_eq!((converge(), is_paused(), count()), (None, false, json!(3)));
     let needs_region = |version| Cloudpods.login_needs("default-cloudpods-region", Some(version));
     assert!(needs_region(Version(3, 11, 14)) && !needs_region(Version(4, 0, 3)));
+}
+
+#[test]
+fn replicas_that_share_a_node_are_evicted_once_if_another_node_is_free() {
+    let web = "default-cloudpods-web";
+    // The nodes of the running pods, of a terminating one and of a taint; whether it waits; and the evicted pods.
+    for (running, ending, tainted, waits, evicted) in [
+        ("abc", "", "", false, ""),
+        ("aab", "", "", true, "1"),
+        ("aaa", "", "", true, "12"),
+        ("aaa", "", "c", true, "1"),
+        ("aab", "", "c", false, ""),
+        ("aab", "c", "", true, ""),
+        ("aab", "b", "", true, "1"),
+        ("abc", "a", "", false, ""),
+    ] {
+        let objects = Objects::installed();
+        let pods = running.chars().chain(ending.chars()).enumerate().map(|(index, node)| {
+            let metadata = json!({ "name": index.to_string(), "deletionTimestamp": (index > 2).then_some("t") });
+            json!({ "metadata": metadata, "spec": { "nodeName": node }, "status": { "phase": "Running" } })
+        });
+        objects.merge(&spread::pods_path("web"), &json!({ "items": pods.collect::<Vec<_>>() })).unwrap();
+        let nodes = ["a", "b", "c"].map(|name| {
+            json!({ "metadata": { "name": name }, "spec": { "taints": (name == tainted).then(|| json!([{}])) } })
+        });
+        objects.merge("/api/v1/nodes", &json!({ "items": nodes })).unwrap();
+        objects.roll_out(web);
+        let attempt = |revision: &str| {
+            let revised = json!({ "metadata": { "annotations": { "deployment.kubernetes.io/revision": revision } } });
+            objects.merge(&rollout::deployment_path(web), &revised).unwrap();
+            let waits = spread::spread(web, "web", &objects).is_err();
+            let evict = |pod: &char| {
+                objects.0.borrow_mut().remove(&format!("/api/v1/namespaces/onecloud/pods/{pod}/eviction")).is_some()
+            };
+            (waits, "0123".chars().filter(evict).collect::<String>())
+        };
+        assert_eq!(attempt("1"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
+        assert_eq!(attempt("1"), (waits && evicted.is_empty(), String::new()), "{running} {ending} {tainted}");
+        assert_eq!(attempt("2"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
+    }
 }
 
 #[test]
