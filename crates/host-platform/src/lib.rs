@@ -19,7 +19,7 @@ use wire::Note;
 
 pub use helm_cli::post_render;
 pub use probe::{latest_login, log_in_if_due, probe};
-pub use repair::delete_stuck_pods;
+pub use repair::repair;
 pub use state::{installed, observe};
 pub use unit::{apply, run};
 

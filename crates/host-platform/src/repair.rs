@@ -1,12 +1,13 @@
 //! The node daemon's repair of an installed platform.
 
+use platforms::release::{Replicas, spread};
 use wire::Note;
 use wire::platform::Check;
 
 use crate::kubernetes::Client;
 
-/// Every control host does this, so a pod may already be gone.
-pub fn delete_stuck_pods(check: &Check) -> Result<(), Note> {
+/// Deletes stuck pods, and moves replicas back to their nodes. Every control host does this, so a pod may already be gone.
+pub fn repair(check: &Check) -> Result<(), Note> {
     let Check::Login { platform, .. } = check else { return Ok(()) };
     let (definition, client) = (crate::definition(platform)?, Client::new()?);
     let namespace = definition.profile().namespace;
@@ -14,5 +15,6 @@ pub fn delete_stuck_pods(check: &Check) -> Result<(), Note> {
         tracing::warn!("deleting the pod {namespace}/{pod}, so that the platform's operator replaces it");
         client.api.ask("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{pod}"), None, &[404])?;
     }
-    Ok(())
+    let replicas = [vec![Replicas::DNS], definition.replicas()].concat();
+    spread(&replicas, &client).map(drop)
 }

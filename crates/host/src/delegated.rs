@@ -56,9 +56,7 @@ fn repeat_repairs() {
     loop {
         std::thread::sleep(REPAIR_INTERVAL);
         let probes = configured();
-        if let Some(Err(error)) =
-            probes.iter().find_map(|probe| login(&probe.kind)).map(host_platform::delete_stuck_pods)
-        {
+        if let Some(Err(error)) = probes.iter().find_map(|probe| login(&probe.kind)).map(host_platform::repair) {
             tracing::warn!("cannot check the platform's pods: {error}");
         }
     }

@@ -9,6 +9,7 @@ use serde_json::Value;
 use wire::Note;
 use wire::platform::{Account, Chart, HttpRequest, HttpResponse, Job, Patch, Release};
 
+use super::Replicas;
 use crate::site::Site;
 
 /// The constant properties of a platform.
@@ -106,6 +107,11 @@ pub trait Definition: Sync {
     /// Repeated after Helm until it succeeds, which means that the platform's operator has taken up the release. It may add
     /// replicas once the first one has migrated the database. The caller then waits for the namespace's workloads.
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note>;
+
+    /// The Deployments whose pods the node daemons move back to a node that has none, in this order.
+    fn replicas(&self) -> Vec<Replicas> {
+        Vec::new()
+    }
 
     /// The pods that hold no data and that keep the platform from repairing itself. The node daemons delete them.
     fn stuck_pods(&self, _kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {

@@ -12,17 +12,25 @@ mod health;
 mod job;
 mod rainbond;
 mod rancher2;
+mod spread;
 
 use model::{Cluster, Version};
+use serde_json::Value;
 
 pub use self::changes::{is_administrator_secret, uses_secret};
 pub use self::component::{Release, attach, helm_install};
 pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile, Session};
 pub use self::health::{LOGIN_RESULT, login_endpoint, url_host};
 pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
+pub use self::spread::{Replicas, spread};
 
 const ALL: &[&dyn Definition] =
     &[&cloudpods::Cloudpods, &rancher2::Rancher2, &rainbond::Rainbond::V5, &rainbond::Rainbond::V6];
+
+/// The elements of a JSON array, and none of any other value.
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
 
 /// The definition with this [`Profile::id`].
 pub fn by_id(id: &str) -> Option<&'static dyn Definition> {

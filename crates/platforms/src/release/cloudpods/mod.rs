@@ -6,7 +6,6 @@ mod read_replicas;
 mod rollout;
 mod services;
 mod settings;
-mod spread;
 #[cfg(test)]
 mod tests;
 
@@ -17,7 +16,7 @@ use serde_json::Value;
 use wire::Note;
 use wire::platform::{Account, Chart, Job, Release, Source};
 
-use super::{Configuration, Definition, Http, Kubernetes, Profile, Session};
+use super::{Configuration, Definition, Http, Kubernetes, Profile, Replicas, Session, items};
 use crate::cloudpods_chart::NAMESPACE;
 use crate::shared::addresses;
 use crate::site::Site;
@@ -54,11 +53,6 @@ fn chart_digest(version: Version) -> Option<&'static str> {
         Version(4, 0, 2..=3) => Some("570a9831e963e8526b755e1b65c520959905326ac56e4b91563127e26329676d"),
         _ => None,
     }
-}
-
-/// The elements of a JSON array, and none of any other value.
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
 }
 
 /// Reads an object that the release or the operator creates.
@@ -137,6 +131,10 @@ impl Definition for Cloudpods {
 
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
         rollout::converge(release, kubernetes)
+    }
+
+    fn replicas(&self) -> Vec<Replicas> {
+        rollout::replicas()
     }
 
     fn stuck_pods(&self, kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {

@@ -1,13 +1,13 @@
 //! Follows the operator, and adds the replicas.
 
-use serde_json::{Map, Value, json};
+use serde_json::{Map, json};
 use wire::Note;
 use wire::platform::Release;
 
 use super::services::{self, Service};
 use super::settings::Settings;
-use super::spread::spread;
 use super::{KIND, Kubernetes, NAMESPACE, OBJECT, read_replicas, require};
+use crate::release::{Replicas, spread};
 
 pub(super) fn pending(object: &str) -> Note {
     Note::new("platform-cloudpods-pending").with("object", object)
@@ -17,10 +17,11 @@ pub(super) fn deployment_path(name: &str) -> String {
     format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
 }
 
-pub(super) fn is_rolled_out(deployment: &Value) -> bool {
-    let (status, wanted) = (&deployment["status"], &deployment["spec"]["replicas"]);
-    status["observedGeneration"] == deployment["metadata"]["generation"]
-        && ["replicas", "updatedReplicas", "availableReplicas"].into_iter().all(|key| status[key] == *wanted)
+/// The gateway keeps its connections, so the services that it calls come before it.
+pub(super) fn replicas() -> Vec<Replicas> {
+    let services = services::replicated().map(|service| (service.deployment, service.name));
+    let all = [(read_replicas::DEPLOYMENT, read_replicas::APP)].into_iter().chain(services);
+    all.map(|(deployment, app)| Replicas { namespace: NAMESPACE, deployment, label: ("app", app) }).collect()
 }
 
 /// The OnecloudCluster has no `observedGeneration`, so its Deployments are compared with its `spec`.
@@ -61,12 +62,8 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
     if has_read_replicas {
         read_replicas::keep_on_their_nodes(kubernetes)?;
     }
-    for service in services::replicated().filter(is_enabled) {
-        spread(service.deployment, service.name, kubernetes)?;
+    if let Some(deployment) = spread(&replicas(), kubernetes)? {
+        return Err(pending(deployment));
     }
-    if has_read_replicas {
-        spread(read_replicas::DEPLOYMENT, read_replicas::APP, kubernetes)?;
-        read_replicas::restart_gateway_once(kubernetes)?;
-    }
-    Ok(())
+    if has_read_replicas { read_replicas::restart_gateway_once(kubernetes) } else { Ok(()) }
 }

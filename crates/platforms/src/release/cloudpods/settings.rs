@@ -14,7 +14,7 @@ const OLDEST: Version = Version(3, 11, 0);
 /// The image service writes to this directory of its node. Its volume claim holds no data, and only ties it to that node.
 const IMAGE_DIRECTORY: &str = "/opt/cloud/workspace/data/glance";
 const MOST_REPLICAS: usize = 3;
-/// Long enough for a reboot. Kubernetes never moves a replica back to a node that has returned.
+/// Long enough for a reboot, after which no replica has to move back.
 const TOLERATION_S: u32 = 300;
 /// The name of the Service at the endpoint's address, as `handover` prints it.
 const CONSOLE: &str = "console";

@@ -207,7 +207,7 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     assert_eq!(converge().unwrap(), slaves);
     assert_eq!(template(slaves)["spec"]["tolerations"], json!(settings::tolerations()));
 
-    for name in services::replicated().map(|service| service.deployment).chain([slaves]) {
+    for name in [slaves].into_iter().chain(services::replicated().map(|service| service.deployment)) {
         assert_eq!(converge().unwrap(), name);
         objects.roll_out(name);
     }
@@ -232,6 +232,7 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
 #[test]
 fn replicas_that_share_a_node_are_evicted_once_if_another_node_is_free() {
     let web = "default-cloudpods-web";
+    let replicas = Cloudpods.replicas().into_iter().find(|replicas| replicas.deployment == web).unwrap();
     // The nodes of the running pods, of a terminating one and of a taint; whether it waits; and the evicted pods.
     for (running, ending, tainted, waits, evicted) in [
         ("abc", "", "", false, ""),
@@ -248,16 +249,17 @@ fn replicas_that_share_a_node_are_evicted_once_if_another_node_is_free() {
             let metadata = json!({ "name": index.to_string(), "deletionTimestamp": (index > 2).then_some("t") });
             json!({ "metadata": metadata, "spec": { "nodeName": node }, "status": { "phase": "Running" } })
         });
-        objects.merge(&spread::pods_path("web"), &json!({ "items": pods.collect::<Vec<_>>() })).unwrap();
+        objects.merge(&replicas.pods_path(), &json!({ "items": pods.collect::<Vec<_>>() })).unwrap();
         let nodes = ["a", "b", "c"].map(|name| {
             json!({ "metadata": { "name": name }, "spec": { "taints": (name == tainted).then(|| json!([{}])) } })
         });
-        objects.merge("/api/v1/nodes", &json!({ "items": nodes })).unwrap();
+        let set_nodes = |nodes: &[Value]| objects.merge("/api/v1/nodes", &json!({ "items": nodes })).unwrap();
+        set_nodes(&nodes);
         objects.roll_out(web);
         let attempt = |revision: &str| {
             let revised = json!({ "metadata": { "annotations": { "deployment.kubernetes.io/revision": revision } } });
             objects.merge(&rollout::deployment_path(web), &revised).unwrap();
-            let waits = spread::spread(web, "web", &objects).is_err();
+            let waits = crate::release::spread(&[replicas], &objects).unwrap().is_some();
             let evict = |pod: &char| {
                 objects.0.borrow_mut().remove(&format!("/api/v1/namespaces/onecloud/pods/{pod}/eviction")).is_some()
             };
@@ -265,6 +267,11 @@ fn replicas_that_share_a_node_are_evicted_once_if_another_node_is_free() {
         };
         assert_eq!(attempt("1"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
         assert_eq!(attempt("1"), (waits && evicted.is_empty(), String::new()), "{running} {ending} {tainted}");
+        assert_eq!(attempt("2"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
+        // The free nodes leave and return.
+        set_nodes(&nodes[..1]);
+        assert_eq!(attempt("2"), (false, String::new()), "{running} {ending} {tainted}");
+        set_nodes(&nodes);
         assert_eq!(attempt("2"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
     }
 }

@@ -13,7 +13,7 @@ use serde_json::Value;
 use wire::Note;
 use wire::platform::{Account, Chart, Job, Release, Source};
 
-use super::{Configuration, Definition, Http, Kubernetes, Profile, Session};
+use super::{Configuration, Definition, Http, Kubernetes, Profile, Session, items};
 use crate::installer::CONSOLE as CONSOLE_PORT;
 use crate::rainbond::NAMESPACE;
 use crate::rainbond6::{CONSOLE, REGISTRY};
@@ -59,10 +59,6 @@ const PROFILE_6: Profile = Profile { id: "rainbond-6", ..PROFILE_5 };
 pub(super) enum Rainbond {
     V5,
     V6,
-}
-
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
 }
 
 /// The images of an RbdComponent. That of Rainbond 6's gateway joins two with `@`.

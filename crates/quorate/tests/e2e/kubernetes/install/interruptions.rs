@@ -57,4 +57,12 @@ pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
     demo.is_well();
     assert_eq!((revisions(demo).len(), identities(demo)), (count + 2, objects));
     assert_state(demo, "resumed");
+    // The release has placed all replicas on the other nodes.
+    eventually("node1 has its replicas again", LIMIT, || {
+        let pods = "get pods -A --field-selector spec.nodeName=node1,status.phase=Running -o name";
+        let pods = demo.kubectl(OBSERVER, pods);
+        ["coredns", "default-cloudpods-web"].iter().all(|name| pods.contains(name))
+    });
+    kubectl(demo, &format!("rollout status {WEB} --timeout=120s"));
+    demo.is_well();
 }
