@@ -22,7 +22,7 @@ pub const CLUSTER: &str = "onecloudcluster/default-cloudpods";
 pub const WEB: &str = "deployment/default-cloudpods-web";
 /// The platform's volume, as the hosts see it.
 pub const VOLUME: &str = "/opt/cloud/workspace/data/glance/kube-volumes/onecloud_data_*";
-/// The host that these tests never stop.
+/// The host that only the drill stops.
 pub const OBSERVER: &str = "node2";
 const KUBERNETES: &str = "1.34.3";
 const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/e2e/kubernetes/install/chart");

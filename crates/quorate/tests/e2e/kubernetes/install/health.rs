@@ -19,7 +19,9 @@ pub fn status_needs_a_login(demo: &mut Demo) {
 
 pub fn a_drill_uses_the_platform(demo: &mut Demo) {
     let written = |demo: &Demo| query(demo, "SELECT value FROM parameters WHERE user = 'quorate-monitor'");
-    let (before, fault) = (written(demo), format!("kill host {}", demo.api_holder()));
+    // The drill refuses to stop node3, which is the only bootstrap host.
+    let host = Some(demo.api_holder()).filter(|holder| *holder != "node3").unwrap_or("node1");
+    let (before, fault) = (written(demo), format!("kill host {host}"));
     let report = assert_as_predicted(&demo.drill_for("40", &["--fault", &fault]), 1);
     assert_eq!(said(&report, &fault, "platform"), (true, "served"));
     demo.is_well();
