@@ -22,7 +22,8 @@ pub fn a_drill_uses_the_platform(demo: &mut Demo) {
     // The drill refuses to stop node3, which is the only bootstrap host.
     let host = Some(demo.api_holder()).filter(|holder| *holder != "node3").unwrap_or("node1");
     let (before, fault) = (written(demo), format!("kill host {host}"));
-    let report = assert_as_predicted(&demo.drill_for("40", &["--fault", &fault]), 1);
+    // At the default rate, the clients and a starting host overload two cores.
+    let report = assert_as_predicted(&demo.drill_for("40", &["--fault", &fault, "--interval", "200"]), 1);
     assert_eq!(said(&report, &fault, "platform"), (true, "served"));
     demo.is_well();
     assert_ne!(written(demo), before, "the drill must write through the platform");
