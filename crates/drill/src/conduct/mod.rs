@@ -6,6 +6,7 @@
 
 mod holders;
 mod inject;
+mod recovery;
 mod seen;
 mod unreachable;
 
@@ -17,6 +18,7 @@ use components::Capability;
 use holders::Holders;
 use model::{Cluster, HostName};
 use planner::health::{Health, State};
+use recovery::RecoveryChecks;
 use runner::Fleet;
 use time::OffsetDateTime;
 use tokio::runtime::Handle;
@@ -369,28 +371,35 @@ impl Conductor<'_> {
         }
     }
 
-    /// Waits until the cluster is whole; how long that took, or what was not well in the end. It logs in again only while a
-    /// host is missing: a login is work for hosts that are recovering, and a line in their logs.
+    /// Waits until the cluster is healthy. Returns how long that took, or the remaining problems. It logs in again only while
+    /// a host is missing: a login is work for hosts that are recovering, and a line in their logs.
     fn whole(&self, holders: &Holders) -> Result<Duration, Vec<(String, Note)>> {
         let begun = Instant::now();
-        let patience = Duration::from_millis(self.settings.patience_ms);
-        let (mut last, mut connected) = (vec![], None);
-        while begun.elapsed() < patience {
+        let mut checks = RecoveryChecks::new(Duration::from_millis(self.settings.patience_ms));
+        let mut connected = None;
+        loop {
+            let is_last = checks.is_last(begun.elapsed());
             match connected.take().map_or_else(|| self.hosts.connect(), Ok) {
                 Ok(mut fleet) => {
-                    let health = self.runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
                     holders.look(&self.runtime, self.cluster, &fleet);
-                    if health.state == State::Healthy {
-                        return Ok(begun.elapsed());
+                    let started = begun.elapsed();
+                    if is_last || (fleet.absent.is_empty() && checks.is_due(started)) {
+                        let health = self.runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
+                        if health.state == State::Healthy {
+                            return Ok(begun.elapsed());
+                        }
+                        if is_last {
+                            return Err(not_well(&health));
+                        }
+                        checks.record(started, begun.elapsed());
                     }
-                    last = not_well(&health);
                     connected = fleet.absent.is_empty().then_some(fleet);
                 }
-                Err(note) => last = vec![(String::new(), note)],
+                Err(note) if is_last => return Err(vec![(String::new(), note)]),
+                Err(_) => {}
             }
             std::thread::sleep(Duration::from_millis(500));
         }
-        Err(last)
     }
 
     /// What the drill left: in the database and etcd, on the hosts, beside the test hosts.

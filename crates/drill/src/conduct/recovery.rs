@@ -1,0 +1,51 @@
+//! When a drill checks whether the cluster has recovered. Times count from the end of the fault.
+//!
+//! A check runs every probe on every host. On busy hosts, continuous checks take the CPU time that the recovery needs.
+
+use std::time::Duration;
+
+/// A pause is this many times as long as the check before it.
+const PAUSE_FACTOR: u32 = 3;
+/// Limits the error of the reported recovery time.
+const LONGEST_PAUSE: Duration = Duration::from_secs(15);
+
+pub(super) struct RecoveryChecks {
+    next: Duration,
+    deadline: Duration,
+}
+
+impl RecoveryChecks {
+    pub fn new(deadline: Duration) -> Self {
+        Self { next: Duration::ZERO, deadline }
+    }
+
+    pub fn is_due(&self, now: Duration) -> bool {
+        now >= self.next
+    }
+
+    /// The last check does not wait for its pause, so that the verdict is about the cluster at the deadline.
+    pub fn is_last(&self, now: Duration) -> bool {
+        now >= self.deadline
+    }
+
+    pub fn record(&mut self, started: Duration, ended: Duration) {
+        self.next = ended + (ended.saturating_sub(started) * PAUSE_FACTOR).min(LONGEST_PAUSE);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn slow_checks_leave_the_hosts_most_of_their_time() {
+        let ms = Duration::from_millis;
+        for (took, pause) in [(100, 300), (4000, 12_000), (20_000, 15_000)] {
+            let mut checks = RecoveryChecks::new(ms(180_000));
+            assert!(checks.is_due(ms(0)));
+            checks.record(ms(1000), ms(1000 + took));
+            let next = 1000 + took + pause;
+            assert!(!checks.is_due(ms(next - 1)) && checks.is_due(ms(next)), "{took}");
+        }
+    }
+}
