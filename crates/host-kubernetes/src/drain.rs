@@ -28,8 +28,8 @@ pub(super) fn moves(pod: &Value) -> bool {
     !has_ended(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
 }
 
-/// Whether it goes: its budget may allow no disruption now.
-pub(super) fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
+/// Returns whether the pod leaves. Its disruption budget can refuse the eviction.
+pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
     let [namespace, name] = name(pod);
     // Every release still takes the older form here.
     let eviction = json!({

@@ -54,6 +54,7 @@ use wire::Note;
 use wire::kubernetes::{Node, SETTINGS, Work};
 
 pub use api::any_master;
+pub use drain::evict_pod;
 pub use encryption::PurgeHistory;
 pub use facts::facts;
 pub use fencing::node::fence;

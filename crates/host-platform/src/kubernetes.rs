@@ -85,6 +85,15 @@ impl Kubernetes for Client {
         self.api.ask("POST", collection, Some(("json", object)), &[409]).map(drop)
     }
 
+    fn evict(&self, pod: &Value) -> Result<bool, Note> {
+        let is_evicted = host_kubernetes::evict_pod(&self.api, pod)?;
+        if is_evicted {
+            let [namespace, name] = ["namespace", "name"].map(|key| pod["metadata"][key].as_str().unwrap_or_default());
+            tracing::warn!("evicted the pod {namespace}/{name}, so that a node without a replica receives one");
+        }
+        Ok(is_evicted)
+    }
+
     fn exec(&self, namespace: &str, target: &str, command: &[&str], input: &Secret) -> Result<String, Note> {
         self.kubectl(namespace, &[&["exec", "--stdin", target, "--"], command].concat(), input)
     }

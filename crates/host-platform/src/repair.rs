@@ -15,6 +15,10 @@ pub fn repair(check: &Check) -> Result<(), Note> {
         tracing::warn!("deleting the pod {namespace}/{pod}, so that the platform's operator replaces it");
         client.api.ask("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{pod}"), None, &[404])?;
     }
+    // An eviction adds a disruption, so it waits until logins work.
+    if !crate::latest_login(check).ok {
+        return Ok(());
+    }
     let replicas = [vec![Replicas::DNS], definition.replicas()].concat();
     spread(&replicas, &client).map(drop)
 }

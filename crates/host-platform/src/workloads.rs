@@ -1,36 +1,9 @@
 //! Whether the workloads of a namespace have rolled out.
 
 use net::kubernetes::Api;
+use platforms::release::WorkloadKind;
 use serde_json::Value;
 use wire::Note;
-
-/// Each kind, with the pointers to its numbers of wanted, ready, updated and all pods.
-const KINDS: [(&str, [&str; 4]); 3] = [
-    ("deployment", ["/spec/replicas", "/status/availableReplicas", "/status/updatedReplicas", "/status/replicas"]),
-    ("statefulset", ["/spec/replicas", "/status/readyReplicas", "/status/updatedReplicas", "/status/replicas"]),
-    (
-        "daemonset",
-        [
-            "/status/desiredNumberScheduled",
-            "/status/numberAvailable",
-            "/status/updatedNumberScheduled",
-            "/status/currentNumberScheduled",
-        ],
-    ),
-];
-
-fn unfinished(kind: &str, pointers: [&str; 4], workload: &Value) -> Option<Note> {
-    let number = |pointer: &str| workload.pointer(pointer).and_then(Value::as_u64).unwrap_or(0);
-    let [wanted, ready, updated, all] = pointers.map(number);
-    let updated = if workload["spec"]["updateStrategy"]["type"] == "OnDelete" { all } else { updated };
-    let is_observed = number("/status/observedGeneration") >= number("/metadata/generation");
-    // The ready pods may be the old ones.
-    let ready = if is_observed { ready.saturating_sub(all.saturating_sub(updated)) } else { 0 };
-    (!is_observed || ready < wanted || all > updated).then(|| {
-        let name = format!("{kind}/{}", workload["metadata"]["name"].as_str().unwrap_or_default());
-        Note::new("platform-workload").with("workload", name).with("ready", ready).with("wanted", wanted)
-    })
-}
 
 /// Why a pod does not start.
 fn obstacle(pod: &Value) -> Option<String> {
@@ -56,9 +29,9 @@ pub(crate) fn unready_pod(pods: &[Value], is_needed: impl Fn(&str) -> bool) -> O
 }
 
 pub(crate) fn rolled_out(api: &Api, namespace: &str) -> Result<(), Note> {
-    for (kind, pointers) in KINDS {
-        for workload in api.list(&format!("/apis/apps/v1/namespaces/{namespace}/{kind}s"))? {
-            let Some(why) = unfinished(kind, pointers, &workload) else { continue };
+    for kind in WorkloadKind::ALL {
+        for workload in api.list(&format!("/apis/apps/v1/namespaces/{namespace}/{}s", kind.name))? {
+            let Some(why) = kind.unfinished(&workload) else { continue };
             let prefix = format!("{}-", workload["metadata"]["name"].as_str().unwrap_or_default());
             let explain = |pod: &Value| {
                 let name = pod["metadata"]["name"].as_str().filter(|name| name.starts_with(&prefix))?;
@@ -77,24 +50,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-
-    #[test]
-    fn old_pods_do_not_count() {
-        for ([observed, available, updated, all], expected) in [
-            ([2, 2, 2, 2], None),
-            ([1, 2, 2, 2], Some("0")),
-            ([2, 2, 1, 3], Some("0")),
-            ([2, 3, 2, 3], Some("2")),
-            ([2, 1, 2, 2], Some("1")),
-        ] {
-            let status = json!({
-                "observedGeneration": observed, "availableReplicas": available, "updatedReplicas": updated, "replicas": all,
-            });
-            let deployment = json!({ "metadata": { "generation": 2 }, "spec": { "replicas": 2 }, "status": status });
-            let note = unfinished(KINDS[0].0, KINDS[0].1, &deployment);
-            assert_eq!(note.as_ref().map(|note| note.args["ready"].as_str()), expected, "{status}");
-        }
-    }
 
     #[test]
     fn only_a_live_pod_of_a_needed_deployment_counts_as_unready() {

@@ -50,6 +50,8 @@ pub trait Kubernetes {
     fn merge(&self, path: &str, patch: &Value) -> Result<(), Note>;
     /// Creates an object in this collection, unless one with its name exists.
     fn create(&self, collection: &str, object: &Value) -> Result<(), Note>;
+    /// Evicts a pod, and returns whether it leaves. A disruption budget can refuse.
+    fn evict(&self, pod: &Value) -> Result<bool, Note>;
     /// Runs a command in a pod of `target`, such as `deployment/web`, and returns its output. Secrets belong in `input`.
     fn exec(&self, namespace: &str, target: &str, command: &[&str], input: &Secret) -> Result<String, Note>;
     /// Generates a CA, and returns its certificate and key as PEM.

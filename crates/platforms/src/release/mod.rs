@@ -13,6 +13,7 @@ mod job;
 mod rainbond;
 mod rancher2;
 mod spread;
+mod workload;
 
 use model::{Cluster, Version};
 use serde_json::Value;
@@ -23,6 +24,7 @@ pub use self::definition::{Configuration, Definition, Http, Kubernetes, Profile,
 pub use self::health::{LOGIN_RESULT, login_endpoint, url_host};
 pub use self::job::{MONITOR, MONITOR_SECRET, bundled_chart, job, preview};
 pub use self::spread::{Replicas, spread};
+pub use self::workload::WorkloadKind;
 
 const ALL: &[&dyn Definition] =
     &[&cloudpods::Cloudpods, &rancher2::Rancher2, &rainbond::Rainbond::V5, &rainbond::Rainbond::V6];

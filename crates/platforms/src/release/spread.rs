@@ -8,9 +8,10 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 use wire::Note;
 
+use super::workload::is_rolled_out;
 use super::{Kubernetes, items};
 
-/// On a Deployment: the revision whose pods were evicted, until they are spread.
+/// On a Deployment, until its pods are spread: its revision and the names of the pods to evict, separated by spaces.
 const ANNOTATION: &str = "quorate.dev/spread";
 
 /// A Deployment whose pods prefer different nodes, and keep no state.
@@ -20,14 +21,6 @@ pub struct Replicas {
     pub deployment: &'static str,
     /// The key and the value of a label that only its pods have.
     pub label: (&'static str, &'static str),
-}
-
-pub(super) fn is_rolled_out(deployment: &Value) -> bool {
-    let (status, wanted) = (&deployment["status"], &deployment["spec"]["replicas"]);
-    // The status omits a count of zero.
-    let is_complete = |key: &str| status[key].as_u64().unwrap_or(0) == wanted.as_u64().unwrap_or(1);
-    status["observedGeneration"] == deployment["metadata"]["generation"]
-        && ["replicas", "updatedReplicas", "availableReplicas"].into_iter().all(is_complete)
 }
 
 fn name(object: &Value) -> &str {
@@ -41,7 +34,7 @@ fn node(pod: &Value) -> &str {
 impl Replicas {
     pub const DNS: Self = Self { namespace: "kube-system", deployment: "coredns", label: ("k8s-app", "kube-dns") };
 
-    pub(super) fn pods_path(self) -> String {
+    fn pods_path(self) -> String {
         format!("/api/v1/namespaces/{}/pods?labelSelector={}%3D{}", self.namespace, self.label.0, self.label.1)
     }
 
@@ -64,31 +57,32 @@ impl Replicas {
         let free: Vec<_> = untainted.map(name).filter(|node| !occupied.contains(node)).collect();
 
         let metadata = &deployment["metadata"];
-        let (mark, revision) =
-            (&metadata["annotations"][ANNOTATION], &metadata["annotations"]["deployment.kubernetes.io/revision"]);
+        let annotation = |key: &str| metadata["annotations"][key].as_str();
+        let (mark, revision) = (annotation(ANNOTATION), annotation("deployment.kubernetes.io/revision").unwrap_or("0"));
         // The version lets only one of several hosts proceed.
-        let set_mark = |mark: &Value| {
+        let set_mark = |mark: Option<&str>| {
             let metadata =
                 json!({ "resourceVersion": metadata["resourceVersion"], "annotations": { ANNOTATION: mark } });
             kubernetes.merge(&path, &json!({ "metadata": metadata }))
         };
         if free.is_empty() {
-            return if mark.is_null() { Ok(true) } else { set_mark(&Value::Null).map(|()| true) };
+            return mark.map_or(Ok(()), |_| set_mark(None)).map(|()| true);
         }
-        // The scheduler had a reason to return the evicted pods to the same node.
-        if mark == revision {
-            return Ok(true);
+        let mut chosen: Vec<_> = mark.unwrap_or_default().split(' ').collect();
+        if chosen[0] != revision {
+            // The scheduler avoids a node until its old pod is gone.
+            if ending.iter().any(|pod| free.contains(&node(pod))) {
+                return Ok(false);
+            }
+            chosen = [revision].into_iter().chain(surplus.iter().copied().take(free.len()).map(name)).collect();
+            set_mark(Some(&chosen.join(" ")))?;
         }
-        // The scheduler avoids a node until its old pod is gone.
-        if ending.iter().any(|pod| free.contains(&node(pod))) {
-            return Ok(false);
+        // A failed eviction is repeated. Successors stay: the scheduler had a reason to put them on the same node.
+        let mut is_settled = true;
+        for pod in surplus.into_iter().filter(|pod| chosen[1..].contains(&name(pod))) {
+            is_settled &= !kubernetes.evict(pod)?;
         }
-        set_mark(revision)?;
-        for pod in surplus.into_iter().take(free.len()).map(name) {
-            let eviction = json!({ "apiVersion": "policy/v1", "kind": "Eviction", "metadata": { "name": pod } });
-            kubernetes.create(&format!("/api/v1/namespaces/{}/pods/{pod}/eviction", self.namespace), &eviction)?;
-        }
-        Ok(false)
+        Ok(is_settled)
     }
 }
 
@@ -100,4 +94,126 @@ pub fn spread(all: &[Replicas], kubernetes: &dyn Kubernetes) -> Result<Option<&'
         }
     }
     Ok(None)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::RefCell;
+
+    use helm::values::overlay;
+    use secret::Secret;
+
+    use super::*;
+
+    /// Nodes and pods have names of one character.
+    struct Api {
+        deployment: RefCell<Value>,
+        pods: Vec<Value>,
+        nodes: Vec<Value>,
+        eviction: Result<bool, Note>,
+        evicted: RefCell<String>,
+    }
+
+    impl Kubernetes for Api {
+        fn get(&self, path: &str) -> Result<Option<Value>, Note> {
+            Ok(Some(match path {
+                "/api/v1/nodes" => json!({ "items": self.nodes }),
+                "/apis/apps/v1/namespaces/kube-system/deployments/coredns" => self.deployment.borrow().clone(),
+                _ => json!({ "items": self.pods }),
+            }))
+        }
+
+        fn merge(&self, _: &str, patch: &Value) -> Result<(), Note> {
+            overlay(&mut self.deployment.borrow_mut(), patch);
+            Ok(())
+        }
+
+        fn create(&self, _: &str, _: &Value) -> Result<(), Note> {
+            unreachable!()
+        }
+
+        fn evict(&self, pod: &Value) -> Result<bool, Note> {
+            self.evicted.borrow_mut().push_str(name(pod));
+            self.eviction.clone()
+        }
+
+        fn exec(&self, _: &str, _: &str, _: &[&str], _: &Secret) -> Result<String, Note> {
+            unreachable!()
+        }
+
+        fn generate_ca(&self, _: &str) -> Result<(String, Secret), Note> {
+            unreachable!()
+        }
+    }
+
+    impl Api {
+        /// The arguments are the nodes of three running pods, of a terminating pod and of a taint.
+        fn new(running: &str, ending: &str, tainted: &str) -> Self {
+            let pods = running.chars().chain(ending.chars()).enumerate().map(|(index, node)| {
+                let metadata = json!({ "name": index.to_string(), "deletionTimestamp": (index > 2).then_some("t") });
+                json!({ "metadata": metadata, "spec": { "nodeName": node }, "status": { "phase": "Running" } })
+            });
+            let nodes = ["a", "b", "c"].map(|name| {
+                json!({ "metadata": { "name": name }, "spec": { "taints": (name == tainted).then(|| json!([{}])) } })
+            });
+            let status = json!({ "replicas": 3, "updatedReplicas": 3, "availableReplicas": 3 });
+            let deployment = RefCell::new(json!({ "spec": { "replicas": 3 }, "status": status }));
+            Self {
+                deployment,
+                pods: pods.collect(),
+                nodes: nodes.into(),
+                eviction: Ok(true),
+                evicted: RefCell::default(),
+            }
+        }
+
+        /// Whether the caller must wait, and the pods whose eviction was requested.
+        fn attempt(&self) -> (bool, String) {
+            (spread(&[Replicas::DNS], self) != Ok(None), self.evicted.take())
+        }
+    }
+
+    #[test]
+    fn pods_that_share_a_node_are_evicted_if_another_node_is_free() {
+        for (running, ending, tainted, waits, evicted) in [
+            ("abc", "", "", false, ""),
+            ("aab", "", "", true, "1"),
+            ("aaa", "", "", true, "12"),
+            ("aaa", "", "c", true, "1"),
+            ("aab", "", "c", false, ""),
+            ("aab", "c", "", true, ""),
+            ("aab", "b", "", true, "1"),
+            ("abc", "a", "", false, ""),
+        ] {
+            let api = Api::new(running, ending, tainted);
+            assert_eq!(api.attempt(), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
+        }
+    }
+
+    #[test]
+    fn a_successor_on_the_same_node_stays_until_the_revision_or_the_nodes_change() {
+        let mut api = Api::new("aab", "", "");
+        assert_eq!(api.attempt(), (true, "1".into()));
+        api.pods[1]["metadata"]["name"] = json!("x");
+        assert_eq!(api.attempt(), (false, String::new()));
+
+        let revised = json!({ "metadata": { "annotations": { "deployment.kubernetes.io/revision": "2" } } });
+        api.merge("", &revised).unwrap();
+        assert_eq!(api.attempt(), (true, "x".into()));
+        api.pods[1]["metadata"]["name"] = json!("y");
+
+        let free = api.nodes.pop().unwrap();
+        assert_eq!(api.attempt(), (false, String::new()));
+        api.nodes.push(free);
+        assert_eq!(api.attempt(), (true, "y".into()));
+    }
+
+    #[test]
+    fn an_eviction_is_repeated_but_a_disruption_budget_blocks_no_release() {
+        let mut api = Api::new("aab", "", "");
+        for (eviction, waits) in [(Err(Note::new("platform-unknown")), true), (Ok(false), false), (Ok(true), true)] {
+            api.eviction = eviction;
+            assert_eq!(api.attempt(), (waits, "1".into()));
+        }
+    }
 }

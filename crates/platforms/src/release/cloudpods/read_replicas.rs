@@ -10,7 +10,7 @@ use wire::platform::Release;
 
 use super::rollout::{deployment_path, pending};
 use super::{Kubernetes, OBJECT, items, require, services, settings};
-use crate::release::spread::is_rolled_out;
+use crate::release::workload::is_rolled_out;
 
 pub(super) const OLDEST: Version = Version(4, 0, 2);
 /// The service's key in the OnecloudCluster's `spec`, and the key of the number of replicas in it.

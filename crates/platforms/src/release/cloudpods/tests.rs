@@ -90,6 +90,10 @@ impl Kubernetes for Objects {
         self.merge(collection, object)
     }
 
+    fn evict(&self, pod: &Value) -> Result<bool, Note> {
+        unreachable!("these Deployments have no pods, but {pod} was evicted")
+    }
+
     fn exec(&self, _: &str, _: &str, _: &[&str], _: &Secret) -> Result<String, Note> {
         unreachable!("accounts are created over HTTP")
     }
@@ -227,53 +231,6 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     assert_eq!((converge(), is_paused(), count()), (None, false, json!(3)));
     let needs_region = |version| Cloudpods.login_needs("default-cloudpods-region", Some(version));
     assert!(needs_region(Version(3, 11, 14)) && !needs_region(Version(4, 0, 3)));
-}
-
-#[test]
-fn replicas_that_share_a_node_are_evicted_once_if_another_node_is_free() {
-    let web = "default-cloudpods-web";
-    let replicas = Cloudpods.replicas().into_iter().find(|replicas| replicas.deployment == web).unwrap();
-    // The nodes of the running pods, of a terminating one and of a taint; whether it waits; and the evicted pods.
-    for (running, ending, tainted, waits, evicted) in [
-        ("abc", "", "", false, ""),
-        ("aab", "", "", true, "1"),
-        ("aaa", "", "", true, "12"),
-        ("aaa", "", "c", true, "1"),
-        ("aab", "", "c", false, ""),
-        ("aab", "c", "", true, ""),
-        ("aab", "b", "", true, "1"),
-        ("abc", "a", "", false, ""),
-    ] {
-        let objects = Objects::installed();
-        let pods = running.chars().chain(ending.chars()).enumerate().map(|(index, node)| {
-            let metadata = json!({ "name": index.to_string(), "deletionTimestamp": (index > 2).then_some("t") });
-            json!({ "metadata": metadata, "spec": { "nodeName": node }, "status": { "phase": "Running" } })
-        });
-        objects.merge(&replicas.pods_path(), &json!({ "items": pods.collect::<Vec<_>>() })).unwrap();
-        let nodes = ["a", "b", "c"].map(|name| {
-            json!({ "metadata": { "name": name }, "spec": { "taints": (name == tainted).then(|| json!([{}])) } })
-        });
-        let set_nodes = |nodes: &[Value]| objects.merge("/api/v1/nodes", &json!({ "items": nodes })).unwrap();
-        set_nodes(&nodes);
-        objects.roll_out(web);
-        let attempt = |revision: &str| {
-            let revised = json!({ "metadata": { "annotations": { "deployment.kubernetes.io/revision": revision } } });
-            objects.merge(&rollout::deployment_path(web), &revised).unwrap();
-            let waits = crate::release::spread(&[replicas], &objects).unwrap().is_some();
-            let evict = |pod: &char| {
-                objects.0.borrow_mut().remove(&format!("/api/v1/namespaces/onecloud/pods/{pod}/eviction")).is_some()
-            };
-            (waits, "0123".chars().filter(evict).collect::<String>())
-        };
-        assert_eq!(attempt("1"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
-        assert_eq!(attempt("1"), (waits && evicted.is_empty(), String::new()), "{running} {ending} {tainted}");
-        assert_eq!(attempt("2"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
-        // The free nodes leave and return.
-        set_nodes(&nodes[..1]);
-        assert_eq!(attempt("2"), (false, String::new()), "{running} {ending} {tainted}");
-        set_nodes(&nodes);
-        assert_eq!(attempt("2"), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
-    }
 }
 
 #[test]

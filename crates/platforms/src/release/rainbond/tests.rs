@@ -133,6 +133,10 @@ impl Kubernetes for Mock {
         Ok(())
     }
 
+    fn evict(&self, _: &Value) -> Result<bool, Note> {
+        unreachable!("Rainbond's release moves no pod")
+    }
+
     fn exec(&self, _: &str, _: &str, command: &[&str], input: &Secret) -> Result<String, Note> {
         assert!(input.expose().contains("p&ss") && !command.concat().contains("p&ss"));
         Ok(self.outputs.borrow_mut().remove(0).to_owned())

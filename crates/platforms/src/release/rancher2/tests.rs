@@ -62,6 +62,10 @@ impl Kubernetes for Api {
         Ok(())
     }
 
+    fn evict(&self, _: &Value) -> Result<bool, Note> {
+        panic!("Rancher's release moves no pod")
+    }
+
     fn exec(&self, _: &str, _: &str, _: &[&str], _: &Secret) -> Result<String, Note> {
         panic!("Rancher needs no command in a pod")
     }
