@@ -8,6 +8,10 @@ pub const BALANCER: &str = "haproxy.service";
 /// Not the database's balancer, which ends its sessions with each reload.
 pub const GATEWAY: &str = "quorate-gateway.service";
 pub const BOOTSTRAP: &str = "quorate-bootstrap.service";
+pub const ETCD: &str = "etcd.service";
+pub const KEEPALIVED: &str = "keepalived.service";
+pub const MARIADB: &str = "mariadb.service";
 pub const CONTAINERD: &str = "containerd.service";
 pub const KUBE_BALANCER: &str = "quorate-kube-balancer.service";
+pub const KUBE_ETCD: &str = "quorate-kube-etcd.service";
 pub const KUBE_ETCD_PROXY: &str = "quorate-kube-etcd-proxy.service";

@@ -17,7 +17,7 @@ use crate::shared::{addresses, credentials, packages, plain_file, probe, render,
 pub use crate::shared::credentials::AGENT_ACCOUNT;
 pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 
-pub const UNIT: &str = "mariadb.service";
+pub const UNIT: &str = crate::shared::units::MARIADB;
 /// Debian's socket activation holds the port that a member must bind itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
 pub const DATA: &str = model::places::DATABASE_DATA;

@@ -32,8 +32,8 @@ pub(crate) fn unsupported_arch(architecture: Architecture) -> Option<&'static st
     (architecture == Architecture::Aarch64).then(|| architecture.debian())
 }
 
-pub(super) const UNIT: &str = "etcd.service";
-pub(super) const KUBERNETES_UNIT: &str = "quorate-kube-etcd.service";
+pub(super) const UNIT: &str = crate::shared::units::ETCD;
+pub(super) const KUBERNETES_UNIT: &str = crate::shared::units::KUBE_ETCD;
 /// Of the cluster's own, and of Kubernetes'.
 pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
 /// What it is started with.

@@ -9,6 +9,7 @@ pub(crate) mod balancer;
 mod bundle_images;
 mod configuration;
 mod control_plane;
+mod cpu_weights;
 pub mod encryption;
 mod failover;
 pub(crate) mod grpc_proxy;

@@ -9,7 +9,9 @@ use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query
 
 use super::nodes::{self, act, pki_file, roles, seen};
 use super::upgrade_path::{self, Installed};
-use super::{configuration, host_network, image, kubelet_certificates, registries, skew, upstream, volumes};
+use super::{
+    configuration, cpu_weights, host_network, image, kubelet_certificates, registries, skew, upstream, volumes,
+};
 use crate::component::*;
 use crate::registry::{containerd, pair};
 pub(super) use crate::shared::addresses::proxy;
@@ -124,6 +126,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     ]);
     resources.extend(registries::desired(at.cluster));
     resources.extend(host_network::resources(at));
+    resources.extend(cpu_weights::resources());
     resources
         .extend(subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])));
     if subnet.is_none() {

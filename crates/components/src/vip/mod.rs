@@ -24,7 +24,7 @@ use crate::shared::{Catalog, directory, placement, plain_file, probe, render};
 pub struct Vip(pub Catalog);
 declare_component!(Vip, DESCRIPTOR, [Preflight, Disruption, FailureModel, Monitoring]);
 
-pub const UNIT: &str = "keepalived.service";
+pub const UNIT: &str = crate::shared::units::KEEPALIVED;
 pub const DROP_IN: &str = "/etc/systemd/system/keepalived.service.d/quorate.conf";
 pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 

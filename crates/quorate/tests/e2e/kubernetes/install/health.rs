@@ -1,9 +1,11 @@
 //! The platform is healthy if a user can log in.
 
+use std::time::Instant;
+
 use super::fixture::*;
 use crate::drills::{assert_as_predicted, said};
 use crate::kubernetes::site::LIMIT;
-use crate::support::{Demo, eventually};
+use crate::support::{Demo, HOSTS, eventually};
 
 pub fn status_needs_a_login(demo: &mut Demo) {
     query(demo, "RENAME TABLE users TO hidden");
@@ -14,6 +16,24 @@ pub fn status_needs_a_login(demo: &mut Demo) {
     let ready = field(demo, WEB, ".status.readyReplicas");
     query(demo, "RENAME TABLE hidden TO users");
     assert_eq!(ready, "3");
+    demo.is_well();
+}
+
+pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
+    demo.is_well();
+    let each_host = |command: &str| HOSTS.map(|host| demo.sh(host, command).trim().to_owned());
+    assert_eq!(each_host("systemctl show --property=CPUWeight --value etcd.service"), ["2000"; 3]);
+    let servers = || each_host("systemctl show --property=MainPID --value mariadb.service");
+    let holders = || [demo.database_vip(), demo.platform_vip()].map(|vip| demo.holders(&HOSTS, &vip));
+    let before = (servers(), holders());
+
+    let load = "for i in 1 2 3 4 5 6 7 8; do busybox timeout 40 sh -c \"while :; do :; done\" & done; wait";
+    let pods = field(demo, "pods -l app=web", ".items[*].metadata.name");
+    let start = |pod| format!("kubectl --namespace onecloud exec {pod} -- sh -c '{load}' & ");
+    let started = Instant::now();
+    demo.sh(OBSERVER, &format!("{}wait", pods.split_whitespace().map(start).collect::<String>()));
+    assert!(started.elapsed().as_secs() >= 40, "the pods must stay busy");
+    assert_eq!((servers(), holders()), before);
     demo.is_well();
 }
 

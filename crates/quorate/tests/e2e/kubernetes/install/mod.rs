@@ -52,6 +52,7 @@ fn an_adopted_platform_survives_interrupted_releases() {
         &[
             ("killed-cli", interruptions::a_release_outlives_the_cli),
             ("lost-host", interruptions::another_host_resumes_a_pending_release),
+            ("busy-pods", health::busy_pods_cause_no_failover),
             ("drill", health::a_drill_uses_the_platform),
             ("data-value", changes::dropping_a_value_that_locates_data_is_refused),
             ("removal", changes::removing_the_key_deletes_nothing),
