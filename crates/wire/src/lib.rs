@@ -80,6 +80,8 @@ pub const HELPER_DIR: &str = "/var/lib/quorate/bin";
 pub const PROGRAM: &str = "/usr/local/lib/quorate/quorate";
 /// Configuration and certificates that Quorate's own units read.
 pub const CONFIG_DIR: &str = "/etc/quorate";
+/// systemd units and drop-ins that those in `/etc` override.
+pub const LOCAL_UNITS: &str = "/usr/local/lib/systemd/system";
 /// In [`STATE_DIR`], for the agent to read: the generation of the cluster file of which the host has everything.
 pub const GENERATION_FILE: &str = "generation";
 /// The same for who holds which address, which may be known before all else is done.

@@ -51,7 +51,7 @@ pub(super) fn runtime_resources(cluster: &Cluster) -> Vec<Resource> {
     let Some(versions) = runtime(cluster) else { return vec![] };
     let installs = releases(versions).map(|(project, version)| install(cluster, project, version));
     let unit = plain_file(
-        &format!("/usr/local/lib/systemd/system/{UNIT}"),
+        &format!("{}/{UNIT}", wire::LOCAL_UNITS),
         include_str!("containerd.service").to_owned(),
         touch(UNIT, UnitEffect::Restart),
     );

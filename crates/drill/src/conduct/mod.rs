@@ -398,7 +398,7 @@ impl Conductor<'_> {
                 Err(note) if is_last => return Err(vec![(String::new(), note)]),
                 Err(_) => {}
             }
-            std::thread::sleep(Duration::from_millis(500));
+            std::thread::sleep(Duration::from_millis(if connected.is_some() { 500 } else { 1500 }));
         }
     }
 

@@ -80,8 +80,12 @@ pub fn prepare(store: &Store, cluster: &str, name: &str, shown: Option<Shown>) -
 
 /// Makes systemd read a drop-in that restarts nothing, so that it applies when the unit next starts for any reason.
 pub fn read_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
-    let unit = path.parent().and_then(|parent| parent.strip_prefix(DIRECTORY).ok()?.to_str()?.strip_suffix(".d"));
-    let Some(unit) = unit else { return Ok(()) };
+    let unit_in = |directory: &str| path.parent()?.strip_prefix(directory).ok()?.to_str()?.strip_suffix(".d");
+    // These are for units of other components, or of the system, whose steps would not notice the change.
+    if unit_in(wire::LOCAL_UNITS).is_some_and(|unit| systemd::unit(unit).exists) {
+        return systemd::reload();
+    }
+    let Some(unit) = unit_in(DIRECTORY) else { return Ok(()) };
     let deployed = store.manifest()?.is_some_and(|manifest| manifest.came_up.iter().any(|other| other == unit));
     if deployed { prepare(store, cluster, unit, None).map(drop) } else { Ok(()) }
 }

@@ -20,9 +20,12 @@ pub fn status_needs_a_login(demo: &mut Demo) {
 }
 
 pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
+    demo.sh("node1", &format!("rm {}/etcd.service.d/* && systemctl daemon-reload", wire::LOCAL_UNITS));
+    demo.settles(&["apply", "--yes"]);
     demo.is_well();
     let each_host = |command: &str| HOSTS.map(|host| demo.sh(host, command).trim().to_owned());
     assert_eq!(each_host("systemctl show --property=CPUWeight --value etcd.service"), ["2000"; 3]);
+    assert_eq!(each_host("systemctl show --property=CPUWeight --value system.slice"), ["400"; 3]);
     let servers = || each_host("systemctl show --property=MainPID --value mariadb.service");
     let holders = || [demo.database_vip(), demo.platform_vip()].map(|vip| demo.holders(&HOSTS, &vip));
     let before = (servers(), holders());
