@@ -262,7 +262,7 @@ impl Conductor<'_> {
         let undone = workload.now();
         let mut left = self.undo(&fleet, broken);
         (self.tell)(Moment::Undone);
-        let whole = self.whole(&holders);
+        let whole = self.whole(&holders, &workload);
         if whole.is_ok() {
             workload.mark("whole");
             (self.tell)(Moment::Whole);
@@ -373,7 +373,7 @@ impl Conductor<'_> {
 
     /// Waits until the cluster is healthy. Returns how long that took, or the remaining problems. It logs in again only while
     /// a host is missing: a login is work for hosts that are recovering, and a line in their logs.
-    fn whole(&self, holders: &Holders) -> Result<Duration, Vec<(String, Note)>> {
+    fn whole(&self, holders: &Holders, workload: &Workload) -> Result<Duration, Vec<(String, Note)>> {
         let begun = Instant::now();
         let mut checks = RecoveryChecks::new(Duration::from_millis(self.settings.patience_ms));
         let mut connected = None;
@@ -388,8 +388,12 @@ impl Conductor<'_> {
                         if health.state == State::Healthy {
                             return Ok(begun.elapsed());
                         }
+                        let problems = not_well(&health);
                         if is_last {
-                            return Err(not_well(&health));
+                            return Err(problems);
+                        }
+                        if recovery::is_overloaded(begun.elapsed(), &problems) {
+                            workload.slow_down();
                         }
                         checks.record(started, begun.elapsed());
                     }

@@ -4,10 +4,20 @@
 
 use std::time::Duration;
 
+use wire::{Note, code};
+
 /// A pause is this many times as long as the check before it.
 const PAUSE_FACTOR: u32 = 3;
 /// Limits the error of the reported recovery time.
 const LONGEST_PAUSE: Duration = Duration::from_secs(15);
+
+/// Until then, probes may time out because services are starting.
+const START: Duration = Duration::from_secs(15);
+
+/// Whether the drill's clients may be keeping the cluster from recovering. `problems` are the result of a check.
+pub(super) fn is_overloaded(now: Duration, problems: &[(String, Note)]) -> bool {
+    now >= START && problems.iter().any(|(_, note)| note.code == code::PROBE_HANGS)
+}
 
 pub(super) struct RecoveryChecks {
     next: Duration,
@@ -36,6 +46,16 @@ impl RecoveryChecks {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_lasting_timeouts_are_an_overload() {
+        for (seconds, code, expected) in
+            [(14, code::PROBE_HANGS, false), (15, code::PROBE_HANGS, true), (60, "galera-joining", false)]
+        {
+            let problems = [("node1".to_owned(), Note::new(code))];
+            assert_eq!(is_overloaded(Duration::from_secs(seconds), &problems), expected, "{seconds} {code}");
+        }
+    }
 
     #[test]
     fn slow_checks_leave_the_hosts_most_of_their_time() {

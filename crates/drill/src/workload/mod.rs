@@ -116,6 +116,11 @@ impl Workload {
         self.recorder.mark(what)
     }
 
+    /// Reduces the load of all clients until they stop.
+    pub fn slow_down(&self) {
+        self.recorder.slow_down();
+    }
+
     /// Everything until now.
     pub fn snapshot(&self) -> History {
         self.recorder.snapshot()

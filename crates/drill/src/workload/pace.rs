@@ -76,13 +76,13 @@ impl Beat {
     /// Waits until the client is due after its last operation ended; by how many microseconds this is too late, or
     /// `None` when it is to stop. Time that it waited for an answer is not made up for.
     pub fn after_last(&mut self, recorder: &Recorder) -> Option<u64> {
-        self.due = (self.due + self.interval).max(Instant::now());
+        self.due = (self.due + recorder.interval(self.interval)).max(Instant::now());
         self.wait(recorder)
     }
 
     /// Waits until the client is due, whatever became of its last operation.
     pub fn each(&mut self, recorder: &Recorder) -> Option<u64> {
-        self.due += self.interval;
+        self.due += recorder.interval(self.interval);
         self.wait(recorder)
     }
 
@@ -109,6 +109,16 @@ mod tests {
         assert_eq!(Pace::at_most_every(ms(20)), Pace::default());
         let slower = Pace::at_most_every(ms(80));
         assert_eq!([slower.probe, slower.visit, slower.member, slower.patience], [80, 80, 100, 1000].map(ms));
+    }
+
+    #[test]
+    fn a_client_that_was_slowed_down_waits_longer() {
+        let (recorder, mut beat) = (Recorder::new("test"), Beat::new(Duration::from_millis(1)));
+        let start = beat.due;
+        beat.each(&recorder).unwrap();
+        recorder.slow_down();
+        beat.each(&recorder).unwrap();
+        assert_eq!(beat.due - start, Duration::from_millis(2001));
     }
 
     #[test]

@@ -152,7 +152,7 @@ where
     let mut on_their_way = JoinSet::new();
     let mut due = Instant::now();
     while !recorder.stopped() {
-        due += interval;
+        due += recorder.interval(interval);
         sleep_until(due).await;
         while on_their_way.try_join_next().is_some() {}
         let late = micros(due.elapsed());

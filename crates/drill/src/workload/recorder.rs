@@ -9,9 +9,13 @@ use components::Capability;
 
 use crate::history::{Act, Client, History, Kind, Mark, Operation, Outcome, Value};
 
+/// Between the requests of a client that was slowed down.
+const SLOW_INTERVAL: Duration = Duration::from_secs(2);
+
 pub(super) struct Recorder {
     origin: Instant,
     stop: AtomicBool,
+    is_slow: AtomicBool,
     kept: Mutex<Kept>,
 }
 
@@ -26,6 +30,7 @@ impl Recorder {
         Self {
             origin: Instant::now(),
             stop: AtomicBool::new(false),
+            is_slow: AtomicBool::new(false),
             kept: Mutex::new(Kept { history, last_good: BTreeMap::new() }),
         }
     }
@@ -78,6 +83,15 @@ impl Recorder {
 
     pub fn last_good(&self, capability: Capability) -> Option<u64> {
         self.kept().last_good.get(&capability).copied()
+    }
+
+    pub fn slow_down(&self) {
+        self.is_slow.store(true, Ordering::Relaxed);
+    }
+
+    /// The time until the next request of a client with this usual interval.
+    pub fn interval(&self, usual: Duration) -> Duration {
+        if self.is_slow.load(Ordering::Relaxed) { usual.max(SLOW_INTERVAL) } else { usual }
     }
 
     pub fn stop(&self) {
