@@ -9,22 +9,23 @@ use crate::shared::images::WRITTEN;
 use crate::shared::{directory, plain_file, units};
 
 const DROP_IN: &str = "10-quorate-cpu.conf";
-const SLICE: &str = "system.slice";
 
-/// The slice competes with the pods, and the services compete within the slice. A drop-in for a missing unit has no effect.
-const WEIGHTS: [(&str, u16); 6] = [
+/// The slices compete with the pods, and the services within their slice. A drop-in for a missing unit has no effect.
+const WEIGHTS: [(&str, u16); 7] = [
     (units::AGENT, 2000),
     (units::ETCD, 2000),
     (units::KUBE_ETCD, 2000),
     (units::KEEPALIVED, 2000),
     // Lower, because queries can use any amount of CPU time.
     (units::MARIADB, 500),
-    (SLICE, 400),
+    ("system.slice", 400),
+    // The helper runs in a login session, whose share must not shrink.
+    ("user.slice", 200),
 ];
 
 pub(super) fn resources() -> Vec<Resource> {
     let of_unit = |(unit, weight): (&str, u16)| {
-        let section = if unit == SLICE { "Slice" } else { "Service" };
+        let section = if unit.ends_with(".slice") { "Slice" } else { "Service" };
         let content = format!("{WRITTEN}\n[{section}]\nCPUWeight={weight}\n");
         // Not in `/etc`: the drop-in directories there belong to the units' own components.
         let folder = format!("{LOCAL_UNITS}/{unit}.d");

@@ -24,8 +24,9 @@ pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
     demo.settles(&["apply", "--yes"]);
     demo.is_well();
     let each_host = |command: &str| HOSTS.map(|host| demo.sh(host, command).trim().to_owned());
-    assert_eq!(each_host("systemctl show --property=CPUWeight --value etcd.service"), ["2000"; 3]);
-    assert_eq!(each_host("systemctl show --property=CPUWeight --value system.slice"), ["400"; 3]);
+    for (unit, weight) in [("etcd.service", "2000"), ("system.slice", "400"), ("user.slice", "200")] {
+        assert_eq!(each_host(&format!("systemctl show --property=CPUWeight --value {unit}")), [weight; 3], "{unit}");
+    }
     let servers = || each_host("systemctl show --property=MainPID --value mariadb.service");
     let holders = || [demo.database_vip(), demo.platform_vip()].map(|vip| demo.holders(&HOSTS, &vip));
     let before = (servers(), holders());
