@@ -88,7 +88,7 @@ pub struct NotTested {
 #[serde(rename_all = "camelCase")]
 pub struct Timeline {
     pub ended_ms: f64,
-    /// What the drill did, in order: `inject`, `undo`, `whole`.
+    /// What the drill did, in order: `inject`, `undo`, `slow` if the clients slowed down, `whole`.
     pub marks: Vec<(f64, String)>,
     pub capabilities: Vec<(Capability, Vec<Span>)>,
 }

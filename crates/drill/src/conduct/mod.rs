@@ -52,6 +52,8 @@ pub enum Moment {
     Steady,
     Broken,
     Undone,
+    /// The hosts are overloaded, so the clients send fewer requests until the cluster has recovered.
+    SlowedDown,
     Whole,
     Ended {
         trial: Box<TrialReport>,
@@ -98,6 +100,7 @@ const SILENT_LOGINS: Duration = Duration::from_secs(10);
 const JUST_BEFORE_US: u64 = 3_000_000;
 /// The clients go on for so long when everything has recovered.
 const AFTERWARDS: Duration = Duration::from_secs(2);
+const RECONNECT_PAUSE: Duration = Duration::from_millis(1500);
 
 impl Conductor<'_> {
     /// Makes every trial in turn, as often as there are rounds.
@@ -262,10 +265,11 @@ impl Conductor<'_> {
         let undone = workload.now();
         let mut left = self.undo(&fleet, broken);
         (self.tell)(Moment::Undone);
-        let whole = self.whole(&holders, &workload);
+        let whole = self.await_recovery(&holders, &workload);
         if whole.is_ok() {
             workload.mark("whole");
             (self.tell)(Moment::Whole);
+            workload.resume_pace();
             std::thread::sleep(AFTERWARDS);
         }
         let sampled = holders.stop();
@@ -373,36 +377,38 @@ impl Conductor<'_> {
 
     /// Waits until the cluster is healthy. Returns how long that took, or the remaining problems. It logs in again only while
     /// a host is missing: a login is work for hosts that are recovering, and a line in their logs.
-    fn whole(&self, holders: &Holders, workload: &Workload) -> Result<Duration, Vec<(String, Note)>> {
+    fn await_recovery(&self, holders: &Holders, workload: &Workload) -> Result<Duration, Vec<(String, Note)>> {
         let begun = Instant::now();
         let mut checks = RecoveryChecks::new(Duration::from_millis(self.settings.patience_ms));
         let mut connected = None;
         loop {
             let is_last = checks.is_last(begun.elapsed());
-            match connected.take().map_or_else(|| self.hosts.connect(), Ok) {
-                Ok(mut fleet) => {
-                    holders.look(&self.runtime, self.cluster, &fleet);
-                    let started = begun.elapsed();
-                    if is_last || (fleet.absent.is_empty() && checks.is_due(started)) {
-                        let health = self.runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
-                        if health.state == State::Healthy {
-                            return Ok(begun.elapsed());
-                        }
-                        let problems = not_well(&health);
-                        if is_last {
-                            return Err(problems);
-                        }
-                        if recovery::is_overloaded(begun.elapsed(), &problems) {
-                            workload.slow_down();
-                        }
-                        checks.record(started, begun.elapsed());
-                    }
-                    connected = fleet.absent.is_empty().then_some(fleet);
-                }
+            let mut fleet = match connected.take().map_or_else(|| self.hosts.connect(), Ok) {
+                Ok(fleet) => fleet,
                 Err(note) if is_last => return Err(vec![(String::new(), note)]),
-                Err(_) => {}
+                Err(_) => {
+                    std::thread::sleep(RECONNECT_PAUSE);
+                    continue;
+                }
+            };
+            holders.look(&self.runtime, self.cluster, &fleet);
+            let started = begun.elapsed();
+            if is_last || (fleet.absent.is_empty() && checks.is_due(started)) {
+                let health = self.runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
+                if health.state == State::Healthy {
+                    return Ok(begun.elapsed());
+                }
+                let problems = not_well(&health);
+                if is_last {
+                    return Err(problems);
+                }
+                if recovery::is_overloaded(begun.elapsed(), &problems) && workload.slow_down() {
+                    (self.tell)(Moment::SlowedDown);
+                }
+                checks.record(started, begun.elapsed());
             }
-            std::thread::sleep(Duration::from_millis(if connected.is_some() { 500 } else { 1500 }));
+            connected = fleet.absent.is_empty().then_some(fleet);
+            std::thread::sleep(if connected.is_some() { Duration::from_millis(500) } else { RECONNECT_PAUSE });
         }
     }
 

@@ -116,9 +116,14 @@ impl Workload {
         self.recorder.mark(what)
     }
 
-    /// Reduces the load of all clients until they stop.
-    pub fn slow_down(&self) {
-        self.recorder.slow_down();
+    /// Reduces the load of all clients, and marks that in the history. Returns false if they were already slow.
+    pub fn slow_down(&self) -> bool {
+        self.recorder.slow_down()
+    }
+
+    /// Reverts [`Self::slow_down`], and waits until every client has noticed.
+    pub fn resume_pace(&self) {
+        std::thread::sleep(self.recorder.resume_pace());
     }
 
     /// Everything until now.

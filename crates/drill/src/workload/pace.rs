@@ -112,13 +112,16 @@ mod tests {
     }
 
     #[test]
-    fn a_client_that_was_slowed_down_waits_longer() {
+    fn a_slow_client_waits_longer_until_its_pace_is_resumed() {
         let (recorder, mut beat) = (Recorder::new("test"), Beat::new(Duration::from_millis(1)));
         let start = beat.due;
         beat.each(&recorder).unwrap();
-        recorder.slow_down();
+        assert!(recorder.slow_down() && !recorder.slow_down());
         beat.each(&recorder).unwrap();
-        assert_eq!(beat.due - start, Duration::from_millis(2001));
+        assert_eq!(recorder.resume_pace(), Duration::from_secs(2));
+        beat.each(&recorder).unwrap();
+        assert_eq!(beat.due - start, Duration::from_millis(2002));
+        assert_eq!(recorder.snapshot().marks.iter().map(|mark| &mark.what).collect::<Vec<_>>(), ["slow"]);
     }
 
     #[test]

@@ -85,8 +85,17 @@ impl Recorder {
         self.kept().last_good.get(&capability).copied()
     }
 
-    pub fn slow_down(&self) {
-        self.is_slow.store(true, Ordering::Relaxed);
+    pub fn slow_down(&self) -> bool {
+        let was_slow = self.is_slow.swap(true, Ordering::Relaxed);
+        if !was_slow {
+            self.mark("slow");
+        }
+        !was_slow
+    }
+
+    /// Returns how long a client may still be in its last slow interval.
+    pub fn resume_pace(&self) -> Duration {
+        if self.is_slow.swap(false, Ordering::Relaxed) { SLOW_INTERVAL } else { Duration::ZERO }
     }
 
     /// The time until the next request of a client with this usual interval.

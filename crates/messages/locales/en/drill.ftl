@@ -11,6 +11,7 @@ drill-begins = { $number }/{ $of }  { $name }
 drill-steady = everything is available; injecting the fault
 drill-broken = fault injected; observing
 drill-undone = fault cleared; waiting for the cluster to recover
+drill-slowed-down = the hosts are overloaded; slowing the clients down, so later downtimes are less precise
 drill-whole = recovered
 drill-as-predicted = as predicted
 drill-not-as-predicted = not as predicted

@@ -251,6 +251,7 @@ page-timeline-title = Timeline of { $trial }
 page-timeline-words = { $capability }: predicted { $predicted }, observed { $observed }, longest downtime { $gap }.
 page-mark-inject = fault
 page-mark-undo = cleared
+page-mark-slow = clients slowed
 page-mark-whole = recovered
 page-legend-good = operations succeed
 page-legend-bad = operations fail

@@ -11,6 +11,7 @@ drill-begins = { $number }/{ $of }  { $name }
 drill-steady = 全部可用；开始注入故障
 drill-broken = 故障已注入；观察中
 drill-undone = 故障已清除；等待集群恢复正常
+drill-slowed-down = 主机过载，正在降低客户端的请求速率，此后测得的中断时间精度较低
 drill-whole = 已恢复正常
 drill-as-predicted = 与预测一致
 drill-not-as-predicted = 与预测不一致

@@ -251,6 +251,7 @@ page-timeline-title = { $trial } 的时间线
 page-timeline-words = { $capability }：预测为{ $predicted }，观察到{ $observed }，最长中断 { $gap }。
 page-mark-inject = 故障
 page-mark-undo = 故障清除
+page-mark-slow = 客户端减速
 page-mark-whole = 集群正常
 page-legend-good = 操作成功
 page-legend-bad = 操作失败

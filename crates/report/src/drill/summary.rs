@@ -55,6 +55,7 @@ pub fn moment(moment: &Moment, texts: &Texts) -> Line {
         Moment::Steady => plain("drill-steady"),
         Moment::Broken => plain("drill-broken"),
         Moment::Undone => plain("drill-undone"),
+        Moment::SlowedDown => plain("drill-slowed-down"),
         Moment::Whole => plain("drill-whole"),
         Moment::Ended { trial } => outcome(&trial.outcome, texts),
     }

@@ -124,6 +124,7 @@ fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
         let word = match what.as_str() {
             "inject" => texts.plain("page-mark-inject"),
             "undo" => texts.plain("page-mark-undo"),
+            "slow" => texts.plain("page-mark-slow"),
             "whole" => texts.plain("page-mark-whole"),
             other => other.to_owned(),
         };
