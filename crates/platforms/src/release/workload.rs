@@ -46,8 +46,10 @@ impl WorkloadKind {
     }
 }
 
+/// Not while it scales down: its controller may then delete one pod while an eviction removes another.
 pub(super) fn is_rolled_out(deployment: &Value) -> bool {
-    WorkloadKind::DEPLOYMENT.unfinished(deployment).is_none()
+    let is_shrinking = deployment["status"]["replicas"].as_u64() > deployment["spec"]["replicas"].as_u64();
+    !is_shrinking && WorkloadKind::DEPLOYMENT.unfinished(deployment).is_none()
 }
 
 #[cfg(test)]
@@ -72,5 +74,12 @@ mod tests {
             let note = WorkloadKind::DEPLOYMENT.unfinished(&deployment);
             assert_eq!(note.as_ref().map(|note| note.args["ready"].as_str()), expected, "{status}");
         }
+    }
+
+    #[test]
+    fn a_deployment_that_scales_down_has_not_rolled_out() {
+        let status = json!({ "availableReplicas": 3, "updatedReplicas": 3, "replicas": 3 });
+        let wanting = |replicas: u64| json!({ "spec": { "replicas": replicas }, "status": status });
+        assert!(is_rolled_out(&wanting(3)) && !is_rolled_out(&wanting(2)));
     }
 }
