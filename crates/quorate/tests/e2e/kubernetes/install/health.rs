@@ -21,12 +21,15 @@ pub fn status_needs_a_login(demo: &mut Demo) {
 
 pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
     demo.sh("node1", &format!("rm {}/etcd.service.d/* && systemctl daemon-reload", wire::LOCAL_UNITS));
+    demo.sh("node2", "systemctl set-property keepalived.service CPUWeight=3000");
     demo.settles(&["apply", "--yes"]);
     demo.is_well();
     let each_host = |command: &str| HOSTS.map(|host| demo.sh(host, command).trim().to_owned());
+    let weights = |unit: &str| each_host(&format!("systemctl show --property=CPUWeight --value {unit}"));
     for (unit, weight) in [("etcd.service", "2000"), ("system.slice", "400"), ("user.slice", "200")] {
-        assert_eq!(each_host(&format!("systemctl show --property=CPUWeight --value {unit}")), [weight; 3], "{unit}");
+        assert_eq!(weights(unit), [weight; 3], "{unit}");
     }
+    assert_eq!(weights("keepalived.service"), ["2000", "3000", "2000"]);
     let servers = || each_host("systemctl show --property=MainPID --value mariadb.service");
     let holders = || [demo.database_vip(), demo.platform_vip()].map(|vip| demo.holders(&HOSTS, &vip));
     let before = (servers(), holders());
