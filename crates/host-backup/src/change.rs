@@ -127,6 +127,9 @@ pub(super) struct Change {
     /// The swap in the other direction, once a rollback has begun.
     #[serde(default)]
     pub rollback: Option<Swap>,
+    /// Why the writer could not carry out a [delegated](super::delegation) change.
+    #[serde(default)]
+    pub failure: Option<Note>,
 }
 
 impl Change {
@@ -136,13 +139,17 @@ impl Change {
         keys || !self.numbered.is_empty() || self.homes.iter().any(|h| h.before.differs(&h.after))
     }
 
-    /// If this fails, [`recover`] completes the change or rolls it back.
-    pub fn carry_out(&mut self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
+    /// Plans the swap, and records the change in the database.
+    pub fn record(&mut self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
         let mut incomplete = self.with_triggers(&self.come, |home| &home.after);
         incomplete.extend(self.numbered.iter().map(|column| Name::new(&column.schema, &column.table)));
         incomplete.extend(self.own_keys.iter().flat_map(ends));
         self.swap = Swap::plan(session, self.loaded(staged), self.replaced(staged), incomplete)?;
-        staged.note(session, false, self)?;
+        staged.note(session, false, self)
+    }
+
+    /// If this fails, [`recover`] completes the change or rolls it back.
+    pub fn carry_out(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
         for place in 0..self.homes.len().max(1) {
             session.change(&format!("CREATE DATABASE {}", quote(&staged.replaced(place))))?;
         }
@@ -306,8 +313,7 @@ fn ends(key: &Key) -> [Name; 2] {
 /// be gone. Whether what was loaded serves all the same.
 pub(super) fn recover(staged: &Staged, change: &Change) -> Result<bool, Error> {
     let mut session = live::patient_session()?;
-    let left = super::staged::left(&mut session)?.into_iter().find(|l| l.staged == *staged);
-    match left {
+    match staged.find(&mut session)? {
         Some(left) => change.settle(&mut session, &left),
         None => Ok(false),
     }

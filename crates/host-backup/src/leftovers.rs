@@ -1,6 +1,7 @@
 //! What loads leave in the live database: the one that has just ended, and those that were cut off, by the loss of the host
 //! that loaded or of its server. Whoever loads next ends them first.
 
+use host_database::galera::writer;
 use host_database::mariadb::Session;
 use host_system::Error;
 use wire::Note;
@@ -59,7 +60,7 @@ pub(super) fn settle(context: &Context, asked: &Asked) -> Result<Option<Restored
 /// Ends the interrupted swaps without the backups. The replaced tables stay until a later restore can verify their backup.
 pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
     let (mut session, mut notes) = (live::patient_session()?, Vec::new());
-    if !session.writable()? {
+    if !session.writable()? || writer::is_elsewhere(&mut session)? {
         return Ok(notes);
     }
     for left in left(&mut session)?.into_iter().filter(|left| left.phase == Phase::Changing) {

@@ -13,6 +13,7 @@ mod code;
 mod contents;
 mod context;
 mod copy;
+mod delegation;
 mod files;
 mod grants;
 mod history;
@@ -61,12 +62,20 @@ pub fn answer(
     alone: &dyn Fn() -> bool,
     ensure_current: StalenessCheck,
 ) -> Result<BackupReply, Error> {
-    if matches!(request, BackupRequest::Progress) {
-        return Ok(progress::read());
+    // These need no backup configuration, which only the hosts that reach the backups have.
+    match request {
+        BackupRequest::Progress => Ok(progress::read()),
+        BackupRequest::Settle => Ok(BackupReply::Settled { notes: leftovers::settle_swaps()? }),
+        BackupRequest::Publish => delegation::publish().map(|()| BackupReply::Settled { notes: vec![] }),
+        request => answer_with_backups(request, alone, ensure_current),
     }
-    if matches!(request, BackupRequest::Settle) {
-        return Ok(BackupReply::Settled { notes: leftovers::settle_swaps()? });
-    }
+}
+
+fn answer_with_backups(
+    request: BackupRequest,
+    alone: &dyn Fn() -> bool,
+    ensure_current: StalenessCheck,
+) -> Result<BackupReply, Error> {
     let context = Context::load()?;
     Ok(match request {
         BackupRequest::Maker => {
@@ -144,8 +153,9 @@ pub fn answer(
             sets::store(&context, &set)?;
             BackupReply::Sets(vec![set])
         }
-        // Answered above, before anything is read.
-        BackupRequest::Progress | BackupRequest::Settle => progress::read(),
+        BackupRequest::Progress | BackupRequest::Settle | BackupRequest::Publish => {
+            answer(request, alone, ensure_current)?
+        }
     })
 }
 

@@ -3,6 +3,7 @@
 //! What is live is never overwritten, and no client ever sees a part of what is loaded: it grows in a schema of its own
 //! ([`super::staged`]), is compared there, and changes places with what is live at the very end ([`super::change`]).
 
+use host_database::galera::writer;
 use host_database::mariadb::keys::Key;
 use host_database::mariadb::{SOCKET, Session, literal, quote};
 use host_database::replication::restore_events;
@@ -16,7 +17,7 @@ use super::code::{Code, Place};
 use super::context::Context;
 use super::scratch::Scratch;
 use super::staged::{Alive, Staged};
-use super::{adjust, copy, grants, leftovers, live, progress, tables};
+use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables};
 
 /// What is taken from the restored server, and what the change of places must know of it.
 #[derive(Default)]
@@ -95,18 +96,37 @@ pub(super) fn load(
     change.restored = restored;
 
     let staged = Staged::begin(&mut session, &context.config.host, &what)?;
-    let alive = Alive::new(&staged);
+    let mut alive = Alive::new(&staged);
     let schemas: Vec<_> =
         ready.schemas.iter().enumerate().map(|(place, schema)| (schema.as_str(), staged.loading(place))).collect();
-    let loaded = copy::copy(&context.config.host, scratch, &schemas).and_then(|recomputed| {
+    let needs_writer = copy::copy(&context.config.host, scratch, &schemas).and_then(|recomputed| {
         let is_recomputed = |table: &&Move| {
             recomputed.iter().any(|id| id.schema == ready.schemas[table.place] && id.table == table.aside)
         };
         let tables = ready.come.iter().filter(is_recomputed);
         change.restored.recomputed = tables.map(|table| format!("{}.{}", table.schema, table.table)).collect();
         progress::stage("change");
-        change.carry_out(&mut session, &staged)
+        change.record(&mut session, &staged)?;
+        Ok(change.swap.changes_triggers() && writer::is_elsewhere(&mut session)?)
     });
+    let failure =
+        |code, error: Error| Error::Noted(Note::new(code).with("what", &what).with_note("error", &error.note()));
+    let mut delegated = None;
+    if needs_writer.as_ref().is_ok_and(|needs_writer| *needs_writer) {
+        drop(alive);
+        // The writer may still be at work, so nothing is rolled back after an error here.
+        delegated = delegation::delegate(&mut session, &staged, &context.config.host)
+            .map_err(|error| failure("backup-load-cut-off", error))?;
+        alive = Alive::new(&staged);
+    }
+    let loaded = match delegated {
+        // `recover` finds out how far the writer came. This error is reported only if the change is not complete.
+        Some(returned) => {
+            change = returned;
+            Err(Error::Noted(change.failure.take().unwrap_or_else(|| Note::new("restore-writer-lost"))))
+        }
+        None => needs_writer.and_then(|_| change.carry_out(&mut session, &staged)),
+    };
     if let Err(error) = loaded {
         let note = match recover(&staged, &change) {
             // The change was whole before its end could be told.
@@ -118,7 +138,7 @@ pub(super) fn load(
             Err(_) => Some("backup-load-cut-off"),
         };
         if let Some(code) = note {
-            return Err(Error::Noted(Note::new(code).with("what", what).with_note("error", &error.note())));
+            return Err(failure(code, error));
         }
     }
     drop(alive);
@@ -220,6 +240,7 @@ fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<C
         grants: vec![],
         swap: Swap::default(),
         rollback: None,
+        failure: None,
     };
     for (place, home) in change.homes.iter_mut().enumerate() {
         let present = tables::names(session, &home.schema)?;

@@ -7,6 +7,7 @@ use std::io::{self, Read};
 use std::process::Stdio;
 
 use host_database::mariadb::{Session, Trouble, applier_zone, qualified, quote};
+use host_database::swap::stale_triggers;
 use host_system::Error;
 use host_system::command::Running;
 use import::lexer::{self, Token};
@@ -213,8 +214,8 @@ pub(super) fn run(
     }
     let own = charset_of(session, schema)?;
     let options = own.as_ref().map(character_set).unwrap_or_default();
-    let script = format!("SET SESSION lock_wait_timeout = {END_S};\n{}", for_schema(script, schema, &options));
-    let mut result = run_client(socket, schema, &script, &[]);
+    let script = for_schema(script, schema, &options);
+    let mut result = run_resuming(socket, schema, &script);
     if let Err(error) = &result
         && on_rejection == OnRejection::Continue
         && REJECTIONS.iter().any(|rejection| error.to_string().contains(rejection))
@@ -232,11 +233,40 @@ pub(super) fn run(
     result
 }
 
+fn run_resuming(socket: &str, schema: &str, mut script: &str) -> Result<(), Error> {
+    let mut failures = 0;
+    loop {
+        let Err(error) = run_client(socket, schema, script, &[]) else { return Ok(()) };
+        let Some(rest) = after_stale_triggers(script, &error.to_string()) else { return Err(error) };
+        failures = if rest.len() == script.len() { failures + 1 } else { 1 };
+        if failures == stale_triggers::ATTEMPTS {
+            return Err(error);
+        }
+        stale_triggers::pause_after(failures);
+        script = rest;
+    }
+}
+
+/// The rest of a script, from the trigger that failed because of [`stale_triggers`]. The other members have that trigger,
+/// so recreating the earlier ones would change their order there.
+fn after_stale_triggers<'s>(script: &'s str, error: &str) -> Option<&'s str> {
+    let (line, message) = error.split_once("ERROR 1064 (42000) at line ")?.1.split_once(':')?;
+    let (mut offset, mut start) = (0, 0);
+    for line in script.split_inclusive('\n').take(line.parse().ok()?) {
+        offset += line.len();
+        if line == "DELIMITER ;\n" {
+            start = offset;
+        }
+    }
+    stale_triggers::blames_other_trigger(message).then(|| &script[start..])
+}
+
 fn run_client(socket: &str, schema: &str, script: &str, options: &[&str]) -> Result<(), Error> {
     let bytes: Vec<u8> = script.chars().filter_map(|c| u8::try_from(u32::from(c)).ok()).collect();
     let address = format!("--socket={socket}");
     let usual = ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", "--binary-mode", "--comments"];
-    let arguments = [&usual, options, &[&address, "--", schema]].concat();
+    let patience = format!("--init-command=SET SESSION lock_wait_timeout = {END_S}");
+    let arguments = [&usual, options, &[&address, &patience, "--", schema]].concat();
     let mut client = Running::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
     let written = client.stdin().map_or(Ok(0), |mut input| io::copy(&mut bytes.as_slice(), &mut input));
     client.end()?;
@@ -271,6 +301,19 @@ mod tests {
             let whole = |header| format!("CREATE DEFINER=`trigger`@`%` {header} FOR EACH ROW DELETE FROM shop.log");
             assert_eq!(without_schema(whole(header).as_bytes(), ""), as_script(whole(expected).as_bytes()));
         }
+    }
+
+    #[test]
+    fn a_script_resumes_at_the_trigger_that_met_stale_triggers() {
+        let trigger = |name| format!("SET sql_mode = '';\nDELIMITER ;;\nCREATE TRIGGER {name}\n;;\nDELIMITER ;\n");
+        let script = ["a", "b", "c"].map(trigger).concat();
+        let rest = |line, message| {
+            after_stale_triggers(&script, &format!("`mariadb` failed: ERROR 1064 (42000) at line {line}: {message}"))
+        };
+        let stale = "Unknown trigger has an error in its body: 'Query was empty'";
+        assert_eq!(rest(3, stale), Some(script.as_str()));
+        assert_eq!(rest(8, stale), Some(["b", "c"].map(trigger).concat().as_str()));
+        assert_eq!(rest(8, "You have an error in your SQL syntax"), None);
     }
 
     #[test]

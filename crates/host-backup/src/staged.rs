@@ -27,7 +27,7 @@ const NAMED: &str = "(LEFT(schema_name, 16) = 'quorate_loading_' OR LEFT(schema_
 /// Between two signs of life.
 const BEAT: Duration = Duration::from_secs(5);
 /// Without a new one for so long, whoever loads is lost.
-const SILENCE: Duration = Duration::from_secs(16);
+pub(super) const SILENCE: Duration = Duration::from_secs(16);
 /// The same by the clocks of two hosts, for a look that cannot wait.
 const SILENCE_BY_CLOCK_S: i64 = 60;
 /// A piece of what the mark says, in characters: a statement takes a megabyte.
@@ -146,6 +146,21 @@ impl Staged {
         Ok(())
     }
 
+    pub fn find(&self, session: &mut Session) -> Result<Option<Left>, Trouble> {
+        Ok(left(session)?.into_iter().find(|left| left.staged == *self))
+    }
+
+    /// Changes the owner, and returns whether that was still `from`.
+    pub fn transfer(&self, session: &mut Session, from: &str, to: &str) -> Result<bool, Error> {
+        let Some(left) = self.find(session)? else { return Ok(false) };
+        let (mark, from, to) = (self.mark(left.changed), literal(from), literal(to));
+        let update = format!("UPDATE {mark} SET host = {to}, beat = UNIX_TIMESTAMP() WHERE part = 0 AND host = {from}");
+        match session.change(&update) {
+            Err(trouble) if trouble.is_lock_conflict() => Ok(false),
+            changed => Ok(changed? == 1),
+        }
+    }
+
     /// Takes all its schemas away, with all that is in them.
     pub fn remove(&self, session: &mut Session) -> Result<(), Error> {
         session.change("SET SESSION foreign_key_checks = 0")?;
@@ -208,7 +223,7 @@ pub(super) struct Left {
     pub phase: Phase,
     /// Whether the tables have changed places.
     pub changed: bool,
-    beat: i64,
+    pub beat: i64,
     /// Seconds since the last heartbeat, by this host's clock.
     silent_s: i64,
 }
@@ -222,8 +237,7 @@ impl Left {
         let begun = std::time::Instant::now();
         while begun.elapsed() < SILENCE {
             std::thread::sleep(Duration::from_secs(1));
-            let now = left(session)?.into_iter().find(|l| l.staged == self.staged);
-            if now.is_none_or(|now| now.beat != self.beat) {
+            if self.staged.find(session)?.is_none_or(|now| now.beat != self.beat) {
                 return Ok(false);
             }
         }

@@ -43,6 +43,9 @@ pub const CREDENTIALS: &str = "/etc/quorate/backup/credentials.json";
 /// What the last look at the target said ([`BackupStatus`]); the agent reads it.
 pub const STATUS: &str = "/var/lib/quorate/backup/status.json";
 
+/// The stage in which a restore on one Galera member waits for the writer to swap the tables.
+pub const AWAITS_WRITER: &str = "writer";
+
 /// The reading under which a database host tells what a load that was cut off was to bring; nothing live has changed.
 pub const RESTORE_CUT_OFF: &str = "restoreCutOff";
 /// The same of schemas that hold what was replaced.
@@ -357,6 +360,8 @@ pub enum BackupRequest {
     },
     /// Complete or roll back an interrupted table swap. This needs no access to the backups.
     Settle,
+    /// If this host is the Galera writer, swap the tables of a restore that is in the stage [`AWAITS_WRITER`].
+    Publish,
     /// Back the shared files up, and verify that with this key.
     TakeFiles {
         identity: Secret,

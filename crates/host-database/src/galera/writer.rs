@@ -25,6 +25,19 @@ pub fn read(session: &mut Session) -> Result<Option<Writer>, Trouble> {
     Ok(row.map(|(host, epoch, beat)| Writer { host, epoch, beat }))
 }
 
+/// Whether clients write to another member of this server's group. Root only.
+pub fn is_elsewhere(session: &mut Session) -> Result<bool, Trouble> {
+    // A node name is the host's name, possibly with a terminator.
+    let others = "SELECT TRIM(TRAILING '_' FROM node_name) FROM mysql.wsrep_cluster_members \
+                  WHERE BINARY node_name <> @@wsrep_node_name";
+    if session.first("SELECT @@GLOBAL.wsrep_on")? != Some(true) {
+        return Ok(false);
+    }
+    let others: Vec<String> = session.column(others)?;
+    let row = read(session);
+    Ok(!is_missing(&row) && row?.is_some_and(|writer| others.contains(&writer.host)))
+}
+
 /// Whether the table or its row does not exist.
 pub fn is_missing(row: &Result<Option<Writer>, Trouble>) -> bool {
     matches!(row, Ok(None) | Err(Trouble::Missing(_)))

@@ -8,8 +8,16 @@ const EVENTS: [&str; 3] = ["insert", "update", "delete"];
 const MESSAGE: &str = "Quorate is replacing this table. Try again; if this error persists, run: quorate status";
 
 /// Derived from the staged name, because a rollback guards another table with the same live name.
+fn prefix(table: &Move) -> String {
+    format!("{PREFIX}{}_", digest(&table.aside.sql()))
+}
+
 fn name(table: &Move, event: &str) -> String {
-    qualified(&table.live.schema, &format!("{PREFIX}{}_{event}", digest(&table.aside.sql())))
+    qualified(&table.live.schema, &(prefix(table) + event))
+}
+
+pub(super) fn is_of(table: &Move, trigger: &str) -> bool {
+    trigger.starts_with(&prefix(table))
 }
 
 /// The table still has its hidden name. Clients get the error of a locked table, which rolls back only their statement, and

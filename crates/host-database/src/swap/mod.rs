@@ -15,6 +15,7 @@
 
 mod guards;
 mod plan;
+pub mod stale_triggers;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -142,7 +143,23 @@ impl Swap {
 
     /// Lets clients write to the new tables.
     pub fn release(&self, session: &mut Session) -> Result<(), Trouble> {
-        self.guarded_moves().try_for_each(|table| guards::remove(session, table))
+        let mut guarded: Vec<_> = self.guarded_moves().collect();
+        for attempt in 1..=stale_triggers::ATTEMPTS {
+            guarded.iter().try_for_each(|table| guards::remove(session, table))?;
+            let present = triggers(session, guarded.iter().map(|table| &table.live))?;
+            guarded.retain(|table| present.iter().any(|(on, name)| *on == table.live && guards::is_of(table, name)));
+            if guarded.is_empty() {
+                return Ok(());
+            }
+            guarded.iter().try_for_each(|table| stale_triggers::make_droppable(session, &table.live))?;
+            stale_triggers::pause_after(attempt);
+        }
+        Err(Trouble::unexpected("DROP TRIGGER did not remove the triggers that reject writes during a swap"))
+    }
+
+    /// Whether the swap or its rollback creates or drops triggers on tables that clients use.
+    pub fn changes_triggers(&self) -> bool {
+        !(self.guarded.is_empty() && self.with_triggers.is_empty())
     }
 
     fn guarded_moves(&self) -> impl Iterator<Item = &Move> {

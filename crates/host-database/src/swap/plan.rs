@@ -50,7 +50,7 @@ impl Swap {
             incoming,
             outgoing,
         };
-        if !(old.is_empty() || swap.guarded.is_empty() && swap.with_triggers.is_empty()) {
+        if !old.is_empty() && swap.changes_triggers() {
             let old_keys = keys_of(session, old.into_iter())?;
             let staged_keys = keys_of(session, swap.incoming.iter().map(|table| table.aside.clone()))?;
             swap.defer_conflicting(staged_keys, &old_keys);

@@ -2,6 +2,7 @@
 
 pub(crate) use host_database::mariadb::qualified;
 use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::swap::stale_triggers;
 use host_system::Error;
 use wire::database::import::{Object, ObjectKind};
 
@@ -44,7 +45,7 @@ pub(crate) fn create_object(
         settings.push(("sql_mode", sql_mode.as_str()));
     }
     session.change(&format!("USE {}", quote(schema)))?;
-    session.with_settings(&settings, |session| session.change(statement).map(drop))
+    session.with_settings(&settings, |session| stale_triggers::create(session, statement))
 }
 
 /// Attempts the tasks in order, and the rejected ones again for as long as that helps, because they may depend on each other.

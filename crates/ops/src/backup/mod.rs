@@ -1,6 +1,7 @@
 //! Creates, lists, searches and restores backups of the database and of the shared storage.
 
 mod client;
+mod delegation;
 pub mod files;
 mod promotion;
 mod restore;

@@ -10,8 +10,8 @@ use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadTable, Piece, Restored, Until};
 
 use super::client::{Client, not_configured, unexpected_reply};
-use super::promotion;
 use super::selection::{self, LoadSelection};
+use super::{delegation, promotion};
 use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
 use crate::failure::Failure;
@@ -99,6 +99,12 @@ impl Source {
         let request = self.request(Some(load), promoted.is_some());
         let answer = match promoted {
             Some(host) => promotion::restore_as_primary(client, &host, request).await.map(|reply| (host, reply)),
+            None if client.file.cluster.database.as_ref().is_some_and(|it| it.mode.written_anywhere()) => {
+                // The restoring member would do that too, but it may not be the writer.
+                settle(client).await;
+                let link = client.host_for(For::Writing).await?;
+                delegation::restore_on_member(client, link, request).await
+            }
             None => client.request(For::Writing, request).await,
         };
         restored(answer, if_disconnected)

@@ -15,10 +15,14 @@ const SCHEMA: &str = r"CREATE DATABASE other; CREATE TABLE other.rates (id INT P
     CREATE FUNCTION one() RETURNS INT DETERMINISTIC RETURN 1;
     CREATE TRIGGER stamp BEFORE INSERT ON orders FOR EACH ROW SET NEW.stamp = one();
     CREATE VIEW rates AS SELECT id FROM other.rates;";
-/// Prints the stamp of each acknowledged row, or the error.
+/// Prints the stamp of each acknowledged row, or the error. If the server retried an aborted statement, it would send the
+/// result twice.
 const CLIENT: &str = "nohup timeout 600 sh -c 'yes \"INSERT INTO shop.orders () VALUES () RETURNING stamp; DO SLEEP(0.005);\" \
-                      | mariadb --force --unbuffered --skip-print-query-on-error -NB' >/tmp/seen 2>&1 & echo $! >/tmp/client";
-const DEFINITIONS: &str = "mariadb-dump --no-data --routines --skip-comments shop | sed 's/ AUTO_INCREMENT=[0-9]*//'";
+                      | mariadb --init-command=\"SET wsrep_retry_autocommit = 0\" --force --unbuffered \
+                      --skip-print-query-on-error -NB' >/tmp/seen 2>&1 & echo $! >/tmp/client";
+/// The server quotes a trigger's table when that is renamed, which the repair of a failed `DROP TRIGGER` does.
+const DEFINITIONS: &str = "mariadb-dump --no-data --routines --skip-comments shop \
+                           | sed 's/ AUTO_INCREMENT=[0-9]*//; s/ ON `orders` / ON orders /'";
 
 fn run(demo: &Demo, host: &str, script: &str) {
     let done = demo
@@ -85,6 +89,44 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     );
     let refused = restore(&["--table", "shop.orders"]).expect(1);
     assert!(refused.stderr.says(msg!("note-restore-trigger-name-taken")), "{refused:?}");
+}
+
+const TRIGGERS: usize = 150;
+
+/// Galera aborts a write for each `CREATE TRIGGER`, and some of those writes corrupt the table's cached triggers.
+#[test]
+fn busy_tables_get_all_triggers_even_if_the_writer_is_lost() {
+    let (mut demo, writer) = deploy("e2e-restore-busy");
+    // The backups must be on another member.
+    if writer == "node3" {
+        demo.sh("node3", "systemctl restart mariadb");
+        demo.is_well();
+    }
+    let writer = demo.galera_writer();
+    let count = |n| format!("CREATE TRIGGER t{n} BEFORE INSERT ON orders FOR EACH ROW SET NEW.stamp = NEW.stamp + 1;");
+    let table = "CREATE DATABASE shop; USE shop; CREATE TABLE orders (id SERIAL, stamp INT NOT NULL DEFAULT 0);";
+    run(&demo, &writer, &(table.to_owned() + &(0..TRIGGERS).map(count).collect::<String>()));
+    demo.run(&["db", "backup"]).expect(0);
+    let definitions = demo.sh(&writer, DEFINITIONS);
+    let assert_restored = |demo: &Demo, host: &str| {
+        eventually(&format!("{host} has all triggers"), LIMIT, || demo.sh(host, DEFINITIONS) == definitions);
+    };
+    let restore = ["db", "restore", "latest", "--schema", "shop", "--replace", "--yes"];
+
+    demo.sh(&writer, CLIENT);
+    demo.run(&restore).expect(0);
+    demo.sh(&writer, "kill $(cat /tmp/client)");
+    HOSTS.iter().for_each(|host| assert_restored(&demo, host));
+    assert_eq!(demo.sh(&writer, "grep -v ERROR /tmp/seen | sort -u"), format!("{TRIGGERS}\n"));
+
+    let restoring = demo.spawn(&restore);
+    let is_half_done = "[ -e quorate_guard_*_insert.TRN -a -e t0.TRN -a ! -e t149.TRN -a ! -e quorate_old_*.frm ]";
+    let wait = format!("cd /var/lib/mysql/shop; until {is_half_done}; do sleep 0.01; done");
+    assert_eq!(demo.lab.exec(&writer, &["timeout", "120", "sh", "-c", &wait]).unwrap().code, 0);
+    demo.lab.kill(&writer).unwrap();
+    let restored = restoring.wait_with_output().unwrap();
+    assert!(restored.status.success(), "{restored:?}");
+    HOSTS.iter().filter(|host| **host != writer).for_each(|host| assert_restored(&demo, host));
 }
 
 /// As people write them: with comments, and with the schema's name.

@@ -1,0 +1,44 @@
+//! Works around trigger DDL that fails on a Galera member because of its clients.
+//!
+//! Galera aborts the writes that are in the way of DDL. If one of them is just opening the table, MariaDB 10.11.19 caches
+//! the table with triggers that it has not finished parsing, and the DDL uses that copy. `CREATE TRIGGER` then fails, and
+//! `DROP TRIGGER` succeeds without removing the trigger. The other members are not affected and report nothing, so this
+//! DDL must run on the writer, which can see the failure and repeat the statement. `LOCK TABLES` would prevent the
+//! fault, but DDL under that lock deadlocks with a replicated write.
+
+use std::time::Duration;
+
+use super::{NEW, Name, rename};
+use crate::mariadb::{Session, Trouble, code};
+
+pub const ATTEMPTS: u32 = 10;
+
+/// Every attempt makes the clients open the table again. The next one succeeds if they have finished that.
+pub fn pause_after(attempt: u32) {
+    std::thread::sleep(Duration::from_millis(20) * attempt);
+}
+
+/// Whether `CREATE TRIGGER` was refused because of the table's other triggers. The syntax error's number does not tell.
+pub fn blames_other_trigger(error: &str) -> bool {
+    error.contains("has an error in its body")
+}
+
+/// Runs a statement that may be `CREATE TRIGGER`. Members that already have the trigger ignore a repetition.
+pub fn create(session: &mut Session, statement: &str) -> Result<(), Trouble> {
+    for attempt in 1..ATTEMPTS {
+        match session.change(statement) {
+            Err(error) if error.code() == Some(code::SYNTAX) && blames_other_trigger(&error.to_string()) => {
+                pause_after(attempt);
+            }
+            result => return result.map(drop),
+        }
+    }
+    session.change(statement).map(drop)
+}
+
+/// A failed `DROP TRIGGER` deletes the file by which the server finds the trigger's table. A rename writes it again, and
+/// quotes the table's name in the definitions of its triggers.
+pub(super) fn make_droppable(session: &mut Session, table: &Name) -> Result<(), Trouble> {
+    let (live, hidden) = (table.sql(), table.hidden(NEW).sql());
+    rename(session, &[(live.clone(), hidden.clone()), (hidden, live)])
+}
