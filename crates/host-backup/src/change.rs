@@ -127,9 +127,20 @@ pub(super) struct Change {
     /// The swap in the other direction, once a rollback has begun.
     #[serde(default)]
     pub rollback: Option<Swap>,
-    /// Why the writer could not carry out a [delegated](super::delegation) change.
+    /// The writer's result of a [delegated](super::delegation) change.
     #[serde(default)]
-    pub failure: Option<Note>,
+    pub outcome: Option<Outcome>,
+}
+
+/// How a change has ended. The notes give the cause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) enum Outcome {
+    Completed,
+    /// Only the staging schemas are left.
+    RolledBack(Note),
+    /// A later run must complete it or roll it back.
+    Interrupted(Note),
 }
 
 impl Change {
@@ -148,7 +159,7 @@ impl Change {
         staged.note(session, false, self)
     }
 
-    /// If this fails, [`recover`] completes the change or rolls it back.
+    /// If this fails, [`Self::recover`] completes the change or rolls it back.
     pub fn carry_out(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
         for place in 0..self.homes.len().max(1) {
             session.change(&format!("CREATE DATABASE {}", quote(&staged.replaced(place))))?;
@@ -210,6 +221,19 @@ impl Change {
         staged.enter(session, true, Phase::Done)
     }
 
+    /// Settles a change that has failed because of `cause`. It uses a new session, because the old one may be gone.
+    pub fn recover(&self, staged: &Staged, cause: Note) -> Outcome {
+        let settled = live::patient_session().and_then(|mut session| match staged.find(&mut session)? {
+            Some(left) => self.settle(&mut session, &left),
+            None => Ok(false),
+        });
+        match settled {
+            Ok(true) => Outcome::Completed,
+            Ok(false) => Outcome::RolledBack(cause),
+            Err(_) => Outcome::Interrupted(cause),
+        }
+    }
+
     /// Ends a change that failed or was interrupted: it is completed if the tables were swapped and the rest can follow,
     /// and otherwise rolled back. Returns whether the restored tables are live.
     pub fn settle(&self, session: &mut Session, left: &Left) -> Result<bool, Error> {
@@ -228,6 +252,8 @@ impl Change {
                 let rollback = self.begin_rollback(session, staged)?;
                 self.roll_back(session, left, &rollback)?;
             }
+            // The rollback is complete. Repeating it could recreate triggers on tables that have no guards any more.
+            (false, Some(_)) if left.phase == Phase::Loading && self.disturbs() => {}
             (_, Some(rollback)) => self.roll_back(session, left, rollback)?,
             (false, None) => {
                 self.swap.cancel(session)?;
@@ -307,16 +333,6 @@ impl Change {
 
 fn ends(key: &Key) -> [Name; 2] {
     [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)]
-}
-
-/// Ends a change that failed as one that was cut off is ended, over a connection of its own: the one in which it failed may
-/// be gone. Whether what was loaded serves all the same.
-pub(super) fn recover(staged: &Staged, change: &Change) -> Result<bool, Error> {
-    let mut session = live::patient_session()?;
-    match staged.find(&mut session)? {
-        Some(left) => change.settle(&mut session, &left),
-        None => Ok(false),
-    }
 }
 
 /// As it stands behind a schema's name.

@@ -1,94 +1,115 @@
-//! Has the Galera writer swap tables with triggers that another member has loaded. Only the writer can do that
-//! safely: see [`host_database::swap::stale_triggers`].
+//! Has the Galera writer swap tables with triggers that another member has loaded. Only the writer can do that safely: see
+//! [`host_database::swap::stale_triggers`].
 //!
-//! The loader records the change and offers it. The CLI sees that stage and asks the other members to publish. The writer
-//! claims the change, carries it out and returns it. Each of these steps is a compare-and-swap on the load's owner.
+//! The loader records the change and offers it. During that stage, the CLI keeps asking the members to publish. The writer
+//! claims the change, carries it out and returns it. If the writer is lost, the loader offers the change to the next one.
+//! Each of these steps is a compare-and-swap on the load's owner.
 
 use std::time::{Duration, Instant};
 
 use host_database::galera::writer;
 use host_database::mariadb::Session;
 use host_system::Error;
+use wire::Note;
 use wire::backup::AWAITS_WRITER;
 
-use super::change::{Change, recover};
+use super::change::{Change, Outcome};
 use super::staged::{self, Alive, Left, SILENCE, Staged};
 use super::{live, progress};
 
-/// Owners that are no host names, so that no host takes the load for its own abandoned one.
+// No owner is a host's name, because that host would take the load for its own abandoned one.
 const OFFERED: &str = "(offered)";
-const WRITER: &str = "(writer)";
+/// Offered after a writer has begun.
+const ORPHANED: &str = "(orphaned)";
 const RETURNED: &str = "(returned)";
 /// Shorter than [`SILENCE`], because an offered load has no heartbeat.
-const OFFER_LIMIT: Duration = Duration::from_secs(8);
+const OFFER_LIMIT: Duration = Duration::from_secs(12);
+/// For how long the local member may fail queries. The swap aborts some, and so does the loss of the writer.
+const ERROR_LIMIT: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// Returns the change as the writer has left it, or `None` if the writer did not claim it. Either way, `host` owns the load
-/// again. Its heartbeat must not run meanwhile.
-pub(super) fn delegate(session: &mut Session, staged: &Staged, host: &str) -> Result<Option<Change>, Error> {
-    if !staged.transfer(session, host, OFFERED)? {
-        return Ok(None);
-    }
+/// `host` owns the load, and its heartbeat must not run meanwhile.
+pub(super) fn delegate(staged: &Staged, host: &str) -> Outcome {
     progress::stage(AWAITS_WRITER);
-    let (mut last_seen, mut since) = (None::<Left>, Instant::now());
+    let mut handover = Handover { staged, host, seen: None, seen_since: Instant::now(), was_offered: false };
+    let mut last_success = Instant::now();
     loop {
+        match live::session().and_then(|mut session| handover.advance(&mut session)) {
+            Ok(Some(outcome)) => return outcome,
+            Ok(None) => last_success = Instant::now(),
+            // The writer may still be at work, so nothing is rolled back.
+            Err(error) if last_success.elapsed() > ERROR_LIMIT => return Outcome::Interrupted(error.note()),
+            Err(_) => {}
+        }
         std::thread::sleep(PAUSE);
-        // The swap can abort this read, and so can the loss of the writer.
-        if let Ok(Some(left)) = live::session().and_then(|mut session| Ok(staged.find(&mut session)?)) {
-            if last_seen.as_ref().is_none_or(|last| (&last.host, last.beat) != (&left.host, left.beat)) {
-                since = Instant::now();
-            }
-            let patience = match left.host.as_str() {
-                OFFERED => OFFER_LIMIT,
-                WRITER => SILENCE,
-                _ => Duration::ZERO,
-            };
-            if since.elapsed() >= patience && staged.transfer(session, &left.host, host)? {
-                if left.host == OFFERED {
-                    return Ok(None);
-                }
-                return staged.find(session)?.ok_or_else(unreadable)?.noted(session).map(Some);
-            }
-            last_seen = Some(left);
-        }
-        if since.elapsed() > SILENCE * 2 {
-            return Err(unreadable());
-        }
     }
 }
 
-fn unreadable() -> Error {
-    Error::Damaged("the record of the restore is unreadable".to_owned())
+struct Handover<'a> {
+    staged: &'a Staged,
+    host: &'a str,
+    /// The owner and its last heartbeat.
+    seen: Option<(String, i64)>,
+    seen_since: Instant,
+    was_offered: bool,
+}
+
+impl Handover<'_> {
+    fn advance(&mut self, session: &mut Session) -> Result<Option<Outcome>, Error> {
+        let left = find(session, self.staged)?;
+        let now = Some((left.host.clone(), left.beat));
+        if self.seen != now {
+            (self.seen, self.seen_since) = (now, Instant::now());
+        }
+        let (waited, unavailable) = (self.seen_since.elapsed(), Note::new("restore-writer-unavailable"));
+        self.was_offered |= left.host != self.host;
+        let outcome = match left.host.as_str() {
+            _ if !self.was_offered => return left.transfer(session, OFFERED).map(|_| None),
+            RETURNED => left.noted::<Change>(session)?.outcome.unwrap_or(Outcome::Interrupted(unavailable)),
+            OFFERED if waited > OFFER_LIMIT => Outcome::RolledBack(unavailable),
+            ORPHANED if waited > OFFER_LIMIT => Outcome::Interrupted(unavailable),
+            OFFERED | ORPHANED => return Ok(None),
+            _ if waited > SILENCE => return left.transfer(session, ORPHANED).map(|_| None),
+            _ => return Ok(None),
+        };
+        Ok(left.transfer(session, self.host)?.then_some(outcome))
+    }
+}
+
+fn find(session: &mut Session, staged: &Staged) -> Result<Left, Error> {
+    staged.find(session)?.ok_or_else(|| Error::Damaged("the record of the restore is missing".to_owned()))
 }
 
 /// Carries out the offered change, if this member is the writer.
 pub(super) fn publish() -> Result<(), Error> {
+    let Some(host) = writer::local(&mut live::brief_session()?)? else { return Ok(()) };
     let mut session = live::patient_session()?;
-    if writer::is_elsewhere(&mut session)? {
-        return Ok(());
-    }
     // The offer may not have reached this member yet.
     writer::keep_up(&mut session)?;
-    let Some(left) = staged::left(&mut session)?.into_iter().find(|left| left.host == OFFERED) else { return Ok(()) };
-    let change: Change = left.noted(&mut session)?;
-    let staged = &left.staged;
-    if !staged.transfer(&mut session, OFFERED, WRITER)? {
+    let offer = staged::left(&mut session)?.into_iter().find(|left| [OFFERED, ORPHANED].contains(&left.host.as_str()));
+    let Some(offer) = offer else { return Ok(()) };
+    let (staged, owner) = (&offer.staged, format!("{host} (writer)"));
+    let change: Change = offer.noted(&mut session)?;
+    if !offer.transfer(&mut session, &owner)? {
         return Ok(());
     }
     let alive = Alive::new(staged);
-    if let Err(error) = change.carry_out(&mut session, staged) {
-        session = live::patient_session()?;
-        // The loader has taken over if this member was cut off.
-        if staged.find(&mut session)?.is_none_or(|left| left.host != WRITER) {
-            return Ok(());
-        }
-        // The loader repeats this, and reports its failure.
-        drop(recover(staged, &change));
-        if let Some(left) = staged.find(&mut session)? {
-            let failed = Change { failure: Some(error.note()), ..left.noted(&mut session)? };
-            staged.note(&mut session, left.changed, &failed)?;
-        }
+    let result = match offer.host.as_str() {
+        OFFERED => change.carry_out(&mut session, staged).map_err(|error| error.note()),
+        _ => Err(Note::new("restore-writer-lost")),
+    };
+    // The next writer has taken over if this member was cut off.
+    let mut session = live::patient_session()?;
+    if find(&mut session, staged)?.host != owner {
+        return Ok(());
     }
+    let outcome = result.map_or_else(|cause| change.recover(staged, cause), |()| Outcome::Completed);
     drop(alive);
-    staged.transfer(&mut session, WRITER, RETURNED).map(drop)
+    let left = find(&mut session, staged)?;
+    if left.host == owner {
+        let ended = Change { outcome: Some(outcome), ..left.noted(&mut session)? };
+        staged.note(&mut session, left.changed, &ended)?;
+        left.transfer(&mut session, RETURNED)?;
+    }
+    Ok(())
 }

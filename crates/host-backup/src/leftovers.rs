@@ -59,10 +59,11 @@ pub(super) fn settle(context: &Context, asked: &Asked) -> Result<Option<Restored
 
 /// Ends the interrupted swaps without the backups. The replaced tables stay until a later restore can verify their backup.
 pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
-    let (mut session, mut notes) = (live::patient_session()?, Vec::new());
+    let mut session = live::brief_session()?;
     if !session.writable()? || writer::is_elsewhere(&mut session)? {
-        return Ok(notes);
+        return Ok(vec![]);
     }
+    let (mut session, mut notes) = (live::patient_session()?, Vec::new());
     for left in left(&mut session)?.into_iter().filter(|left| left.phase == Phase::Changing) {
         // No host name, because this process does not hold the lock that excludes a restore on this host.
         if !left.is_abandoned(&mut session, "")? {

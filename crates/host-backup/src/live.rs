@@ -24,7 +24,12 @@ pub(super) fn session() -> Result<Session, Error> {
     Ok(Session::open(LIMIT)?)
 }
 
-/// The same for statements that look at whole tables.
+/// For a check that must not wait for a hung server.
+pub(super) fn brief_session() -> Result<Session, Error> {
+    Ok(Session::open(Duration::from_secs(10))?)
+}
+
+/// For statements that look at whole tables.
 pub(super) fn patient_session() -> Result<Session, Error> {
     Ok(Session::open(PATIENCE)?)
 }

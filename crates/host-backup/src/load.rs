@@ -12,7 +12,7 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::{Load, Piece, Restored};
 
-use super::change::{Asked, Change, Home, Move, Numbered, recover};
+use super::change::{Asked, Change, Home, Move, Numbered, Outcome};
 use super::code::{Code, Place};
 use super::context::Context;
 use super::scratch::Scratch;
@@ -109,37 +109,23 @@ pub(super) fn load(
         change.record(&mut session, &staged)?;
         Ok(change.swap.changes_triggers() && writer::is_elsewhere(&mut session)?)
     });
-    let failure =
-        |code, error: Error| Error::Noted(Note::new(code).with("what", &what).with_note("error", &error.note()));
-    let mut delegated = None;
-    if needs_writer.as_ref().is_ok_and(|needs_writer| *needs_writer) {
+    let outcome = if matches!(needs_writer, Ok(true)) {
         drop(alive);
-        // The writer may still be at work, so nothing is rolled back after an error here.
-        delegated = delegation::delegate(&mut session, &staged, &context.config.host)
-            .map_err(|error| failure("backup-load-cut-off", error))?;
+        let outcome = delegation::delegate(&staged, &context.config.host);
         alive = Alive::new(&staged);
-    }
-    let loaded = match delegated {
-        // `recover` finds out how far the writer came. This error is reported only if the change is not complete.
-        Some(returned) => {
-            change = returned;
-            Err(Error::Noted(change.failure.take().unwrap_or_else(|| Note::new("restore-writer-lost"))))
-        }
-        None => needs_writer.and_then(|_| change.carry_out(&mut session, &staged)),
+        outcome
+    } else {
+        let result = needs_writer.and_then(|_| change.carry_out(&mut session, &staged));
+        result.map_or_else(|error| change.recover(&staged, error.note()), |()| Outcome::Completed)
     };
-    if let Err(error) = loaded {
-        let note = match recover(&staged, &change) {
-            // The change was whole before its end could be told.
-            Ok(true) => None,
-            Ok(false) => {
-                live::patient_session().and_then(|mut session| staged.remove(&mut session))?;
-                Some("backup-load-undone")
-            }
-            Err(_) => Some("backup-load-cut-off"),
-        };
-        if let Some(code) = note {
-            return Err(failure(code, error));
+    let failure = |code, cause: Note| Error::Noted(Note::new(code).with("what", &what).with_note("error", &cause));
+    match outcome {
+        Outcome::Completed => {}
+        Outcome::RolledBack(cause) => {
+            live::patient_session().and_then(|mut session| staged.remove(&mut session))?;
+            return Err(failure("backup-load-undone", cause));
         }
+        Outcome::Interrupted(cause) => return Err(failure("backup-load-cut-off", cause)),
     }
     drop(alive);
     // What was loaded serves: what fails now is no failure of that, and what was replaced is still there.
@@ -240,7 +226,7 @@ fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<C
         grants: vec![],
         swap: Swap::default(),
         rollback: None,
-        failure: None,
+        outcome: None,
     };
     for (place, home) in change.homes.iter_mut().enumerate() {
         let present = tables::names(session, &home.schema)?;

@@ -150,17 +150,6 @@ impl Staged {
         Ok(left(session)?.into_iter().find(|left| left.staged == *self))
     }
 
-    /// Changes the owner, and returns whether that was still `from`.
-    pub fn transfer(&self, session: &mut Session, from: &str, to: &str) -> Result<bool, Error> {
-        let Some(left) = self.find(session)? else { return Ok(false) };
-        let (mark, from, to) = (self.mark(left.changed), literal(from), literal(to));
-        let update = format!("UPDATE {mark} SET host = {to}, beat = UNIX_TIMESTAMP() WHERE part = 0 AND host = {from}");
-        match session.change(&update) {
-            Err(trouble) if trouble.is_lock_conflict() => Ok(false),
-            changed => Ok(changed? == 1),
-        }
-    }
-
     /// Takes all its schemas away, with all that is in them.
     pub fn remove(&self, session: &mut Session) -> Result<(), Error> {
         session.change("SET SESSION foreign_key_checks = 0")?;
@@ -193,13 +182,15 @@ impl Alive {
     pub fn new(staged: &Staged) -> Self {
         let (end, ended) = channel();
         let marks = [staged.mark(false), staged.mark(true)];
+        // Opened at once, because clients that wait for the swap may use up the connections.
+        let mut kept = live::session().ok();
         let beats = move || {
             while ended.recv_timeout(BEAT) == Err(RecvTimeoutError::Timeout) {
-                let Ok(mut session) = live::session() else { continue };
+                let Some(mut session) = kept.take().or_else(|| live::session().ok()) else { continue };
                 // It is in one of the two, or just moving.
-                for mark in &marks {
-                    let _ = session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
-                }
+                let beat = |mark| session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
+                let is_lost = marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(Trouble::Silent(_))));
+                kept = (!is_lost).then_some(session);
             }
         };
         Self { end: Some(end), thread: Some(std::thread::spawn(beats)) }
@@ -242,6 +233,16 @@ impl Left {
             }
         }
         Ok(true)
+    }
+
+    /// Changes the owner, unless the owner or its heartbeat has changed since this was read. Returns whether it did.
+    pub fn transfer(&self, session: &mut Session, to: &str) -> Result<bool, Error> {
+        let (mark, from, to) = (self.staged.mark(self.changed), literal(&self.host), literal(to));
+        let condition = format!("part = 0 AND host = {from} AND beat = {}", self.beat);
+        match session.change(&format!("UPDATE {mark} SET host = {to}, beat = UNIX_TIMESTAMP() WHERE {condition}")) {
+            Err(trouble) if trouble.is_lock_conflict() => Ok(false),
+            changed => Ok(changed? == 1),
+        }
     }
 
     /// What was written down with [`Staged::note`].

@@ -38,6 +38,13 @@ pub fn is_elsewhere(session: &mut Session) -> Result<bool, Trouble> {
     Ok(!is_missing(&row) && row?.is_some_and(|writer| others.contains(&writer.host)))
 }
 
+/// This member's host name, if it is the writer.
+pub fn local(session: &mut Session) -> Result<Option<String>, Trouble> {
+    let own: Option<String> = session.first("SELECT TRIM(TRAILING '_' FROM @@wsrep_node_name)")?;
+    let writer = read(session)?.map(|writer| writer.host);
+    Ok(writer.filter(|host| own.as_ref() == Some(host)))
+}
+
 /// Whether the table or its row does not exist.
 pub fn is_missing(row: &Result<Option<Writer>, Trouble>) -> bool {
     matches!(row, Ok(None) | Err(Trouble::Missing(_)))

@@ -31,6 +31,7 @@ note-switchover-while-loading = a switchover would interrupt the running restore
 backup-stage-lead = waiting to catch up and become the primary
 backup-stage-change = replacing the live tables
 backup-stage-writer = replacing the live tables on the writer
+note-restore-writer-unavailable = tables with triggers must be replaced on the Galera writer, which did not respond. `quorate db restore` must keep running, and must reach the writer over SSH
 note-restore-writer-lost = the writer stopped responding while it replaced the tables
 backup-stage-settle = completing an interrupted restore
 backup-column-reaches = CAN BE RESTORED UP TO

@@ -30,6 +30,7 @@ restore-kept = 被取代的数据仍在数据库中，名为 { $schema }：无�
 backup-stage-lead = 等待追上进度并成为主库
 backup-stage-change = 正在替换线上的表
 backup-stage-writer = 正在写节点上替换线上的表
+note-restore-writer-unavailable = 带触发器的表必须在 Galera 写节点上替换，但写节点没有响应。`quorate db restore` 必须保持运行，并能通过 SSH 连接写节点
 note-restore-writer-lost = 写节点在替换表的过程中停止响应
 backup-stage-settle = 正在完成被中断的恢复
 backup-column-reaches = 可恢复到

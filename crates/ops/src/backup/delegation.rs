@@ -1,5 +1,9 @@
 //! Restores on a Galera member, which may need the writer to swap the tables that it has loaded.
 
+use std::future::pending;
+use std::time::Duration;
+
+use futures_util::FutureExt;
 use futures_util::future::join_all;
 use model::HostName;
 use runner::link::Link;
@@ -10,30 +14,38 @@ use super::client::Client;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 
+const PAUSE: Duration = Duration::from_millis(500);
+
 pub(super) async fn restore_on_member(
     client: &Client<'_>,
     link: Link,
     request: BackupRequest,
 ) -> Result<(HostName, BackupReply), Failure> {
     let (host, link) = (&link.host, &link);
-    let (offers, mut offered) = watch::channel(false);
-    let restore = async move {
+    let (offers, offered) = watch::channel(false);
+    let restore = async {
         let progress = |stage: &str, bytes, total| {
-            if stage == AWAITS_WRITER {
-                offers.send_replace(true);
-            }
+            offers.send_replace(stage == AWAITS_WRITER);
             client.session.emit(Event::BackupProgress { host, stage, bytes, total });
         };
         runner::backup::ask(link, request, progress).await
     };
-    // Only the writer acts. The restoring member reports the result, and takes over if the writer does not finish.
-    let publish = async {
-        if offered.wait_for(|offered| *offered).await.is_ok() {
-            let members = client.file.cluster.database_members();
-            let others = members.iter().filter(|it| it.name != *host).filter_map(|it| client.fleet.links.get(&it.name));
-            join_all(others.map(|link| runner::backup::ask(link, BackupRequest::Publish, |_, _, _| ()))).await;
+    let members = client.file.cluster.database_members();
+    let links = members.iter().filter_map(|member| client.fleet.links.get(&member.name));
+    let publish = join_all(links.map(|link| keep_publishing(link, offered.clone())));
+    let restore_and_publish = async {
+        tokio::select! {
+            reply = restore => reply,
+            reply = publish.then(|_| pending()) => reply,
         }
     };
-    let both = async { tokio::join!(restore, publish).0 };
-    Ok((host.clone(), client.session.phase(Phase::Backup { host: host.clone() }, both).await?))
+    Ok((host.clone(), client.session.phase(Phase::Backup { host: host.clone() }, restore_and_publish).await?))
+}
+
+/// Only the writer acts, and that role can move. The restoring member reports the result, or that no writer has acted.
+async fn keep_publishing(link: &Link, mut offered: watch::Receiver<bool>) {
+    while offered.wait_for(|offered| *offered).await.is_ok() {
+        drop(runner::backup::ask(link, BackupRequest::Publish, |_, _, _| ()).await);
+        tokio::time::sleep(PAUSE).await;
+    }
 }

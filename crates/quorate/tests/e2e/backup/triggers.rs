@@ -119,10 +119,23 @@ fn busy_tables_get_all_triggers_even_if_the_writer_is_lost() {
     HOSTS.iter().for_each(|host| assert_restored(&demo, host));
     assert_eq!(demo.sh(&writer, "grep -v ERROR /tmp/seen | sort -u"), format!("{TRIGGERS}\n"));
 
+    // Without the CLI, the loading member cannot reach the writer.
+    run(&demo, &writer, "DROP TRIGGER shop.t0");
+    let mut restoring = demo.spawn(&restore);
+    let is_loading = "until systemctl is-active --quiet quorate-scratch; do sleep 0.01; done";
+    let await_on =
+        |host: &str, script: &str| demo.lab.exec(host, &["timeout", "120", "sh", "-c", script]).unwrap().code;
+    assert_eq!(await_on("node3", is_loading), 0);
+    restoring.kill().unwrap();
+    restoring.wait().unwrap();
+    assert_eq!(await_on("node3", "flock /run/quorate/backup.lock true"), 0);
+    assert_eq!(demo.sh("node3", "mariadb -NBe 'SHOW DATABASES' | grep -c ^quorate_ || true"), "0\n");
+    assert!(!demo.sh(&writer, DEFINITIONS).contains("TRIGGER t0 "));
+
     let restoring = demo.spawn(&restore);
     let is_half_done = "[ -e quorate_guard_*_insert.TRN -a -e t0.TRN -a ! -e t149.TRN -a ! -e quorate_old_*.frm ]";
     let wait = format!("cd /var/lib/mysql/shop; until {is_half_done}; do sleep 0.01; done");
-    assert_eq!(demo.lab.exec(&writer, &["timeout", "120", "sh", "-c", &wait]).unwrap().code, 0);
+    assert_eq!(await_on(&writer, &wait), 0);
     demo.lab.kill(&writer).unwrap();
     let restored = restoring.wait_with_output().unwrap();
     assert!(restored.status.success(), "{restored:?}");
