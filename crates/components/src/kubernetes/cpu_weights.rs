@@ -5,17 +5,21 @@
 
 use wire::{LOCAL_UNITS, Resource};
 
+use crate::registry::REGISTRY_UNIT;
 use crate::shared::images::WRITTEN;
 use crate::shared::{directory, plain_file, units};
 
 const DROP_IN: &str = "10-quorate-cpu.conf";
 
 /// The slices compete with the pods, and the services within their slice. A drop-in for a missing unit has no effect.
-const WEIGHTS: [(&str, u16); 7] = [
+const WEIGHTS: [(&str, u16); 9] = [
     (units::AGENT, 2000),
     (units::ETCD, 2000),
     (units::KUBE_ETCD, 2000),
     (units::KEEPALIVED, 2000),
+    // After a host is lost, the busiest moment is the one in which the rescheduled pods pull their images.
+    (units::BOOTSTRAP, 1000),
+    (REGISTRY_UNIT, 1000),
     // Lower, because queries can use any amount of CPU time.
     (units::MARIADB, 500),
     ("system.slice", 400),

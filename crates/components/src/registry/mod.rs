@@ -16,6 +16,7 @@ use wire::engines::Image;
 use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, some_of};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
+pub(crate) use self::servers::REGISTRY_UNIT;
 use crate::component::*;
 use crate::gateway::page;
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;

@@ -22,7 +22,7 @@ use crate::shared::{
     touch,
 };
 
-const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
+pub(crate) const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
 pub(super) const KEEPER_UNIT: &str = "quorate-bootstrap-keeper.service";
 /// The package's own, which would take pushes at port 5000.
 pub(super) const USUAL_REGISTRY: &str = "docker-registry.service";
