@@ -10,7 +10,8 @@ mod instance;
 pub mod singleton;
 
 use net::probes::ProbeResult;
-use wire::service::{BESIDE, beside, spec_file};
+use wire::service::{BESIDE, Check, beside, spec_file};
+use wire::{Note, code};
 
 pub use instance::{has_ended, kept_by, refuses, unit_beside};
 use instance::{judged, read, runtime};
@@ -21,6 +22,16 @@ pub fn probe(name: &str, notes: bool) -> ProbeResult {
     match (!notes).then(|| host_system::names::users().remove(&wire::service::account(name))).flatten() {
         Some(id) => result.reading(wire::service::ACCOUNT, id),
         None => result,
+    }
+}
+
+/// The result of a probe that has not returned. If the check only asks systemd, the unit's processes decide instead.
+pub fn timed_out(name: &str) -> ProbeResult {
+    let is_in_service = !runtime(name, "out").exists();
+    let spec = instance::spec(name).filter(|spec| is_in_service && !spec.once && matches!(spec.check, Check::Runs));
+    match spec.and_then(|spec| spec.unit) {
+        Some(unit) => host_system::probes::unit::timed_out(&unit),
+        None => ProbeResult::bad(Note::new(code::PROBE_HANGS)),
     }
 }
 

@@ -246,11 +246,12 @@ pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> 
 pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Impact, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     applied.require_hosts(hosts)?;
+    let infrastructure =
+        check_stop(session, &applied.cluster, hosts, &mut fleet).await.err().map(|refusal| refusal.note);
+    // After the probes: a host that was too busy to answer them may still serve, although the guard saw nothing to lose.
     if let Some(off) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
         return Err(Failure::failed(Note::new("stop-is-off").with("host", off)));
     }
-    let infrastructure =
-        check_stop(session, &applied.cluster, hosts, &mut fleet).await.err().map(|refusal| refusal.note);
     let impact = warn_of_pods(session, &applied.cluster, hosts, &mut fleet).await;
     if let Some(refusal) = infrastructure {
         if let Some(of_pods) = impact.refusal {

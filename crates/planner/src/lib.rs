@@ -5,6 +5,7 @@
 //! [`health`] puts the probes together for `status`.
 
 pub mod check;
+pub mod confirmation;
 pub mod desired;
 pub mod guard;
 pub mod health;

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use components::Replicas;
 use model::{Cluster, Host, HostName};
+use planner::confirmation::Confirmation;
 use planner::guard;
 use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
@@ -31,7 +32,6 @@ pub(crate) const DRAIN: Duration = Duration::from_secs(1200);
 const STOP: Duration = Duration::from_secs(600);
 /// For a slow successor to pass its probes.
 const SUCCESSOR: Duration = Duration::from_secs(45);
-const SECOND_LOOK: Duration = Duration::from_secs(1);
 const PROBES: Duration = Duration::from_secs(4);
 
 /// Which hosts go, and how.
@@ -155,20 +155,21 @@ pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet)
     Ok(allowed(cluster, fleet, |seen| guard::no_restore(seen, hosts)).await?)
 }
 
-/// What speaks against it must be seen twice: a probe fails, too, when it meets the election of a leader.
+/// Probes the cluster until the verdict of `judge` is reliable; see [`Confirmation`].
 pub(crate) async fn allowed<E>(
     cluster: &Cluster,
     fleet: &mut Fleet,
     judge: impl Fn(ClusterReports<'_>) -> Result<(), E>,
 ) -> Result<(), E> {
-    let first = reports(cluster, fleet).await;
-    let judged = judge(ClusterReports { cluster, reports: &first, absent: &fleet.absent, moving: None });
-    if judged.is_ok() || first.values().flatten().all(|report| report.ok) {
-        return judged;
+    let (begun, mut confirmation) = (Instant::now(), Confirmation::default());
+    loop {
+        let reports = reports(cluster, fleet).await;
+        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
+        if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &judge) {
+            return verdict;
+        }
+        tokio::time::sleep(SLOW_PAUSE).await;
     }
-    tokio::time::sleep(SECOND_LOOK).await;
-    let second = reports(cluster, fleet).await;
-    judge(ClusterReports { cluster, reports: &second, absent: &fleet.absent, moving: None })
 }
 
 pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {

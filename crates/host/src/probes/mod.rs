@@ -106,6 +106,7 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Import | ProbeKind::NetworkQuality => ProbeResult::good(),
         ProbeKind::FailoverPause => pause::timed_out(),
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
+        ProbeKind::Service { name, .. } => host_service::timed_out(name),
         _ => (NETWORK.timed_out)(kind),
     }
 }

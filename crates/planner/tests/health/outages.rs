@@ -1,8 +1,10 @@
 //! Which outages an operator may accept when stopping hosts.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use components::Subject;
+use planner::confirmation::{Confirmation, TIMEOUT_PATIENCE};
 use planner::outage::{Cause, Outage, check};
 
 use super::*;
@@ -84,5 +86,43 @@ fn only_the_roles_of_what_goes_down_may_stay_on_the_host() {
     assert!(total.strands(&single.cluster, "etcd") && total.strands(&single.cluster, "writer"));
     for (endpoint, _) in single.cluster.vips() {
         assert!(total.strands(&single.cluster, &format!("vip-{}", endpoint.name)), "{}", endpoint.name);
+    }
+}
+
+fn timing_out(probed: Probed, component: &str, host: &str) -> Probed {
+    let mut probed = probed.failing(component, host);
+    probed.reports.get_mut(&HostName::from(host)).unwrap().iter_mut().for_each(|report| report.took_ms = 1500);
+    probed
+}
+
+/// Whether node3 may stop after these rounds; `None` if another round is needed.
+fn confirmed(rounds: &[(Duration, Probed)]) -> Option<bool> {
+    let mut confirmation = Confirmation::default();
+    let judge = |seen: ClusterReports<'_>| check(seen, &["node3".into()], &[]);
+    let verdict = rounds.iter().find_map(|(elapsed, probed)| confirmation.decide(*elapsed, probed.seen(), judge));
+    verdict.map(|verdict| verdict.is_ok())
+}
+
+#[test]
+fn a_probe_that_times_out_does_not_allow_a_stop() {
+    let (start, later) = (Duration::ZERO, Duration::from_secs(3));
+    let well = || Probed::well(Preset::ThreeNode);
+    let slow_service = || timing_out(with_solo(), "service/solo", "node3");
+    let slow_member = |probed| timing_out(probed, "galera", "node3");
+    let last_two = || well().failing("galera", "node1");
+    for (case, rounds, expected) in [
+        ("a slow service", vec![(start, slow_service()), (later, slow_service())], None),
+        ("it passes later", vec![(start, slow_service()), (later, with_solo())], Some(false)),
+        ("it hangs", vec![(start, slow_service()), (TIMEOUT_PATIENCE, slow_service())], Some(true)),
+        ("it is stopped", vec![(start, with_solo().failing("service/solo", "node3"))], Some(true)),
+        ("a slow member that the quorum needs", vec![(start, slow_member(last_two()))], None),
+        ("either of two may work", vec![(start, slow_member(timing_out(well(), "galera", "node1")))], None),
+        ("both may work", vec![(start, slow_member(timing_out(last_two(), "galera", "node2")))], None),
+        ("a slow member that the quorum can spare", vec![(start, slow_member(well()))], Some(true)),
+        ("one failure", vec![(start, last_two())], None),
+        ("a failure that ends", vec![(start, last_two()), (later, well())], Some(true)),
+        ("a failure that lasts", vec![(start, last_two()), (later, last_two())], Some(false)),
+    ] {
+        assert_eq!(confirmed(&rounds), expected, "{case}");
     }
 }

@@ -1,0 +1,54 @@
+//! Decides when a round of probes is enough to allow or refuse a disruptive operation.
+//!
+//! The guard protects only what works now. A probe that times out on a busy host makes a working service look down, so
+//! the guard would allow the very outage that it exists to prevent.
+
+use std::time::Duration;
+
+use model::HostName;
+
+use crate::health::ClusterReports;
+use crate::slow::timed_out;
+
+/// How long probes must keep timing out before their component counts as down.
+pub const TIMEOUT_PATIENCE: Duration = Duration::from_secs(20);
+
+/// The rounds of probes before one decision.
+#[derive(Debug, Default)]
+pub struct Confirmation {
+    has_refused: bool,
+}
+
+impl Confirmation {
+    /// Returns the verdict of `judge`, or `None` if another round is needed. `elapsed` counts from the first round.
+    pub fn decide<E>(
+        &mut self,
+        elapsed: Duration,
+        seen: ClusterReports<'_>,
+        judge: impl Fn(ClusterReports<'_>) -> Result<(), E>,
+    ) -> Option<Result<(), E>> {
+        match judge(seen) {
+            Ok(()) => (elapsed >= TIMEOUT_PATIENCE || !relies_on_timeouts(seen, judge)).then_some(Ok(())),
+            // A probe also fails during a leader election, so a refusal that follows from a failure needs two rounds.
+            Err(refusal) => {
+                let is_final = self.has_refused || seen.reports.values().flatten().all(|report| report.ok);
+                self.has_refused = true;
+                is_final.then_some(Err(refusal))
+            }
+        }
+    }
+}
+
+/// Whether `judge` would refuse if the probes that timed out had passed, either on one host or on all.
+fn relies_on_timeouts<E>(seen: ClusterReports<'_>, judge: impl Fn(ClusterReports<'_>) -> Result<(), E>) -> bool {
+    let slow: Vec<&HostName> =
+        seen.reports.iter().filter(|(_, reports)| reports.iter().any(timed_out)).map(|(host, _)| host).collect();
+    let refuses_if_well = |hosts: &[&HostName]| {
+        let mut reports = seen.reports.clone();
+        for report in reports.iter_mut().filter(|(host, _)| hosts.contains(host)).flat_map(|(_, own)| own) {
+            report.ok |= timed_out(report);
+        }
+        judge(ClusterReports { reports: &reports, ..seen }).is_err()
+    };
+    slow.chunks(1).any(refuses_if_well) || (slow.len() > 1 && refuses_if_well(&slow))
+}
