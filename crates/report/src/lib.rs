@@ -8,6 +8,7 @@ mod architecture;
 pub mod backup;
 pub mod console;
 pub mod drill;
+pub mod end_of_life;
 mod line;
 pub mod monitoring;
 pub mod numbers;

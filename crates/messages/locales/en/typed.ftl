@@ -120,6 +120,7 @@ note-model-unreadable = cannot read { $path }: { $error }. Specify a fault tree 
 note-predictions-unreadable = cannot read predictions from { $path }: { $error }. Use a file saved by an earlier drill
 note-key-unreadable = cannot read { $path }: { $error }. Specify the backup key file
 apply-would-refuse = `apply` would refuse this: { $why }
+end-of-life = end of life, with no further security fixes: { $versions }. Use supported versions if your platform accepts them; see docs/kubernetes.md
 tls-empty = `tls` of endpoint { $endpoint } has no value, so TLS is disabled. Set `tls: {"{}"}` for a certificate from the cluster CA, or remove the key
 doubts-more = and { $count } more similar warnings
 problem-unquoted-variable = A value with a variable must be quoted.

@@ -120,6 +120,7 @@ note-model-unreadable = 无法读取 { $path }：{ $error }；请指定 Open-PSA
 note-predictions-unreadable = { $path } 中没有可读取的预测：{ $error }；请使用先前演练保存的预测
 note-key-unreadable = 无法读取 { $path }：{ $error }；请指定存放备份密钥的文件
 apply-would-refuse = `apply` 会因此拒绝：{ $why }
+end-of-life = 以下版本已停止维护，不再获得安全修复：{ $versions }。如果平台支持，请改用仍在维护的版本，见 docs/zh-CN/kubernetes.md
 tls-empty = 端点 { $endpoint } 的 `tls` 没有值，因此不启用 TLS。若要使用集群 CA 签发的证书，请写 `tls: {"{}"}`；否则请删去该键
 doubts-more = 另有 { $count } 处同类问题
 problem-unquoted-variable = 含变量的值必须加引号。

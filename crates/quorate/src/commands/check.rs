@@ -37,6 +37,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         render::warning(note, texts);
     }
     let (refused, mut foreseen) = foreseen(&session, &file.cluster, texts);
+    foreseen.extend(report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts));
     foreseen.extend(uploads.missing().map(|note| texts.note(&note)));
     let absent = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
     foreseen.extend(absent.iter().flatten().chain(&of_release).map(|note| texts.note(note)));

@@ -1,0 +1,92 @@
+//! Warnings about versions in the cluster file that no longer receive security fixes from their projects.
+
+use messages::Texts;
+use model::Cluster;
+use time::Date;
+use time::macros::date;
+
+/// A major and a minor version.
+type Series = (u32, u32);
+
+/// The published end of life of a project's series, oldest first. Series before the first have ended too. Those after the
+/// last have no date yet.
+struct Schedule {
+    project: &'static str,
+    ends: &'static [(Series, Date)],
+}
+
+const KUBERNETES: Schedule = Schedule {
+    project: "Kubernetes",
+    ends: &[
+        ((1, 33), date!(2026 - 06 - 28)),
+        ((1, 34), date!(2026 - 10 - 27)),
+        ((1, 35), date!(2027 - 02 - 28)),
+        ((1, 36), date!(2027 - 06 - 28)),
+    ],
+};
+const ETCD: Schedule = Schedule { project: "etcd", ends: &[((3, 5), date!(2027 - 07 - 08))] };
+const CONTAINERD: Schedule = Schedule {
+    project: "containerd",
+    ends: &[
+        ((1, 7), date!(2026 - 09 - 30)),
+        ((2, 0), date!(2027 - 03 - 31)),
+        ((2, 1), date!(2026 - 07 - 03)),
+        ((2, 2), date!(2026 - 11 - 06)),
+        ((2, 3), date!(2028 - 04 - 30)),
+    ],
+};
+
+impl Schedule {
+    fn has_ended(&self, series: Series, today: Date) -> bool {
+        self.ends.iter().find(|(known, _)| *known >= series).is_some_and(|(_, end)| *end < today)
+    }
+}
+
+/// One warning for all series that have ended. Distribution packages are left out: their vendor maintains them.
+pub fn warning(cluster: &Cluster, today: Date, texts: &Texts) -> Option<String> {
+    let ended = ended(cluster, today);
+    (!ended.is_empty()).then(|| texts.get("end-of-life", &[("versions", ended.join(", "))]))
+}
+
+fn ended(cluster: &Cluster, today: Date) -> Vec<String> {
+    let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
+    let versions = [
+        (KUBERNETES, Some((1, kubernetes.minor))),
+        (ETCD, kubernetes.upstream.etcd.map(model::Version::series)),
+        (CONTAINERD, kubernetes.upstream.runtime.map(|runtime| runtime.containerd.series())),
+    ];
+    let name_if_ended = |(schedule, series): (Schedule, Option<Series>)| {
+        let (major, minor) = series.filter(|series| schedule.has_ended(*series, today))?;
+        Some(format!("{} {major}.{minor}", schedule.project))
+    };
+    versions.into_iter().filter_map(name_if_ended).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use model::{Preset, RuntimeVersions, Version};
+
+    use super::*;
+
+    #[test]
+    fn only_series_past_their_end_of_life_are_reported() {
+        for (today, minor, etcd, containerd, expected) in [
+            (date!(2026 - 10 - 27), 34, "3.5.30", "2.3.4", ""),
+            (date!(2026 - 10 - 28), 34, "3.5.30", "2.1.9", "Kubernetes 1.34, containerd 2.1"),
+            (date!(2026 - 10 - 28), 35, "3.5.30", "2.0.11", ""),
+            (date!(2026 - 10 - 28), 20, "", "", "Kubernetes 1.20"),
+            (date!(2030 - 01 - 01), 37, "3.5.30", "2.4.0", "etcd 3.5"),
+            (date!(2030 - 01 - 01), 37, "3.6.14", "", ""),
+        ] {
+            let mut cluster = model::parse(model::preset(Preset::Kubernetes)).unwrap();
+            let settings = cluster.kubernetes.as_mut().unwrap();
+            let runtime = settings.upstream.runtime.unwrap();
+            settings.minor = minor;
+            settings.upstream.etcd = Version::parse(etcd);
+            settings.upstream.runtime =
+                Version::parse(containerd).map(|containerd| RuntimeVersions { containerd, ..runtime });
+            assert_eq!(ended(&cluster, today).join(", "), expected, "1.{minor} on {today}");
+        }
+        assert!(ended(&model::parse(model::preset(Preset::ThreeNode)).unwrap(), Date::MAX).is_empty());
+    }
+}
