@@ -1,4 +1,4 @@
-//! Before a run writes anything: hosts that are not ready, and files that no run can bring about, are refused.
+//! Admission checks before a run writes anything: refuses hosts that are not ready, and files that cannot be applied.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -20,46 +20,48 @@ use crate::observe::{Answers, FACTS_LIMIT};
 use crate::options::ApplyOptions;
 use crate::{Error, call, observe, secrets};
 
-/// Until the hosts are looked at again before a file is refused.
-const SECOND_LOOK: Duration = Duration::from_secs(3);
+/// The delay before the hosts are observed a second time to confirm a refusal.
+const RECHECK_DELAY: Duration = Duration::from_secs(3);
 
-/// Refuses to bootstrap a cluster on hosts that are not ready: a virtual IP that somebody else has, ports that are taken,
-/// clocks that disagree. A host that is merely absent does not count: the rest can begin without it.
-pub async fn ready(
+/// Refuses to bootstrap a cluster on hosts that are not ready: a virtual IP or port is in use, or clocks disagree. An
+/// unreachable host is not an error, because the others can start without it.
+pub async fn require_ready(
     cluster: &Cluster,
     fleet: &mut Fleet,
     clocks: &observe::FleetFacts,
     passwords: &BTreeMap<String, Secret>,
-    mut ahead: Ahead,
+    mut early_preflight: EarlyPreflight,
 ) -> Result<(), Error> {
-    let answers = match ahead.join_next().await {
+    let answers = match early_preflight.join_next().await {
         Some(Ok(answers)) => answers,
-        _ => ask(cluster, &fleet.links, passwords, &everybody(cluster)).await,
+        _ => ask_preflight(cluster, &fleet.links, passwords, &all_hosts(cluster)).await,
     };
-    match unready(cluster, &observe::told(fleet, answers).facts, clocks) {
+    match preflight_errors(cluster, &observe::told(fleet, answers).facts, clocks) {
         none if none.is_empty() => Ok(()),
         findings => Err(Error::NotReady(findings)),
     }
 }
 
-/// What hosts answer that are asked before anybody knows whether they are to bootstrap a cluster.
+/// Preflight queries that were sent before it is known whether the run bootstraps a cluster.
 /// Holds at most one task. Dropping it aborts the task, which would otherwise keep the connections open.
-pub type Ahead = JoinSet<Answers>;
+pub type EarlyPreflight = JoinSet<Answers>;
 
-/// Whether somebody has a virtual IP shows only after a second. Hosts that had to be sent this program are most likely new,
-/// so they are asked while everything else is found out.
-pub fn ask_ahead(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> Ahead {
+/// Detecting a virtual IP conflict takes a second. Hosts that needed an upload of the binary are most likely new, so
+/// their preflight runs in parallel with the other queries.
+pub fn start_early_preflight(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> EarlyPreflight {
     let new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
     let (cluster, links, passwords) = (cluster.clone(), fleet.links.clone(), passwords.clone());
-    new.then_some(async move { ask(&cluster, &links, &passwords, &everybody(&cluster)).await }).into_iter().collect()
+    new.then_some(async move { ask_preflight(&cluster, &links, &passwords, &all_hosts(&cluster)).await })
+        .into_iter()
+        .collect()
 }
 
-fn everybody(cluster: &Cluster) -> Vec<HostName> {
+fn all_hosts(cluster: &Cluster) -> Vec<HostName> {
     cluster.hosts.iter().map(|h| h.name.clone()).collect()
 }
 
-/// Judges the versions where the engines are to come from packages instead of an image, or the other way round.
-pub async fn other_source(
+/// Checks the engine versions when the cluster switches from an image to packages, or from packages to an image.
+pub async fn check_engine_source(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
@@ -68,7 +70,7 @@ pub async fn other_source(
     let newest = crate::state::newest(facts);
     let given =
         wire::engines::ImageSet::new(crate::engines::files(options.engines.as_ref()).iter().map(|it| &it.image));
-    let (images, leaves) = match (&options.engines, &given, newest.map(|state| &state.engines)) {
+    let (images, to_packages) = match (&options.engines, &given, newest.map(|state| &state.engines)) {
         (Some(Source::Packages), _, Some(Some(stored))) => (stored, true),
         (_, Some(given), Some(None)) => (given, false),
         _ => return Ok(BTreeSet::new()),
@@ -78,10 +80,10 @@ pub async fn other_source(
     let mut notes = BTreeSet::new();
     let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
     // The packages of a new host have opened no data.
-    for (host, facts) in hosts.filter(|(_, facts)| leaves || facts.cluster.is_some()) {
+    for (host, facts) in hosts.filter(|(_, facts)| to_packages || facts.cluster.is_some()) {
         let (offered, image) = (preflight::offered(cluster, host, facts), images.nearest(facts.architecture));
         let (packaged, imaged) = (|name: &str| offered?.get(name).cloned(), |name: &str| image.version(name));
-        let judged = match leaves {
+        let judged = match to_packages {
             true => preflight::upgrade(cluster, &imaged, &packaged),
             false => preflight::upgrade(cluster, &packaged, &imaged),
         };
@@ -90,15 +92,15 @@ pub async fn other_source(
     Ok(notes)
 }
 
-/// Asks these hosts what could keep them out of the cluster.
-async fn ask(
+/// Sends the preflight queries to `hosts`.
+async fn ask_preflight(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
     passwords: &BTreeMap<String, Secret>,
     hosts: &[HostName],
 ) -> Answers {
     let queries = |host: &model::Host| {
-        // Of the others the versions that they run: newcomers must not be older.
+        // The other hosts report only their versions, because new hosts must not be older.
         let versions = || preflight::offer(cluster, host).into_iter().collect();
         let asked = if hosts.contains(&host.name) { preflight::queries(cluster, host) } else { versions() };
         asked.into_iter().map(|l| secrets::fill_query(l, passwords)).collect::<Vec<_>>()
@@ -106,29 +108,37 @@ async fn ask(
     observe::ask_facts(cluster, links, FACTS_LIMIT, queries).await
 }
 
-/// What is wrong with them before anything is made on them.
-fn unready(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks: &observe::FleetFacts) -> Vec<Finding> {
+fn preflight_errors(
+    cluster: &Cluster,
+    facts: &BTreeMap<HostName, Facts>,
+    clocks: &observe::FleetFacts,
+) -> Vec<Finding> {
     let mut findings = preflight::preflight(cluster, facts, &BTreeMap::new(), &clocks.skew_ms);
     findings.retain(|f| f.severity == preflight::Severity::Error);
     findings
 }
 
-/// What about these hosts themselves would keep them out of this cluster, before anything is given up for them. Why their
-/// engines' groups would not let them in now does not count: another member has still to make room.
+/// The preflight errors of these new hosts, for use before another host is removed in their favour. It does not matter
+/// that their engines' groups would refuse them now: the old member has yet to leave.
 pub async fn keeps_out(options: &ApplyOptions, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
     let cluster = &options.cluster;
     let seen = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
-    let answers = ask(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
+    let answers = ask_preflight(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
     let view = ClusterFacts { cluster, facts: &observe::told(fleet, answers).facts, recover_with: None };
-    let mut findings = about(hosts, view, &seen, &Selection::default());
+    let mut findings = new_host_findings(hosts, view, &seen, &Selection::default());
     let gap = crate::registry::served_gaps(cluster, fleet, &seen.facts, hosts).await.binaries;
     findings.extend(gap.map(|note| Finding { severity: preflight::Severity::Error, host: None, note }));
     findings
 }
 
-/// What is wrong with new hosts themselves, and not with the groups that are to take them in.
-fn about(hosts: &[HostName], view: ClusterFacts<'_>, clocks: &observe::FleetFacts, of: &Selection) -> Vec<Finding> {
-    let mut findings = unready(view.cluster, view.facts, clocks);
+/// The errors that concern the new hosts themselves, not the groups that they join.
+fn new_host_findings(
+    hosts: &[HostName],
+    view: ClusterFacts<'_>,
+    clocks: &observe::FleetFacts,
+    of: &Selection,
+) -> Vec<Finding> {
+    let mut findings = preflight_errors(view.cluster, view.facts, clocks);
     findings.retain(|f| {
         f.host.as_ref().is_some_and(|host| hosts.contains(host))
             && f.note.code.starts_with(wire::code::PREFLIGHT_PREFIX)
@@ -138,7 +148,7 @@ fn about(hosts: &[HostName], view: ClusterFacts<'_>, clocks: &observe::FleetFact
 
 /// Fails if the run cannot start because hosts are unreachable. This precedes the checks of the components, which would
 /// report the consequences instead, and advise recovery.
-pub fn reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
+pub fn require_reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
     if matches!(options.renew, crate::renew::Renew::Authorities { .. }) && !fleet.absent.is_empty() {
         let hosts = comma_separated(fleet.absent.keys());
         return Err(fleet.explain(Note::new("authority-needs-all").with("hosts", hosts)));
@@ -186,9 +196,9 @@ pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> 
     join_all(one_per_host.into_values().map(of_step)).await.into_iter().flatten().flatten().collect()
 }
 
-/// Refuses to go on with one survivor while a host that left the file answers on its network: it would go on beside this
-/// cluster, with the same data and addresses.
-async fn gone(
+/// Refuses recovery from one survivor while a host that was removed from the file still answers on its network. That
+/// host would keep running alongside this cluster, with the same data and addresses.
+async fn require_removed_hosts_down(
     cluster: &Cluster,
     fleet: &mut Fleet,
     survivor: &HostName,
@@ -210,13 +220,13 @@ async fn gone(
     }
 }
 
-/// Refuses what no run can bring about as a whole, before anything is written on any host.
+/// Refuses a file that cannot be applied completely, before anything is written on any host.
 ///
-/// Hosts are not looked at in one moment: a member that was just being started may seem to have no data, while another one
-/// counts it already. So what speaks against the file must be seen twice.
+/// Hosts are not observed atomically: a member that is starting may appear to have no data, while another member
+/// already lists it. A refusal must therefore be observed twice.
 ///
-/// What comes back is to be known before anybody agrees.
-pub async fn possible(
+/// Returns the warnings to show before the plan is confirmed.
+pub async fn check_feasible(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     fleet_facts: &mut observe::FleetFacts,
@@ -243,15 +253,15 @@ pub async fn possible(
         }
     }
     if let Some(survivor) = &options.recover_with {
-        gone(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
+        require_removed_hosts_down(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
     }
-    let mut notes = Vec::from_iter(other_source(options, fleet, &fleet_facts.facts).await?);
+    let mut notes = Vec::from_iter(check_engine_source(options, fleet, &fleet_facts.facts).await?);
     let newcomers = preflight::newcomers(&options.cluster, &fleet_facts.facts);
     if !newcomers.is_empty() {
-        let answers = ask(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
+        let answers = ask_preflight(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
         let facts = &observe::told(fleet, answers).facts;
         let view = ClusterFacts { cluster: &options.cluster, facts, recover_with: options.recover_with.as_ref() };
-        let findings = about(&newcomers, view, fleet_facts, &options.selection);
+        let findings = new_host_findings(&newcomers, view, fleet_facts, &options.selection);
         if !findings.is_empty() {
             return Err(Error::NotReady(findings));
         }
@@ -263,7 +273,7 @@ pub async fn possible(
     if refusals(&fleet_facts.facts).is_empty() {
         return Ok(notes);
     }
-    tokio::time::sleep(SECOND_LOOK).await;
+    tokio::time::sleep(RECHECK_DELAY).await;
     *fleet_facts = observe::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
     match refusals(&fleet_facts.facts) {
         none if none.is_empty() => Ok(notes),

@@ -9,20 +9,20 @@ use std::time::Duration;
 use ssh::Limits;
 
 const HOSTS_PER_SECOND: usize = 25;
-const MOST: Duration = Duration::from_secs(20);
+const MAX_EXTRA: Duration = Duration::from_secs(20);
 /// Covers one more retransmission of an ARP request or SYN that a burst has lost. A lost host always costs this time.
-const MOST_TO_CONNECT: Duration = Duration::from_secs(2);
+const MAX_EXTRA_TO_CONNECT: Duration = Duration::from_secs(2);
 
 /// The time to add to the limit of a request that is sent to this many hosts at once.
 pub(crate) fn for_round(hosts: usize) -> Duration {
-    Duration::from_secs((hosts / HOSTS_PER_SECOND) as u64).min(MOST)
+    Duration::from_secs((hosts / HOSTS_PER_SECOND) as u64).min(MAX_EXTRA)
 }
 
 /// The limits for connecting to this many hosts at once.
 pub(crate) fn for_connections(limits: Limits, hosts: usize) -> Limits {
     let extra = for_round(hosts);
     Limits {
-        connect: limits.connect + extra.min(MOST_TO_CONNECT),
+        connect: limits.connect + extra.min(MAX_EXTRA_TO_CONNECT),
         exchange: limits.exchange + extra,
         login: limits.login + extra,
         start: limits.start + extra,

@@ -17,19 +17,21 @@ use wire::state::ClusterSecrets;
 use wire::{ClusterState, Facts, LockRequest, Note, code};
 
 pub use crate::admit::checked;
-use crate::admit::{ask_ahead, fault_warnings, possible, reachable, ready, rollout_warnings};
+use crate::admit::{
+    check_feasible, fault_warnings, require_reachable, require_ready, rollout_warnings, start_early_preflight,
+};
 use crate::commit::{Intended, commit, intended};
-use crate::engines::{ahead_of, assign, at_hand, bring};
+use crate::engines::{assign, plan_image_copies, upload_during, upload_images};
 use crate::execute::{Event, Run, StepOutcome};
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
 use crate::journal::Journal;
 use crate::lock::{Renewer, explain, fence, give_back, granted, next_token, release, require_free};
-use crate::moving::under_way;
+use crate::moving::transition_cluster;
 use crate::observe::FACTS_LIMIT;
 pub use crate::options::{ApplyOptions, tell};
 use crate::passes::{Passes, selected};
-use crate::progress::{Noted, addressed, ends, take_untouched};
+use crate::progress::{RunProgress, addressed, ends, take_untouched};
 use crate::renew::{Phase, owed};
 use crate::settle::{Settle, settle};
 use crate::state::keepers;
@@ -37,11 +39,11 @@ use crate::status::status;
 use crate::{Error, maintenance, observe, secrets};
 
 /// How long the cluster may take to settle after the last step.
-const SETTLE: Duration = Duration::from_secs(45);
-/// The same where nothing was changed, or not everything that should be: what is missing would be waited for in vain.
-const SETTLE_BRIEFLY: Duration = Duration::from_secs(10);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(45);
+/// The same after a run that changed nothing or is incomplete: waiting would not bring up the missing parts.
+const SHORT_SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// For the probes after a run that was stopped.
-const LAST_LOOK: Duration = Duration::from_secs(2);
+const FINAL_PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// What a run did and how it left the cluster.
 #[derive(Debug, Serialize)]
@@ -60,10 +62,10 @@ pub struct Report {
     pub elapsed_ms: u64,
     /// The operator declined the plan: nothing was done.
     pub declined: bool,
-    /// The operator has asked to stop, also if everything got done.
+    /// The operator requested a stop, even if all steps completed.
     #[serde(skip)]
     pub stopped: bool,
-    /// That was before its last pass had ended: another one may have had more to do.
+    /// The stop request came before the last pass had ended, so another pass may have had more to do.
     #[serde(skip)]
     pub cut_short: bool,
 }
@@ -75,7 +77,7 @@ impl Report {
     }
 }
 
-/// What planning alone found out.
+/// The result of [`plan_only`].
 pub struct Planned {
     pub plan: Plan,
     pub generation: u64,
@@ -89,15 +91,15 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
         Error::Noted(note) if note.code == code::STATE_MISSING => fleet.explain(note).into(),
         other => other,
     })?;
-    let notes = [notes, possible(options, fleet, &mut fleet_facts).await?].concat();
+    let notes = [notes, check_feasible(options, fleet, &mut fleet_facts).await?].concat();
     let (plan, _) =
         observe::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.wanted(&state), None).await;
     checked(&plan)?;
-    installable(options, &plan, &state, &fleet_facts)?;
+    require_installable(options, &plan, &state, &fleet_facts)?;
     let mut plan = select(plan, &options.selection);
     plan.remarks.extend(notes);
     plan.remarks.extend(fault_warnings(&options.cluster, fleet).await);
-    announce(options, &mut plan, &fleet_facts);
+    add_tolerance_remarks(options, &mut plan, &fleet_facts);
     review(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     validate_transition(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
@@ -116,7 +118,9 @@ async fn validate_transition(
     if plan.is_empty() || options.selection != Selection::default() {
         return Ok(());
     }
-    let Some(between) = under_way(&options.cluster, state, facts.values().map(|f| &f.progress)) else { return Ok(()) };
+    let Some(between) = transition_cluster(&options.cluster, state, facts.values().map(|f| &f.progress)) else {
+        return Ok(());
+    };
     let (full, _) = observe::compare(&between, fleet, facts, state, options.wanted(state), None).await;
     let mut transition = select(full, &planner::moving::first(&between));
     crate::validate::plan(&between, &fleet.links, &mut transition, &state.secrets).await?;
@@ -136,16 +140,16 @@ pub(crate) async fn review(
     state: &ClusterState,
 ) -> Result<Vec<ImageCopy>, Error> {
     let (source, signer) = (options.engines.as_ref(), options.cluster.signer());
-    let image_copies = at_hand(&fleet.links, plan, state.engines.as_ref(), source, signer).await?;
-    crate::pause::allows(plan, fleet, facts).await?;
-    maintenance::allows(&options.cluster, plan, facts)?;
+    let image_copies = plan_image_copies(&fleet.links, plan, state.engines.as_ref(), source, signer).await?;
+    crate::pause::check_plan(plan, fleet, facts).await?;
+    maintenance::check_plan(&options.cluster, plan, facts)?;
     let warnings = rollout_warnings(&options.cluster, fleet, plan).await;
     plan.remarks.extend(image_copies.iter().map(ImageCopy::note).chain(warnings));
     Ok(image_copies)
 }
 
-/// Says what the selected steps cost while they are carried out.
-fn announce(options: &ApplyOptions, plan: &mut Plan, seen: &observe::FleetFacts) {
+/// Adds remarks on the failure tolerance that is lost while the selected steps run.
+fn add_tolerance_remarks(options: &ApplyOptions, plan: &mut Plan, seen: &observe::FleetFacts) {
     if !plan.is_empty()
         && let Some(before) = preflight::applied(seen.facts.values())
     {
@@ -155,7 +159,7 @@ fn announce(options: &ApplyOptions, plan: &mut Plan, seen: &observe::FleetFacts)
 }
 
 /// Refuses a plan that hosts cannot carry out, before anything is written.
-pub(crate) fn installable(
+pub(crate) fn require_installable(
     options: &ApplyOptions,
     plan: &Plan,
     state: &ClusterState,
@@ -195,7 +199,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
     let keepers = keepers(&options.cluster);
     let passwords = &options.passwords;
-    let ahead = ask_ahead(&options.cluster, &fleet, passwords);
+    let early_preflight = start_early_preflight(&options.cluster, &fleet, passwords);
     let mut fleet_facts = observe::facts(&options.cluster, &mut fleet, FACTS_LIMIT, |host| {
         components::external_query(&options.cluster, host)
             .map(|l| secrets::fill_query(l, passwords))
@@ -203,19 +207,19 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
             .collect()
     })
     .await;
-    reachable(&options, &fleet, &fleet_facts.facts)?;
+    require_reachable(&options, &fleet, &fleet_facts.facts)?;
     let Intended { state, new, root, notes } = intended(&options, &fleet_facts.facts)?;
     tell(&options, notes);
     let known = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
     let refusals = preflight::external_refusals(&options.cluster, &fleet_facts.facts, known == Some(state.generation));
     if new {
         let assigned = assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref());
-        let preflight = ready(&options.cluster, &mut fleet, &fleet_facts, passwords, ahead);
-        ahead_of(assigned, preflight).await?;
+        let preflight = require_ready(&options.cluster, &mut fleet, &fleet_facts, passwords, early_preflight);
+        upload_during(assigned, preflight).await?;
     } else if !refusals.is_empty() {
         return Err(Error::NotReady(refusals));
     }
-    tell(&options, possible(&options, &mut fleet, &mut fleet_facts).await?);
+    tell(&options, check_feasible(&options, &mut fleet, &mut fleet_facts).await?);
     require_free(&keepers, &fleet.links, &fleet_facts.facts).await?;
     let token = next_token(&fleet_facts.facts);
 
@@ -238,20 +242,20 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
         give_back(&fleet.links, &granted_by, token).await;
         return Err(explain(&fleet, note).into());
     }
-    // Not before: a step without an end may belong to a run that still has the lock.
+    // Only now: without the lock, an unfinished step could belong to a run that is still active.
     for entry in fleet_facts.facts.values().flat_map(|f| f.unfinished.clone()) {
         journal.log(&format!("{} was interrupted in run {}", entry.step, entry.run));
         let _ = options.events.send(Event::Resumed { entry });
     }
     fence(&fleet.links, &granted_by, token).await;
-    let keeper = Renewer::start(fleet.links.clone(), keepers.clone(), token);
+    let renewer = Renewer::start(fleet.links.clone(), keepers.clone(), token);
     match review_locked(&options, &mut fleet, &fleet_facts, &state, full, &journal).await {
         Ok(reviewed) => {
-            let locked = Locked { state, root, token, keepers, keeper };
+            let locked = Locked { state, root, token, keepers, renewer };
             Ok(PreparedRun { options, fleet, fleet_facts, journal, locked, reviewed, took: begun.elapsed() })
         }
         Err(error) => {
-            drop(keeper);
+            drop(renewer);
             release(&fleet.links, token).await;
             Err(error)
         }
@@ -297,7 +301,7 @@ struct Locked {
     root: Option<pki::Root>,
     token: u64,
     keepers: Vec<HostName>,
-    keeper: Renewer,
+    renewer: Renewer,
 }
 
 /// The selected part of a plan, after all checks.
@@ -318,11 +322,11 @@ async fn review_locked(
     journal: &Journal,
 ) -> Result<Reviewed, Error> {
     checked(&full)?;
-    installable(options, &full, state, fleet_facts)?;
+    require_installable(options, &full, state, fleet_facts)?;
     let leftovers = full.leftovers.clone();
     let (mut plan, partly) = selected(full, &options.selection);
-    announce(options, &mut plan, fleet_facts);
-    // `plan` has a table for this.
+    add_tolerance_remarks(options, &mut plan, fleet_facts);
+    // The `plan` command shows this in a table instead.
     if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
         plan.remarks.extend(tolerance::lost_for_good(&before, &options.cluster));
     }
@@ -342,12 +346,12 @@ async fn run_locked(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     fleet_facts: &mut observe::FleetFacts,
-    Locked { state, root, token, keepers, keeper }: Locked,
+    Locked { state, root, token, keepers, renewer }: Locked,
     Reviewed { plan, partly, leftovers, image_copies }: Reviewed,
     journal: &Arc<Journal>,
     declined: bool,
 ) -> Result<Report, Error> {
-    let noted = Noted {
+    let run_progress = RunProgress {
         token,
         run: journal.run.clone(),
         holder: options.holder.clone(),
@@ -355,24 +359,25 @@ async fn run_locked(
         at_ms: observe::now_ms(),
         keepers: keepers.clone(),
     };
-    // A part of a file is carried out as it is asked for.
+    // A partial run executes exactly its selection, without a virtual IP transition.
     let whole_file = options.selection == Selection::default();
     let progress = fleet_facts.facts.values().map(|f| &f.progress);
-    let between = under_way(&options.cluster, &state, progress).filter(|_| whole_file);
+    let between = transition_cluster(&options.cluster, &state, progress).filter(|_| whole_file);
     let unchanged = plan.is_empty();
     if !declined {
         if !unchanged {
             let begins = |bytes: u64| tell(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
-            bring(&assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()), &options.stop, begins).await?;
+            upload_images(&assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()), &options.stop, begins)
+                .await?;
         }
         for copy in image_copies {
             copy.run(&options.directory, &options.stop).await?;
         }
-        // The file may have changed in a way that no host has to change for.
+        // Also with an empty plan: the file may have changed in a way that affects no host.
         commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
         tell(options, crate::history::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }
-    let slow_hosts = SlowHosts::new(SETTLE).after(&plan.steps);
+    let slow_hosts = SlowHosts::new(SETTLE_TIMEOUT).after(&plan.steps);
     let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };
     if !unchanged && !declined {
         let run = Arc::new(Run {
@@ -382,12 +387,12 @@ async fn run_locked(
             secrets: state.secrets.clone(),
             token,
             journal: Arc::clone(journal),
-            keeper,
+            keeper: renewer,
             hold: options.hold.clone(),
             events: options.events.clone(),
             stop: options.stop.clone(),
         });
-        passes.carry_out(&run, &noted, between.as_ref()).await?;
+        passes.execute_all(&run, &run_progress, between.as_ref()).await?;
     }
     let Passes { fleet, fleet_facts, partly, outcomes, .. } = passes;
     let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
@@ -397,37 +402,39 @@ async fn run_locked(
         let secrets = ClusterSecrets { forgetting: false, ..state.secrets.clone() };
         observe::store(fleet, &keepers, token, &ClusterState { secrets, ..state.clone() }).await?;
     }
-    // A run that was stopped stays noted, also on hosts that have nothing left to do: until the others are as far, an address
-    // that has moved may still be answered at its old place.
+    // A stopped run stays recorded as unfinished, even on hosts with no steps left: until the other hosts catch up, a
+    // moved virtual IP may still be served at its former address.
     let mut untouched = BTreeMap::new();
     if !declined && !cut_short {
         let mut ends = ends(&fleet_facts.facts, &outcomes, &partly, state.generation);
         untouched = take_untouched(&mut ends, &outcomes, &keepers);
-        noted.end(&fleet.links, &ends).await;
-        noted.addressed(&fleet.links, &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partly)).await;
+        run_progress.end(&fleet.links, &ends).await;
+        run_progress
+            .addressed(&fleet.links, &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partly))
+            .await;
     }
-    // What hosts that are away would bring is not waited for either.
+    // An unreachable host also shortens the wait.
     let whole = all_done && !outcomes.is_empty() && fleet.absent.is_empty();
-    let patience = match (declined, whole) {
+    let timeout = match (declined, whole) {
         (true, _) => Duration::ZERO,
-        (false, true) => SETTLE,
-        (false, false) => SETTLE_BRIEFLY,
+        (false, true) => SETTLE_TIMEOUT,
+        (false, false) => SHORT_SETTLE_TIMEOUT,
     };
-    // A part of a plan makes only its own components work: the rest is not waited for.
+    // After a partial run, only the components that it changed are waited for.
     let part = options.selection != Selection::default();
     let touched = part.then(|| outcomes.keys().filter_map(|id| id.split('/').next().map(str::to_owned)).collect());
-    // Once all is done, nobody is served at a former address.
+    // After a complete run, the former addresses are no longer served.
     let moving = between.filter(|_| !all_done);
     let slow_hosts = whole.then_some(slow_hosts);
-    let wanted = Settle { unchanged: outcomes.is_empty(), patience, slow_hosts, touched, moving, untouched };
+    let wanted = Settle { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, moving, untouched };
     let (mut health, settling_retries) = settle(options, fleet, token, wanted).await;
-    // One that is owed for a host is begun by the command that runs this.
+    // If this run is part of a CA rotation, the calling command continues the rotation, so it needs no reminder.
     if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_of_authorities() {
         health.remarks.extend(owed(&state));
     }
     if health.state == State::Lost && options.stop.is_cancelled() {
-        // Clients may be served as the file before says.
-        let seen = status(&options.cluster, fleet, LAST_LOOK).await;
+        // Clients may still be served according to the previous file, which `status` takes into account.
+        let seen = status(&options.cluster, fleet, FINAL_PROBE_TIMEOUT).await;
         (health.state, health.capabilities) = (seen.state, seen.capabilities);
     }
     Ok(Report {

@@ -1,4 +1,4 @@
-//! Backups at an operator's word: which host does it, and what becomes of it.
+//! Backup operations that an operator requests: selects the host, sends the request and follows its progress.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -12,13 +12,13 @@ use crate::fleet::{Fleet, comma_separated};
 use crate::link::Link;
 use crate::{Error, call};
 
-/// For answers that need no more than a look.
-const LOOK: Duration = Duration::from_secs(60);
+/// For requests that only read state.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
 /// For work on a whole database.
-const WORK: Duration = Duration::from_secs(24 * 3600);
-const PAUSE: Duration = Duration::from_millis(500);
+const WORK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Hosts that can make, list and restore this cluster's backups, in the order in which they come forward.
+/// The hosts that can create, list and restore this cluster's backups, in order of preference.
 pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     let hosts = components::by_id("backup").map(|c| c.hosts(cluster)).unwrap_or_default();
     if hosts.is_empty() {
@@ -27,32 +27,31 @@ pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     Ok(hosts.into_iter().map(|h| h.name.clone()).collect())
 }
 
-/// Those that can read what lies there, which may be snapshots of etcd alone.
+/// The hosts that can read the backup target, which may hold only etcd snapshots.
 pub fn readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     let hosts: Vec<_> = components::backup_keepers(cluster).into_iter().map(|host| host.name.clone()).collect();
     if hosts.is_empty() { Err(components::without_backups(cluster).into()) } else { Ok(hosts) }
 }
 
-/// The same for the shared files.
+/// The hosts that can back up the shared files.
 pub fn makers_of_files(cluster: &Cluster) -> Result<&[HostName], Error> {
     Some(cluster.files_makers())
         .filter(|hosts| !hosts.is_empty())
         .ok_or_else(|| Note::new("files-not-asked-for").into())
 }
 
-/// What work should go to a host that does what.
+/// The kind of work for which [`host_for`] selects a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum For {
-    /// Any that is reached will do.
+    /// Any reachable backup host.
     Reading,
-    /// One that has the data; better not the one that clients write to.
+    /// A host that has the data, preferably not the one that clients write to.
     Copying,
-    /// The one that clients write to; or any other that passes writes on to it, if that one does not reach the
-    /// backups.
+    /// The host that clients write to. If it cannot reach the backups, another host that replicates writes to it.
     Writing,
-    /// One that has the shared files.
+    /// A host that has the shared files.
     Files,
-    /// A master of Kubernetes, where one takes snapshots.
+    /// A Kubernetes control plane node, if those take snapshots.
     Snapshots,
 }
 
@@ -72,18 +71,19 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
         For::Snapshots if !masters.is_empty() => masters.iter().map(|host| host.name.clone()).collect(),
         _ => makers(cluster)?,
     };
-    let absent = |fleet: &Fleet| Error::from(why_nobody(cluster, &makers, fleet));
+    let absent = |fleet: &Fleet| Error::from(no_backup_host_error(cluster, &makers, fleet));
     if matches!(work, For::Reading | For::Snapshots) {
         return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
     }
-    let answers = fleet.ask_all(LOOK, |h| makers.contains(h).then(call::backup_maker)).await;
+    let answers = fleet.ask_all(QUERY_TIMEOUT, |h| makers.contains(h).then(call::backup_maker)).await;
     let mut seen = BTreeMap::new();
     for (host, answer) in answers {
         match answer {
             Ok(maker) => {
                 seen.insert(host.to_string(), maker);
             }
-            // Not deployed there yet, or with a damaged file: worth more than silence.
+            // For example, backups are not deployed there yet, or a file is damaged. Unlike a disconnect, this is
+            // reported.
             Err(note) if !note.is_disconnect() => return Err(note.into()),
             _ => {}
         }
@@ -92,12 +92,12 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
     let served = choose(&names, &seen);
     let any_member = cluster.database.as_ref().is_some_and(|d| d.mode.written_anywhere());
     let chosen = match work {
-        For::Writing => loader(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
+        For::Writing => writable_host(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
         _ => served.clone(),
     };
     match (chosen.and_then(|c| fleet.links.get(&HostName(c))), served) {
         (Some(link), _) => Ok(link.clone()),
-        // A copy takes no writes, and the host that does cannot read the backups.
+        // A replica accepts no writes, and the primary cannot read the backups.
         (None, Some(host)) if work == For::Writing => {
             Err(Note::new(code::BACKUP_LOAD_ELSEWHERE).with("host", host).into())
         }
@@ -105,8 +105,8 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
     }
 }
 
-/// Why none of these hosts can do anything with backups: which are down, and what that means.
-fn why_nobody(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
+/// The error when no backup host is usable: either all are down, or the reachable ones do not serve.
+fn no_backup_host_error(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
     let down: Vec<_> = makers.iter().filter_map(|m| Some((m, fleet.absent.get(m)?))).collect();
     let Some((_, error)) = down.first().filter(|_| down.len() == makers.len()) else {
         let silent = comma_separated(makers.iter().filter(|m| !fleet.absent.contains_key(*m)));
@@ -117,27 +117,27 @@ fn why_nobody(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
 }
 
 /// The host that clients write to, if it reaches the backups.
-fn loader(names: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
+fn writable_host(names: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
     names.iter().find(|n| seen.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
 }
 
-/// Asks one host for something that may take long; `seen` hears meanwhile what it is doing, with bytes, and about how
-/// many there will be.
+/// Sends a long-running request to one host. Meanwhile, `seen` receives the stage, the bytes so far and the estimated
+/// total.
 pub async fn ask(
     link: &Link,
     request: BackupRequest,
     seen: impl Fn(&str, u64, Option<u64>),
 ) -> Result<BackupReply, Error> {
-    let work = link.call(call::backup(request), WORK);
+    let work = link.call(call::backup(request), WORK_TIMEOUT);
     tokio::pin!(work);
-    // Soon at first, so that short work too says what it is.
-    let mut pause = PAUSE / 8;
+    // Poll quickly at first, so that short operations also report their stage.
+    let mut pause = PROGRESS_INTERVAL / 8;
     loop {
         tokio::select! {
             answer = &mut work => return answer.map_err(|note| link.attribute(note)),
             () = tokio::time::sleep(pause) => {
-                pause = PAUSE.min(pause * 2);
-                let progress = link.call(call::backup(BackupRequest::Progress), LOOK).await;
+                pause = PROGRESS_INTERVAL.min(pause * 2);
+                let progress = link.call(call::backup(BackupRequest::Progress), QUERY_TIMEOUT).await;
                 if let Ok(BackupReply::Progress { stage, bytes, total }) = progress {
                     seen(&stage, bytes, total);
                 }

@@ -1,4 +1,4 @@
-//! What only `status` asks of a component, of any one of its hosts.
+//! Component checks that only `status` runs. Each probe can run on any one of the component's hosts.
 
 use std::time::Duration;
 
@@ -12,8 +12,7 @@ use crate::call;
 use crate::fleet::Fleet;
 use crate::link::Link;
 
-/// For one probe.
-pub(crate) const ANSWER: Duration = Duration::from_secs(3);
+pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// A probe has one second, which a busy engine may miss.
 pub(crate) const TRIES: usize = 3;
 
@@ -32,11 +31,11 @@ pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check
     all
 }
 
-/// `None`: the check does not apply, or no host could tell, which their own probes show.
+/// `None` if the check does not apply, or if no host could run it. The hosts' own probes then show why.
 async fn check(component: &dyn Component, links: &[&Link], name: &'static str, probe: Probe) -> Option<Check> {
     let mut seen = None;
     for link in links.iter().cycle().take(TRIES) {
-        let Ok(mut reports) = link.call(call::probe(vec![probe.clone()]), ANSWER).await else { continue };
+        let Ok(mut reports) = link.call(call::probe(vec![probe.clone()]), PROBE_TIMEOUT).await else { continue };
         let Some(report) = reports.pop().filter(|report| report.ok) else { continue };
         if report.readings.contains_key(wire::probe::NOT_APPLICABLE) {
             return None;

@@ -1,4 +1,4 @@
-//! The state that a run is to bring about, and how it is committed: to the control hosts, and to this machine.
+//! Computes the desired cluster state of a run, and commits it to the control hosts and to this machine.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -19,14 +19,14 @@ use crate::renew::{Renew, owed, prolong, renew};
 use crate::state::{Memory, Relation, is_equivalent, latest, relate};
 use crate::{Error, image_choice, keyring, observe, outside, secrets};
 
-/// What a run is to bring about.
+/// The desired state of a run.
 pub struct Intended {
     pub state: ClusterState,
     /// There was no cluster before.
     pub new: bool,
-    /// A new root authority, whose key is to be kept here.
+    /// A new root CA, whose key must be saved on this machine.
     pub root: Option<pki::Root>,
-    /// What the operator should know of it.
+    /// Notes for the operator.
     pub notes: Vec<Note>,
 }
 
@@ -55,8 +55,9 @@ pub fn remember_if_current(directory: &Path, text: &str, state: Option<&ClusterS
     }
 }
 
-/// The hosts' latest generation, if this file was derived from it; for changes that take several runs. `said`: the operator's word
-/// on it. The file in which successors stand beside their hosts is nobody's own, so the one before it counts as well.
+/// The hosts' latest generation, if this file is based on it. For changes that take several runs. `said` is the base
+/// generation that the operator specified. No operator has the intermediate file of a host replacement, so the file
+/// before it is accepted too.
 pub fn based_on(
     (cluster, text): (&Cluster, &str),
     directory: &Path,
@@ -75,7 +76,7 @@ pub fn based_on(
     })
 }
 
-/// The state that this run is to bring about.
+/// Computes the desired state of this run.
 pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<Intended, Error> {
     remember_if_current(&options.directory, &options.text, latest(facts).as_ref());
     let author = Some(Author { operator: options.holder.clone(), at_ms: observe::now_ms() });
@@ -113,7 +114,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         }
     };
     let mut notes = Vec::new();
-    // What had left the file before is of no account for this one.
+    // Earlier removals do not matter for this file.
     state.left.clear();
     state.leaving.clear();
     crate::relocate::forget_replaced(&mut state, &options.cluster, facts);
@@ -132,12 +133,12 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     keyring::take_over(&options.cluster, &options.directory, &mut state.secrets)?;
     let (new, now) = (root.is_some(), OffsetDateTime::now_utc());
     if !new {
-        // Whose backups these are is known by the present authority: that is noted before another takes its place.
+        // The cluster's backup identity derives from the current CA, so it is recorded before that CA is replaced.
         secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
-        let at_hand = |certificate: &str| keyring::root(&options.directory, certificate);
-        notes.extend(prolong(&options.cluster.name, &mut state.secrets, at_hand, now));
-        root = renew(&options.cluster, &mut state.secrets, &options.renew, at_hand, now)?;
-        // Only a root that was made after their loss is unknown to them.
+        let find_root = |certificate: &str| keyring::root(&options.directory, certificate);
+        notes.extend(prolong(&options.cluster.name, &mut state.secrets, find_root, now));
+        root = renew(&options.cluster, &mut state.secrets, &options.renew, find_root, now)?;
+        // Only a root that is generated after their loss is unknown to the lost hosts.
         if root.is_some() {
             state.lost.clear();
         }
@@ -160,7 +161,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     Ok(Intended { state, new, root, notes })
 }
 
-/// Commits the file and the secrets to the keepers, and remembers the generation here.
+/// Commits the file and the secrets to the state hosts, and records the generation on this machine.
 pub async fn commit(
     options: &ApplyOptions,
     fleet: &mut Fleet,
@@ -171,7 +172,7 @@ pub async fn commit(
     token: u64,
 ) -> Result<(), Error> {
     if let Some(root) = root {
-        // Before any host trusts it: a key that is lost afterwards could not renew the intermediate.
+        // Save the key before any host trusts the root: without the key, the intermediate could not be renewed.
         let outside = state.secrets.outside.as_ref().filter(|outside| !outside.ends).map(|it| it.root.as_str());
         options.changes.record();
         tell(options, keyring::keep_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
@@ -183,7 +184,7 @@ pub async fn commit(
         observe::store(fleet, keepers, token, state).await?;
     }
     if let Some(backup) = &state.secrets.backup {
-        // Backups outlive the hosts only with a key that does so too.
+        // Backups survive the loss of all hosts only if their key does too.
         tell(options, keyring::keep_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
     }
     remember(&options.directory, state.generation)?;

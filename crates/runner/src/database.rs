@@ -15,23 +15,22 @@ use crate::fleet::{self, Fleet};
 use crate::{call, maintenance_list, status, transfers};
 
 /// An agent answers from memory.
-const ANSWER: Duration = Duration::from_secs(2);
-/// Between two looks at how an order goes.
-const PAUSE: Duration = Duration::from_millis(150);
+const AGENT_TIMEOUT: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(150);
 /// For a comparison of all tables.
-const VERIFY: Duration = Duration::from_secs(24 * 3600);
+const VERIFY_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// A crashed server replays its redo log to find its position, for which the host allows two minutes.
-const CRASH_RECOVERY: Duration = Duration::from_secs(130);
-/// For replicas to turn to a new primary.
-const SETTLING: Duration = Duration::from_secs(10);
+const CRASH_RECOVERY_TIMEOUT: Duration = Duration::from_secs(130);
+/// For replicas to follow a new primary.
+const REPLICA_SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A stopped agent refuses the connection at once. A query that fails after this long has timed out.
-const LATE: Duration = Duration::from_millis(850);
+const LATE_THRESHOLD: Duration = Duration::from_millis(850);
 /// For an agent whose queries time out.
-const SLOW_AGENT: Duration = Duration::from_secs(30);
+const SLOW_AGENT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// What the agents of the database hosts tell; a host that does not answer is missing, with the reason beside.
+/// The status of each database host's agent, and the error for each host that did not answer.
 pub async fn statuses(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, Status>, BTreeMap<HostName, Note>) {
-    ask_members(cluster, fleet, ANSWER, call::database_status).await
+    ask_members(cluster, fleet, AGENT_TIMEOUT, call::database_status).await
 }
 
 async fn ask_members<R: Send + 'static>(
@@ -42,9 +41,9 @@ async fn ask_members<R: Send + 'static>(
 ) -> (BTreeMap<HostName, R>, BTreeMap<HostName, Note>) {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
     let answers = fleet::ask(&fleet.links, limit, |host| members.contains(host).then(&request)).await;
-    let mut silent: BTreeMap<HostName, Note> =
+    let mut failures: BTreeMap<HostName, Note> =
         fleet.absent.iter().filter(|(h, _)| members.contains(h)).map(|(h, n)| (h.clone(), n.clone())).collect();
-    (fleet::partition(answers, &mut silent), silent)
+    (fleet::partition(answers, &mut failures), failures)
 }
 
 /// Has every member of a multi-primary database compare its tables with the others'.
@@ -56,7 +55,7 @@ pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostNa
         call::verify_tables
     };
     let request = |host: &HostName| members.contains(host).then(call);
-    let mut answers = fleet::ask(&fleet.links, VERIFY, request).await;
+    let mut answers = fleet::ask(&fleet.links, VERIFY_TIMEOUT, request).await;
     let verification = |host: HostName| {
         let error = match answers.remove(&host) {
             Some(Ok(verification)) => return (host, verification),
@@ -75,7 +74,7 @@ pub async fn positions(
     fleet: &Fleet,
     query: FactQuery,
 ) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, Note>) {
-    ask_members(cluster, fleet, CRASH_RECOVERY, || call::facts(vec![query.clone()])).await
+    ask_members(cluster, fleet, CRASH_RECOVERY_TIMEOUT, || call::facts(vec![query.clone()])).await
 }
 
 /// The part of the cluster's health that concerns the database.
@@ -89,7 +88,7 @@ pub struct DatabaseHealth {
 
 /// The database's health as `status` reports it.
 pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> DatabaseHealth {
-    let health = status::status(cluster, fleet, 2 * ANSWER).await;
+    let health = status::status(cluster, fleet, 2 * AGENT_TIMEOUT).await;
     let kinds = [Kind::Sst, Kind::Ist, Kind::ReplicaClone, Kind::DatabaseBackup];
     let mut transfers = transfers::of_health(&health);
     transfers.retain(|note| kinds.iter().any(|kind| note.code.strip_prefix(PROGRESS_PREFIX) == Some(kind.id())));
@@ -109,7 +108,7 @@ pub(crate) async fn lost_links(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName
         let member = members.iter().find(|member| member.name == *host)?;
         components::primary_link_probe(cluster, member).map(|probe| call::probe(vec![probe]))
     };
-    let reports = fleet::successes(fleet::ask(&fleet.links, ANSWER, request).await);
+    let reports = fleet::successes(fleet::ask(&fleet.links, AGENT_TIMEOUT, request).await);
     reports.into_iter().filter(|(_, reports)| reports.iter().any(|report| !report.ok)).map(|(host, _)| host).collect()
 }
 
@@ -121,42 +120,45 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
     let begun = Instant::now();
     loop {
         let asked = Instant::now();
-        let (told, silent) = statuses(cluster, fleet).await;
-        let late: Vec<&HostName> =
-            silent.keys().filter(|host| asked.elapsed() >= LATE && fleet.links.contains_key(*host)).collect();
-        let replicas = Replicas::new(cluster, &told).with_maintenance(&maintained).with_lost_links(&lost);
+        let (replies, failures) = statuses(cluster, fleet).await;
+        let late: Vec<&HostName> = failures
+            .keys()
+            .filter(|host| asked.elapsed() >= LATE_THRESHOLD && fleet.links.contains_key(*host))
+            .collect();
+        let replicas = Replicas::new(cluster, &replies).with_maintenance(&maintained).with_lost_links(&lost);
         match replicas.switchover(to) {
-            Err(refusal) if replicas.settles(&refusal) && begun.elapsed() < SETTLING => {}
-            Err(refusal) if replicas.awaits_agent(&refusal, &late) && begun.elapsed() < SLOW_AGENT => {}
+            Err(refusal) if replicas.settles(&refusal) && begun.elapsed() < REPLICA_SETTLE_TIMEOUT => {}
+            Err(refusal) if replicas.awaits_agent(&refusal, &late) && begun.elapsed() < SLOW_AGENT_TIMEOUT => {}
             decided => return decided,
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Waits until the primary could be replaced again, which takes a second after a switchover; whether it can.
+/// Waits until the primary has a synchronous replica again, which takes a second after a switchover. Returns `false` on
+/// timeout.
 pub async fn until_synchronous(cluster: &Cluster, fleet: &Fleet) -> bool {
-    until(cluster, fleet, RELIEF, |told| told.values().any(|s| confirmed(s) == Some(true))).await.is_some()
+    until(cluster, fleet, RELIEF, |replies| replies.values().any(|s| has_sync_replica(s) == Some(true))).await.is_some()
 }
 
-/// Whether a replica confirms its writes; `None` of others than the primary.
-fn confirmed(status: &Status) -> Option<bool> {
+/// Whether this primary has a synchronous replica. `None` if the member is not the primary.
+fn has_sync_replica(status: &Status) -> Option<bool> {
     (status.state == MemberState::Primary).then(|| status.record.as_ref().is_some_and(|r| !r.sync.is_empty()))
 }
 
-/// Whether there is a primary that nobody could replace now.
-pub(crate) async fn writes_alone(cluster: &Cluster, fleet: &Fleet) -> bool {
+/// Whether there is a primary without a synchronous replica, so that no host could take over now.
+pub(crate) async fn primary_lacks_sync_replica(cluster: &Cluster, fleet: &Fleet) -> bool {
     matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_)))
-        && statuses(cluster, fleet).await.0.values().any(|s| confirmed(s) == Some(false))
+        && statuses(cluster, fleet).await.0.values().any(|s| has_sync_replica(s) == Some(false))
 }
 
-/// Gives an order to one host's agent. It is accepted when this returns, not done.
+/// Sends an order to one host's agent. Returns when the order is accepted, not when it is complete.
 pub async fn order(fleet: &Fleet, host: &HostName, ask: Ask) -> Result<(), Note> {
     let link = fleet.links.get(host).ok_or_else(|| Note::new("db-host-silent").with("host", host))?;
-    link.call(call::database_order(ask), ANSWER).await
+    link.call(call::database_order(ask), AGENT_TIMEOUT).await
 }
 
-/// Has another replica confirm writes in this host's place, where it does and there is one.
+/// If this host is the synchronous replica, moves that role to another replica, provided that there is one.
 pub async fn relieve(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Result<(), Note> {
     let begun = Instant::now();
     let mut last = None;
@@ -166,15 +168,16 @@ pub async fn relieve(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Resul
         // The host is lost, or has no replicated database.
         let Some(why) = &last else { return Ok(()) };
         if begun.elapsed() >= RELIEF {
-            let (told, _) = statuses(cluster, fleet).await;
-            let led = told.iter().any(|(other, status)| other != host && status.state == MemberState::Primary);
-            return if led { Ok(()) } else { Err(why.clone()) };
+            let (replies, _) = statuses(cluster, fleet).await;
+            let has_other_primary =
+                replies.iter().any(|(other, status)| other != host && status.state == MemberState::Primary);
+            return if has_other_primary { Ok(()) } else { Err(why.clone()) };
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Looks until the answers satisfy, or the time is over; how long that took.
+/// Polls the agents until `satisfied` holds. Returns the time that this took, or `None` on timeout.
 pub async fn until(
     cluster: &Cluster,
     fleet: &Fleet,
@@ -183,11 +186,11 @@ pub async fn until(
 ) -> Option<Duration> {
     let begun = Instant::now();
     while begun.elapsed() < limit {
-        let (told, _) = statuses(cluster, fleet).await;
-        if satisfied(&told) {
+        let (replies, _) = statuses(cluster, fleet).await;
+        if satisfied(&replies) {
             return Some(begun.elapsed());
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     None
 }

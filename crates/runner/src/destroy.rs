@@ -1,4 +1,4 @@
-//! Taking back what Quorate made, on every connected host.
+//! Removes the resources that Quorate created from every connected host.
 
 use std::time::Duration;
 
@@ -12,10 +12,10 @@ use crate::{Error, call, observe};
 
 const LIMIT: Duration = Duration::from_secs(300);
 
-/// What one host gave back and what it kept, as resource keys.
+/// The keys of the resources that each host removed, and of those that it kept.
 pub type Withdrawn = Replies<(Vec<String>, Vec<String>)>;
 
-/// Withdraws the cluster from every connected host; interrupted, it can be repeated.
+/// Uninstalls the cluster from every connected host. Safe to repeat after an interruption.
 pub async fn destroy(
     cluster: &Cluster,
     fleet: &mut Fleet,
@@ -52,11 +52,11 @@ pub async fn destroy(
         return Err(crate::lock::explain(fleet, note).into());
     }
     fence(&fleet.links, &granted_by, token).await;
-    let keeper = Renewer::start(fleet.links.clone(), keepers, token);
+    let renewer = Renewer::start(fleet.links.clone(), keepers, token);
     let withdraw =
         |host: &HostName| ours.contains(host).then(|| call::withdraw(token, cluster.name.clone(), delete_data));
     let withdrawn = fleet.ask_all(LIMIT, withdraw).await;
-    drop(keeper);
+    drop(renewer);
     release(&fleet.links, token).await;
     Ok(withdrawn)
 }

@@ -1,4 +1,4 @@
-//! Brings an image of the engines to the hosts that lack it, before anything is changed on any of them.
+//! Uploads the engine image to the hosts that lack it, before any host is changed.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -16,12 +16,12 @@ use wire::{Facts, Note, Resource};
 
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
-use crate::image_upload::{LIMIT, LOOK, Upload};
+use crate::image_upload::{CHUNK_TIMEOUT, QUERY_TIMEOUT, Upload};
 use crate::link::Link;
 use crate::observe::FACTS_LIMIT;
 use crate::{Error, call, fleet, status};
 
-/// Where hosts are to have their engines from.
+/// The source from which hosts install their engines.
 #[derive(Clone, Debug)]
 pub enum Source {
     /// The distribution's packages.
@@ -64,12 +64,12 @@ pub(crate) fn assign<'a>(
     links.values().filter_map(file_for).collect()
 }
 
-/// What a host keeps in memory at most.
-const AHEAD: u64 = 100 << 20;
+/// The most bytes that a host buffers in memory during preflight.
+const EARLY_UPLOAD_LIMIT: u64 = 100 << 20;
 
-/// Sends the files to all hosts that lack them at the same time, each from where it was cut off. Any host that cannot take its
-/// image ends the run. If there are any, `tell` is called with the size of the largest file.
-pub(crate) async fn bring(
+/// Uploads the files in parallel to all hosts that lack them, and resumes interrupted uploads. A failure on any host
+/// ends the run. If an upload is needed, `tell` is called with the size of the largest file.
+pub(crate) async fn upload_images(
     assigned: &[(Link, &Carried)],
     stop: &CancellationToken,
     tell: impl FnOnce(u64),
@@ -102,7 +102,7 @@ pub(crate) async fn bring(
 }
 
 /// The copies between hosts that a plan needs for the images that this machine cannot send. Fails if no host can supply one.
-pub(crate) async fn at_hand(
+pub(crate) async fn plan_image_copies(
     links: &BTreeMap<HostName, Link>,
     plan: &Plan,
     images: Option<&ImageSet>,
@@ -134,7 +134,7 @@ fn without_file<'a>(images: Option<&'a ImageSet>, source: Option<&Source>) -> Ve
     images.into_iter().flat_map(ImageSet::images).filter(|image| !has_file(image)).collect()
 }
 
-/// Gives hosts the engines of this cluster before anything depends on them, or says why they cannot have them.
+/// Provides `hosts` with the cluster's engine image before anything depends on them.
 pub async fn equip(
     fleet: &mut Fleet,
     hosts: &[HostName],
@@ -151,8 +151,8 @@ pub async fn equip(
     for (host, answer) in answers {
         facts.insert(host.clone(), answer.map_err(|note| Error::AtHost { host, note })?);
     }
-    bring(&assign(&fleet.links, &facts, source), &stop, |_| ()).await?;
-    let stored = status::kept(fleet, LOOK).await.0.and_then(|state| state.engines);
+    upload_images(&assign(&fleet.links, &facts, source), &stop, |_| ()).await?;
+    let stored = status::kept(fleet, QUERY_TIMEOUT).await.0.and_then(|state| state.engines);
     for image in without_file(stored.as_ref(), source) {
         let targets = facts.iter().filter(|(_, facts)| facts.architecture == image.architecture);
         let targets: Vec<_> = targets.map(|(host, _)| host.clone()).collect();
@@ -163,15 +163,15 @@ pub async fn equip(
     Ok(())
 }
 
-/// Uses the time of a preflight, which mostly listens: hosts that have nothing of their image take its beginning into memory,
-/// so that a refusal leaves nothing on them.
-pub(crate) async fn ahead_of<T>(assigned: Vec<(Link, &Carried)>, preflight: impl Future<Output = T>) -> T {
+/// Starts the uploads during `preflight`, which mostly waits. Hosts that have no part of their image buffer its
+/// beginning in memory, so a refusal leaves nothing on them.
+pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &Carried)>, preflight: impl Future<Output = T>) -> T {
     let (end, ended) = watch::channel(false);
     let mut uploads = Vec::new();
     for (link, carried) in &assigned {
         uploads.push(send_ahead(link, carried, &ended));
     }
-    // What goes wrong here is said when the rest is sent.
+    // Upload errors are ignored here. They are reported when the rest is sent.
     tokio::join!(
         preflight.inspect(|_| {
             end.send_replace(true);
@@ -184,7 +184,7 @@ pub(crate) async fn ahead_of<T>(assigned: Vec<(Link, &Carried)>, preflight: impl
 async fn send_ahead(link: &Link, carried: &Carried, ended: &watch::Receiver<bool>) -> Result<(), Note> {
     let mut at = 0;
     let has_nothing = held_by(link, carried).await? == (0, false);
-    while has_nothing && at < carried.bytes.min(AHEAD) && !*ended.borrow() {
+    while has_nothing && at < carried.bytes.min(EARLY_UPLOAD_LIMIT) && !*ended.borrow() {
         (at, _) = Upload::of(carried).send_piece(link, at, true).await?;
     }
     Ok(())
@@ -198,5 +198,5 @@ async fn send(link: &Link, carried: &Carried, stop: &CancellationToken) -> Resul
 }
 
 async fn held_by(link: &Link, carried: &Carried) -> Result<(u64, bool), Note> {
-    link.call(call::image_held(carried.image.digest.clone()), LIMIT).await
+    link.call(call::image_held(carried.image.digest.clone()), CHUNK_TIMEOUT).await
 }

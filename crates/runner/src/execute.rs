@@ -1,5 +1,5 @@
-//! Carrying the steps of a plan out: each as soon as those that it needs are done, disruptive ones one at a time and
-//! only when the quorum guard agrees.
+//! Executes the steps of a plan. Each starts as soon as its dependencies are done. Disruptive steps run one at a time,
+//! and only if the quorum guard allows them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -29,15 +29,15 @@ use crate::transfers::{self, Reporter};
 use crate::{call, redact, uploads, validate};
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
-const GUARD_PATIENCE: Duration = Duration::from_secs(45);
-/// So long a quorum must seem lost before a member is restarted without regard to it.
-const GUARD_DOUBT: Duration = Duration::from_secs(6);
-const GUARD_PAUSE: Duration = Duration::from_millis(500);
-/// After so long without a result, and again after each further such time, a step says what it waits for.
-const WAIT_PAUSE: Duration = Duration::from_secs(3);
+const GUARD_TIMEOUT: Duration = Duration::from_secs(45);
+/// How long a quorum must appear lost before a member is restarted regardless of it.
+const QUORUM_LOSS_DELAY: Duration = Duration::from_secs(6);
+const GUARD_INTERVAL: Duration = Duration::from_millis(500);
+/// The interval at which a running step reports what it waits for.
+const WAIT_REPORT_INTERVAL: Duration = Duration::from_secs(3);
 /// Probes are expected to fail for this long during a normal start.
 const NORMAL_START: Duration = Duration::from_secs(20);
-/// What the helper needs beyond a step's own limit to say that the limit was reached.
+/// Time beyond a step's own limit, in which the helper can report the timeout.
 const GRACE: Duration = Duration::from_secs(5);
 
 /// The hosts that the guard probes, by the components that a step disturbs. Finding them visits every host.
@@ -55,25 +55,25 @@ pub enum StepOutcome {
     Failed(Note),
     /// The plan or the guard refused it.
     Blocked(Note),
-    /// A step that it needs did not get done.
+    /// One of its dependencies did not complete.
     Skipped {
         needs: String,
     },
 }
 
-/// What is going on, for whoever shows it.
+/// A progress event for the front end.
 #[derive(Clone, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Event {
-    /// An earlier run was cut off in the middle of this step.
+    /// An earlier run was interrupted during this step.
     Resumed {
         entry: JournalEntry,
     },
-    /// Something that the operator should know, whatever becomes of the steps.
+    /// A note for the operator, independent of the outcome of the steps.
     Noted {
         note: Note,
     },
-    /// What a step waits for: the guard's reason, or what an awaited probe saw. Said again only when it is another.
+    /// Why a step waits: the guard's reason, or the failure of an awaited probe. Repeated only when its code changes.
     Waiting {
         step: String,
         note: Note,
@@ -93,7 +93,7 @@ pub enum Event {
     },
 }
 
-/// Where to stand still, for tests that kill from outside.
+/// The point at which a run pauses, so that a test can kill it there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HoldAt {
     pub step: String,
@@ -102,12 +102,12 @@ pub struct HoldAt {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HoldPoint {
-    /// The operator's program, after its intent was written.
+    /// In the CLI, after the step's intent was written to the journal.
     Operator,
     Helper(Hold),
 }
 
-/// Everything that steps need to be carried out.
+/// The context that all steps of a run share.
 pub struct Run {
     pub cluster: Cluster,
     pub links: BTreeMap<HostName, Link>,
@@ -123,8 +123,8 @@ pub struct Run {
 }
 
 impl Run {
-    /// To whoever watches, and to the run's log.
-    fn tell(&self, event: Event) {
+    /// Sends an event to the front end, and writes it to the run's log.
+    fn emit(&self, event: Event) {
         self.journal.log(&match &event {
             Event::Resumed { entry } => format!("{} was interrupted in run {}", entry.step, entry.run),
             Event::Noted { note } => note.to_string(),
@@ -146,16 +146,16 @@ impl Run {
         let _ = self.events.send(event);
     }
 
-    /// Says what a step waits for, unless that was the last that was said of it.
-    fn waits(&self, step: &Step, note: Note, said: &mut Option<Note>) {
-        if said.as_ref().map(|s| &s.code) != Some(&note.code) {
-            *said = Some(note.clone());
-            self.tell(Event::Waiting { step: step.id.clone(), note });
+    /// Reports why a step waits, unless the last reported reason had the same code.
+    fn report_waiting(&self, step: &Step, note: Note, last_reason: &mut Option<Note>) {
+        if last_reason.as_ref().map(|s| &s.code) != Some(&note.code) {
+            *last_reason = Some(note.clone());
+            self.emit(Event::Waiting { step: step.id.clone(), note });
         }
     }
 }
 
-/// Carries the whole plan out; the outcome of every step.
+/// Executes the plan, and returns the outcome of every step.
 pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome> {
     let mut senders: BTreeMap<String, watch::Sender<Option<StepOutcome>>> = BTreeMap::new();
     let mut receivers: BTreeMap<String, watch::Receiver<Option<StepOutcome>>> = BTreeMap::new();
@@ -164,7 +164,7 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         senders.insert(step.id.clone(), sender);
         receivers.insert(step.id.clone(), receiver);
     }
-    let turn = Arc::new(Mutex::new(Witnesses::new()));
+    let disruption_lock = Arc::new(Mutex::new(Witnesses::new()));
     let identities = Arc::new(Identities::default());
     let mut windows: BTreeMap<&str, Arc<Window>> = BTreeMap::new();
     let mut tasks = JoinSet::new();
@@ -173,11 +173,11 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         let Some(sender) = senders.remove(&step.id) else { continue };
         let window = windows.entry(&step.component).or_insert_with(|| Arc::new(Window::for_steps(run.links.len())));
         let window = Arc::clone(window);
-        let (run, turn, step) = (Arc::clone(&run), Arc::clone(&turn), step.clone());
+        let (run, disruption_lock, step) = (Arc::clone(&run), Arc::clone(&disruption_lock), step.clone());
         let identities = Arc::clone(&identities);
         tasks.spawn(async move {
-            let outcome = after_needs(&run, &step, needs, &turn, &window, &identities).await;
-            run.tell(Event::Ended { step: step.id.clone(), outcome: outcome.clone() });
+            let outcome = run_when_ready(&run, &step, needs, &disruption_lock, &window, &identities).await;
+            run.emit(Event::Ended { step: step.id.clone(), outcome: outcome.clone() });
             let _ = sender.send(Some(outcome.clone()));
             (step.id, outcome)
         });
@@ -189,7 +189,7 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         }
     }
     for note in revert_pending(&run, plan, &outcomes).await {
-        run.tell(Event::Noted { note });
+        run.emit(Event::Noted { note });
     }
     outcomes
 }
@@ -217,11 +217,11 @@ async fn revert_pending(run: &Run, plan: &Plan, outcomes: &BTreeMap<String, Step
         .collect()
 }
 
-async fn after_needs(
+async fn run_when_ready(
     run: &Run,
     step: &Step,
     needs: Vec<(String, watch::Receiver<Option<StepOutcome>>)>,
-    turn: &Mutex<Witnesses>,
+    disruption_lock: &Mutex<Witnesses>,
     window: &Window,
     identities: &Identities,
 ) -> StepOutcome {
@@ -243,26 +243,26 @@ async fn after_needs(
         Some(Err(note)) => return StepOutcome::Failed(note),
         None => return StepOutcome::Blocked(Note::new(code::RUN_STOPPED)),
     }
-    // One disturbance at a time in the whole cluster: the guard's answer holds only while nothing else goes down.
-    let mut turn = if step.disturbs { Some(turn.lock().await) } else { None };
-    if let Some(known) = &mut turn
+    // One disruptive step at a time in the cluster: the guard's verdict holds only while nothing else goes down.
+    let mut disruption_lock = if step.disturbs { Some(disruption_lock.lock().await) } else { None };
+    if let Some(known) = &mut disruption_lock
         && let Err(note) = wait_for_guard(run, step, known).await
     {
         return StepOutcome::Blocked(note);
     }
-    let outcome = Box::pin(carry_out(run, step, identities));
-    // The guard's answer must not grow old in a queue.
+    let outcome = Box::pin(execute_step(run, step, identities));
+    // A disruptive step skips the queue, in which the guard's verdict would become stale.
     if step.disturbs { outcome.await } else { window.run(outcome).await }
 }
 
-/// Asks the guard with fresh probes until it agrees or patience ends.
+/// Evaluates the guard with fresh probes until it allows the step or the wait times out.
 async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result<(), Note> {
-    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_PATIENCE));
-    let (mut said, mut doubted) = (None, None);
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_TIMEOUT));
+    let (mut last_reason, mut doubted) = (None, None);
     let disturbed = step.disturbed(&run.cluster);
     let mut asked = known.entry(disturbed.join(" ")).or_insert_with(|| witnesses(&run.cluster, &disturbed)).clone();
     asked.insert(step.host.clone());
-    let mut progress = Reporter::new(Some(&step.id), |event| run.tell(event));
+    let mut progress = Reporter::new(Some(&step.id), |event| run.emit(event));
     loop {
         if run.stop.is_cancelled() {
             return Err(Note::new(code::RUN_STOPPED));
@@ -270,27 +270,29 @@ async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result
         let (reports, absent) = probe(run, &asked).await;
         let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
         let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && absent.is_empty();
-        let overdue = begun.elapsed() >= GUARD_PATIENCE && !is_slow;
+        let overdue = begun.elapsed() >= GUARD_TIMEOUT && !is_slow;
         let doubt = doubts(seen, &step.component, &step.host);
         doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
         match step.disturbed_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
             Ok(()) => match doubt.zip(doubted) {
-                Some((note, since)) if since.elapsed() < GUARD_DOUBT => run.waits(step, note, &mut said),
+                Some((note, since)) if since.elapsed() < QUORUM_LOSS_DELAY => {
+                    run.report_waiting(step, note, &mut last_reason)
+                }
                 _ => return Ok(()),
             },
-            Err(note) if !will_end(&note) && (overdue || lacks_absent(&note, &absent)) => {
+            Err(note) if !will_end(&note) && (overdue || is_due_to_absent_hosts(&note, &absent)) => {
                 return Err(note);
             }
-            Err(note) => run.waits(step, while_waiting(note), &mut said),
+            Err(note) => run.report_waiting(step, while_waiting(note), &mut last_reason),
         }
         progress.update(transfers::of_reports(&run.cluster, &reports));
-        tokio::time::sleep(GUARD_PAUSE).await;
+        tokio::time::sleep(GUARD_INTERVAL).await;
     }
 }
 
-/// Whether all that is missing is on hosts that are away: they do not come back while we wait. A component that has just been
-/// restarted does.
-pub(crate) fn lacks_absent(refusal: &Note, absent: &BTreeMap<HostName, Note>) -> bool {
+/// Whether all hosts that the refusal lists as down are unreachable. Waiting does not bring those back, unlike a
+/// component that has just been restarted.
+pub(crate) fn is_due_to_absent_hosts(refusal: &Note, absent: &BTreeMap<HostName, Note>) -> bool {
     let down = refusal.args.get("down").map_or("", String::as_str);
     !absent.is_empty() && down.split(", ").all(|host| absent.contains_key(&HostName::from(host)))
 }
@@ -307,7 +309,7 @@ async fn probe(
     (partition(answers, &mut absent), absent)
 }
 
-async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutcome {
+async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOutcome {
     if run.stop.is_cancelled() {
         return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
     }
@@ -332,7 +334,7 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
         return StepOutcome::Failed(Note::new("journal-failed").with("error", error));
     }
     let held = run.hold.as_ref().filter(|h| h.step == step.id).map(|h| h.point);
-    run.tell(Event::Started { step: step.id.clone() });
+    run.emit(Event::Started { step: step.id.clone() });
     if held == Some(HoldPoint::Operator) {
         std::future::pending::<()>().await;
     }
@@ -352,10 +354,10 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
         },
     };
     let acted = link.call(call::act(act), limit + GRACE);
-    let answer = telling_what_is_awaited(run, step, link, acted).await;
+    let answer = await_with_progress(run, step, link, acted).await;
     if let Ok(result) = &answer {
         for warning in &result.warnings {
-            run.tell(Event::Noted { note: validate::on_host(&step.host, warning) });
+            run.emit(Event::Noted { note: validate::on_host(&step.host, warning) });
         }
     }
     let outcome = match answer {
@@ -383,12 +385,12 @@ async fn carry_out(run: &Run, step: &Step, identities: &Identities) -> StepOutco
     }
 }
 
-/// Waits for a step's result, and says meanwhile which of the awaited functions is not there yet.
-async fn telling_what_is_awaited<T>(run: &Run, step: &Step, link: &Link, acted: impl Future<Output = T>) -> T {
+/// Waits for a step's result, and meanwhile reports the awaited probe that still fails.
+async fn await_with_progress<T>(run: &Run, step: &Step, link: &Link, acted: impl Future<Output = T>) -> T {
     let mut acted = std::pin::pin!(acted);
     let started = Instant::now();
-    let mut said = None;
-    let mut progress = Reporter::new(Some(&step.id), |event| run.tell(event));
+    let mut last_reason = None;
+    let mut progress = Reporter::new(Some(&step.id), |event| run.emit(event));
     loop {
         tokio::select! {
             biased;
@@ -396,7 +398,7 @@ async fn telling_what_is_awaited<T>(run: &Run, step: &Step, link: &Link, acted: 
             awaited = probe_awaited(run, step, link) => if let Some((failure, transfers)) = awaited {
                 // A running transfer explains the failing probe.
                 if let Some(note) = failure.filter(|_| transfers.is_empty()) {
-                    run.waits(step, waiting_reason(note, started.elapsed()), &mut said);
+                    run.report_waiting(step, waiting_reason(note, started.elapsed()), &mut last_reason);
                 }
                 progress.update(transfers);
             }
@@ -406,11 +408,11 @@ async fn telling_what_is_awaited<T>(run: &Run, step: &Step, link: &Link, acted: 
 
 /// After a pause, returns the first failure of the awaited probes, and the transfers behind it.
 async fn probe_awaited(run: &Run, step: &Step, link: &Link) -> Option<(Option<Note>, Vec<Note>)> {
-    tokio::time::sleep(WAIT_PAUSE).await;
+    tokio::time::sleep(WAIT_REPORT_INTERVAL).await;
     if step.awaits.is_empty() {
         return None;
     }
-    let seen = link.call(call::probe(step.awaits.clone()), WAIT_PAUSE).await.ok()?;
+    let seen = link.call(call::probe(step.awaits.clone()), WAIT_REPORT_INTERVAL).await.ok()?;
     // The other hosts know the total. They are probed only during a transfer, so that an ordinary start costs them nothing.
     let receiving = seen.iter().find(|report| Transfer::in_readings(&report.readings).next().is_some());
     let mut transfers = match receiving {
@@ -433,7 +435,7 @@ mod tests {
     #[test]
     fn a_failing_probe_is_shown_only_when_the_start_is_slow() {
         let failure = Note::new("database-silent");
-        let early = waiting_reason(failure.clone(), WAIT_PAUSE);
+        let early = waiting_reason(failure.clone(), WAIT_REPORT_INTERVAL);
         assert_eq!(early.code, "step-starting");
         assert_eq!(early.inner("error").as_ref(), Some(&failure));
         assert_eq!(waiting_reason(failure.clone(), NORMAL_START), failure);

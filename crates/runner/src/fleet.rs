@@ -1,4 +1,4 @@
-//! All hosts of a cluster: connected at the same time, asked at the same time.
+//! Connects to all hosts of a cluster, and sends requests to them in parallel.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -34,16 +34,16 @@ pub fn comma_separated<'a>(hosts: impl IntoIterator<Item = &'a HostName>) -> Str
 /// How connecting to all hosts ended.
 pub enum Connected {
     Fleet(Fleet),
-    /// Some refuse the login or offer another key than the pinned one: the operator must look at them before anything is done
-    /// anywhere. The others can be looked at.
+    /// Some hosts refused the login, or offered a key other than the pinned one. The operator must check them before
+    /// any host is changed. The other hosts can still be queried.
     Refused(Fleet, Error),
-    /// Hosts whose keys nobody has confirmed yet; nothing was sent to any of these.
+    /// Host keys that the operator has not confirmed yet. Nothing was sent to these hosts.
     UnknownKeys(Vec<HostKey>),
 }
 
 /// Connects to every target and starts the helper there.
 ///
-/// A host that cannot be reached is absent and no error.
+/// An unreachable host is recorded in [`Fleet::absent`], and is not an error.
 pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, binaries: &HostBinaries) -> Connected {
     net::descriptors::raise_limit();
     let connector = Arc::new(Connector::new(trust, allowance::for_connections(limits, targets.len())));
@@ -94,7 +94,7 @@ pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, bi
         _ => return Connected::Refused(fleet, Error::Hosts(refused)),
     }
     unknown.sort_by(|a, b| a.host.cmp(&b.host));
-    // Every host behind a bastion has found the bastion's.
+    // Every host behind a bastion reports the bastion's key.
     unknown.dedup();
     if unknown.is_empty() { Connected::Fleet(fleet) } else { Connected::UnknownKeys(unknown) }
 }

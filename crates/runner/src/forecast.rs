@@ -9,10 +9,10 @@ use planner::health::ClusterReports;
 use planner::preflight::{self, Finding, Severity};
 use wire::{ClusterState, FactQuery, Facts};
 
-use crate::admit::{not_ready, other_source, reachable};
-use crate::apply::{ApplyOptions, installable, plan_only, review};
+use crate::admit::{check_engine_source, not_ready, require_reachable};
+use crate::apply::{ApplyOptions, plan_only, require_installable, review};
 use crate::commit::{Intended, intended};
-use crate::execute::lacks_absent;
+use crate::execute::is_due_to_absent_hosts;
 use crate::fleet::Fleet;
 use crate::observe::{self, FACTS_LIMIT, FleetFacts};
 use crate::state::keepers;
@@ -20,7 +20,7 @@ use crate::{Error, remove, secrets};
 
 /// Plans a run that later steps depend on. Unlike `apply`, which does what it can, this fails unless the run can finish.
 pub async fn complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan, Error> {
-    reachable(options, fleet, &BTreeMap::new())?;
+    require_reachable(options, fleet, &BTreeMap::new())?;
     let plan = plan_only(options, fleet).await?.plan;
     let mut refusals = preflight::needs_absent_hosts(&plan);
     if !fleet.absent.is_empty() {
@@ -31,7 +31,7 @@ pub async fn complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<P
         let mut refused = restarts.filter_map(|step| {
             step.disturbed_parts(cluster).iter().try_for_each(|component| guard(seen, component, &step.host)).err()
         });
-        let note = refused.find(|note| lacks_absent(note, &fleet.absent));
+        let note = refused.find(|note| is_due_to_absent_hosts(note, &fleet.absent));
         refusals.extend(note.map(|note| Finding { severity: Severity::Error, host: None, note: fleet.explain(note) }));
     }
     refuse(refusals, fleet)?;
@@ -101,7 +101,7 @@ async fn observe_with(
         additional.get(&host.name).into_iter().flatten().cloned().chain(external).collect()
     };
     let seen = observe::facts(&options.cluster, fleet, FACTS_LIMIT, queries).await;
-    reachable(options, fleet, &seen.facts)?;
+    require_reachable(options, fleet, &seen.facts)?;
     Ok(seen)
 }
 
@@ -118,9 +118,9 @@ async fn draft(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> 
     let (cluster, facts) = (&options.cluster, &seen.facts);
     let Intended { state, .. } = intended(options, facts)?;
     refuse(preflight::external_refusals(cluster, facts, is_committed(&state, facts)), fleet)?;
-    let notes = other_source(options, fleet, facts).await?;
+    let notes = check_engine_source(options, fleet, facts).await?;
     let (mut plan, _) = observe::compare(cluster, fleet, facts, &state, options.wanted(&state), None).await;
-    installable(options, &plan, &state, seen)?;
+    require_installable(options, &plan, &state, seen)?;
     plan.remarks.extend(notes);
     Ok((plan, state))
 }

@@ -1,13 +1,13 @@
-//! What clients would find from this machine.
+//! Probes the cluster's endpoints from the operator's machine, as a client would.
 
 use model::Cluster;
 use net::probes::{NETWORK, Rounds};
 use wire::{Probe, ProbeReport};
 
 /// Tries every published port, with the probes that the hosts use.
-pub async fn tried(cluster: &Cluster) -> Vec<ProbeReport> {
+pub async fn probe_endpoints(cluster: &Cluster) -> Vec<ProbeReport> {
     let published = components::published(cluster).into_iter().map(|p| p.probe);
     let probes: Vec<Probe> = published.chain(components::external_balancer::doors_from(cluster, None)).collect();
-    // Without an answer nothing is said of this machine, and the hosts' word stands.
+    // If the task fails, there are no reports from this machine, and only those of the hosts count.
     tokio::task::spawn_blocking(move || Rounds::new(NETWORK, &probes).run()).await.unwrap_or_default()
 }

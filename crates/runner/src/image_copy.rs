@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 use wire::Note;
 use wire::engines::{Condition, Image};
 
-use crate::image_upload::{LIMIT, LOOK, Upload};
+use crate::image_upload::{CHUNK_TIMEOUT, QUERY_TIMEOUT, Upload};
 use crate::link::Link;
 use crate::{Error, call, fleet};
 
@@ -38,14 +38,14 @@ impl ImageCopy {
         signer: Option<&str>,
     ) -> Result<Option<Self>, Error> {
         let digest = image.digest.as_str();
-        let answers = fleet::ask(links, LOOK, |_| Some(call::image_held(digest.to_owned()))).await;
+        let answers = fleet::ask(links, QUERY_TIMEOUT, |_| Some(call::image_held(digest.to_owned()))).await;
         let has_image = |host: &HostName| Some(answers.get(host)?.as_ref().ok()?.1);
         let is_target = |link: &&Link| hosts.contains(&link.host) && has_image(&link.host) == Some(false);
         let targets: Vec<_> = links.values().filter(is_target).cloned().collect();
         if targets.is_empty() {
             return Ok(None);
         }
-        let records = fleet::ask(links, LOOK, |host| has_image(host)?.then(call::kept)).await;
+        let records = fleet::ask(links, QUERY_TIMEOUT, |host| has_image(host)?.then(call::kept)).await;
         let holders = fleet::successes(records).into_iter();
         let eligible = holders.filter(|(_, record)| record.state.is_some() || image.content_digest.is_some());
         let sources =
@@ -105,7 +105,7 @@ impl ImageCopy {
         let mut at = 0;
         while !stop.is_cancelled() {
             let host = &self.source.host;
-            let chunk = self.source.call(call::image_export(self.digest.clone(), at), LIMIT).await;
+            let chunk = self.source.call(call::image_export(self.digest.clone(), at), CHUNK_TIMEOUT).await;
             let chunk = chunk.map_err(|note| Error::AtHost { host: host.clone(), note })?;
             let chunk = STANDARD.decode(chunk).map_err(|_| Note::new("host-answer").with("host", host))?;
             if chunk.is_empty() {

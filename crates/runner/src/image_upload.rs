@@ -12,12 +12,11 @@ use wire::Note;
 use crate::call;
 use crate::link::Link;
 
-/// What is sent at once.
-const PIECE: u64 = 4 << 20;
-/// For one piece; the last one is answered when the image is unpacked.
-pub(crate) const LIMIT: Duration = Duration::from_secs(600);
-/// For an answer that needs no work.
-pub(crate) const LOOK: Duration = Duration::from_secs(10);
+const CHUNK_SIZE: u64 = 4 << 20;
+/// For one chunk. The reply to the last chunk comes only after the image is unpacked.
+pub(crate) const CHUNK_TIMEOUT: Duration = Duration::from_secs(600);
+/// For requests that only read state.
+pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A local file that unpacks to the image with this digest.
 pub(crate) struct Upload<'a> {
@@ -42,11 +41,11 @@ impl<'a> Upload<'a> {
     }
 
     pub async fn send_piece(&self, link: &Link, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
-        let mut data = vec![0; self.size.saturating_sub(at).min(PIECE) as usize];
+        let mut data = vec![0; self.size.saturating_sub(at).min(CHUNK_SIZE) as usize];
         File::open(self.path).and_then(|file| file.read_exact_at(&mut data, at)).map_err(|error| {
             Note::new("engines-failed").with("error", format!("cannot read {}: {error}", self.path.display()))
         })?;
         let (digest, checksum) = (self.digest.to_owned(), self.checksum.to_owned());
-        link.call(call::image_put(digest, checksum, self.size, at, ahead, data), LIMIT).await
+        link.call(call::image_put(digest, checksum, self.size, at, ahead, data), CHUNK_TIMEOUT).await
     }
 }

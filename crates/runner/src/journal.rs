@@ -60,7 +60,7 @@ impl Journal {
         file.write_all(&line).and_then(|()| file.sync_data()).map_err(failed("cannot write", &path))
     }
 
-    /// Adds a line to the run's log. The journal is what resuming relies on; a log that cannot be written stops nothing.
+    /// Appends a line to the run's log. Write errors are ignored, because resuming relies only on the journal.
     pub fn log(&self, line: &str) {
         let now = OffsetDateTime::now_utc();
         let stamp = format!("{:02}:{:02}:{:02}.{:03}Z", now.hour(), now.minute(), now.second(), now.millisecond());
@@ -69,7 +69,7 @@ impl Journal {
         let _ = file.and_then(|mut f| writeln!(f, "{stamp} {line}"));
     }
 
-    /// Keeps a document of the run, such as its plan.
+    /// Saves a document of the run, such as its plan.
     pub fn keep(&self, name: &str, value: &impl Serialize) -> Result<(), Error> {
         let bytes = serde_json::to_vec_pretty(value).unwrap_or_default();
         write_private(&self.directory.join(name), &bytes)

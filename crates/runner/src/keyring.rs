@@ -1,5 +1,5 @@
-//! The keys in the operator's directory of a cluster. Some stand nowhere else, and the hosts that they belong to may be
-//! gone: so none is ever overwritten. One that makes room for another keeps a name of its own beside it.
+//! The keys in the operator's directory for a cluster. Some exist nowhere else, and their hosts may be gone, so no key
+//! is ever overwritten. A replaced key is renamed and stays in the directory.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -14,15 +14,15 @@ use wire::state::{BackupSecrets, ClusterSecrets};
 use crate::Error;
 use crate::journal::write_private;
 
-/// The key that opens backups.
+/// The key that decrypts backups.
 pub const BACKUP_KEY: &str = "backup.key";
-/// What clients trust.
+/// The root certificate that clients trust.
 pub const ROOT_CERTIFICATE: &str = "root-ca.crt";
 const ROOT_KEY: &str = "root-ca.key";
 /// The root that clients need, if [`ROOT_CERTIFICATE`] lacks it. [`root_key_file`] would pair a `.crt` with a key.
 const CURRENT_ROOT: &str = "current-root-ca.pem";
 
-/// What a file holds; `None`: there is none.
+/// `None` if the file does not exist.
 fn read(path: &Path) -> Result<Option<Vec<u8>>, Error> {
     match fs::read(path) {
         Ok(bytes) => Ok(Some(bytes)),
@@ -31,14 +31,14 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, Error> {
     }
 }
 
-/// The private keys in a file's bytes, however it was saved.
+/// The private keys in a file, in any supported text encoding.
 fn keys(bytes: &[u8]) -> Option<Secret> {
     let text = Secret::new(textfile::decode(bytes).ok()?);
     backup::seal::recipient(&text).ok().map(|_| text)
 }
 
-/// Has a cluster that begins to make backups use the key that is here already. The operator's copies of it stay good, and
-/// what an earlier cluster of this name left can be opened without further ado.
+/// Adopts an existing local backup key when a cluster enables backups. The operator's copies of the key stay valid, and
+/// the backups of an earlier cluster of the same name can still be decrypted.
 pub fn take_over(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecrets) -> Result<(), Error> {
     if secrets.backup.is_some() || cluster.backups_to().is_none() {
         return Ok(());
@@ -51,12 +51,12 @@ pub fn take_over(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecre
     Ok(())
 }
 
-/// Keeps the key of the cluster's backups here. What is to be told of a first key, or of a file that had to make room.
+/// Saves the cluster's backup key on this machine. Returns notes about a first key, a rotated key or a renamed file.
 pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
     let path = directory.join(BACKUP_KEY);
     let present = read(&path)?;
     let recipient = |key: &Secret| backup::seal::recipient(key).ok();
-    // The operator may have written beside it what it is of.
+    // Compare the keys, not the bytes: the operator may have added comments to the file.
     if present.as_deref().and_then(keys).is_some_and(|k| recipient(&k) == recipient(&backup.identity)) {
         return Ok(vec![]);
     }
@@ -69,13 +69,14 @@ pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDate
     if retained.any(|key| Some(key) == previous) {
         return Ok(vec![Note::new("key-rotated-backup").with("path", path.display())]);
     }
-    Ok(first.into_iter().chain(told("key-kept-backup", &aside)).collect())
+    Ok(first.into_iter().chain(set_aside_notes("key-kept-backup", &aside)).collect())
 }
 
-/// Keeps the root authority of a new cluster here. It is a new one each time: the hosts of an earlier cluster may be in
-/// anybody's hands, and their certificates must not count in this one.
+/// Saves a new root CA on this machine. A root is never reused: the hosts of an earlier cluster may be compromised, and
+/// their certificates must not be valid in this one.
 ///
-/// The certificate's file is what clients are given. So the root for those `outside` stays in it, and first, for some read no more.
+/// Clients receive the certificate file, so the root for external clients (`outside`) stays in it. That root comes
+/// first, because some clients read only one certificate.
 pub fn keep_root(
     directory: &Path,
     root: &pki::Root,
@@ -86,7 +87,8 @@ pub fn keep_root(
     let aside = set_aside(&[&certificate, &key], now)?;
     write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;
-    Ok([told("key-kept-root", &aside), vec![Note::new("key-made-root").with("path", key.display())]].concat())
+    Ok([set_aside_notes("key-kept-root", &aside), vec![Note::new("key-made-root").with("path", key.display())]]
+        .concat())
 }
 
 /// Saves the root that clients must trust, unless [`ROOT_CERTIFICATE`] has it. That file stays paired with its key.
@@ -103,7 +105,7 @@ pub(crate) fn keep_client_root(directory: &Path, certificate: &str) -> Result<()
     Ok(())
 }
 
-/// The root authority with this certificate, where its key is here, also among those that made room.
+/// The root CA with this certificate, if its key is in the directory. Renamed keys are searched too.
 pub fn root(directory: &Path, certificate: &str) -> Option<pki::Root> {
     let keys = key_files(directory, "root-ca").into_iter().filter_map(|path| fs::read_to_string(path).ok());
     let key = keys.map(Secret::new).find(|key| pki::fits(certificate, key))?;
@@ -117,7 +119,7 @@ pub(crate) fn outdated_root(directory: &Path, trusted: &str) -> Option<Note> {
     outdated.then(|| Note::new("key-root-outdated").with("path", path.display()))
 }
 
-/// Where the key of this root is, or belongs: beside the certificate's file that was made with it.
+/// The path at which the key of this root is or should be: next to the certificate file that was saved with it.
 pub fn root_key_file(directory: &Path, certificate: &str) -> PathBuf {
     let is_its = |path: &PathBuf| {
         let made_with = |text: String| pki::each(&text).last().is_some_and(|last| last == certificate);
@@ -127,12 +129,12 @@ pub fn root_key_file(directory: &Path, certificate: &str) -> PathBuf {
     files.find(is_its).map_or_else(|| directory.join("root-ca-outside.key"), |path| path.with_extension("key"))
 }
 
-fn told(code: &str, aside: &[PathBuf]) -> Vec<Note> {
+fn set_aside_notes(code: &str, aside: &[PathBuf]) -> Vec<Note> {
     let paths: Vec<_> = aside.iter().map(|p| p.display().to_string()).collect();
     if paths.is_empty() { vec![] } else { vec![Note::new(code).with("paths", paths.join(", "))] }
 }
 
-/// Gives files that belong together names of their own, such as `root-ca-until-20261220T093000Z.key`.
+/// Renames related files to timestamped names, such as `root-ca-until-20261220T093000Z.key`.
 fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error> {
     let mut aside = Vec::new();
     for path in paths.iter().filter(|p| p.symlink_metadata().is_ok()) {
@@ -156,7 +158,7 @@ fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error
     Ok(aside)
 }
 
-/// Every key here that may open a backup: that of the cluster, and those that made room for it.
+/// All local keys that may decrypt a backup: the current key and the renamed ones.
 pub fn backup_keys(directory: &Path) -> Vec<Secret> {
     key_files(directory, "backup").iter().filter_map(|p| keys(&fs::read(p).ok()?)).collect()
 }
@@ -188,14 +190,14 @@ mod tests {
     }
 
     #[test]
-    fn a_new_cluster_goes_on_with_the_key_that_is_there() {
+    fn a_new_cluster_adopts_the_existing_backup_key() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join(BACKUP_KEY);
         let mut fresh = secrets();
         take_over(&cluster(), directory.path(), &mut fresh).unwrap();
         assert!(fresh.backup.is_none(), "there is none to take over");
         let old = backup::seal::new_identity();
-        // As Notepad saves what a careful operator wrote into it.
+        // A key with the operator's comment, as Notepad saves it: UTF-16 with CRLF.
         let text = format!("# production\r\n{}\r\n", old.expose());
         let saved: Vec<u8> = [0xfeffu16].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
         fs::write(&path, &saved).unwrap();
@@ -208,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn the_root_for_clients_outside_stays_in_their_file_and_its_key_is_found() {
+    fn the_external_root_stays_in_the_certificate_file_and_its_key_is_found() {
         let directory = tempfile::tempdir().unwrap();
         let [old, new, other] = [(); 3].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
         keep_root(directory.path(), &old, None, NOW).unwrap();
@@ -246,7 +248,7 @@ mod tests {
         assert_eq!(keep_backup_key(directory.path(), &last.backup.unwrap(), NOW).unwrap().len(), 1);
         let files: Vec<String> =
             fs::read_dir(directory.path()).unwrap().map(|e| fs::read_to_string(e.unwrap().path()).unwrap()).collect();
-        // The third backup key made room by being overwritten by the test itself.
+        // The test itself has overwritten the third backup key.
         identities.remove(4);
         assert!(identities.iter().all(|i| files.contains(i)) && files.iter().any(|f| f == "no key"));
         assert_eq!(backup_keys(directory.path()).len(), 3);

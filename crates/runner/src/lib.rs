@@ -1,8 +1,8 @@
-//! Carries plans out: connects to the hosts, observes them, takes the run lock, executes steps under the quorum
-//! guard, keeps the operator's half of the journal and verifies the result by use.
+//! Executes plans: connects to the hosts, observes them, takes the run lock, executes steps under the quorum guard,
+//! writes the operator's half of the journal and verifies the result with probes.
 //!
-//! Decisions are made in `planner` and in this crate's pure parts ([`state`], [`secrets`]); everything else here is
-//! about doing them on hosts that may go away at any moment.
+//! Decisions are made in `planner` and in this crate's pure parts ([`state`], [`secrets`]). Everything else here
+//! applies them to hosts that may become unreachable at any moment.
 
 mod admit;
 mod allowance;
@@ -68,17 +68,17 @@ pub use fleet::Fleet;
 pub use maintenance_list::remarks as maintenance_remarks;
 pub use observe::{FACTS_LIMIT, FleetFacts};
 
-/// Why a run could not even begin, or was stopped as a whole. What happens to single steps is in the [`Report`].
+/// Why a run could not start, or failed as a whole. The outcomes of individual steps are in the [`Report`].
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
     Ssh(#[from] ssh::Error),
-    /// Several hosts that refuse to be worked on, in the order of their names.
+    /// The SSH errors of several hosts, sorted by host name.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
     Hosts(Vec<ssh::Error>),
     #[error("{0}")]
     Noted(wire::Note),
-    /// What a host answered, where the answer itself does not name it.
+    /// An error from a host whose note does not name that host.
     #[error("{host}: {note}")]
     AtHost { host: model::HostName, note: wire::Note },
     #[error("{what} {}: {source}", path.display())]

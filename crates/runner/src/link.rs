@@ -1,4 +1,4 @@
-//! One host's helper: requests and replies over one pipe, several under way at once.
+//! The connection to one host's helper, which multiplexes concurrent requests over one pipe.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,8 +15,8 @@ use crate::call::{self, Call};
 use crate::changes::{self, Changes};
 use crate::history::Audit;
 
-/// For the answer to come back once the host's own limit is over.
-const ANSWER: Duration = Duration::from_secs(5);
+/// Time for the reply to arrive after the host's own limit has expired.
+const REPLY_GRACE: Duration = Duration::from_secs(5);
 
 /// A connected host.
 #[derive(Clone)]
@@ -44,7 +44,7 @@ struct Inner {
     waiting: Arc<Mutex<Waiting>>,
     next: AtomicU64,
     trips: AtomicU64,
-    /// Bytes of the program that had to be sent first.
+    /// Bytes of the binary that had to be uploaded first.
     uploaded: Option<u64>,
     // Keeps the connection open.
     _session: Session,
@@ -82,7 +82,7 @@ impl Link {
                                 let _ = sender.send(envelope.body);
                             }
                         }
-                        Err(error) => break said(error),
+                        Err(error) => break frame_error(error),
                     },
                     Ok(None) => break Note::new("ssh-helper-done"),
                     Err(error) => break error.note(),
@@ -111,7 +111,7 @@ impl Link {
         self.inner.trips.load(Ordering::Relaxed)
     }
 
-    /// Bytes of the program that had to be sent before the first request; `None` when the host had it.
+    /// Bytes of the binary that had to be uploaded before the first request. `None` if the host already had it.
     pub fn uploaded(&self) -> Option<u64> {
         self.inner.uploaded
     }
@@ -151,7 +151,7 @@ impl Link {
     pub(crate) async fn send(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
         let id = self.inner.next.fetch_add(1, Ordering::Relaxed);
         let lost = |why: &Note| Note::new(code::HOST_LOST).with("host", &self.host).with_note("error", why);
-        let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&said(e)))?;
+        let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&frame_error(e)))?;
         let (sender, receiver) = oneshot::channel();
         {
             let mut waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
@@ -198,7 +198,7 @@ impl Link {
             timeout_ms: u64::try_from(limit.as_millis()).unwrap_or(u64::MAX),
             hold: None,
         };
-        let result = self.call(call::act(act), limit + ANSWER).await?;
+        let result = self.call(call::act(act), limit + REPLY_GRACE).await?;
         result.failure.map_or(Ok(()), |note| Err(Error::AtHost { host: self.host.clone(), note }))
     }
 
@@ -208,7 +208,7 @@ impl Link {
     }
 }
 
-/// What the frames' reader or writer says.
-fn said(error: impl ToString) -> Note {
+/// Wraps an error from encoding or decoding a frame.
+fn frame_error(error: impl ToString) -> Note {
     Note::new("ssh-said").with("text", error)
 }

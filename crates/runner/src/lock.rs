@@ -1,4 +1,4 @@
-//! Taking, keeping and giving up the run lock on a majority of the hosts that keep it.
+//! Acquires, renews and releases the run lock on a majority of the state hosts.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use crate::fleet::{ask, comma_separated, successes};
 use crate::link::Link;
 use crate::observe::now_ms;
 
-/// Whether enough of the keepers granted; the reason if not.
+/// Fails with the reason unless a majority of the state hosts (`keepers`) granted the lock.
 pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> Result<(), Note> {
     let yes = keepers.iter().filter(|k| matches!(grants.get(k), Some(LockGrant::Granted))).count();
     if yes * 2 > keepers.len() {
@@ -24,7 +24,7 @@ pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> 
         LockGrant::Refused(holder) if holder.left_ms > 0 => Some((host, holder)),
         _ => None,
     });
-    // A host may still know a run that died with a step under way there: of several, the latest has the lock.
+    // A host may still list a run that died during a step there. Among several holders, the latest has the lock.
     let refusal = refusals.max_by_key(|(_, holder)| holder.token);
     Err(match refusal {
         Some((host, holder)) => Note::new(code::LOCK_HELD)
@@ -53,8 +53,8 @@ pub fn obtainable(cluster: &model::Cluster, fleet: &crate::Fleet) -> Result<(), 
     granted(&crate::state::keepers(cluster), &at_best).map_err(|note| fleet.explain(note))
 }
 
-/// A token above every one that the hosts have seen, and above those of a cluster that was destroyed on them: it forgot
-/// its tokens, but its runs were earlier, so the time in milliseconds is above them too.
+/// A fencing token above all that the hosts have seen. It is at least the current time in milliseconds, and so also
+/// above the forgotten tokens of a cluster that was destroyed on these hosts.
 pub fn next_token(facts: &BTreeMap<HostName, Facts>) -> u64 {
     let seen = facts.values().map(|f| f.token).max().unwrap_or(0);
     u64::try_from(now_ms()).unwrap_or(0).max(seen + 1)
@@ -99,8 +99,8 @@ impl Renewer {
                 tokio::time::sleep(pause).await;
                 let answers = ask(&links, pause, |_| Some(call::lock(LockRequest::Renew { token }))).await;
                 let grants = successes(answers);
-                // A host that does not answer has not refused: the lock is lost when somebody else has it, or when
-                // too few remain to keep it.
+                // One unresponsive host does not end the lock. The lock is lost when another run has it, or when fewer
+                // than a majority renew it.
                 if granted(&keepers, &grants).is_err() {
                     flag.store(true, Ordering::SeqCst);
                     return;
@@ -121,15 +121,15 @@ impl Drop for Renewer {
     }
 }
 
-/// Gives back what was granted where it was not enough. Only there: another run may have begun with the same token,
-/// and the hosts that refused this one may have granted it to that one.
+/// Releases a minority of grants, and only on the hosts that gave them: another run may have started with the same
+/// token, and the hosts that refused this run may have granted the lock to that one.
 pub async fn give_back(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName, LockGrant>, token: u64) {
     let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Granted));
     ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Release { token }))).await;
 }
 
-/// Tells the hosts that refused the winner's token, so that they take no more from the run that they still had
-/// granted: one that lost its hold on the others, or died with a step under way.
+/// Sends the new holder's token to the hosts that refused it, so that they reject further changes from the previous
+/// holder: a run that lost its majority, or died during a step.
 pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName, LockGrant>, token: u64) {
     let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Refused(_)));
     ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Renew { token }))).await;
@@ -139,14 +139,14 @@ pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName,
 pub struct Held {
     pub token: u64,
     links: BTreeMap<HostName, Link>,
-    keeper: Renewer,
+    renewer: Renewer,
 }
 
 impl Held {
-    /// Takes the lock on a majority of the hosts that keep it, and renews it until it is released or dropped.
+    /// Takes the lock on a majority of the state hosts, and renews it until it is released or dropped.
     ///
     /// # Errors
-    /// Who has it, or that too few hosts could be asked.
+    /// If another run holds the lock, or too few state hosts are reachable.
     pub async fn take(
         cluster: &model::Cluster,
         fleet: &crate::Fleet,
@@ -167,23 +167,23 @@ impl Held {
             return Err(explain(fleet, note));
         }
         fence(&links, &grants, token).await;
-        let keeper = Renewer::start(links.clone(), keepers, token);
-        Ok(Self { token, links, keeper })
+        let renewer = Renewer::start(links.clone(), keepers, token);
+        Ok(Self { token, links, renewer })
     }
 
     /// For a run, which checks the lock before each step. The caller must [`release`] it afterwards.
     pub(crate) fn into_renewer(self) -> Renewer {
-        self.keeper
+        self.renewer
     }
 
-    /// Gives the lock up everywhere.
+    /// Releases the lock on all hosts.
     pub async fn release(self) {
-        drop(self.keeper);
+        drop(self.renewer);
         release(&self.links, self.token).await;
     }
 }
 
-/// Gives the lock up everywhere; a host that does not hear it lets it expire.
+/// Releases the lock on all hosts. On a host that misses the request, it expires.
 pub async fn release(links: &BTreeMap<HostName, Link>, token: u64) {
     ask(links, Duration::from_secs(5), |_| Some(call::lock(LockRequest::Release { token }))).await;
 }

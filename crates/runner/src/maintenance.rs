@@ -1,4 +1,4 @@
-//! Hosts that somebody works on: every host is told, and the agents of those hosts leave what they lead to others.
+//! Host maintenance. It is announced to all hosts, and the agents of the affected hosts give up their active roles.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -14,14 +14,14 @@ use wire::maintenance::{Maintained, Maintenance};
 use wire::{Facts, Note, ProbeKind, RELIEVABLE};
 
 use crate::fleet::{Fleet, comma_separated, successes};
-use crate::maintenance_list::{ANSWER, latest};
+use crate::maintenance_list::{REQUEST_TIMEOUT, latest};
 pub use crate::maintenance_list::{listed, note};
 use crate::{Error, call, database, remove};
 
-const PAUSE: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Refuses where something that works now would not without these hosts. Who is in maintenance already may be stopped at any
-/// moment, too.
+/// Refuses if an available capability would be lost without these hosts. Hosts that are already in maintenance count as
+/// stopped, because they may stop at any moment.
 pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     check_stop(cluster, hosts, fleet).await.map_err(|refusal| refusal.note.into())
 }
@@ -53,7 +53,7 @@ async fn check_stop_with(
         no_restore(seen, &[hosts, &others].concat()).map_err(Refusal::busy)?;
         outage::check(seen, hosts, &others)
     };
-    remove::allowed(cluster, fleet, judge).await.map_err(|mut refusal| {
+    remove::confirmed_verdict(cluster, fleet, judge).await.map_err(|mut refusal| {
         if !others.is_empty() {
             let note = Note::new("stop-loses-beside").with("others", comma_separated(&others));
             refusal.note = note.with_note("why", &refusal.note);
@@ -62,17 +62,17 @@ async fn check_stop_with(
     })
 }
 
-/// Refuses a plan whose restarts rely on a host in maintenance. One that is off already is seen by the guard of each step.
-pub(crate) fn allows(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
-    let mut resting = stoppable(Maintenance::latest(facts.values().map(|f| f.maintenance.clone())).hosts);
-    resting.retain(|host| facts.contains_key(host));
-    if resting.is_empty() {
+/// Refuses a plan whose restarts rely on a host in maintenance. Each step's guard covers hosts that are already off.
+pub(crate) fn check_plan(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
+    let mut in_maintenance = stoppable(Maintenance::latest(facts.values().map(|f| f.maintenance.clone())).hosts);
+    in_maintenance.retain(|host| facts.contains_key(host));
+    if in_maintenance.is_empty() {
         return Ok(());
     }
     plan.steps.iter().filter(|step| step.disturbs).try_for_each(|step| {
         step.disturbed_parts(cluster)
             .iter()
-            .try_for_each(|component| beside_maintenance(cluster, &resting, component, &step.host))
+            .try_for_each(|component| beside_maintenance(cluster, &in_maintenance, component, &step.host))
     })
 }
 
@@ -81,14 +81,14 @@ pub(crate) fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
     listed.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
 }
 
-/// Has components move others' work away from those of these hosts that were reached, one host after another.
+/// Has each component move its workloads off the reachable ones of these hosts, one host at a time.
 pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     for component in components::all() {
         let drained = component.disruption().drains(cluster, hosts);
         if drained.is_empty() {
             continue;
         }
-        // One that is down moves nothing, and its repair may need just this.
+        // A component that is down cannot move anything, and its repair may require this very maintenance.
         let reports = remove::reports(cluster, fleet).await;
         let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
         let works = |(leaf, hosts): &(String, Vec<&model::Host>)| hosts.iter().any(|host| seen.up(leaf, &host.name));
@@ -96,7 +96,7 @@ pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
             continue;
         }
         for (link, work) in drained.into_iter().filter_map(|(host, work)| Some((fleet.links.get(&host)?, work))) {
-            let asked = link.call(call::drain(work), remove::DRAIN).await;
+            let asked = link.call(call::drain(work), remove::DRAIN_TIMEOUT).await;
             asked.map_err(|note| Error::AtHost { host: link.host.clone(), note })?;
         }
     }
@@ -126,11 +126,11 @@ fn last_instances(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostN
     notes.collect()
 }
 
-/// What each host leads.
+/// The active roles of each host.
 pub type Led = BTreeMap<HostName, BTreeSet<String>>;
 
-/// Waits until others have everything that these hosts led `before`; what is left there when the time is over. The
-/// roles of an `accepted` outage may stay.
+/// Waits until other hosts have all active roles that `hosts` had `before`. Returns the roles that remain on them at
+/// the timeout. The roles of an `accepted` outage may stay.
 pub async fn until_free(
     cluster: &Cluster,
     fleet: &mut Fleet,
@@ -155,41 +155,42 @@ pub async fn until_free(
         if begun.elapsed() >= limit || (moved && (begun.elapsed() >= RELIEF || relieved(cluster, fleet, hosts).await)) {
             return left;
         }
-        tokio::time::sleep(PAUSE).await;
-        remind(fleet, &left).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
+        resend_list(fleet, &left).await;
     }
 }
 
-/// What a host hands on as it is told may have been on its way to it just then, or have found no taker.
-async fn remind(fleet: &mut Fleet, left: &Led) {
+/// Sends the maintenance list again to the hosts that still have roles. A host hands its roles over when it receives
+/// the list, but a role may have been moving to it just then, or may have found no successor.
+async fn resend_list(fleet: &mut Fleet, left: &Led) {
     if left.is_empty() {
         return;
     }
     let list = latest(fleet).await;
     let request = |me: &HostName| left.contains_key(me).then(|| call::maintenance(me.to_string(), list.clone()));
-    fleet.ask_all(ANSWER, request).await;
+    fleet.ask_all(REQUEST_TIMEOUT, request).await;
 }
 
-/// Whether none of these hosts has a task left that another one is about to take.
+/// Whether none of these hosts still has a task that another host is about to take over.
 async fn relieved(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> bool {
-    // Just after a switchover, it may be one of them that is to confirm writes next.
-    if database::writes_alone(cluster, fleet).await {
+    // Just after a switchover, one of these hosts may be about to become the synchronous replica.
+    if database::primary_lacks_sync_replica(cluster, fleet).await {
         return false;
     }
     let asked = |name: &HostName| {
         let host = cluster.host(name).filter(|_| hosts.contains(name))?;
         Some(call::probe(probes(cluster, host)))
     };
-    let mut reports = fleet.ask_all(ANSWER, asked).await.into_values().flatten().flatten();
+    let mut reports = fleet.ask_all(REQUEST_TIMEOUT, asked).await.into_values().flatten().flatten();
     !reports.any(|r| r.readings.contains_key(RELIEVABLE))
 }
 
-/// The virtual IPs that the platform moves: no host can be told to give one up.
+/// The virtual IPs that the platform manages. Quorate cannot make a host release them.
 pub fn of_platform(cluster: &Cluster) -> impl Iterator<Item = IpAddr> {
     cluster.vips().filter(|(endpoint, _)| endpoint.address_by == Owner::Platform).map(|(_, vip)| vip.address)
 }
 
-/// What each host leads now; hosts that lead nothing are missing.
+/// The current active roles of each host. Hosts without any are omitted.
 pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> Led {
     let asked = |name: &HostName| {
         let told = |probe: &wire::Probe| match probe.kind {
@@ -198,7 +199,7 @@ pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> Led {
         };
         Some(call::probe(probes(cluster, cluster.host(name)?).into_iter().filter(told).collect()))
     };
-    let answers = fleet.ask_all(ANSWER, asked).await;
+    let answers = fleet.ask_all(REQUEST_TIMEOUT, asked).await;
     let told = successes(answers).into_iter().map(|(host, reports)| (host, leads(&reports)));
     told.filter(|(_, led)| !led.is_empty()).collect()
 }

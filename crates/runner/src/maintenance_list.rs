@@ -10,33 +10,33 @@ use crate::fleet::{self, Fleet, Replies};
 use crate::observe::now_ms;
 use crate::{Error, call};
 
-pub(crate) const ANSWER: Duration = Duration::from_secs(8);
+pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
 
-/// Who is in maintenance, by the latest list that any host has.
+/// The hosts in maintenance, according to the latest list on any host.
 pub async fn listed(fleet: &mut Fleet) -> Vec<Maintained> {
     latest(fleet).await.hosts
 }
 
 pub(crate) async fn latest(fleet: &mut Fleet) -> Maintenance {
-    latest_in(fleet.ask_all(ANSWER, |_| Some(call::kept())).await)
+    latest_in(fleet.ask_all(REQUEST_TIMEOUT, |_| Some(call::kept())).await)
 }
 
 /// Like [`listed`], for callers that share the fleet with a running request.
 pub(crate) async fn peek(fleet: &Fleet) -> Vec<Maintained> {
-    latest_in(fleet::ask(&fleet.links, ANSWER, |_| Some(call::kept())).await).hosts
+    latest_in(fleet::ask(&fleet.links, REQUEST_TIMEOUT, |_| Some(call::kept())).await).hosts
 }
 
 fn latest_in(answers: Replies<HostRecord>) -> Maintenance {
     Maintenance::latest(answers.into_values().flatten().map(|kept| kept.maintenance))
 }
 
-/// Tells all hosts that can be reached; the others hear of it when they are back.
+/// Stores the list on all reachable hosts. The others receive it when they return.
 pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> {
-    // The clock of this machine may be behind that of whoever changed it last.
+    // This machine's clock may be behind that of the machine that last changed the list.
     let changed_ms = now_ms().max(latest(fleet).await.changed_ms + 1);
     let list = Maintenance { changed_ms, hosts: hosts.to_vec() };
     let request = |me: &HostName| Some(call::maintenance(me.to_string(), list.clone()));
-    for (host, answer) in fleet.ask_all(ANSWER, request).await {
+    for (host, answer) in fleet.ask_all(REQUEST_TIMEOUT, request).await {
         if let Err(note) = answer {
             return Err(Error::AtHost { host, note });
         }
@@ -44,7 +44,7 @@ pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> 
     Ok(())
 }
 
-/// What `status` says of them.
+/// The remarks that `status` shows for these hosts.
 pub fn remarks(hosts: &[Maintained]) -> impl Iterator<Item = Note> {
     hosts.iter().map(|m| {
         let code = if m.quiet { "host-maintenance" } else { "host-drained" };

@@ -1,4 +1,4 @@
-//! Virtual IPs that change: the new address is made to serve beside the old one before any name points to it.
+//! Changes virtual IPs: the new address serves alongside the old one before any name points to it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,14 +14,15 @@ use crate::call;
 use crate::execute::{Run, StepOutcome, execute};
 use crate::fleet::ask;
 
-/// For a new address to be taken by a host, and to answer.
-const SERVES: Duration = Duration::from_secs(20);
-const PAUSE: Duration = Duration::from_millis(200);
-const HANG_UP: Duration = Duration::from_secs(5);
+/// For a new address to be assigned to a host and to answer.
+const NEW_ADDRESS_TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const HANG_UP_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The cluster with both addresses, where the last file moves virtual IPs and no host has been brought to it whole: a run
-/// that was cut off left all hosts on the way, and a host that was away finds the others there already.
-pub fn under_way<'p>(
+/// The cluster with both addresses, if the latest file changes virtual IPs and no host has completed it. After an
+/// interrupted run, all hosts are still in the transition. A host that was unreachable needs none, because the others
+/// have completed it.
+pub fn transition_cluster<'p>(
     cluster: &Cluster,
     state: &ClusterState,
     hosts: impl Iterator<Item = &'p Progress>,
@@ -29,8 +30,9 @@ pub fn under_way<'p>(
     between(&not_left(state.previous.as_deref(), state.generation, hosts)?, cluster)
 }
 
-/// Whether names still point to addresses of the file before the last one, which moved them and was not carried out, and this
-/// file moves them once more: then those are to be served until names point to the newest. `generation`: the last file's.
+/// Whether names still point to the addresses of the `previous` file, and `cluster` changes those addresses. This
+/// happens if the latest file (`generation`) was not completed. The addresses must then be served until names point to
+/// the newest ones.
 pub fn names_at_former<'p>(
     cluster: &Cluster,
     previous: Option<&str>,
@@ -40,16 +42,16 @@ pub fn names_at_former<'p>(
     not_left(previous, generation, hosts).is_some_and(|previous| between(&previous, cluster).is_some())
 }
 
-/// Carries out what makes both addresses answer, and sees the new ones do. `full` brings the hosts to `between`.
+/// Executes the steps that serve both addresses, and waits until the new ones answer. `full` is the plan for `between`.
 pub async fn serve_both(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
     let plan = select(full, &first(between));
     if !check::check(&plan).is_empty() {
-        // The run's own plan does without it.
+        // The main plan then runs without a transition.
         return BTreeMap::new();
     }
     let mut outcomes = execute(Arc::clone(run), &plan).await;
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }))
-        && let Some(note) = silent(run, between).await
+        && let Some(note) = wait_for_new_addresses(run, between).await
         && let Some(last) = plan.steps.last()
     {
         outcomes.insert(last.id.clone(), StepOutcome::Failed(note));
@@ -57,10 +59,9 @@ pub async fn serve_both(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeM
     outcomes
 }
 
-/// Brings the names to the new addresses. Who is still connected at a former one then hears that this ends, while somebody is
-/// there to say so: once the address has gone, a client would wait for an answer until its patience ends. `full` brings the
-/// hosts to the new file.
-pub async fn leave(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
+/// Points the names to the new addresses, and then closes the connections at the former ones while these are still
+/// assigned. Once an address is gone, its clients would hang until they time out. `full` is the plan for the new file.
+pub async fn leave_former_addresses(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
     let plan = select(full, &last(between));
     if !check::check(&plan).is_empty() {
         return BTreeMap::new();
@@ -68,22 +69,22 @@ pub async fn leave(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<St
     let outcomes = execute(Arc::clone(run), &plan).await;
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. })) {
         for (_, vip) in between.vips().filter(|(endpoint, _)| endpoint.former) {
-            // A host that cannot do it lets the address go all the same.
-            ask(&run.links, HANG_UP, |_| Some(call::hang_up(run.token, vip.address))).await;
+            // Failures are ignored: the host releases the address anyway.
+            ask(&run.links, HANG_UP_TIMEOUT, |_| Some(call::hang_up(run.token, vip.address))).await;
         }
     }
     outcomes
 }
 
-/// Why a new address does not answer; `None` once all do, on some host at least.
-async fn silent(run: &Run, between: &Cluster) -> Option<Note> {
+/// Waits until each new address answers on at least one host. Returns the failure if one does not.
+async fn wait_for_new_addresses(run: &Run, between: &Cluster) -> Option<Note> {
     let moves = |name: &str| between.endpoints.iter().any(|e| e.former && e.name == name);
     let published = components::published(between).into_iter();
     let mut open: Vec<Probe> =
         published.filter(|p| !p.endpoint.former && moves(&p.endpoint.name)).map(|p| p.probe).collect();
-    let deadline = Instant::now() + SERVES;
+    let deadline = Instant::now() + NEW_ADDRESS_TIMEOUT;
     loop {
-        let answers = ask(&run.links, PAUSE * 20, |_| Some(call::probe(open.clone()))).await;
+        let answers = ask(&run.links, POLL_INTERVAL * 20, |_| Some(call::probe(open.clone()))).await;
         let reports: Vec<_> = answers.into_values().flatten().flatten().collect();
         open.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
         let still = open.first()?;
@@ -91,7 +92,7 @@ async fn silent(run: &Run, between: &Cluster) -> Option<Note> {
             let seen = reports.into_iter().find(|r| r.name == still.name).and_then(|r| r.note);
             return Some(seen.unwrap_or_else(|| Note::new(code::RUN_STOPPED)));
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

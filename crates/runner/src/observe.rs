@@ -1,4 +1,4 @@
-//! Looking at the hosts: facts in one round trip, the comparison with the file in a second.
+//! Observes the hosts: collects facts in one round trip, and compares the hosts with the file in a second.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -38,7 +38,7 @@ pub async fn facts(
     told(fleet, answers)
 }
 
-/// What hosts answer to one question for facts.
+/// The hosts' replies to one request for facts.
 pub struct Answers {
     replies: Replies<(Facts, Offset)>,
 }
@@ -64,7 +64,7 @@ pub async fn ask_facts(
     Answers { replies }
 }
 
-/// Takes the answers in; a host that gave none is absent.
+/// Extracts the facts and clock offsets from the replies. A host with an error is marked as absent.
 pub fn told(fleet: &mut Fleet, Answers { replies }: Answers) -> FleetFacts {
     let replies = fleet.require(replies).into_iter();
     let (facts, offsets) = replies.map(|(host, (facts, offset))| ((host.clone(), facts), (host, offset))).unzip();
@@ -109,7 +109,7 @@ pub async fn compare(
     (plan, grants)
 }
 
-/// Puts the cluster's state onto its keepers; a majority must have it before anything is built on it.
+/// Stores the cluster state on the state hosts. A majority must have it before anything depends on it.
 pub async fn store(fleet: &mut Fleet, keepers: &[HostName], token: u64, state: &ClusterState) -> Result<(), Error> {
     let state = ClusterState { token: Some(token), ..state.clone() };
     let answers =

@@ -25,20 +25,20 @@ pub struct ApplyOptions {
     /// This machine's directory for the cluster.
     pub directory: PathBuf,
     pub selection: Selection,
-    /// A plan that was saved earlier: carried out only if it is still what the hosts need.
+    /// A saved plan. It is executed only if it still matches the hosts' state.
     pub saved: Option<Plan>,
     pub from_generation: Option<u64>,
-    /// The database member whose data shall count after a full outage.
+    /// The database member whose data is authoritative after a full outage.
     pub recover_with: Option<HostName>,
-    /// Where the hosts are to have their engines from; `None`: from where they have them.
+    /// The source of the engines. `None` keeps the current one.
     pub engines: Option<Source>,
     /// Whether engines from packages are to be the newest that the hosts' package sources offer.
     pub upgrade: bool,
-    /// What of the cluster's secrets is to be recreated.
+    /// The secrets to rotate.
     pub renew: Renew,
     /// Passwords of database accounts that the operator gives.
     pub passwords: BTreeMap<String, Secret>,
-    /// Who runs, for others who find the lock taken.
+    /// The operator's identity, shown to others who find the lock held.
     pub holder: String,
     /// For changes on this machine. The links record those on the hosts.
     pub changes: Changes,
@@ -54,7 +54,7 @@ impl ApplyOptions {
     }
 }
 
-/// For whoever watches the run.
+/// Sends notes to the front end.
 pub fn tell(options: &ApplyOptions, notes: Vec<Note>) {
     for note in notes {
         let _ = options.events.send(Event::Noted { note });

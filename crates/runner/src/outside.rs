@@ -1,8 +1,8 @@
-//! The root that clients outside the cluster trust: browsers at a gateway, Helm at the bootstrap pair.
+//! The root CA that external clients trust: browsers at a gateway, Helm at the bootstrap pair.
 //!
-//! A host that leaves costs the authorities, and nobody can tell those clients of a new root. So the former root goes on
-//! standing for these servers, by a new intermediate. The cluster's own hosts trust that intermediate and not the root, so
-//! they refuse what the former host had. No engine accepts either.
+//! Removing a host rotates the cluster CAs, but Quorate cannot give those clients a new root. The former root therefore
+//! stays in use for the client-facing servers, with a new intermediate. The cluster's own hosts trust that intermediate
+//! and not the root, so they reject the removed host's certificates. No engine trusts either CA.
 
 use std::path::{Path, PathBuf};
 
@@ -16,19 +16,19 @@ use wire::{ClusterState, Facts, Resource};
 use crate::state::keepers;
 use crate::{Error, keyring};
 
-/// The authorities of those servers, where they are not the cluster's.
+/// The CAs of the client-facing servers, if they differ from the cluster's.
 pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
     secrets.outside.as_ref().filter(|outside| !(outside.ends && Phase::of(secrets) == Phase::Replaced))
 }
 
-/// What a client of any server of the cluster trusts.
+/// The certificates that a client must trust to reach any server of the cluster.
 pub fn roots(secrets: &ClusterSecrets) -> String {
     let further = secrets.outside.iter().flat_map(|outside| pki::each(&outside.accepted));
     let further = further.filter(|root| !secrets.root_certificate.contains(root.trim_end()));
     std::iter::once(secrets.root_certificate.as_str()).chain(further).collect()
 }
 
-/// The next replacement of the authorities leaves those servers as they are, or does not.
+/// Records whether the next CA rotation keeps the external root (`stays`) or replaces it.
 pub(crate) fn decide(secrets: &mut ClusterSecrets, stays: bool) {
     if stays && secrets.outside.is_none() {
         let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
@@ -39,13 +39,14 @@ pub(crate) fn decide(secrets: &mut ClusterSecrets, stays: bool) {
     }
     match (Phase::of(secrets), &mut secrets.outside) {
         (Phase::Settled, Some(outside)) => outside.ends = !stays,
-        // Its first step is over, and with it the time in which clients can be given another root.
+        // The rotation's first phase is over, so it is too late to give clients another root during this rotation.
         (_, Some(outside)) => outside.lost |= !stays,
         (_, None) => {}
     }
 }
 
-/// Their part in the step that follows `phase`: a new intermediate comes as a new root does. It takes the root's key.
+/// Advances the external CA to the phase after `phase`. A new intermediate is introduced in the same phases as a new
+/// root. Signing it requires the root's key.
 pub(crate) fn advance(
     cluster: &str,
     outside: &mut Outside,
@@ -72,7 +73,7 @@ pub(crate) fn advance(
     Ok(())
 }
 
-/// When a replacement has ended.
+/// Completes a CA rotation: drops the external CA if it was replaced, or schedules that if a host was lost meanwhile.
 pub(crate) fn settle(outside: &mut Option<Outside>) {
     outside.take_if(|outside| outside.ends);
     if let Some(outside) = outside {
@@ -80,17 +81,17 @@ pub(crate) fn settle(outside: &mut Option<Outside>) {
     }
 }
 
-/// The root that they have now.
+/// The root that external clients currently trust.
 pub fn root(secrets: &ClusterSecrets) -> &str {
     secrets.outside.as_ref().map_or(pki::first(&secrets.root_certificate), |outside| &outside.root)
 }
 
-/// The file for its key, if that is not in this directory.
+/// The expected path of the external root's key, if that key is not in `directory`.
 pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
     keyring::root(directory, root(secrets)).is_none().then(|| keyring::root_key_file(directory, root(secrets)))
 }
 
-/// The same, if they cannot stay without it, for they need a new intermediate.
+/// Like [`missing_key`], but only if the key is required: the root stays, and its intermediate must be replaced.
 pub fn lacks_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
     secrets.outside.as_ref().filter(|outside| outside.exposed && !outside.ends)?;
     missing_key(secrets, directory)
@@ -100,12 +101,12 @@ fn is_due(state: &ClusterState) -> bool {
     Phase::of(&state.secrets) != Phase::Settled || !state.lost.is_empty()
 }
 
-/// Whether a replacement that is owed or under way leaves them; `None`: there is none.
+/// Whether the pending or running CA rotation keeps the external root. `None` if there is no such rotation.
 pub fn stays_in_what_is_due(state: &ClusterState) -> Option<bool> {
     is_due(state).then(|| state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends && !outside.lost))
 }
 
-/// Those of these hosts with whose disks somebody could pose as such a server.
+/// The `hosts` that store keys with which an attacker could impersonate a client-facing server.
 pub fn trusted_with_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'h HostName> {
     let (keepers, facts) = (keepers(cluster), Facts::default());
     let serves = |host| {
@@ -115,8 +116,8 @@ pub fn trusted_with_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'
     hosts.iter().filter(|name| keepers.contains(name) || cluster.host(name).is_some_and(serves)).collect()
 }
 
-/// Notes that hosts leave and are to be shut out. One that leaves in order deletes its keys. A lost one has them still, and
-/// must not be accepted outside either.
+/// Records that removed hosts must be distrusted. A host that is removed cleanly deletes its keys. A lost host still
+/// has them, so external clients must not trust it either.
 pub fn shut_out(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) {
     let had_keys = !trusted_with_keys(before, hosts).is_empty();
     let stays = before.is_trusted_outside() && stays_in_what_is_due(state) != Some(false) && !(lost && had_keys);
@@ -149,7 +150,7 @@ mod tests {
         (serde_json::from_value(state).unwrap(), root)
     }
 
-    /// As the primary of the pair has it.
+    /// The certificate resource of this name on the primary of the bootstrap pair.
     fn certificate(name: &str) -> Resource {
         let (cluster, facts) = (&cluster(), &Facts::default());
         let host = &cluster.hosts[0];
@@ -157,7 +158,8 @@ mod tests {
         all.find(|resource| matches!(resource, Resource::Certificate(c) if c.name == name)).unwrap()
     }
 
-    /// Whether the program with the one certificate accepts the other one, each brought to its secrets.
+    /// Whether the holder of certificate `name` accepts certificate `shown`. Each side has its own version of the
+    /// secrets.
     fn accepts((name, by): (&str, &ClusterSecrets), (shown, of): (&str, &ClusterSecrets)) -> bool {
         let now = OffsetDateTime::now_utc();
         let shown = fill_and_issue(&certificate(shown), of, &Identities::default(), now).unwrap();
@@ -171,7 +173,7 @@ mod tests {
             .any(|root| pki::needs_renewal(&chain, true, root, &shown.common_name, &shown.subjects, now).is_none())
     }
 
-    /// Before a replacement, and after each of its steps. Hosts reach the pair all along.
+    /// The secrets before a CA rotation and after each phase. Asserts that hosts trust the bootstrap pair throughout.
     fn steps(first: &ClusterSecrets, outside: bool, root: Option<&pki::Root>) -> Vec<ClusterSecrets> {
         let mut steps = vec![first.clone()];
         for _ in 0..3 {
@@ -187,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_outside_keep_their_root_until_it_is_replaced_too() {
+    fn external_clients_keep_their_root_until_it_is_rotated_too() {
         let (ClusterState { secrets: first, .. }, root) = state();
         for root in [None, Some(&root)] {
             let once = steps(&first, false, root);
@@ -205,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_lost_host_with_a_key_for_them_costs_their_root() {
+    fn only_a_lost_host_with_server_keys_rotates_the_external_root() {
         let stays = |state: &ClusterState, host: &str, lost| {
             let mut state = state.clone();
             shut_out(&mut state, &cluster(), &[host.into()], lost);
@@ -215,7 +217,7 @@ mod tests {
         for (host, when_lost) in [("node1", false), ("node2", false), ("worker", true)] {
             assert_eq!((stays(&state, host, false), stays(&state, host, true)), (true, when_lost), "{host}");
         }
-        // A removal in order does not undo what an earlier loss has asked for.
+        // A clean removal does not cancel the root replacement that an earlier loss requires.
         state.lost.push("node2".to_owned());
         for earlier in [false, true, false] {
             decide(&mut state.secrets, earlier);
@@ -224,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn a_loss_during_a_replacement_costs_it_in_the_next_one() {
+    fn a_host_lost_during_a_rotation_rotates_the_external_root_in_the_next_one() {
         let (mut state, root) = state();
         let first = state.secrets.clone();
         for (done, secrets) in steps(&first, false, Some(&root)).into_iter().enumerate().take(3).skip(1) {
@@ -242,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_host_with_a_key_for_them_their_root_stays_only_with_its_own_key() {
+    fn keeping_the_external_root_needs_its_key_after_a_host_with_server_keys_leaves() {
         let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
         for (host, lacks) in [("worker", false), ("node1", true), ("worker", true)] {
             shut_out(&mut state, &cluster(), &[host.into()], false);

@@ -1,4 +1,4 @@
-//! A plan that is carried out: pass after pass, each planned from what the one before has left.
+//! Executes a plan in passes. Each further pass is planned from a new observation of the hosts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,15 +13,15 @@ use crate::Error;
 use crate::admit::checked;
 use crate::execute::{Run, StepOutcome, execute};
 use crate::fleet::Fleet;
-use crate::moving::{leave, serve_both};
+use crate::moving::{leave_former_addresses, serve_both};
 use crate::observe::{self, FACTS_LIMIT, FleetFacts};
 use crate::options::{ApplyOptions, tell};
-use crate::progress::Noted;
+use crate::progress::RunProgress;
 
-/// A step that had to wait for another pass's result gets its turn, an endless loop does not.
-const PASSES: usize = 4;
-/// Until another host has taken the lead of a replicated database, for what only its primary can do.
-const SUCCESSION: Duration = Duration::from_secs(4);
+/// Enough for steps that depend on the result of an earlier pass, and a bound on endless loops.
+const MAX_PASSES: usize = 4;
+/// Time for another host to become the primary, before a step that only the primary can execute is retried.
+const NEW_PRIMARY_DELAY: Duration = Duration::from_secs(4);
 
 /// What is left to do, and what has been done.
 pub struct Passes<'a> {
@@ -36,37 +36,45 @@ pub struct Passes<'a> {
 }
 
 impl Passes<'_> {
-    /// Everything, virtual IPs that move first.
-    pub async fn carry_out(&mut self, run: &Arc<Run>, noted: &Noted, between: Option<&Cluster>) -> Result<(), Error> {
+    /// Executes all passes, after the transition of any virtual IPs that change.
+    pub async fn execute_all(
+        &mut self,
+        run: &Arc<Run>,
+        run_progress: &RunProgress,
+        between: Option<&Cluster>,
+    ) -> Result<(), Error> {
         if let Some(between) = between
-            && !self.move_addresses(run, noted, between).await?
+            && !self.move_addresses(run, run_progress, between).await?
         {
             return Ok(());
         }
-        // What failed on a host that has gone meanwhile stays said: nothing is planned for it any more.
+        // Keep the failures of hosts that have become unreachable, although later plans have no steps for them.
         let mut gone = BTreeSet::new();
-        for pass in 1..=PASSES + 1 {
-            noted.begin(&self.fleet.links, &self.plan).await;
+        for pass in 1..=MAX_PASSES + 1 {
+            run_progress.begin(&self.fleet.links, &self.plan).await;
             let done = execute(Arc::clone(run), &self.plan).await;
             let progress = done.values().any(is_done);
-            // Also when a step did nothing but clear the way for what only another look can decide.
+            // Work also remains if a step only prepared for a decision that needs a new observation.
             let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::clears_the_way);
             let half = self.plan.steps.iter().any(|s| s.is_half() && done.get(&s.id).is_some_and(is_done));
             self.outcomes.extend(done);
             let passes_on = self.failed(&Note::is_elsewhere);
             let waited = self.failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
             let open = open && !self.failed(&Note::is_final);
-            let last = pass >= PASSES + usize::from(half);
+            let last = pass >= MAX_PASSES + usize::from(half);
             if last || !(progress || waited) || !open || self.options.stop.is_cancelled() {
                 break;
             }
-            if pass < PASSES && self.failed(&|_| true) {
-                tell(self.options, vec![Note::new("run-tries-again").with("pass", pass + 1).with("passes", PASSES)]);
+            if pass < MAX_PASSES && self.failed(&|_| true) {
+                tell(
+                    self.options,
+                    vec![Note::new("run-tries-again").with("pass", pass + 1).with("passes", MAX_PASSES)],
+                );
             }
             if passes_on {
-                tokio::time::sleep(SUCCESSION).await;
+                tokio::time::sleep(NEW_PRIMARY_DELAY).await;
             }
-            // What was refused may have become possible by what was done.
+            // The completed steps may have unblocked others.
             let before = std::mem::take(&mut self.plan.steps);
             self.plan_again().await?;
             gone.extend(before.into_iter().filter(|s| self.fleet.absent.contains_key(&s.host)).map(|s| s.id));
@@ -79,11 +87,17 @@ impl Passes<'_> {
         Ok(())
     }
 
-    /// Serves virtual IPs at their old places and at their new ones, then at the new ones alone; whether all of them are.
-    async fn move_addresses(&mut self, run: &Arc<Run>, noted: &Noted, between: &Cluster) -> Result<bool, Error> {
-        noted.begin(&self.fleet.links, &self.plan).await;
-        tell(self.options, vec![Note::new("address-moves").with("endpoints", former(between))]);
-        let to_both = self.towards(between).await;
+    /// Serves both the old and the new virtual IPs, then switches to the new ones. Returns `false` if the first part
+    /// failed.
+    async fn move_addresses(
+        &mut self,
+        run: &Arc<Run>,
+        run_progress: &RunProgress,
+        between: &Cluster,
+    ) -> Result<bool, Error> {
+        run_progress.begin(&self.fleet.links, &self.plan).await;
+        tell(self.options, vec![Note::new("address-moves").with("endpoints", moving_endpoints(between))]);
+        let to_both = self.plan_for(between).await;
         let done = serve_both(run, between, to_both).await;
         if let Some(needs) = done.iter().find(|(_, o)| !is_done(o)).map(|(id, _)| id.clone()) {
             let skipped = self.plan.steps.iter().filter(|s| !done.contains_key(&s.id)).map(|s| s.id.clone());
@@ -92,9 +106,9 @@ impl Passes<'_> {
             return Ok(false);
         }
         self.outcomes.extend(done);
-        self.look_again().await;
-        let rest = self.towards(&self.options.cluster).await;
-        self.outcomes.extend(leave(run, between, rest).await);
+        self.refresh_facts().await;
+        let rest = self.plan_for(&self.options.cluster).await;
+        self.outcomes.extend(leave_former_addresses(run, between, rest).await);
         self.plan_again().await?;
         Ok(true)
     }
@@ -103,20 +117,20 @@ impl Passes<'_> {
         self.outcomes.values().any(|o| matches!(o, StepOutcome::Failed(note) if of(note)))
     }
 
-    async fn look_again(&mut self) {
+    async fn refresh_facts(&mut self) {
         *self.fleet_facts = observe::facts(&self.options.cluster, self.fleet, FACTS_LIMIT, |_| vec![]).await;
     }
 
     async fn plan_again(&mut self) -> Result<(), Error> {
-        self.look_again().await;
-        let again = self.towards(&self.options.cluster).await;
+        self.refresh_facts().await;
+        let again = self.plan_for(&self.options.cluster).await;
         checked(&again)?;
         (self.plan, self.partly) = selected(again, &self.options.selection);
         Ok(())
     }
 
-    /// What brings the hosts, as they were just observed, to this cluster.
-    async fn towards(&mut self, cluster: &Cluster) -> Plan {
+    /// The plan that brings the hosts from their last observed state to `cluster`.
+    async fn plan_for(&mut self, cluster: &Cluster) -> Plan {
         let wanted = self.options.wanted(self.state);
         observe::compare(cluster, self.fleet, &self.fleet_facts.facts, self.state, wanted, None).await.0
     }
@@ -127,7 +141,7 @@ fn is_done(outcome: &StepOutcome) -> bool {
 }
 
 /// The endpoints whose address moves.
-fn former(between: &Cluster) -> String {
+fn moving_endpoints(between: &Cluster) -> String {
     between.endpoints.iter().filter(|e| e.former).map(|e| e.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 

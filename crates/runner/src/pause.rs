@@ -10,7 +10,7 @@ use wire::{Facts, Note, ProbeKind};
 
 use crate::call;
 use crate::fleet::{self, Fleet};
-use crate::maintenance_list::ANSWER;
+use crate::maintenance_list::REQUEST_TIMEOUT;
 
 pub async fn is_paused(cluster: &Cluster, fleet: &Fleet) -> bool {
     let members = cluster.database_members();
@@ -18,7 +18,7 @@ pub async fn is_paused(cluster: &Cluster, fleet: &Fleet) -> bool {
         let probes = planner::health::probes(cluster, members.iter().find(|host| host.name == *name)?);
         Some(call::probe(vec![probes.into_iter().find(|probe| probe.kind == ProbeKind::FailoverPause)?]))
     };
-    Paused::find(&fleet::successes(fleet::ask(&fleet.links, ANSWER, request).await)).is_some()
+    Paused::find(&fleet::successes(fleet::ask(&fleet.links, REQUEST_TIMEOUT, request).await)).is_some()
 }
 
 pub async fn require_failover(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
@@ -27,7 +27,7 @@ pub async fn require_failover(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
 
 /// Refuses any step for a component that the database needs. Even a start would undo the operator's work, and a new
 /// member would not know of the pause.
-pub(crate) async fn allows(plan: &Plan, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
+pub(crate) async fn check_plan(plan: &Plan, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
     let applied = plan.steps.first().and_then(|_| planner::preflight::applied(facts.values()));
     let Some(applied) = applied else { return Ok(()) };
     let rules = components::capabilities(&applied);

@@ -1,4 +1,4 @@
-//! A platform that another installer has brought: asking the hosts about it, and changing its records.
+//! Inspects a platform that another installer has deployed, and updates its records.
 
 use std::time::Duration;
 
@@ -13,10 +13,10 @@ use crate::fleet::Fleet;
 use crate::status::kept_secrets;
 use crate::{Error, call, maintenance, observe};
 
-/// The platform's programs get three seconds, and its database as many for each wait.
+/// The platform's commands have a limit of three seconds, and so does each wait for its database.
 const LIMIT: Duration = Duration::from_secs(8);
 
-/// Empty where there is none, or it is not installed.
+/// The components' checks, followed by those of the platform if one is installed.
 pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
     crate::checks::of_components(cluster, fleet).await.into_iter().chain(installed(cluster, fleet).await).collect()
 }
@@ -53,9 +53,9 @@ async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
     checks
 }
 
-/// The way to Rainbond's records of its regions.
+/// Access to Rainbond's region records.
 pub struct Regions {
-    /// A host from which the database lets its account in.
+    /// A host from which the platform's account may log in to the database.
     through: HostName,
     server: ExternalServer,
 }
@@ -69,14 +69,14 @@ impl Regions {
         Some((regions, listed))
     }
 
-    /// Those that lead to one host.
+    /// The region addresses that point to a single host.
     pub async fn tied(cluster: &Cluster, fleet: &mut Fleet) -> Result<(Self, Vec<Tied>), Error> {
         let none = || Note::new("region-none");
         let (regions, listed) = Self::read(cluster, fleet).await.ok_or_else(none)?;
         Ok((regions, region::tied(cluster, &listed?.ok_or_else(none)?)))
     }
 
-    /// Points one of them at the endpoints.
+    /// Points one such address at the cluster's endpoints.
     pub async fn update(&self, fleet: &mut Fleet, tied: &Tied) -> Result<(), Error> {
         match self.ask(fleet, tied.update(self.server.clone())).await? {
             Some(Rows { changed: 1.., .. }) => Ok(()),

@@ -1,5 +1,5 @@
-//! What each host notes of a run: what it is to do there, and that all of it is done. So a host that was away, and a run
-//! that did not come to its end, are known to whoever looks later, from any machine.
+//! Records a run's progress on each host: its pending steps, and then their completion. Any machine can therefore
+//! detect a skipped host or an interrupted run later.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -15,19 +15,19 @@ use crate::link::Link;
 
 const LIMIT: Duration = Duration::from_secs(5);
 
-/// A run, as hosts note it.
-pub struct Noted {
+/// A run, as the hosts record it.
+pub struct RunProgress {
     pub token: u64,
     pub run: String,
     pub holder: String,
     pub generation: u64,
     pub at_ms: i64,
-    /// They note it without a step too: a majority of them tells that it is under way.
+    /// The state hosts record the run even without steps: a majority of them shows that it is in progress.
     pub keepers: Vec<HostName>,
 }
 
-impl Noted {
-    /// Before the first step of a pass. A host that cannot note it is lost, or its steps will say what is wrong.
+impl RunProgress {
+    /// Records the pending steps before a pass. Errors are ignored: such a host is lost, or its steps report the cause.
     pub async fn begin(&self, links: &BTreeMap<HostName, Link>, plan: &Plan) {
         let mut steps: BTreeMap<&HostName, Vec<String>> = BTreeMap::new();
         plan.steps.iter().for_each(|step| steps.entry(&step.host).or_default().push(step.id.clone()));
@@ -39,20 +39,20 @@ impl Noted {
             steps: steps.get(host).cloned().unwrap_or_default(),
             under_way: false,
         };
-        let told = |host: &HostName| {
+        let request = |host: &HostName| {
             let begun = Some(begun(host)).filter(|it| !it.steps.is_empty() || self.keepers.contains(host))?;
             Some(call::begin(self.token, begun))
         };
-        ask(links, LIMIT, told).await;
+        ask(links, LIMIT, request).await;
     }
 
-    /// Tells the hosts that know the addresses, and not yet all else.
+    /// Records on `hosts` that they have this generation's virtual IP assignment, although other steps remain.
     pub async fn addressed(&self, links: &BTreeMap<HostName, Link>, hosts: &BTreeSet<HostName>) {
-        let told = |host: &HostName| hosts.contains(host).then(|| call::addressed(self.token, self.generation));
-        ask(links, LIMIT, told).await;
+        let request = |host: &HostName| hosts.contains(host).then(|| call::addressed(self.token, self.generation));
+        ask(links, LIMIT, request).await;
     }
 
-    /// Tells the hosts on which nothing is left to do.
+    /// Records the end of the run on the hosts that have no steps left.
     pub async fn end(&self, links: &BTreeMap<HostName, Link>, ends: &BTreeMap<HostName, Option<u64>>) {
         let end = |host: &HostName| Some(call::end(self.token, *ends.get(host)?));
         ask(links, LIMIT, end).await;
@@ -71,15 +71,15 @@ fn undone(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str, Vec<&str>>
     undone
 }
 
-/// The hosts that know who holds which address by this file, while something else of it is still to be done there: a host
-/// that comes back must hear of it all the same.
+/// The hosts that have this file's virtual IP assignment, but still have other incomplete steps. A returning host must
+/// learn of the new assignment from them anyway.
 pub fn addressed(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
     outcomes: &BTreeMap<String, StepOutcome>,
     partly: &BTreeSet<HostName>,
 ) -> BTreeSet<HostName> {
-    // What decides who holds which address on a host.
+    // Whether a component assigns virtual IPs.
     let places = |id: &str| components::by_id(id).is_some_and(|c| c.disruption().vip_roles(cluster).assigns);
     let undone = undone(outcomes);
     let knows = |host: &&HostName| {
@@ -89,8 +89,8 @@ pub fn addressed(
     facts.keys().filter(knows).cloned().collect()
 }
 
-/// For which hosts the run has come to its end, and which of them have everything of the file: not those where the
-/// selection left something out (`partly`). A host that knows it already is not told again.
+/// The hosts on which the run has ended, each with the generation that it completed. That is `None` if the selection
+/// skipped some of its steps (`partly`). After a run without steps, hosts that are up to date are omitted.
 pub fn ends(
     facts: &BTreeMap<HostName, Facts>,
     outcomes: &BTreeMap<String, StepOutcome>,
@@ -108,7 +108,8 @@ pub fn ends(
         .collect()
 }
 
-/// Takes the hosts out of `ends` that had no step and keep no lock: they hear of the generation with the last look.
+/// Removes and returns the hosts in `ends` that had no step and store no lock. They receive the generation with the
+/// final probes.
 pub fn take_untouched(
     ends: &mut BTreeMap<HostName, Option<u64>>,
     outcomes: &BTreeMap<String, StepOutcome>,
@@ -129,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_are_known_before_all_else_is_done() {
+    fn virtual_ips_count_as_assigned_while_other_steps_are_incomplete() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let facts: BTreeMap<HostName, Facts> = ["a", "b", "c"].map(|h| (h.into(), Facts::default())).into();
         let done = || StepOutcome::Done { changed: vec![], took_ms: 1 };
@@ -165,7 +166,7 @@ mod tests {
         let some = Some(3);
         assert_eq!(ends(&facts, &outcomes, &BTreeSet::new(), 3), [(a.clone(), some), (c.clone(), some)].into());
         assert_eq!(ends(&facts, &outcomes, &[a.clone()].into(), 3), [(a.clone(), None), (c.clone(), some)].into());
-        // A run that changed nothing asks only those that do not know it yet.
+        // A run without changes updates only the hosts that lack the generation.
         assert_eq!(ends(&facts, &BTreeMap::new(), &BTreeSet::new(), 3), [(a, some), (c, some)].into());
     }
 }

@@ -54,7 +54,7 @@ pub async fn prepare(
     mut fleet: Fleet,
     request: Request<'_>,
 ) -> Result<Option<Relocation>, Error> {
-    // It would take hosts at former addresses for lost.
+    // Recovery would treat the hosts at former addresses as lost.
     options.recover_with = None;
     let queries = |host: &Host| {
         let queries = preflight::relocation_queries(&options.cluster, host).into_iter();
@@ -150,7 +150,7 @@ async fn outage(
         return None;
     }
     let mut fleet = with_former_names(fleet, moves);
-    remove::allowed(before, &mut fleet, |seen| {
+    remove::confirmed_verdict(before, &mut fleet, |seen| {
         planner::guard::no_restore(seen, &hosts).and_then(|()| planner::guard::without(seen, &hosts))
     })
     .await

@@ -1,5 +1,5 @@
-//! Taking hosts out of a cluster that runs: they hand over what they lead, their groups let them go, they stop, and what was
-//! made on them goes. The others are told to do without them by the run that follows.
+//! Removes hosts from a running cluster: they hand over their active roles, leave their groups, stop, and are cleaned
+//! up. The run that follows reconfigures the remaining hosts.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -18,52 +18,50 @@ use wire::{Facts, Note, ProbeReport, Resource};
 use crate::fleet::{Fleet, comma_separated, successes};
 use crate::lock::Held;
 use crate::observe::FACTS_LIMIT;
-use crate::settle::SLOW_PAUSE;
+use crate::settle::SLOW_ROUND_INTERVAL;
 use crate::state::{keepers, newest};
 use crate::{Error, call, database, maintenance_list, observe, outside};
 
-/// For the lead of a database to pass on.
-const HAND_OVER: Duration = Duration::from_secs(60);
-/// For a group to let a member go.
-const MEMBER_REMOVAL: Duration = Duration::from_secs(90);
-/// For pods to leave a node: the file's own limit comes first.
-pub(crate) const DRAIN: Duration = Duration::from_secs(1200);
-/// For a host to stop everything: a database writes back what it has in memory.
-const STOP: Duration = Duration::from_secs(600);
+const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
+const MEMBER_REMOVAL_TIMEOUT: Duration = Duration::from_secs(90);
+/// For pods to leave a node. The limit in the cluster file expires first.
+pub(crate) const DRAIN_TIMEOUT: Duration = Duration::from_secs(1200);
+/// For a host to stop all units, which includes a database flushing its memory to disk.
+const STOP_TIMEOUT: Duration = Duration::from_secs(600);
 /// For a slow successor to pass its probes.
-const SUCCESSOR: Duration = Duration::from_secs(45);
-const PROBES: Duration = Duration::from_secs(4);
+const SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(45);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// Which hosts go, and how.
+/// The hosts to remove, and the options of the removal.
 pub struct Removal<'a> {
-    /// The cluster as it runs.
+    /// The running cluster.
     pub before: &'a Cluster,
-    /// As it is to be without them.
+    /// The cluster without these hosts.
     pub after: &'a Cluster,
     pub hosts: &'a [HostName],
-    /// Those that do not answer are gone for good.
+    /// The unreachable ones among the hosts are permanently lost.
     pub lost: bool,
-    /// The authorities are to be replaced after them, also if this run does not get that far.
+    /// The CAs must be rotated afterwards, even if this command does not get that far.
     pub distrusted: bool,
-    /// Whether etcd's data go with them.
+    /// Whether their etcd data is deleted too.
     pub delete_data: bool,
 }
 
-/// Refuses what no cluster could do without; nothing is changed. What the hosts told.
+/// Refuses a removal that is impossible regardless of the cluster's health. Changes nothing. Returns the hosts' facts.
 pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeMap<HostName, Facts>, Error> {
     let Removal { before, after, hosts, lost, .. } = removal;
     let facts = observe::facts(before, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
     crate::lock::obtainable(before, fleet)?;
-    let silent: Vec<_> = hosts.iter().filter(|host| !fleet.links.contains_key(host)).collect();
-    match silent.first() {
+    let unreachable: Vec<_> = hosts.iter().filter(|host| !fleet.links.contains_key(host)).collect();
+    match unreachable.first() {
         Some(host) if !lost => return Err(fleet.explain(Note::new("remove-host-silent").with("host", host)).into()),
         None if *lost => {
             return Err(Note::new("remove-host-answers").with("host", comma_separated(hosts.iter())).into());
         }
         _ => {}
     }
-    for host in silent.into_iter().filter_map(|host| before.host(host)) {
-        gone_for_the_others(before, host, fleet).await?;
+    for host in unreachable.into_iter().filter_map(|host| before.host(host)) {
+        require_down_for_peers(before, host, fleet).await?;
     }
     let stays = components::capabilities(after);
     let gone = |(capability, _): &(_, _)| !stays.iter().any(|(stays, _)| stays == capability);
@@ -81,21 +79,21 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
     Ok(facts)
 }
 
-/// Refuses what would cost the cluster something that works now.
+/// Refuses a removal that would make an available capability unavailable.
 pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
     // The probes of a leaving host would otherwise count for a successor of the same name, which does not serve yet.
     if !removal.lost && removal.hosts.iter().any(|host| removal.after.host(host).is_some()) {
         spare(removal.before, removal.hosts, fleet).await?;
     }
-    Ok(allowed(removal.before, fleet, |seen| guard::shrinks(seen, removal.after)).await?)
+    Ok(confirmed_verdict(removal.before, fleet, |seen| guard::shrinks(seen, removal.after)).await?)
 }
 
-/// The same, and refuses while a successor does not work.
+/// Like [`harmless`], and also refuses while a successor is unhealthy.
 pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
     let judge =
         |seen: ClusterReports<'_>| joined(seen, removal.hosts).and_then(|()| guard::shrinks(seen, removal.after));
-    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR));
-    // As in `allowed`, a refusal needs two rounds.
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR_TIMEOUT));
+    // As in `confirmed_verdict`, a refusal needs two rounds.
     let mut is_first = true;
     loop {
         let seen = reports(removal.before, fleet).await;
@@ -103,27 +101,27 @@ pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), E
             judge(ClusterReports { cluster: removal.before, reports: &seen, absent: &fleet.absent, moving: None });
         let is_slow = slow_hosts.observe(begun.elapsed(), &seen).is_some() && fleet.absent.is_empty();
         match verdict {
-            Err(_) if is_first || is_slow => tokio::time::sleep(SLOW_PAUSE).await,
+            Err(_) if is_first || is_slow => tokio::time::sleep(SLOW_ROUND_INTERVAL).await,
             verdict => return Ok(verdict?),
         }
         is_first = false;
     }
 }
 
-/// Refuses to leave one server of a database that has several: it would not serve by itself.
+/// Refuses to shrink a database of several servers to one, which would not serve by itself.
 pub fn keeps_its_group(before: &Cluster, stay: usize) -> Result<(), Note> {
     if before.database_members().len() > 1 && stay == 1 { Err(Note::new("remove-to-single")) } else { Ok(()) }
 }
 
-/// A host that this machine cannot log in to may serve the other hosts all the same.
-async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) -> Result<(), Note> {
+/// Refuses if another host can still reach the lost host's services. A failed login from this machine is no proof.
+async fn require_down_for_peers(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) -> Result<(), Note> {
     let probes: Vec<_> =
         components::on(cluster, lost).filter_map(|it| it.membership().liveness_probe(cluster, lost)).collect();
     if probes.is_empty() {
         return Ok(());
     }
-    let (mut silence, mut witnessed) = (None, false);
-    for (witness, answer) in fleet.ask_all(PROBES, |_| Some(call::probe(probes.clone()))).await {
+    let (mut failure, mut witnessed) = (None, false);
+    for (witness, answer) in fleet.ask_all(PROBE_TIMEOUT, |_| Some(call::probe(probes.clone()))).await {
         match answer {
             Ok(reports) => {
                 if let Some(ProbeReport { component, .. }) = reports.iter().find(|report| report.ok) {
@@ -132,16 +130,18 @@ async fn gone_for_the_others(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) 
                 }
                 witnessed = true;
             }
-            Err(note) => silence = Some(note),
+            Err(note) => failure = Some(note),
         }
     }
-    silence.filter(|_| !witnessed).map_or(Ok(()), Err)
+    failure.filter(|_| !witnessed).map_or(Ok(()), Err)
 }
 
-/// Refuses where something that works now would not, if these hosts were switched off.
+/// Refuses if an available capability would be lost when these hosts are powered off.
 pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
-    Ok(allowed(cluster, fleet, |seen| guard::no_restore(seen, hosts).and_then(|()| guard::without(seen, hosts)))
-        .await?)
+    Ok(confirmed_verdict(cluster, fleet, |seen| {
+        guard::no_restore(seen, hosts).and_then(|()| guard::without(seen, hosts))
+    })
+    .await?)
 }
 
 /// Refuses if moving the active roles off these hosts would interrupt a restore, or needs the paused failover.
@@ -152,11 +152,11 @@ pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet)
     if cluster.backups_to().is_none() {
         return Ok(());
     }
-    Ok(allowed(cluster, fleet, |seen| guard::no_restore(seen, hosts)).await?)
+    Ok(confirmed_verdict(cluster, fleet, |seen| guard::no_restore(seen, hosts)).await?)
 }
 
 /// Probes the cluster until the verdict of `judge` is reliable; see [`Confirmation`].
-pub(crate) async fn allowed<E>(
+pub(crate) async fn confirmed_verdict<E>(
     cluster: &Cluster,
     fleet: &mut Fleet,
     judge: impl Fn(ClusterReports<'_>) -> Result<(), E>,
@@ -168,15 +168,15 @@ pub(crate) async fn allowed<E>(
         if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &judge) {
             return verdict;
         }
-        tokio::time::sleep(SLOW_PAUSE).await;
+        tokio::time::sleep(SLOW_ROUND_INTERVAL).await;
     }
 }
 
 pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
-    successes(fleet.ask_all(PROBES, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
+    successes(fleet.ask_all(PROBE_TIMEOUT, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
 }
 
-/// Takes them out, one after another. Cut off, it can be begun again.
+/// Removes the hosts one at a time. Safe to repeat after an interruption.
 pub async fn remove(
     removal: &Removal<'_>,
     fleet: &mut Fleet,
@@ -187,15 +187,15 @@ pub async fn remove(
 ) -> Result<(), Error> {
     let run = crate::unique::name("remove");
     let held = Held::take(removal.before, fleet, facts, holder, run.clone()).await?;
-    let outcome = all(removal, fleet, facts, (held.token, &run), stop, tell).await;
+    let outcome = remove_locked(removal, fleet, facts, (held.token, &run), stop, tell).await;
     held.release().await;
     outcome?;
-    // Nothing is to be noted on those that have left.
+    // Nothing more may be written to the removed hosts.
     fleet.links.retain(|host, _| !removal.hosts.contains(host));
     end_maintenance(removal, fleet).await
 }
 
-async fn all(
+async fn remove_locked(
     removal: &Removal<'_>,
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
@@ -225,7 +225,7 @@ async fn all(
                 Move::Withdraw => {
                     let Some(link) = fleet.links.get(host) else { continue };
                     let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
-                    link.call(call::withdraw(token, cluster, delete_data), STOP).await?;
+                    link.call(call::withdraw(token, cluster, delete_data), STOP_TIMEOUT).await?;
                 }
             }
         }
@@ -237,14 +237,14 @@ async fn all(
     observe::store(fleet, &stay, token, &state).await
 }
 
-/// Or alerts would wait for hosts that never come back.
+/// Takes the removed hosts off the maintenance list. Otherwise, alerts would wait for hosts that never return.
 async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
     let listed = maintenance_list::listed(fleet).await;
     let others: Vec<_> = listed.iter().filter(|m| !removal.hosts.contains(&m.host.as_str().into())).cloned().collect();
     if others.len() == listed.len() { Ok(()) } else { maintenance_list::note(fleet, &others).await }
 }
 
-/// The primary of a replicated database hands over before its host goes.
+/// If `host` is the primary of a replicated database, performs a switchover.
 pub(crate) async fn hand_over(
     removal: &Removal<'_>,
     fleet: &Fleet,
@@ -252,21 +252,21 @@ pub(crate) async fn hand_over(
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
     let maintained = maintenance_list::peek(fleet).await;
-    let (told, _) = database::statuses(removal.before, fleet).await;
+    let (replies, _) = database::statuses(removal.before, fleet).await;
     let lost = database::lost_links(removal.before, fleet).await;
-    let replicas = Replicas::new(removal.before, &told).with_maintenance(&maintained).with_lost_links(&lost);
+    let replicas = Replicas::new(removal.before, &replies).with_maintenance(&maintained).with_lost_links(&lost);
     let heir = replicas.heir(host, removal.hosts)?;
     let Some(heir) = heir else { return Ok(()) };
     tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
     database::order(fleet, host, Ask::Switchover { to: Some(heir.to_string()) }).await?;
-    let led = |told: &BTreeMap<_, _>| Replicas::new(removal.before, told).primary() == Some(&heir);
-    match database::until(removal.before, fleet, HAND_OVER, led).await {
+    let led = |replies: &BTreeMap<_, _>| Replicas::new(removal.before, replies).primary() == Some(&heir);
+    match database::until(removal.before, fleet, SWITCHOVER_TIMEOUT, led).await {
         Some(_) => Ok(()),
         None => Err(Note::new("remove-no-heir").with("host", host).into()),
     }
 }
 
-/// Another member of the component's group lets the host go.
+/// Has another member of the component's group remove the host.
 async fn remove_member(
     removal: &Removal<'_>,
     fleet: &Fleet,
@@ -283,12 +283,12 @@ async fn remove_member(
         for link in others.iter().filter(|_| !resources.is_empty()).filter_map(|name| fleet.links.get(*name)) {
             let step = format!("{component}/{host}/disconnect");
             // This only avoids a pause, so a failure must not prevent the removal.
-            drop(link.act(removal.before, (token, run), step, resources.clone(), MEMBER_REMOVAL).await);
+            drop(link.act(removal.before, (token, run), step, resources.clone(), MEMBER_REMOVAL_TIMEOUT).await);
         }
     }
     let link = others.iter().find_map(|h| fleet.links.get(*h));
     let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
-    let limit = if resources.iter().any(Resource::takes_long) { DRAIN } else { MEMBER_REMOVAL };
+    let limit = if resources.iter().any(Resource::takes_long) { DRAIN_TIMEOUT } else { MEMBER_REMOVAL_TIMEOUT };
     link.act(removal.before, (token, run), format!("{component}/{host}/leave"), resources, limit).await?;
     Ok(())
 }

@@ -1,8 +1,9 @@
-//! Secrets that are recreated while the cluster runs: passwords at once, authorities in steps.
+//! Rotates secrets while the cluster runs: passwords in one run, CAs in three phases.
 //!
-//! Members of a cluster accept each other by the root authority that they know, and none can be told at the same moment as all
-//! others. So a new root is accepted beside the old one first, on every host; then all certificates are reissued under it;
-//! then the old one goes, and with it every certificate that it ever stood for. Each step is an `apply` of its own.
+//! Members authenticate each other with the root CA that they trust, and cannot all switch at the same moment. Every
+//! host therefore first trusts the new root alongside the old one. Then all certificates are reissued under the new
+//! root. Finally the old root is removed, which invalidates every certificate under it. Each phase is a separate
+//! `apply`.
 
 use std::collections::BTreeSet;
 
@@ -16,12 +17,12 @@ use wire::{ClusterState, Note, code};
 
 use crate::{Error, outside};
 
-/// What a run is to make again.
+/// The secrets that a run rotates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Renew {
     #[default]
     Nothing,
-    /// Of these accounts.
+    /// The passwords of these accounts.
     Passwords(Vec<String>),
     /// The key that backups are encrypted to.
     BackupKey,
@@ -29,21 +30,22 @@ pub enum Renew {
     EncryptionKey,
     /// Drops the other keys, after all data has been rewritten with the one `in_use`.
     RetireEncryptionKeys { in_use: String },
-    /// The next step on the way to new authorities. Its first decides whether those for clients `outside` go too, and
-    /// whether all those `of_engines` do, or only those that a former host knew.
+    /// The next phase of a CA rotation. The options apply in the first phase: `outside` also replaces the root for
+    /// external clients, and `of_engines` replaces all of the engines' CAs instead of only those that a removed host
+    /// knew.
     Authorities { outside: bool, of_engines: bool },
-    /// The step that was begun, on the hosts that lack it.
+    /// Repeats the current phase on the hosts that have not completed it.
     AsBegun,
 }
 
 impl Renew {
-    /// Whether the run is one of the three that replace the authorities.
+    /// Whether the run is one of the three phases of a CA rotation.
     pub fn is_of_authorities(&self) -> bool {
         matches!(self, Self::Authorities { .. } | Self::AsBegun)
     }
 }
 
-/// What is still to be done about the authorities.
+/// The reminder of a CA rotation that is pending or in progress.
 pub fn owed(state: &ClusterState) -> Option<Note> {
     let outside = match outside::stays_in_what_is_due(state)? {
         true => "stays",
@@ -71,8 +73,8 @@ pub fn generated(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
     names.filter(|name| !given.contains(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-/// Makes again what is wanted; `root` finds the key to a root's certificate. A new root is returned: its key must be kept before
-/// any host accepts it.
+/// Rotates the `wanted` secrets. `root` looks up the key for a root certificate. Returns any new root, whose key must
+/// be saved before a host trusts it.
 pub fn renew(
     cluster: &Cluster,
     secrets: &mut ClusterSecrets,
@@ -97,7 +99,7 @@ pub fn renew(
         }
         Renew::BackupKey => {
             let backup = secrets.backup.as_mut().ok_or_else(|| Note::new("backup-not-asked-for"))?;
-            // The first is the one to encrypt to; those before it go on opening what was made with them.
+            // New backups are encrypted to the first key. The older keys stay to decrypt existing backups.
             let keys = format!("{}\n{}\n", backup::seal::new_identity().expose(), backup.identity.expose().trim_end());
             backup.identity = Secret::new(keys);
             Ok(None)
@@ -155,8 +157,8 @@ fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> 
     Ok(None)
 }
 
-/// Makes intermediate authorities again where they come to their end and `root` has the key to the certificate above them:
-/// hosts need not be told. Otherwise, what the operator should know.
+/// Renews expiring intermediate CAs if `root` finds the key of their root. The hosts' trust needs no change. Returns a
+/// warning for an intermediate that cannot be renewed.
 pub fn prolong(
     cluster: &str,
     secrets: &mut ClusterSecrets,
@@ -175,7 +177,7 @@ pub fn prolong(
             true => pki::prolonged(cluster, key, &root, now).ok(),
             false => pki::new_intermediate(cluster, &root, now).ok(),
         });
-        // A root that ends as soon can do nothing about it.
+        // Renewal does not help if the root expires just as soon.
         let next = next.filter(|next| pki::intermediate_needs_renewal(next, above, now).is_none());
         next.map(|next| (*certificate, *key) = (next.certificate, next.key)).is_some()
     };
@@ -183,7 +185,7 @@ pub fn prolong(
         return Some(Note::new("authority-expiring"));
     }
     let Outside { root: above, intermediate, .. } = secrets.outside.as_mut()?;
-    // Hosts know this one by its key.
+    // Hosts trust this intermediate by its key, so the key is kept.
     (!lasts(above, &mut intermediate.certificate, &mut intermediate.key, true))
         .then(|| Note::new("authority-outside-expiring"))
 }
@@ -196,7 +198,7 @@ mod tests {
     use crate::secrets::generate;
 
     #[test]
-    fn what_the_operator_gives_is_not_generated() {
+    fn provided_passwords_are_not_generated() {
         assert_eq!(generated(&cluster(), &BTreeSet::new()), ["platform"]);
         let given = BTreeSet::from(["platform".to_owned()]);
         assert_eq!(generated(&cluster(), &given), [""; 0]);
@@ -206,7 +208,7 @@ mod tests {
         model::parse(model::preset(model::Preset::ThreeNode)).unwrap()
     }
 
-    /// Whether hosts that were brought to these secrets accept each other.
+    /// Whether a host with the secrets `by` accepts a certificate that was issued with the secrets `of`.
     fn accepts(by: &ClusterSecrets, of: &ClusterSecrets, now: OffsetDateTime) -> bool {
         let intermediate =
             pki::Intermediate { certificate: of.intermediate_certificate.clone(), key: of.intermediate_key.clone() };
@@ -216,7 +218,7 @@ mod tests {
             .any(|root| pki::needs_renewal(&issued.chain, true, root, "node1.demo", &subjects, now).is_none())
     }
 
-    /// While hosts go over one after another, each accepts those before and after it.
+    /// Hosts switch one at a time, so each must accept hosts in the previous and in the next phase.
     #[test]
     fn neighbouring_steps_accept_each_other_and_the_last_refuses_the_first() {
         let (cluster, now) = (cluster(), OffsetDateTime::now_utc());
@@ -243,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn the_intermediate_is_renewed_in_time_where_the_root_is_at_hand() {
+    fn an_expiring_intermediate_is_renewed_if_the_root_key_is_available() {
         let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
         let (secrets, root) = generate(&cluster, begun).unwrap();
         let after = |years: i64, root: Option<pki::Root>| {
@@ -258,21 +260,21 @@ mod tests {
     }
 
     #[test]
-    fn so_is_that_for_clients_outside() {
+    fn an_expiring_external_intermediate_is_renewed_with_the_same_key() {
         let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
         let (mut former, root) = generate(&cluster, begun).unwrap();
         outside::decide(&mut former, true);
         let later = begun + Duration::days(365 * 4);
         let mut secrets = ClusterSecrets { outside: former.outside.clone(), ..generate(&cluster, later).unwrap().0 };
         assert_eq!(prolong("demo", &mut secrets, |_| None, later).unwrap().code, "authority-outside-expiring");
-        let at_hand = |certificate: &str| (certificate == root.certificate).then(|| root.clone());
-        assert_eq!(prolong("demo", &mut secrets, at_hand, later), None);
+        let find_root = |certificate: &str| (certificate == root.certificate).then(|| root.clone());
+        assert_eq!(prolong("demo", &mut secrets, find_root, later), None);
         let [before, after] = [former, secrets].map(|secrets| secrets.outside.unwrap().intermediate);
         assert!(before.certificate != after.certificate && pki::fits(&after.certificate, &before.key));
     }
 
     #[test]
-    fn after_a_new_backup_key_the_old_ones_still_open_what_they_did() {
+    fn a_backup_key_rotation_keeps_the_old_keys() {
         let file = model::preset(model::Preset::Single);
         let backup = "single: {}\n    backup: { to: { directory: { path: /mnt/backup } } }\n#";
         let with_backups = model::parse(&file.replace("single: {}", backup)).unwrap();
@@ -291,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn a_password_is_made_again_for_accounts_that_exist() {
+    fn only_passwords_of_existing_accounts_are_rotated() {
         let (cluster, now) = (cluster(), OffsetDateTime::now_utc());
         let (mut secrets, _) = generate(&cluster, now).unwrap();
         crate::secrets::complete(&cluster, &mut secrets, &Default::default());

@@ -1,4 +1,5 @@
-//! The cluster's secrets: made once, filled into resources on their way to a host, never part of a plan.
+//! The cluster's secrets. They are generated once, filled into resources just before these are sent, and never in a
+//! plan.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -19,7 +20,7 @@ use crate::{Error, outside};
 /// Length of a generated password: 32 letters and digits are 190 bits.
 const PASSWORD_LENGTH: usize = 32;
 
-/// Secrets of a new cluster, and the root authority whose key the operator keeps.
+/// Generates the secrets of a new cluster, and the root CA, whose key stays with the operator.
 pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecrets, pki::Root), Error> {
     let root = pki::new_root(&cluster.name, now)?;
     let intermediate = pki::new_intermediate(&cluster.name, &root, now)?;
@@ -37,7 +38,7 @@ pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecret
     Ok((secrets, root))
 }
 
-/// Adds what the file asks for and the secrets lack; a password that the operator gives replaces the one kept.
+/// Adds the missing secrets that the file requires. A password that the operator provides replaces the stored one.
 pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
     complete_backup(cluster, secrets, given);
     let of_channels = cluster.notify_secrets();
@@ -79,7 +80,7 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
             (Some(password), _) => {
                 secrets.passwords.insert(user.to_owned(), password.clone());
             }
-            // The account of a database that somebody else keeps: without a password, it has none.
+            // The password of an external database's account is never generated. It is empty unless provided.
             (None, DatabaseMode::External { .. }) => {
                 secrets.passwords.insert(user.to_owned(), Secret::new(String::new()));
             }
@@ -110,7 +111,7 @@ pub fn certificate_warnings(cluster: &Cluster, given: &BTreeMap<String, Secret>)
     warnings
 }
 
-/// Names of an endpoint that its certificate is not for. No refusal: some may be for the hosts alone.
+/// Warns of endpoint names that the certificate does not cover. Not an error: some may be used only by the hosts.
 fn uncovered_names(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -> Option<Note> {
     let routed =
         cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name).flat_map(|(_, route)| &route.hosts);
@@ -128,7 +129,7 @@ fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
         .then(|| Note::new("console-tls-names").with("endpoint", &endpoint.name).with("names", names.join(", ")))
 }
 
-/// Under which names [`complete`] is given the keys of an S3-compatible store; no account can be called so.
+/// The names under which [`complete`] receives the keys of an S3-compatible store. They are not valid account names.
 pub const S3_ACCESS_KEY: &str = "backup/access-key";
 pub const S3_SECRET_KEY: &str = "backup/secret-key";
 
@@ -141,7 +142,7 @@ pub fn deployed<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secre
     }
 }
 
-/// The key that opens backups is made once, and stays when the file asks for no backups any more: some may lie somewhere.
+/// The backup key is generated once. It stays when backups are disabled, because old backups may still exist.
 fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
     if cluster.backups_to().is_none() {
         return;
@@ -159,7 +160,7 @@ fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTre
     backup.secret_key = given.get(S3_SECRET_KEY).cloned().or(backup.secret_key.take());
 }
 
-/// What a host that makes backups gets to know: everything but the key that opens them.
+/// The credentials of a backup host: everything except the decryption key.
 fn credentials(secrets: &ClusterSecrets) -> Option<Credentials> {
     let backup = secrets.backup.as_ref()?;
     Some(Credentials {
@@ -177,8 +178,8 @@ fn password() -> Secret {
     Secret::new((0..PASSWORD_LENGTH).map(|_| char::from(rng.sample(rand::distr::Alphanumeric))).collect())
 }
 
-/// Identities made up once per pass and given to all hosts alike. Fresh every time: a cluster recreated under an old name
-/// must not be taken for the old one.
+/// UUIDs that are generated once per pass and shared by all hosts. They are random, so that a cluster that is recreated
+/// under an old name is not mistaken for the old one.
 #[derive(Default)]
 pub struct Identities(Mutex<BTreeMap<String, String>>);
 
@@ -198,7 +199,7 @@ fn uuid() -> String {
     [&hex[..4], &hex[4..6], &hex[6..8], &hex[8..10], &hex[10..]].map(<[String]>::concat).join("-")
 }
 
-/// A resource as a host needs it to compare: with the root that certificates chain to and the passwords of accounts.
+/// Fills in the secrets that a host needs to compare a resource: trusted roots and account passwords.
 pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
     let mut filled = resource.clone();
     match &mut filled {
@@ -230,7 +231,7 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
     filled
 }
 
-/// A query as a host needs it: with the password of the database's account.
+/// Fills in the database account's password.
 pub fn fill_query(mut query: FactQuery, passwords: &BTreeMap<String, Secret>) -> FactQuery {
     if let FactQuery::External { server, .. } = &mut query {
         fill_server(server, passwords);
@@ -238,7 +239,7 @@ pub fn fill_query(mut query: FactQuery, passwords: &BTreeMap<String, Secret>) ->
     query
 }
 
-/// A resource as a host needs it to make it so: with a freshly issued certificate as well.
+/// Like [`fill`], and also issues a new certificate, which a host needs to apply the resource.
 pub fn fill_and_issue(
     resource: &Resource,
     secrets: &ClusterSecrets,

@@ -1,4 +1,4 @@
-//! The end of a run: the cluster is seen to work, and the lock is given up with the last look.
+//! The end of a run: probes the cluster until it works, and releases the lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -19,35 +19,35 @@ use crate::status::Probing;
 use crate::transfers::{self, Reporter};
 use crate::{allowance, call};
 
-/// After this it is said what is waited for.
-const SETTLE_QUIETLY: Duration = Duration::from_secs(2);
-const SETTLE_PAUSE: Duration = Duration::from_millis(100);
-/// A look at an address that nobody has yet takes a second. The next one does not wait for it, and may find the address there.
-const NEXT_LOOK: Duration = Duration::from_millis(300);
-const LOOKS: usize = 3;
-/// So long. Whatever takes longer may be a host that is too busy for its probes, which more of them would keep so.
-const EAGER: Duration = Duration::from_secs(5);
-/// So long a host may be too busy with what the run has started.
-const BUSY: Duration = Duration::from_secs(15);
+/// After this time, the operator is told what the run waits for.
+const WAIT_NOTICE_DELAY: Duration = Duration::from_secs(2);
+const FAST_ROUND_INTERVAL: Duration = Duration::from_millis(100);
+/// Probing an unassigned address takes a second. The next round starts without waiting, and may find it assigned.
+const ROUND_INTERVAL: Duration = Duration::from_millis(300);
+const MAX_CONCURRENT_ROUNDS: usize = 3;
+/// How long rounds may overlap. A longer wait may mean that a host is overloaded, and more probes would prolong that.
+const EAGER_PERIOD: Duration = Duration::from_secs(5);
+/// How long a host may be overloaded by the services that the run has started.
+const BUSY_PERIOD: Duration = Duration::from_secs(15);
 /// Between two rounds of probes on a slow host. Continuous probing would keep it slow.
-pub(crate) const SLOW_PAUSE: Duration = Duration::from_secs(1);
+pub(crate) const SLOW_ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// Notes of probes that got no answer in time, which a busy host can cause.
 const TIMEOUTS: [&str; 2] = [code::PROBE_HANGS, code::UNIT_UNKNOWN];
 /// How long this machine may take to learn that a virtual IP has moved. It may also have no route to it at all.
 const ARP_GRACE: Duration = Duration::from_secs(3);
 
-/// What is waited for before a run ends.
+/// The conditions of the wait at the end of a run.
 pub struct Settle {
-    /// Nothing was done, so one look is enough.
+    /// Nothing was changed, so one probe round is enough.
     pub unchanged: bool,
-    pub patience: Duration,
-    /// Extends the patience. `None` unless the run has completed its steps on all hosts.
+    pub timeout: Duration,
+    /// Extends the timeout. `None` unless the run has completed its steps on all hosts.
     pub slow_hosts: Option<SlowHosts>,
-    /// Only these components; `None` for everything.
+    /// The components to wait for. `None` means all.
     pub touched: Option<BTreeSet<String>>,
-    /// The cluster with the former addresses too, where virtual IPs were to move.
+    /// The cluster with the former addresses too, if a change of virtual IPs is incomplete.
     pub moving: Option<Cluster>,
-    /// Hosts that the run had no use for, and the generation that they hear of with the first look.
+    /// Hosts without steps, and the generation that they receive with the first probe round.
     pub untouched: BTreeMap<HostName, u64>,
 }
 
@@ -55,7 +55,7 @@ pub struct Settle {
 type Answer = (Vec<ProbeReport>, bool);
 type Answers = Replies<Answer>;
 
-/// Sees the cluster work, and gives up the lock with the last look.
+/// Probes the cluster until it works or the wait times out, and releases the lock.
 ///
 /// Also returns how often each untouched host had to be probed again.
 pub async fn settle(
@@ -64,13 +64,13 @@ pub async fn settle(
     token: u64,
     wanted: Settle,
 ) -> (Health, BTreeMap<HostName, u64>) {
-    let Settle { unchanged, patience, mut slow_hosts, touched, moving, untouched } = wanted;
+    let Settle { unchanged, timeout, mut slow_hosts, touched, moving, untouched } = wanted;
     let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
     let begun = Instant::now();
-    let (mut deadline, mut copied, mut healed) = (begun + patience, false, None);
-    let (links, mut released, mut said) = (fleet.links.clone(), false, false);
-    // A run that changed nothing needs a single look: the lock goes with it. Who is among the `known` is not asked.
-    let look = |finish: bool, first: bool, mut known: Answers| {
+    let (mut deadline, mut copied, mut healed) = (begun + timeout, false, None);
+    let (links, mut released, mut announced) = (fleet.links.clone(), false, false);
+    // After a run without changes, the first round also releases the lock. Hosts in `known` are not probed again.
+    let probe_round = |finish: bool, first: bool, mut known: Answers| {
         let (links, probing, untouched) = (&links, &probing, &untouched);
         async move {
             let request = |host: &Host| {
@@ -81,37 +81,38 @@ pub async fn settle(
                 Some(call.and_then(move |reports| Some((reports, releases))))
             };
             let asked = ask_hosts(probing.cluster, links, Duration::from_secs(10), request);
-            let (answers, here) = tokio::join!(asked, probing.clients_here());
+            let (answers, here) = tokio::join!(asked, probing.probe_from_here());
             known.extend(answers);
             (known, here)
         }
     };
-    let mut looks = FuturesUnordered::from_iter([look(unchanged, true, Answers::new())]);
+    let mut rounds = FuturesUnordered::from_iter([probe_round(unchanged, true, Answers::new())]);
     // `None` until the untouched hosts have answered.
-    let mut calm = untouched.is_empty().then(Answers::new);
+    let mut stable = untouched.is_empty().then(Answers::new);
     // A round over many hosts is slow by itself, and overlapping rounds would make it slower.
-    let most_looks = if allowance::for_round(links.len()).is_zero() { LOOKS } else { 1 };
+    let max_rounds = if allowance::for_round(links.len()).is_zero() { MAX_CONCURRENT_ROUNDS } else { 1 };
     let mut extended = false;
     let mut first_round_trips = BTreeMap::new();
     let mut progress = Reporter::new(None, |event| drop(options.events.send(event)));
     loop {
-        let eager = looks.len() < most_looks && begun.elapsed() < EAGER && (released || !unchanged) && calm.is_some();
+        let eager =
+            rounds.len() < max_rounds && begun.elapsed() < EAGER_PERIOD && (released || !unchanged) && stable.is_some();
         let next = tokio::select! {
-            Some(seen) = looks.next() => Some(seen),
-            () = tokio::time::sleep(NEXT_LOOK), if eager => None,
+            Some(seen) = rounds.next() => Some(seen),
+            () = tokio::time::sleep(ROUND_INTERVAL), if eager => None,
         };
         let Some((answers, here)) = next else {
-            looks.push(look(false, false, calm.clone().unwrap_or_default()));
+            rounds.push(probe_round(false, false, stable.clone().unwrap_or_default()));
             continue;
         };
-        let known = calm.get_or_insert_with(|| {
+        let known = stable.get_or_insert_with(|| {
             first_round_trips = fleet.round_trips();
             let mut theirs = answers.clone();
-            theirs.retain(|host, answer| untouched.contains_key(host) && is_calm(answer));
+            theirs.retain(|host, answer| untouched.contains_key(host) && is_stable(answer));
             theirs
         });
-        // What takes so long may have to do with them after all.
-        if begun.elapsed() >= EAGER {
+        // After such a long wait, the untouched hosts may be the cause, so they are probed again.
+        if begun.elapsed() >= EAGER_PERIOD {
             known.clear();
         }
         fleet.miss(&answers);
@@ -135,27 +136,27 @@ pub async fn settle(
             seen.settled(&options.cluster) || seen.settled_without(&options.cluster, &fleet.absent) || part_works;
         let platform = seen.platform_wait(&options.cluster);
         let works = works || platform == PlatformWait::Skipped;
-        // A probe that the run itself has kept from answering says nothing, also of what is not waited for.
+        // A probe that timed out under the run's own load is inconclusive, even for a component that is not waited for.
         let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
-        let works = works && !(late && begun.elapsed() < BUSY);
+        let works = works && !(late && begun.elapsed() < BUSY_PERIOD);
         let works = works && (!is_only_slow || seen.state == State::Healthy);
         let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
         let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);
-        // A new replica follows for a moment before it turns out to need a copy: no step waits for that.
+        // A new replica replicates briefly before it turns out to need a full copy, so no step waits for that copy.
         let heals =
             healing(&seen).filter(|(_, left)| !unchanged && healed.replace(left.clone()).as_ref() != Some(left));
         if let Some(host) = copying(&seen)
             .or(heals.map(|(host, _)| host))
             .filter(|_| !works && begun.elapsed().as_secs() < components::COPY_LIMIT)
         {
-            deadline = Instant::now() + patience;
-            said = true;
+            deadline = Instant::now() + timeout;
+            announced = true;
             if !std::mem::replace(&mut copied, true) {
                 tell(options, vec![Note::new("settling-copy").with("host", host)]);
             }
         }
         if platform == PlatformWait::Extended && slow_hosts.is_some() && begun.elapsed().as_secs() < login::START_S {
-            deadline = deadline.max(Instant::now() + BUSY);
+            deadline = deadline.max(Instant::now() + BUSY_PERIOD);
         }
         let overdue = Instant::now() >= deadline;
         if works || (overdue && slow_host.is_none()) || options.stop.is_cancelled() {
@@ -175,9 +176,9 @@ pub async fn settle(
             let seconds = slow::LIMIT.saturating_sub(begun.elapsed()).as_secs();
             tell(options, vec![Note::new("settling-slow").with("host", host).with("seconds", seconds)]);
         }
-        if !said && begun.elapsed() >= SETTLE_QUIETLY {
-            said = true;
-            let seconds = patience.as_secs();
+        if !announced && begun.elapsed() >= WAIT_NOTICE_DELAY {
+            announced = true;
+            let seconds = timeout.as_secs();
             let note = Note::new("settling").with("seconds", seconds);
             let note = match seen.unsettled() {
                 Some((host, what)) => note.with("host", host).with_note("what", &what),
@@ -185,30 +186,30 @@ pub async fn settle(
             };
             tell(options, vec![note]);
         }
-        if looks.is_empty() {
+        if rounds.is_empty() {
             let pause = match begun.elapsed() {
-                waited if waited < EAGER => SETTLE_PAUSE,
-                waited if waited < BUSY => NEXT_LOOK,
-                _ => SLOW_PAUSE,
+                waited if waited < EAGER_PERIOD => FAST_ROUND_INTERVAL,
+                waited if waited < BUSY_PERIOD => ROUND_INTERVAL,
+                _ => SLOW_ROUND_INTERVAL,
             };
             tokio::time::sleep(pause).await;
-            looks.push(look(unchanged && !released, false, known.clone()));
+            rounds.push(probe_round(unchanged && !released, false, known.clone()));
         }
     }
 }
 
-/// Whether all is well on a host, and it leads nothing that may move while the others settle.
-fn is_calm(answer: &Result<Answer, Note>) -> bool {
+/// Whether a host passes all probes, and has no active role that may move while the others settle.
+fn is_stable(answer: &Result<Answer, Note>) -> bool {
     matches!(answer, Ok((reports, true)) if reports.iter().all(|r| r.ok) && leads(reports).is_empty())
 }
 
-/// A host that is getting a copy of the data, which takes as long as they are large.
+/// A host that is receiving a full copy of the data. The duration depends on the data size.
 fn copying(seen: &Health) -> Option<&HostName> {
     let mut notes = seen.components.iter().flat_map(|component| &component.notes);
     notes.find(|(_, note)| note.code == wire::COPYING).map(|(host, _)| host)
 }
 
-/// A copy that is being healed, and how far that is. It is waited for as long as it gets on.
+/// A replica that is being healed, with its progress. The wait continues as long as it makes progress.
 fn healing(seen: &Health) -> Option<&(HostName, Note)> {
     seen.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::HEALING)
 }

@@ -1,4 +1,4 @@
-//! Snapshots of a group that has any: brought here from a host, and all members brought back to one.
+//! Downloads snapshots of a stateful group from a host, and restores the whole group from one.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -20,23 +20,21 @@ use crate::lock::Held;
 use crate::observe::FACTS_LIMIT;
 use crate::{Error, observe};
 
-/// For a member to give all that it has, or a host to open one from a store.
-const TAKE: Duration = Duration::from_secs(1800);
-/// For one piece.
-const PASS: Duration = Duration::from_secs(120);
-/// For a member to end, and to take in what a snapshot has.
-const RESTORE: Duration = Duration::from_secs(600);
-/// For others to see that it has another history.
-const FORGETS: Duration = Duration::from_secs(30);
-const PAUSE: Duration = Duration::from_millis(300);
-/// What is sent at once.
-const PIECE: u64 = 4 << 20;
+/// For a member to take a snapshot, or for a host to decrypt one from the backup store.
+const TAKE_TIMEOUT: Duration = Duration::from_secs(1800);
+const CHUNK_TIMEOUT: Duration = Duration::from_secs(120);
+/// For a member to stop and to load a snapshot.
+const RESTORE_TIMEOUT: Duration = Duration::from_secs(600);
+/// For other components to detect that the group was restored.
+const STALE_STATE_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
+const CHUNK_SIZE: u64 = 4 << 20;
 
 async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
     link.call(call, limit).await.map_err(|note| link.attribute(note))
 }
 
-/// The component whose snapshots are meant; `None`: the first that has any.
+/// The ID of the component whose snapshots are used. `None` selects the first that supports snapshots.
 pub type Which = Option<&'static str>;
 
 fn group(which: Which) -> Result<(&'static dyn Component, Snapshots), Note> {
@@ -61,17 +59,17 @@ pub struct Download {
 
 /// Has a host take or open a snapshot, and writes it to `to`.
 pub async fn save(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
-    let saved = pass_on(link, request, to, path).await;
-    // What a lost connection leaves there goes with a later snapshot.
-    let _ = ask(link, call::snapshot_drop(), PASS).await;
+    let saved = download(link, request, to, path).await;
+    // If the connection was lost, a later snapshot deletes the temporary file.
+    let _ = ask(link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
     saved
 }
 
-async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
-    let (bytes, warning) = ask(link, call::snapshot_load(request), TAKE).await?;
+async fn download(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
+    let (bytes, warning) = ask(link, call::snapshot_load(request), TAKE_TIMEOUT).await?;
     let mut at = 0;
     while at < bytes {
-        let data = ask(link, call::snapshot_read(at), PASS).await?;
+        let data = ask(link, call::snapshot_read(at), CHUNK_TIMEOUT).await?;
         let piece = STANDARD.decode(data).ok().filter(|piece| !piece.is_empty());
         let piece = piece.ok_or_else(|| Note::new("host-answer").with("host", &link.host))?;
         to.write_all(&piece).map_err(|source| Error::File { what: "cannot write", path: path.into(), source })?;
@@ -80,22 +78,22 @@ async fn pass_on(link: &Link, request: SnapshotRequest, to: &mut File, path: &Pa
     Ok(Download { bytes, warning })
 }
 
-/// Has a host open the authorities that lie beside a snapshot of Kubernetes.
+/// Has a host decrypt the CAs that are stored with a Kubernetes snapshot.
 pub async fn authorities(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
-    ask(link, call::snapshot_authorities(name, identity), PASS).await
+    ask(link, call::snapshot_authorities(name, identity), CHUNK_TIMEOUT).await
 }
 
-/// The group before it goes back.
+/// The state of the group before a restore.
 pub struct Members {
     pub facts: BTreeMap<HostName, Facts>,
     pub works: bool,
     /// Members that have data.
     pub with_data: Vec<HostName>,
-    /// Members that were not reached, and may have some.
+    /// Unreachable members, which may have data.
     pub absent: Vec<HostName>,
     /// Whether those could form a quorum of their own.
     pub majority_absent: bool,
-    /// Hosts that were not reached, of a component that must hear all of its hosts before it goes on.
+    /// Unreachable hosts of a component that needs all of its hosts to recover after the restore.
     pub unheard: Vec<HostName>,
 }
 
@@ -114,12 +112,14 @@ pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Resu
     Ok(Members { facts, works, with_data, absent, majority_absent, unheard })
 }
 
-/// What hosts do, one after another.
+/// The resources to apply on each host, in order.
 pub type Steps = Vec<(HostName, Vec<Resource>)>;
 
-/// Brings a snapshot to a member and makes that the only one with data; a run that lets the others join it has still to follow.
-/// Cut off, it can be begun again. The host whose word that run is to take, if another component had stored something
-/// there: that is found out again from all of its hosts, so none of them may be away. `then` is done under the same lock.
+/// Uploads a snapshot to one member, and makes it the only member with data. A run must follow so that the others
+/// rejoin. Safe to repeat after an interruption. `then` is executed under the same lock.
+///
+/// If another component stored state in the group, returns the host with which that run must recover. The state is
+/// rebuilt from all of that component's hosts, so this requires all of them to be reachable.
 pub async fn restore(
     which: Which,
     cluster: &Cluster,
@@ -131,20 +131,20 @@ pub async fn restore(
     let link = member(which, cluster, fleet)?;
     let run = crate::unique::name("snapshot");
     let held = Held::take(cluster, fleet, facts, holder, run.clone()).await?;
-    let outcome = go_back(which, cluster, fleet, &link, (from, then), (held.token, &run)).await;
-    let _ = ask(&link, call::snapshot_drop(), PASS).await;
+    let outcome = restore_locked(which, cluster, fleet, &link, (from, then), (held.token, &run)).await;
+    let _ = ask(&link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
     let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
     let restarts = which.is_none()
         && components::all().iter().any(|c| c.membership().has_stale_state(view).is_some() && all_there(*c));
     if outcome.is_ok() && restarts {
-        forgotten(cluster, fleet).await;
+        wait_while_state_is_stale(cluster, fleet).await;
     }
     outcome.map(|()| restarts.then_some(link.host))
 }
 
-async fn go_back(
+async fn restore_locked(
     which: Which,
     cluster: &Cluster,
     fleet: &Fleet,
@@ -152,15 +152,15 @@ async fn go_back(
     (from, then): (&Path, Steps),
     (token, run): (u64, &str),
 ) -> Result<(), Error> {
-    let snapshot = bring(link, from).await?;
+    let snapshot = upload(link, from).await?;
     let (component, snapshots) = group(which)?;
     for (step, (host, resources)) in
         (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().chain(then).enumerate()
     {
         let Some(link) = fleet.links.get(&host) else { continue };
         let step_id = format!("{}/{host}/restore", component.id());
-        let done = link.act(cluster, (token, run), step_id, resources, RESTORE).await;
-        // By the first one the member only gets ready for it.
+        let done = link.act(cluster, (token, run), step_id, resources, RESTORE_TIMEOUT).await;
+        // The first step only prepares the member, so its failure leaves no partial restore.
         done.map_err(
             |error| if step == 0 { error } else { Note::new("snapshot-cut-off").with("error", error).into() },
         )?;
@@ -168,28 +168,28 @@ async fn go_back(
     Ok(())
 }
 
-/// Waits until nobody goes by what the group had before.
-async fn forgotten(cluster: &Cluster, fleet: &mut Fleet) {
+/// Waits until no component relies on state from before the restore, or until the timeout.
+async fn wait_while_state_is_stale(cluster: &Cluster, fleet: &mut Fleet) {
     let begun = Instant::now();
-    while begun.elapsed() < FORGETS {
+    while begun.elapsed() < STALE_STATE_TIMEOUT {
         let facts = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
         let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
         if components::all().iter().all(|c| c.membership().has_stale_state(view) != Some(true)) {
             return;
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-async fn bring(link: &Link, from: &Path) -> Result<PathBuf, Error> {
+async fn upload(link: &Link, from: &Path) -> Result<PathBuf, Error> {
     let unreadable = |source| Error::File { what: "cannot read", path: from.into(), source };
     let mut file = File::open(from).map_err(unreadable)?;
     let mut at = 0;
     loop {
         let mut piece = Vec::new();
-        (&mut file).take(PIECE).read_to_end(&mut piece).map_err(unreadable)?;
-        let last = (piece.len() as u64) < PIECE;
-        let (path, bytes) = ask(link, call::snapshot_write(at, STANDARD.encode(&piece)), PASS).await?;
+        (&mut file).take(CHUNK_SIZE).read_to_end(&mut piece).map_err(unreadable)?;
+        let last = (piece.len() as u64) < CHUNK_SIZE;
+        let (path, bytes) = ask(link, call::snapshot_write(at, STANDARD.encode(&piece)), CHUNK_TIMEOUT).await?;
         at = bytes;
         if last {
             return Ok(path);

@@ -61,13 +61,13 @@ impl Local for HostCredentials {
         let Credentials { keys, operator, asked, .. } = &mut *shared;
         let source = self.login.passphrase.as_ref().filter(|_| self.login.auth == SshAuth::UsualKeys);
         let is_allowed = request.may_prompt || source.is_some_and(|source| !is_prompt(source));
-        let mut say = |key: &Path, wrong: usize| {
+        let mut ask_passphrase = |key: &Path, wrong: usize| {
             if !is_allowed || (wrong == 0 && !asked.insert(key.to_owned())) {
                 return Ok(None);
             }
             passphrase(operator.as_mut(), source, key, wrong)
         };
-        keys.any_of(request, &mut say)
+        keys.any_of(request, &mut ask_passphrase)
     }
 
     fn sudo(&self, may_prompt: bool) -> Result<Sudo, ssh::Error> {

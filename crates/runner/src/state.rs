@@ -1,7 +1,7 @@
-//! Which cluster this is: the state that the control hosts keep against the file in the operator's hand.
+//! Compares the cluster state on the control hosts with the operator's file.
 //!
-//! Decided without I/O. The hosts' word counts: empty local memory beside populated hosts is a new operator's
-//! machine, never a new cluster; a file that was not derived from the hosts' latest generation is refused.
+//! No I/O. The hosts are authoritative: if they have state and this machine has none, the machine is new, not the
+//! cluster. A file that is not based on the hosts' latest generation is refused.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ pub struct Memory {
 /// How the file relates to the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Relation {
-    /// No host knows anything: a new cluster of generation 1.
+    /// No host has any state: a new cluster of generation 1.
     New,
     /// The file is the hosts' latest.
     Same(ClusterState),
@@ -29,7 +29,7 @@ pub enum Relation {
 
 /// Compares the file with what the control hosts keep.
 ///
-/// `from_generation` is the operator's word that the file was derived from that generation.
+/// `from_generation` is the generation on which the operator declares the file to be based.
 pub fn relate(
     cluster: &Cluster,
     text: &str,
@@ -90,7 +90,7 @@ pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> 
         .map(|s| (*s).clone())
 }
 
-/// Hosts that keep the state and the lock: the control hosts, or all where the file names none.
+/// The state hosts, which store the cluster state and the run lock: the control hosts, or all hosts if there are none.
 pub fn keepers(cluster: &Cluster) -> Vec<HostName> {
     let control = cluster.with_role(model::Role::Control);
     let hosts = if control.is_empty() { cluster.hosts.iter().collect() } else { control };
@@ -146,12 +146,12 @@ mod tests {
     }
 
     #[test]
-    fn hosts_that_know_nothing_make_a_new_cluster() {
+    fn hosts_without_state_form_a_new_cluster() {
         assert_eq!(relate(&cluster(), "f", &facts(&[None, None]), None, None), Ok(Relation::New));
     }
 
     #[test]
-    fn empty_memory_beside_populated_hosts_is_no_new_cluster() {
+    fn a_machine_without_local_state_does_not_create_a_new_cluster() {
         let seen = facts(&[Some(state(3, "theirs")), None]);
         assert_eq!(relate(&cluster(), "mine", &seen, None, None).unwrap_err().code, "file-stale");
         assert!(matches!(relate(&cluster(), "theirs", &seen, None, None), Ok(Relation::Same(_))));

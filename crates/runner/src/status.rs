@@ -1,4 +1,4 @@
-//! One look at a running cluster, and what its hosts keep of it.
+//! Probes a running cluster, and reads the state that its hosts store.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -17,27 +17,27 @@ use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code};
 use crate::fleet::{Fleet, Replies, ask_hosts, partition, successes};
 pub use crate::greetings::Round;
 use crate::maintenance_list::remarks;
-use crate::moving::under_way;
+use crate::moving::transition_cluster;
 use crate::observe::FACTS_LIMIT;
 use crate::state::keepers;
 use crate::{Error, call, here, renew};
 
-/// That no host has anything of this cluster.
+/// The note code for a cluster that is not deployed on any host.
 pub const NOT_DEPLOYED: &str = "not-deployed";
-/// A probe that took so long ran out of its second.
+/// A probe that took this long has reached its one-second limit.
 const LATE_MS: u64 = 900;
 /// How often the probes are repeated for a slow host.
 const MAX_REPETITIONS: usize = 5;
 
 type Probed = Replies<Vec<ProbeReport>>;
 
-/// What the hosts were last told to be: the newest state that any of them keeps; and how far each was brought to it.
+/// The newest cluster state on any host, and each host's progress in applying it.
 pub async fn kept(fleet: &mut Fleet, limit: Duration) -> (Option<ClusterState>, BTreeMap<HostName, Progress>) {
     let Kept { state, progress, .. } = all_kept(fleet, limit).await;
     (state, progress)
 }
 
-/// What all hosts keep, together.
+/// The stored records of all hosts, merged.
 pub struct Kept {
     pub state: Option<ClusterState>,
     progress: BTreeMap<HostName, Progress>,
@@ -55,7 +55,7 @@ pub async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
     let mut passwords = BTreeMap::new();
     for (host, kept) in successes(answers) {
         passwords.extend(kept.state.as_ref().map(|it| (host.clone(), (it.generation, it.secrets.passwords.clone()))));
-        // A removal is noted on the hosts that stay, and is no new generation.
+        // A removal is recorded on the remaining hosts, without a new generation.
         state = state.into_iter().chain(kept.state).max_by_key(|s| (s.version(), s.left.len(), s.leaving.len()));
         images.extend(kept.image.map(|condition| (host.clone(), condition)));
         progress.insert(host, kept.progress);
@@ -68,8 +68,8 @@ pub async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
     Kept { state, progress, maintained: Maintenance::latest(maintained).hosts, images, old_passwords }
 }
 
-/// Runs every probe once on every connected host, tries from this machine what clients use, and asks what hosts still lack
-/// of the file that was applied last.
+/// Probes every connected host, probes the client endpoints from this machine, and reports which hosts have not
+/// completed the last applied file.
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
     let kept = all_kept(fleet, limit).await;
     status_with_reports(cluster, fleet, kept, &mut None, limit).await.0
@@ -89,7 +89,7 @@ pub async fn status_with_reports(
         let hosts: Vec<_> = images.iter().filter(|(_, is)| **is == condition).map(|(host, _)| host.as_str()).collect();
         (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
     };
-    let moving = state.as_ref().and_then(|state| under_way(cluster, state, progress.values()));
+    let moving = state.as_ref().and_then(|state| transition_cluster(cluster, state, progress.values()));
     let before =
         state.as_ref().and_then(|state| not_left(state.previous.as_deref(), state.generation, progress.values()));
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(describe).unwrap_or_default();
@@ -108,7 +108,7 @@ pub async fn status_with_reports(
             }
             let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
             let replacing: Vec<_> = replacing.collect();
-            // Their advice is a plain `apply`, which ends no replacement, be it of a host or of the authorities.
+            // These notes advise a plain `apply`, which completes neither a host replacement nor a CA rotation.
             let plain = replacing.is_empty()
                 && state.moves.is_empty()
                 && renew::Phase::of(&state.secrets) == renew::Phase::Settled;
@@ -126,7 +126,7 @@ pub async fn status_with_reports(
         None => vec![],
     };
     let probing = Probing { cluster, moving: moving.as_ref() };
-    let (mut answers, mut here) = probing.look_again(fleet, latest, limit).await;
+    let (mut answers, mut here) = probing.probe_round_reusing(fleet, latest, limit).await;
     // The same timeouts twice show a fault, unless the host is slow.
     let mut slow = SlowHosts::new(Duration::ZERO);
     for repetition in 0..MAX_REPETITIONS {
@@ -136,16 +136,16 @@ pub async fn status_with_reports(
             break;
         }
         slow.observe(Duration::ZERO, &reports);
-        // Everybody, since what the others said is a second old by now: two halves that were well at different moments do
-        // not make a healthy cluster.
-        (answers, here) = probing.look(fleet, limit).await;
+        // Probe all hosts again, because the other reports are now a second old. Two halves that were healthy at
+        // different moments do not make a healthy cluster.
+        (answers, here) = probing.probe_round(fleet, limit).await;
     }
     let holders = before.as_ref().map(|before| new_holders(before, &answers)).unwrap_or_default();
     let reports = successes(answers.clone());
     let mut health = probing.health(fleet, answers, &here).owing(owed);
     if let Some(before) = before.filter(|_| health.state == State::Lost) {
         let probing = Probing { cluster: &before, moving: None };
-        let (mut answers, here) = probing.look(fleet, limit).await;
+        let (mut answers, here) = probing.probe_round(fleet, limit).await;
         answers.extend(holders);
         health = health.or_as_before(&probing.health(fleet, answers, &here));
     }
@@ -158,7 +158,7 @@ pub async fn status_with_reports(
     (health, reports)
 }
 
-/// What hosts that the former file did not have say of virtual IPs: they may hold one already.
+/// The virtual IP reports of the hosts that are not in the previous file. They may already hold an address.
 fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
     let holds = |(host, answer): (&HostName, &Result<Vec<ProbeReport>, Note>)| {
         let held = answer.as_ref().ok()?.iter().filter(|report| report.readings.contains_key("holds"));
@@ -167,8 +167,8 @@ fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
     answers.iter().filter(|(host, _)| before.host(host).is_none()).filter_map(holds).collect()
 }
 
-/// The hosts where something did not answer in time that answers elsewhere. A disk that stalls for a second is no fault of
-/// the cluster, so it is looked at once more.
+/// The hosts on which a probe timed out while the same component passes a probe somewhere. A disk that stalls for a
+/// second is not a fault of the cluster, so the round is repeated.
 fn late(answers: &Probed) -> BTreeSet<HostName> {
     let seen: Vec<_> = answers.iter().filter_map(|(host, answer)| Some((host, answer.as_ref().ok()?))).collect();
     let well: BTreeSet<&str> =
@@ -186,7 +186,7 @@ fn describe(images: &ImageSet) -> Vec<Note> {
     images.images().map(|image| if is_mixed { qualified(image) } else { of_image(image) }).collect()
 }
 
-/// Which image the engines run in, and what they are.
+/// The remark with an image's digest and engine versions.
 fn of_image(image: &Image) -> Note {
     let engines = components::all().iter().filter_map(|c| c.descriptor().engine).map(|engine| engine.package);
     let mut engines: Vec<_> =
@@ -197,7 +197,7 @@ fn of_image(image: &Image) -> Note {
     Note::new("status-engines").with("digest", digest).with("engines", engines.join(", "))
 }
 
-/// What one round of probes takes in.
+/// The inputs of a probe round.
 pub(crate) struct Probing<'a> {
     pub cluster: &'a Cluster,
     /// The same with the former addresses, while virtual IPs move.
@@ -205,7 +205,6 @@ pub(crate) struct Probing<'a> {
 }
 
 impl Probing<'_> {
-    /// What a host is asked.
     pub fn probes(&self, host: &Host) -> Vec<Probe> {
         let former = self.moving.map(|between| probes_of_former(between, host)).unwrap_or_default();
         probes(self.cluster, host).into_iter().chain(former).collect()
@@ -223,18 +222,18 @@ impl Probing<'_> {
         answers
     }
 
-    /// What clients would find from this machine.
-    pub async fn clients_here(&self) -> Vec<ProbeReport> {
-        here::tried(self.moving.unwrap_or(self.cluster)).await
+    /// Probes the client endpoints from this machine.
+    pub async fn probe_from_here(&self) -> Vec<ProbeReport> {
+        here::probe_endpoints(self.moving.unwrap_or(self.cluster)).await
     }
 
     /// One round of probes, on the hosts and from this machine at the same time.
-    async fn look(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
-        tokio::join!(self.ask(fleet, limit, None), self.clients_here())
+    async fn probe_round(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
+        tokio::join!(self.ask(fleet, limit, None), self.probe_from_here())
     }
 
     /// The same, without the probes that the latest round makes unnecessary.
-    async fn look_again(
+    async fn probe_round_reusing(
         &self,
         fleet: &mut Fleet,
         latest: &mut Option<Round>,
@@ -246,12 +245,12 @@ impl Probing<'_> {
                 return completed;
             }
         }
-        let (answers, here) = self.look(fleet, limit).await;
+        let (answers, here) = self.probe_round(fleet, limit).await;
         *latest = Some(Round::new(self.cluster, answers.clone(), here.clone()));
         (answers, here)
     }
 
-    /// The health that a round of probes shows; `here`: what this machine saw where clients come.
+    /// The health according to one probe round. `here` has the reports from this machine.
     pub fn health(&self, fleet: &Fleet, answers: Probed, here: &[ProbeReport]) -> Health {
         let mut absent = fleet.absent.clone();
         let reports = partition(answers, &mut absent);
@@ -267,7 +266,7 @@ pub async fn kept_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> {
     Ok(kept_state(fleet).await?.secrets)
 }
 
-/// The cluster as the control hosts keep it.
+/// The cluster state that the control hosts store.
 pub async fn kept_state(fleet: &mut Fleet) -> Result<wire::ClusterState, Error> {
     kept(fleet, FACTS_LIMIT).await.0.ok_or_else(|| fleet.no_state().into())
 }
@@ -277,7 +276,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_late_on_one_host_alone_is_looked_at_again() {
+    fn a_timeout_on_only_one_host_is_probed_again() {
         let answer = |host: &str, component: &str, ok, took_ms| {
             let (component, name) = (component.to_owned(), "member".to_owned());
             let report = ProbeReport { component, name, ok, note: None, readings: BTreeMap::new(), took_ms };

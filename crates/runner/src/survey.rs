@@ -9,7 +9,7 @@ use model::{Host, HostName};
 use wire::{Note, query};
 
 use crate::call;
-use crate::checks::{ANSWER, TRIES};
+use crate::checks::{PROBE_TIMEOUT, TRIES};
 use crate::fleet::{Fleet, ask, successes};
 use crate::observe::FACTS_LIMIT;
 
@@ -20,7 +20,7 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
         let probe = |name: &HostName| {
             hosts.iter().any(|host| host.name == *name).then(|| call::probe(vec![survey.probe.clone()]))
         };
-        let answers = successes(ask(&fleet.links, ANSWER, probe).await);
+        let answers = successes(ask(&fleet.links, PROBE_TIMEOUT, probe).await);
         let answered = answers.len();
         let conclusive = answers.into_iter().filter_map(|(host, mut all)| Some((host, all.pop().filter(|it| it.ok)?)));
         reports = conclusive.collect();

@@ -1,4 +1,4 @@
-//! From the cluster file's SSH settings to what the transport needs, with secrets read where the file says.
+//! Converts the cluster file's SSH settings into transport targets, and reads the secrets that they refer to.
 
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
@@ -10,9 +10,9 @@ use wire::{Note, code};
 
 use crate::Error;
 
-/// What only the operator's machine and the operator can say.
+/// Supplies secrets from the operator's machine, or by prompting the operator.
 pub trait Operator {
-    /// A secret from where the file says it is; asked once per distinct source.
+    /// Reads a secret from its source. Called once for each distinct source.
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note>;
 
     /// The passphrase of a key for which the file names no source; `wrong` counts the answers that did not open it.
@@ -99,10 +99,10 @@ impl Reading<'_> {
             return Ok(Auth::Password(self.secret(source)?));
         }
         let operator = &mut *self.operator;
-        let mut say = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
+        let mut ask_passphrase = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
         Ok(Auth::Keys(match auth {
-            SshAuth::KeyFile(path) => self.keys.named(&expand(path, self.home), &mut say)?,
-            _ => self.keys.usual(&expand(Path::new(USUAL_KEY), self.home), &mut say)?,
+            SshAuth::KeyFile(path) => self.keys.named(&expand(path, self.home), &mut ask_passphrase)?,
+            _ => self.keys.usual(&expand(Path::new(USUAL_KEY), self.home), &mut ask_passphrase)?,
         }))
     }
 }
@@ -115,7 +115,7 @@ pub(crate) fn passphrase(
     wrong: usize,
 ) -> Result<Option<Secret>, Note> {
     match source {
-        // A variable or a file would say the same once more.
+        // Only a prompt is retried: a variable or a file would return the same value.
         Some(source) if wrong == 0 || (wrong < 3 && matches!(source, SecretSource::Prompt(_))) => {
             operator.secret(source).map(Some)
         }

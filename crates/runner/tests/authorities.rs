@@ -1,4 +1,4 @@
-//! An engine's own authorities go through the cluster's three steps, and come back with a snapshot.
+//! An engine's own CAs follow the three phases of the cluster's CA rotation, and are restored with a snapshot.
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ fn takes_tokens(by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
 }
 
 #[test]
-fn what_a_host_knew_is_refused_in_the_end_and_nobody_meanwhile() {
+fn a_rotation_distrusts_exposed_cas_without_breaking_trust_between_phases() {
     let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
     let mut first = runner::secrets::generate(&cluster, now).unwrap().0;
     complete(&cluster, &mut first, &BTreeMap::new(), now).unwrap();
@@ -77,7 +77,7 @@ fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapsh
 }
 
 #[test]
-fn those_of_a_snapshot_are_taken_whole_or_not_at_all() {
+fn the_cas_of_a_snapshot_are_imported_completely_or_not_at_all() {
     let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
     let fresh = || {
         let mut secrets = runner::secrets::generate(&cluster, now).unwrap().0;

@@ -1,12 +1,12 @@
-//! Which generation a push makes. Pure.
+//! Decides which generation a push creates. No I/O.
 
 use wire::Note;
 use wire::registry::{Content, Generation};
 
-/// What the operator wants served.
+/// The operator's request: push a bundle, or roll back.
 #[derive(Clone, Copy, Debug)]
 pub enum Wish<'b, B> {
-    /// `older`: also where it was made before the one that is served.
+    /// `older` allows a bundle that was created before the served one.
     Bundle {
         bundle: &'b B,
         older: bool,
@@ -30,9 +30,9 @@ pub(super) fn next(
     };
     match (wish, served) {
         (Wish::Bundle { bundle, .. }, None) => new(bundle, None),
-        // What an interrupted push has left undone, or what was damaged since.
+        // The same generation again: completes an interrupted push, or repairs later damage.
         (Wish::Bundle { bundle, .. }, Some(served)) if *bundle == served.content && !missed => Ok(served.clone()),
-        // It would undo, without a word, a generation that nobody here has.
+        // This would silently revert a newer generation that none of these hosts has.
         (Wish::Bundle { bundle, older: false }, Some(served))
             if missed && bundle.created_s <= served.content.created_s =>
         {
@@ -42,7 +42,7 @@ pub(super) fn next(
             Err(Note::new("bootstrap-older").with("bundle", &bundle.bundle).with("served", &served.content.bundle))
         }
         (Wish::Bundle { bundle, .. }, Some(served)) => new(bundle, Some(&served.content)),
-        // What is here is the way back already.
+        // The content on these hosts already is the rollback target.
         (Wish::Back, Some(served)) if missed || misses_uploads => new(&served.content, served.previous.as_ref()),
         (Wish::Back, Some(Generation { content, previous: Some(previous), .. })) => new(previous, Some(content)),
         (Wish::Back, _) => Err(Note::new("bootstrap-no-way-back")),
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_only_grow_and_nothing_older_comes_unasked() {
+    fn generations_only_increase_and_an_older_bundle_needs_consent() {
         let served = Generation { number: 4, pushed_ms: 0, content: content(2), previous: Some(content(1)) };
         let said = |served, newest, wish| match next(served, newest, false, wish, 9) {
             Ok(new) => {

@@ -11,10 +11,10 @@ use crate::fleet::comma_separated;
 use crate::link::Link;
 use crate::{Error, Fleet};
 
-/// For an answer that needs little work.
-pub(super) const LOOK: Duration = Duration::from_secs(20);
-/// For what takes as long as the content is large; a host that is lost meanwhile is noticed by its connection.
-pub(super) const LONG: Duration = Duration::from_secs(86_400);
+/// For requests that need little work.
+pub(super) const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
+/// For work that grows with the size of the content. A lost host is detected through its connection instead.
+pub(super) const BULK_TIMEOUT: Duration = Duration::from_secs(86_400);
 
 pub(super) async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
     link.call(call, limit).await.map_err(|note| Error::AtHost { host: link.host.clone(), note })
@@ -23,15 +23,15 @@ pub(super) async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Resul
 /// The hosts of the pair, the primary first.
 ///
 /// # Errors
-/// Where the cluster has none.
+/// If the cluster has no bootstrap pair.
 pub fn pair(cluster: &Cluster) -> Result<Vec<&Host>, Note> {
     Some(cluster.pair()).filter(|pair| !pair.is_empty()).ok_or_else(|| Note::new("bootstrap-none"))
 }
 
-/// One of them, by its name.
+/// The host of the pair with this name.
 ///
 /// # Errors
-/// Where it is none.
+/// If there is no such host in the pair.
 pub fn member<'c>(cluster: &'c Cluster, name: &str) -> Result<&'c Host, Note> {
     let pair = pair(cluster)?;
     let names = || comma_separated(pair.iter().map(|host| &host.name));
@@ -45,23 +45,23 @@ pub(super) fn absent(fleet: &Fleet, host: &Host) -> Note {
     why.unwrap_or_else(|| Note::new("ssh-closed"))
 }
 
-/// What clients have uploaded, by all hosts of the pair that can tell.
+/// The images that clients have uploaded, merged from all hosts of the pair that answer.
 ///
 /// # Errors
-/// When none can.
+/// If no host answers.
 pub async fn uploads(cluster: &Cluster, fleet: &Fleet) -> Result<Uploads, Error> {
     let (mut all, mut why) = (None::<Uploads>, Error::from(Note::new("bootstrap-nowhere")));
     for host in pair(cluster)? {
-        let away = || Error::AtHost { host: host.name.clone(), note: absent(fleet, host) };
+        let not_connected = || Error::AtHost { host: host.name.clone(), note: absent(fleet, host) };
         match fleet.links.get(&host.name) {
-            Some(link) => match ask(link, call::registry_uploads(), LONG).await {
+            Some(link) => match ask(link, call::registry_uploads(), BULK_TIMEOUT).await {
                 Ok(theirs) => {
                     let all = all.get_or_insert_default();
                     all.0.extend(all.news(&theirs).0);
                 }
                 Err(error) => why = error,
             },
-            None => why = away(),
+            None => why = not_connected(),
         }
     }
     all.ok_or(why)

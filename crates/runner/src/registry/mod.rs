@@ -1,4 +1,4 @@
-//! The bootstrap pair from the operator's machine: looking at it, pushing to it, and switching its name.
+//! Operates the bootstrap pair from the operator's machine: status, pushes and endpoint switchover.
 
 mod architectures;
 mod decide;

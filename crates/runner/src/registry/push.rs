@@ -1,5 +1,6 @@
-//! A push: both hosts get what they lack at the same time, each checks every digest and stages the generation, and only then do
-//! they flip. It may end anywhere: what has come is kept, and a host that has not flipped follows the other one by itself.
+//! Pushes a bundle. Both hosts receive their missing blobs in parallel, verify every digest and stage the generation.
+//! Only then do they activate (flip) it. A push is safe to interrupt: received data is kept, and a host that has not
+//! flipped follows the other one by itself.
 
 use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
@@ -9,25 +10,25 @@ use wire::registry::{Catalogue, Content, Digest, Generation, some_of};
 use wire::{Note, code};
 
 use super::decide::{self, Wish};
-use super::hosts::{LONG, LOOK, absent, ask, member, pair, uploads};
-use super::survey::{Member, Survey, settled, survey};
+use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absent, ask, member, pair, uploads};
+use super::survey::{Member, Survey, survey, survey_until};
 use super::switch;
 use crate::call::{self, RegistryState};
 use crate::link::Link;
 use crate::observe::now_ms;
 use crate::{Error, Fleet, fleet};
 
-/// What is sent at once, and of how many blobs at a time: a host hashes and syncs some while others travel.
-const PIECE: u64 = 1 << 20;
-const SIDE_BY_SIDE: usize = 8;
+/// Several blobs are sent in parallel, so that a host hashes and syncs some while others are in transit.
+const CHUNK_SIZE: u64 = 1 << 20;
+const PARALLEL_BLOBS: usize = 8;
 
-/// What a push is about to do.
+/// A planned push.
 pub struct Prepared<'b> {
     pub generation: Generation,
-    /// Whether it is another one than is served.
+    /// Whether the generation differs from the served one.
     pub is_new: bool,
     pub difference: Difference,
-    /// Tags of uploads that will lead to its images instead.
+    /// Tags of uploaded images that will resolve to the bundle's images instead.
     pub hides: Vec<String>,
     /// Hosts that the new generation returns to service although they lack uploads.
     pub without_uploads: Vec<String>,
@@ -36,7 +37,7 @@ pub struct Prepared<'b> {
     links: Vec<Link>,
 }
 
-/// How far it is.
+/// A progress event of a push.
 #[derive(Clone, Copy, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Step<'a> {
@@ -45,10 +46,10 @@ pub enum Step<'a> {
     Flipped,
 }
 
-/// `only`: the one host to go on with.
+/// Plans a push or a rollback. `only` restricts it to one host of the pair.
 ///
 /// # Errors
-/// Why nothing is to be pushed; nothing was changed.
+/// If the push is refused. Nothing was changed.
 pub async fn prepare<'b>(
     cluster: &Cluster,
     fleet: &Fleet,
@@ -61,18 +62,18 @@ pub async fn prepare<'b>(
             .iter()
             .find(|other| fleet.links.contains_key(&other.name))
             .map_or("none", |other| other.name.as_str());
-        let away = || {
+        let not_connected = || {
             Note::new("bootstrap-away")
                 .with("host", &host.name)
                 .with("other", other)
                 .with_note("why", &absent(fleet, host))
         };
-        fleet.links.get(&host.name).cloned().ok_or_else(away)
+        fleet.links.get(&host.name).cloned().ok_or_else(not_connected)
     };
     let links = hosts.iter().map(link).collect::<Result<Vec<_>, _>>()?;
     let (mut served, mut newest) = (None::<Generation>, 0);
     let mut without_uploads = Vec::new();
-    for (host, answer) in fleet::ask(&fleet.links, LOOK, |_| Some(call::registry_state())).await {
+    for (host, answer) in fleet::ask(&fleet.links, QUERY_TIMEOUT, |_| Some(call::registry_state())).await {
         match answer {
             Ok(RegistryState { generation, newest: known, misses_uploads, .. }) => {
                 let held = generation.filter(|_| cluster.pair().iter().any(|member| member.name == host));
@@ -95,7 +96,7 @@ pub async fn prepare<'b>(
     let is_new = served.as_ref() != Some(&generation);
     without_uploads.retain(|_| is_new);
     if is_new && served.is_some() && bundle.is_some() && only.is_none() {
-        on_primary(cluster, fleet).await?;
+        require_failback(cluster, fleet).await?;
     }
     let catalogue = match bundle {
         Some(bundle) => bundle.catalogue.clone(),
@@ -119,8 +120,8 @@ fn is_switched(cluster: &Cluster) -> bool {
         .is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Dns { .. }))
 }
 
-/// DCE-12.
-async fn on_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
+/// Requires a failback to the primary before an upgrade (DCE-12).
+async fn require_failback(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     let seen = survey(cluster, fleet).await?;
     match (seen.hosts.iter().find(|host| host.active && !host.primary), seen.hosts.first()) {
         (Some(standby), _) if is_switched(cluster) => {
@@ -136,17 +137,19 @@ async fn on_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
 
 pub(super) async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {
     for link in cluster.pair().iter().filter_map(|host| fleet.links.get(&host.name)) {
-        if let Ok(catalogue) = ask(link, call::registry_catalogue(generation.content.catalogue.clone()), LOOK).await {
+        if let Ok(catalogue) =
+            ask(link, call::registry_catalogue(generation.content.catalogue.clone()), QUERY_TIMEOUT).await
+        {
             return Some(catalogue);
         }
     }
     None
 }
 
-/// Pushes, and looks at the pair from every host afterwards (DCE-13, DCE-14).
+/// Executes the push, and then probes the pair from every host (DCE-13, DCE-14).
 ///
 /// # Errors
-/// What has stopped it. The generation before is served then, unless [`Step::Flipped`] was told.
+/// If the push fails. The previous generation is still served, unless [`Step::Flipped`] was reported.
 pub async fn carry_out(
     cluster: &Cluster,
     fleet: &Fleet,
@@ -157,9 +160,10 @@ pub async fn carry_out(
     wire::frame::reuse_memory();
     let mut blobs = push.catalogue.sizes.clone();
     blobs.insert(generation.content.catalogue.clone(), generation.content.catalogue_size);
-    let lacking = try_join_all(links.iter().map(|link| ask(link, call::registry_lacks(blobs.clone()), LONG))).await?;
+    let lacking =
+        try_join_all(links.iter().map(|link| ask(link, call::registry_lacks(blobs.clone()), BULK_TIMEOUT))).await?;
     let source = Source { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
-    // What a bundle leaves out, one of the hosts must have; the other one may be there without being pushed to.
+    // Blobs that the bundle omits must exist on one of the hosts, possibly a reachable one that is not pushed to.
     let nowhere = blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|of| of.contains_key(digest)));
     let nowhere = push.catalogue.needing(&nowhere.cloned().collect());
     if !nowhere.is_empty()
@@ -177,17 +181,20 @@ pub async fn carry_out(
     }
     try_join_all(transfers).await?;
     let borrowing = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
-    try_join_all(borrowing.map(|(link, _)| ask(link, call::registry_borrow(blobs.clone()), LONG))).await?;
-    try_join_all(links.iter().map(|link| ask(link, call::registry_stage(generation.clone()), LONG))).await?;
+    try_join_all(borrowing.map(|(link, _)| ask(link, call::registry_borrow(blobs.clone()), BULK_TIMEOUT))).await?;
+    try_join_all(links.iter().map(|link| ask(link, call::registry_stage(generation.clone()), BULK_TIMEOUT))).await?;
     // Always in the same order, so that of two pushes at once one is refused before it has flipped anywhere.
-    let flip = |link| ask(link, call::registry_flip(generation.clone()), LONG);
+    let flip = |link| ask(link, call::registry_flip(generation.clone()), BULK_TIMEOUT);
     let (first, second) = links.split_at(links.len().min(1));
     try_join_all(first.iter().map(flip)).await?;
     tell(Step::Flipped);
-    // A host of the pair that hears of it before it has flipped would stop serving. The others hear at once, for the second may be lost.
+    // A host of the pair would stop serving if it learned the new number before its own flip. All other hosts are
+    // notified at once, because the second host may be lost.
     let note = |later: bool| {
         let now = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
-        fleet::ask(&fleet.links, LOOK, move |host| now(host).then_some(call::registry_pushed(generation.number)))
+        fleet::ask(&fleet.links, QUERY_TIMEOUT, move |host| {
+            now(host).then_some(call::registry_pushed(generation.number))
+        })
     };
     let (flipped, _) = tokio::join!(try_join_all(second.iter().map(flip)), note(false));
     note(true).await;
@@ -195,13 +202,15 @@ pub async fn carry_out(
     let is_pushed = |host: &&Member| links.iter().any(|link| link.host == host.host);
     let serves = |host: &Member| host.ready && host.generation.as_ref() == Some(generation);
     let seen =
-        settled(cluster, fleet, |seen| seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_lost()).await?;
-    // Which of two new hosts has the name is chance.
-    let by_chance =
-        generation.previous.is_none() && push.is_new && seen.hosts.iter().all(serves) && switch::is_ours(cluster);
+        survey_until(cluster, fleet, |seen| seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_lost()).await?;
+    // After the first push, either host may hold the endpoint, so it is moved to the primary.
+    let by_chance = generation.previous.is_none()
+        && push.is_new
+        && seen.hosts.iter().all(serves)
+        && switch::manages_endpoint(cluster);
     match pair(cluster)?[..] {
         [primary, _] if by_chance && seen.hosts.iter().any(|host| host.active && !host.primary) => {
-            switch::order(cluster, fleet, primary).await
+            switch::order_switch(cluster, fleet, primary).await
         }
         _ => Ok(seen),
     }
@@ -221,8 +230,8 @@ impl Source<'_> {
 
     fn piece(&self, digest: &Digest, at: u64) -> Result<Vec<u8>, Note> {
         match (self.bundle, &self.catalogue) {
-            (Some(bundle), _) if bundle.carries(digest) => bundle.piece(digest, at, PIECE),
-            (_, bytes) => Ok(bytes.iter().flatten().skip(at as usize).take(PIECE as usize).copied().collect()),
+            (Some(bundle), _) if bundle.carries(digest) => bundle.piece(digest, at, CHUNK_SIZE),
+            (_, bytes) => Ok(bytes.iter().flatten().skip(at as usize).take(CHUNK_SIZE as usize).copied().collect()),
         }
     }
 
@@ -232,7 +241,7 @@ impl Source<'_> {
         blobs: Vec<(Digest, u64, u64)>,
         tell: &(dyn Fn(Step<'_>) + Sync),
     ) -> Result<(), Error> {
-        stream::iter(blobs).map(Ok).try_for_each_concurrent(SIDE_BY_SIDE, |blob| self.send(link, blob, tell)).await
+        stream::iter(blobs).map(Ok).try_for_each_concurrent(PARALLEL_BLOBS, |blob| self.send(link, blob, tell)).await
     }
 
     async fn send(
@@ -244,7 +253,7 @@ impl Source<'_> {
         let mut resumed = at > 0;
         loop {
             let put = call::registry_put(digest.clone(), size, at, self.piece(&digest, at)?);
-            match ask(link, put, LONG).await {
+            match ask(link, put, BULK_TIMEOUT).await {
                 Ok((bytes, whole)) => {
                     tell(Step::Sent(bytes.saturating_sub(at)));
                     if whole {
@@ -252,7 +261,8 @@ impl Source<'_> {
                     }
                     at = bytes;
                 }
-                // What lay there may have been the wrong part. Otherwise it is the bundle's.
+                // The partial data on the host may have been corrupt, so start over. If that fails too, check the
+                // bundle.
                 Err(Error::AtHost { note, .. }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS && resumed => {
                     (at, resumed) = (0, false)
                 }

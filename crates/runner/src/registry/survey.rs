@@ -1,4 +1,5 @@
-//! One look at the pair: every host fetches by the name, and from each of the two directly (DCE-11, DCE-14).
+//! One probe round of the pair: every host fetches through the endpoint's name, and from both hosts directly (DCE-11,
+//! DCE-14).
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -9,12 +10,12 @@ use serde::Serialize;
 use wire::registry::{ANSWERED_BY, Generation, ON_STANDBY};
 use wire::{Note, ProbeReport};
 
-use super::hosts::{LOOK, absent, pair};
+use super::hosts::{QUERY_TIMEOUT, absent, pair};
 use crate::call::{self, RegistryState};
 use crate::{Fleet, fleet};
 
-/// For keepers to notice, and for an address to move.
-const SETTLES: Duration = Duration::from_secs(12);
+/// For the bootstrap daemons to detect a change, and for an address to move.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(12);
 
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -22,15 +23,15 @@ pub struct Member {
     pub host: HostName,
     pub primary: bool,
     pub reached: bool,
-    /// Whether the name leads any host to it.
+    /// Whether it answered any host's request to the endpoint's name.
     pub active: bool,
-    /// It is the standby, and its keeper points the name at it in DNS.
+    /// It is the standby, and its bootstrap daemon points the DNS name at it.
     #[serde(skip)]
     pub pointed_at: bool,
     /// Whether it serves, and knows of no damage.
     pub ready: bool,
     pub generation: Option<Generation>,
-    /// The manifests that clients have brought, and all that these need.
+    /// The number of manifests that clients have uploaded. `uploaded_bytes` includes all blobs that they need.
     pub uploaded: usize,
     pub uploaded_bytes: u64,
 }
@@ -38,13 +39,13 @@ pub struct Member {
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Survey {
-    /// As it stands in addresses.
+    /// The endpoint's name, as it appears in URLs.
     pub name: String,
     pub hosts: Vec<Member>,
     /// How many hosts have tried the name, and how many were served by it.
     pub tried: usize,
     pub served: usize,
-    /// Each with the hosts that have seen it.
+    /// Each fault, with the hosts that observed it.
     pub faults: Vec<(Vec<HostName>, Note)>,
     pub remarks: Vec<Note>,
     #[serde(skip)]
@@ -62,7 +63,7 @@ impl Survey {
 }
 
 /// # Errors
-/// Where the cluster has no pair.
+/// If the cluster has no bootstrap pair.
 pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     let pair = pair(cluster)?;
     let is_member = |name: &HostName| pair.iter().any(|host| host.name == *name);
@@ -71,8 +72,11 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
             pair.iter().filter(|host| fleet.links.contains_key(&host.name)).filter_map(|host| fetches(cluster, host));
         Some(call::probe(direct.chain(by_name(cluster)).chain(is_member(name).then(whole)).collect()))
     };
-    let look = |name: &HostName| is_member(name).then(call::registry_state);
-    let (probed, mut held) = tokio::join!(fleet::ask(&fleet.links, LOOK, probes), fleet::ask(&fleet.links, LOOK, look));
+    let state_request = |name: &HostName| is_member(name).then(call::registry_state);
+    let (probed, mut held) = tokio::join!(
+        fleet::ask(&fleet.links, QUERY_TIMEOUT, probes),
+        fleet::ask(&fleet.links, QUERY_TIMEOUT, state_request)
+    );
     let mut faults: BTreeMap<Note, Vec<HostName>> = BTreeMap::new();
     let mut reports: BTreeMap<HostName, Vec<ProbeReport>> = BTreeMap::new();
     for host in &cluster.hosts {
@@ -121,10 +125,14 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     })
 }
 
-/// The first look at which it is `done` and every host is served, or the last one.
-pub(super) async fn settled(cluster: &Cluster, fleet: &Fleet, done: impl Fn(&Survey) -> bool) -> Result<Survey, Note> {
-    let remembered = cluster.bootstrap.as_ref().and_then(|pair| pair.dns.as_ref()).map_or(0, |dns| dns.ttl_s);
-    let (begun, limit) = (Instant::now(), SETTLES + Duration::from_secs(remembered.into()));
+/// Repeats the survey until it is `done` and every host is served, or until the timeout. Returns the last one.
+pub(super) async fn survey_until(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    done: impl Fn(&Survey) -> bool,
+) -> Result<Survey, Note> {
+    let ttl_s = cluster.bootstrap.as_ref().and_then(|pair| pair.dns.as_ref()).map_or(0, |dns| dns.ttl_s);
+    let (begun, limit) = (Instant::now(), SETTLE_TIMEOUT + Duration::from_secs(ttl_s.into()));
     loop {
         let seen = survey(cluster, fleet).await?;
         if (done(&seen) && seen.served == seen.tried) || begun.elapsed() > limit {

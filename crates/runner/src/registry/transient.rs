@@ -7,17 +7,17 @@ use planner::slow::SlowHosts;
 use tokio_util::sync::CancellationToken;
 use wire::{Note, Probe, ProbeKind, code};
 
-use super::hosts::LOOK;
+use super::hosts::QUERY_TIMEOUT;
 use super::survey::{Survey, survey};
-use crate::settle::SLOW_PAUSE;
+use crate::settle::SLOW_ROUND_INTERVAL;
 use crate::{Fleet, call};
 
 const LIMIT: Duration = Duration::from_secs(60);
 /// For daemons that have just started to complete their first round.
-const STARTUP: Duration = Duration::from_secs(5);
+const STARTUP_GRACE: Duration = Duration::from_secs(5);
 
 /// Repeats the survey until it is `done`, or nothing indicates a transient state. Returns the last one.
-pub(super) async fn outlast(
+pub(super) async fn wait_while_transient(
     cluster: &Cluster,
     fleet: &Fleet,
     target: &Host,
@@ -25,7 +25,7 @@ pub(super) async fn outlast(
     mut seen: Survey,
     done: impl Fn(&Survey) -> bool,
 ) -> Result<Survey, Note> {
-    let (begun, mut slow_hosts, mut booted) = (Instant::now(), SlowHosts::new(STARTUP), None::<Instant>);
+    let (begun, mut slow_hosts, mut booted) = (Instant::now(), SlowHosts::new(STARTUP_GRACE), None::<Instant>);
     while !done(&seen) && seen.hosts.iter().all(|host| host.reached) && begun.elapsed() < LIMIT {
         if is_booting(fleet, target).await {
             booted = Some(Instant::now());
@@ -35,12 +35,12 @@ pub(super) async fn outlast(
         let faults: Vec<&str> = seen.faults.iter().map(|(_, note)| note.code.as_str()).collect();
         let has_source = seen.hosts.iter().any(|host| host.ready);
         let is_transient = slow_hosts.observe(begun.elapsed(), &seen.reports).is_some()
-            || booted.is_some_and(|at| at.elapsed() < STARTUP)
+            || booted.is_some_and(|at| at.elapsed() < STARTUP_GRACE)
             || is_catching_up(&faults, has_source, begun.elapsed());
         if done(&seen) || !is_transient || stop.is_cancelled() {
             break;
         }
-        tokio::time::sleep(SLOW_PAUSE).await;
+        tokio::time::sleep(SLOW_ROUND_INTERVAL).await;
     }
     Ok(seen)
 }
@@ -53,14 +53,16 @@ async fn is_booting(fleet: &Fleet, host: &Host) -> bool {
         name: "booted".into(),
         kind: ProbeKind::Unit { unit: "multi-user.target".into() },
     };
-    link.call(call::probe(vec![probe]), LOOK).await.is_ok_and(|reports| reports.iter().any(|report| !report.ok))
+    link.call(call::probe(vec![probe]), QUERY_TIMEOUT)
+        .await
+        .is_ok_and(|reports| reports.iter().any(|report| !report.ok))
 }
 
 /// Whether all faults end without an operator. `has_source`: one host serves, so the other can sync from it.
 fn is_catching_up(faults: &[&str], has_source: bool, waited: Duration) -> bool {
     let ends = |fault: &&str| match *fault {
         code::BOOTSTRAP_BEHIND | code::BOOTSTRAP_UPLOADS_BEHIND => has_source,
-        code::BOOTSTRAP_NO_KEEPER | code::BOOTSTRAP_UNPOINTED => waited < STARTUP,
+        code::BOOTSTRAP_NO_KEEPER | code::BOOTSTRAP_UNPOINTED => waited < STARTUP_GRACE,
         _ => false,
     };
     !faults.is_empty() && faults.iter().all(ends)
