@@ -1,4 +1,4 @@
-//! Backups of the database, as they are spoken of between the operator's program, the helper and a host's own timers.
+//! Backup types that the CLI, the helper and a host's timers share.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Note;
 
-/// What a host is told about backups; the component `backup` writes it to [`CONFIG`]. Nothing in it is secret.
+/// A host's backup configuration, which the `backup` component writes to [`CONFIG`]. It contains no secrets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackupConfig {
@@ -18,37 +18,37 @@ pub struct BackupConfig {
     pub host: String,
     pub target: BackupTarget,
     pub keep: Keep,
-    /// Seconds between two scheduled backups; 0 where there are snapshots of etcd alone.
+    /// Seconds between scheduled backups; 0 if only etcd snapshots are taken.
     pub interval_s: u64,
-    /// Hosts that make backups, in the order in which they come forward.
+    /// The backup hosts, in order of preference.
     pub makers: Vec<String>,
-    /// Where etcd answers, whose snapshots go to the same place.
+    /// The endpoints of etcd, whose snapshots go to the same target.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub etcd: Vec<SocketAddr>,
-    /// The masters of Kubernetes that take snapshots of its etcd.
+    /// The Kubernetes control plane nodes that take snapshots of its etcd.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub masters: Vec<String>,
-    /// That is the cluster's, so they only put its authorities beside those snapshots.
+    /// Kubernetes uses the cluster's etcd, so `masters` only store the Kubernetes CAs next to its snapshots.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shared_etcd: bool,
-    /// Those of the makers that back the shared files up too, in the order in which they come forward.
+    /// The backup hosts that also back up the shared files, in order of preference.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<String>,
 }
 
-/// Where [`BackupConfig`] lies.
+/// The path of the [`BackupConfig`].
 pub const CONFIG: &str = "/etc/quorate/backup/config.json";
-/// Where [`Credentials`] lie; root only.
+/// The path of the [`Credentials`]. Root only.
 pub const CREDENTIALS: &str = "/etc/quorate/backup/credentials.json";
-/// What the last look at the target said ([`BackupStatus`]); the agent reads it.
+/// The result of the last check of the target ([`BackupStatus`]). The agent reads it.
 pub const STATUS: &str = "/var/lib/quorate/backup/status.json";
 
 /// The stage in which a restore on one Galera member waits for the writer to swap the tables.
 pub const AWAITS_WRITER: &str = "writer";
 
-/// The reading under which a database host tells what a load that was cut off was to bring; nothing live has changed.
+/// The reading that names what an interrupted restore was loading. No live data has changed.
 pub const RESTORE_CUT_OFF: &str = "restoreCutOff";
-/// The same of schemas that hold what was replaced.
+/// The reading that names the schemas in which an interrupted restore has left the replaced data.
 pub const RESTORE_REPLACED: &str = "restoreReplaced";
 /// The reading with what is being restored into the live database.
 pub const RESTORE_UNDER_WAY: &str = "restoreUnderWay";
@@ -72,7 +72,7 @@ pub enum BackupTarget {
     },
 }
 
-/// How many backups stay: the last of each of the latest days and weeks that have one.
+/// Retention: the last backup is kept from each of the latest `daily` days and `weekly` weeks that have one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Keep {
@@ -80,18 +80,18 @@ pub struct Keep {
     pub weekly: u32,
 }
 
-/// The secrets of a host that makes backups. The key that opens them is not among these.
+/// The secrets of a backup host. They do not include the decryption key.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Credentials {
     /// The public key that backups are encrypted to.
     pub recipient: String,
-    /// With which this cluster's hosts mark what they wrote, so that nobody else's can pass for it.
+    /// The key with which this cluster's hosts authenticate what they write, so that it cannot be forged.
     pub seal: Secret,
-    /// Which cluster this is, among those that had its name.
+    /// Distinguishes this cluster from others with the same name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
-    /// The key is that of an earlier cluster: that it opens a backup does not prove whose it is.
+    /// The key comes from an earlier cluster, so decrypting a backup does not prove which cluster took it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherited: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -100,32 +100,32 @@ pub struct Credentials {
     pub secret_key: Option<Secret>,
 }
 
-/// What is known of a backup without opening it. Written last: a backup without one is not a backup.
+/// The metadata of a backup, readable without decrypting it. It is written last: without it, a backup is incomplete.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackupRecord {
     pub name: String,
-    /// The cluster that made it, among those that had its name.
+    /// Identifies the cluster that took it, among clusters with the same name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
     /// The host that it was made on.
     pub host: String,
     /// Seconds since 1970.
     pub begun_s: i64,
-    /// Seconds since 1970; the data are as of some moment shortly before.
+    /// Seconds since 1970. The data is from shortly before this time.
     pub ended_s: i64,
     /// Bytes at the target.
     pub stored_bytes: u64,
-    /// Bytes before compression: about what restoring needs on a disk.
+    /// Bytes before compression: roughly the disk space that a restore needs.
     pub raw_bytes: u64,
     /// The server's version.
     pub server: String,
-    /// The position in the binary logs that the data are as of; empty where the server writes none.
+    /// The binary log position of the data; empty if the server writes no binary log.
     #[serde(default)]
     pub gtid: String,
-    /// Whether a row was written beforehand that must be there after restoring.
+    /// Whether a canary row was written first, which must exist after a restore.
     pub canary: bool,
-    /// Until when it stays whatever the schedule says, in seconds since 1970: it holds what was given up on purpose.
+    /// Exempt from retention until this time, in seconds since 1970, because it holds deliberately replaced data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub held_until_s: Option<i64>,
     /// Made by a replica that reached no primary: its data may be older than its name says.
@@ -146,7 +146,7 @@ impl BackupRecord {
     }
 }
 
-/// Why a backup is not to be relied on: what was restored for a trial was not whole.
+/// A test restore that found the backup damaged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FailedTrial {
@@ -156,7 +156,7 @@ pub struct FailedTrial {
     pub why: crate::Note,
 }
 
-/// How restoring a backup for a trial went.
+/// The result of a successful test restore.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Verification {
@@ -173,68 +173,68 @@ pub struct Verification {
 #[serde(rename_all = "camelCase")]
 pub struct ListedBackup {
     pub record: BackupRecord,
-    /// `None`: it has never been restored, so nobody knows whether it can be.
+    /// `None` if it has never been restored, so it is not known to be restorable.
     pub verified: Option<Verification>,
-    /// Restoring it for a trial showed that it is damaged.
+    /// A test restore found it damaged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<FailedTrial>,
-    /// The last second that can be restored from it by binary logs that are at the target; `None`: it alone.
+    /// The last second that the archived binary logs can recover from it. `None` if only the backup can be restored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reaches_s: Option<i64>,
-    /// Another cluster of this name made it: one that is lost, or that stands beside this one.
+    /// Another cluster with this name took it: a lost one, or one that runs alongside this one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub of_another: bool,
 }
 
-/// What the hosts that make backups remember of the target.
+/// The state of the target, as a backup host last saw it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackupStatus {
-    /// When backups were first asked for here, in seconds since 1970.
+    /// When backups were first configured on this host, in seconds since 1970.
     pub since_s: i64,
-    /// It was noted while only snapshots of etcd were asked for, and says nothing of the database.
+    /// Recorded while only etcd snapshots were configured, so it does not describe the database.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub snapshots_alone: bool,
     /// End of the latest backup.
     #[serde(default)]
     pub latest_s: Option<i64>,
-    /// End of the latest backup that has been restored for a trial.
+    /// End of the latest backup that has passed a test restore.
     #[serde(default)]
     pub verified_s: Option<i64>,
-    /// Until when binary logs are at the target.
+    /// The time up to which binary logs are archived at the target.
     #[serde(default)]
     pub binlogs_s: Option<i64>,
     /// Where recovery from the latest backup ends, if the logs at the target continue after a gap.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gap_s: Option<i64>,
-    /// When the latest snapshot of etcd was taken, or the first one was asked for.
+    /// When the latest etcd snapshot was taken or, if there is none, when snapshots were configured.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub etcd_s: Option<i64>,
-    /// The same of Kubernetes' etcd.
+    /// Like `etcd_s`, for Kubernetes' etcd.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes_s: Option<i64>,
-    /// When the latest verified backup of the shared files was begun, or the first one was asked for.
+    /// When the latest verified backup of the shared files started or, if there is none, when they were configured.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_s: Option<i64>,
-    /// It is the second of these.
+    /// There is no such backup yet, so `files_s` is when they were configured.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub files_awaited: bool,
-    /// The same as `failed`, of these.
+    /// Like `failed`, for the shared files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_failed: Option<FailedBackup>,
     /// Why the last attempt failed.
     #[serde(default)]
     pub trouble: Option<crate::Note>,
-    /// The attempt before that one went well.
+    /// The attempt before the last one succeeded.
     #[serde(default)]
     pub first_trouble: bool,
     /// This host's last scheduled backup, if it failed and no host has made one since.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<FailedBackup>,
-    /// The directory in which they were last seen.
+    /// The directory in which backups were last seen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<PathBuf>,
-    /// Why that directory was not to be used at the last look.
+    /// Why that directory was unusable at the last check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gone: Option<crate::Note>,
     #[serde(default)]
@@ -265,11 +265,11 @@ pub struct FailedBackup {
     pub why: crate::Note,
 }
 
-/// The moment to restore.
+/// The recovery target.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Until {
-    /// As the backup is.
+    /// Only the backup, without binary logs.
     Backup,
     /// Everything that the binary logs hold.
     Latest,
@@ -279,12 +279,12 @@ pub enum Until {
     Gtid(String),
 }
 
-/// What of a restored backup comes into the live database.
+/// The part of a restored backup to load into the live database.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Load {
     pub piece: Piece,
-    /// What is there under those names goes first, after a fresh backup of everything.
+    /// Replace existing objects with these names, after taking a new full backup.
     pub replace: bool,
     /// Users whose accounts get the passwords and privileges that they have in the backup.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -299,7 +299,7 @@ pub enum Piece {
         /// The name that it gets in the live database.
         under: String,
     },
-    /// Several, each under its own name, all at the same moment.
+    /// Several schemas under their own names, all at the same point in time.
     Schemas(Vec<String>),
     Tables(Vec<LoadTable>),
 }
@@ -328,25 +328,25 @@ pub struct LoadTable {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum BackupRequest {
-    /// Whether this host should be the one to make a backup now.
+    /// Report whether this host is suitable for taking a backup now.
     Maker,
-    /// Make one now. With the key that opens it, restore it for a trial as well.
+    /// Take a backup now. With the decryption key, also verify it with a test restore.
     Take {
         identity: Option<Secret>,
-        /// And a snapshot of etcd.
+        /// Also take an etcd snapshot.
         #[serde(default)]
         etcd: bool,
     },
-    /// Snapshots of every etcd, now, through a master.
+    /// Take a snapshot of every etcd cluster now, through a control plane node.
     TakeSnapshots,
     List,
-    /// Restore into a scratch instance of this host, look at it, take it away again.
+    /// Restore into a temporary instance on this host, check it, and remove it again.
     Restore {
         backup: String,
         until: Until,
         identity: Secret,
         load: Option<Load>,
-        /// This host gets the lead of a replicated database once there is something to load; until then it takes no writes.
+        /// This host becomes the primary once the data is ready to load. Until then, it accepts no writes.
         #[serde(default)]
         lead: bool,
     },
@@ -362,12 +362,12 @@ pub enum BackupRequest {
     Settle,
     /// If this host is the Galera writer, swap the tables of a restore that is in the stage [`AWAITS_WRITER`].
     Publish,
-    /// Back the shared files up, and verify that with this key.
+    /// Back up the shared files, and verify the backup with this key.
     TakeFiles {
         identity: Secret,
     },
     ListFiles,
-    /// Unpack a backup of them, or these paths of it, into a new directory at the top of the shared storage.
+    /// Unpack a backup of the shared files, or these paths of it, into a new top-level directory of the shared storage.
     RestoreFiles {
         backup: String,
         identity: Secret,
@@ -391,7 +391,7 @@ pub enum BackupRequest {
         filter: SearchFilter,
         identity: Secret,
     },
-    /// What is under way.
+    /// Report the progress of the current operation.
     Progress,
 }
 
@@ -448,7 +448,7 @@ pub enum BackupReply {
     Progress {
         stage: String,
         bytes: u64,
-        /// About as many bytes as the stage will come to, where that is known.
+        /// The estimated total bytes of this stage, if known.
         #[serde(default)]
         total: Option<u64>,
     },
@@ -584,7 +584,7 @@ pub struct FilesVerified {
 /// At the top of every backup of the shared files.
 pub const MISSED: &str = ".quorate.missed";
 
-/// A snapshot of etcd that lies beside the backups.
+/// An etcd snapshot that is stored with the backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ListedSnapshot {
@@ -596,7 +596,7 @@ pub struct ListedSnapshot {
     pub of_another: bool,
 }
 
-/// From when to when a host's binary logs are at the target without a gap, in seconds since 1970.
+/// A period for which a host's binary logs are archived without a gap, in seconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BinlogSpan {
@@ -608,7 +608,7 @@ pub struct BinlogSpan {
     pub of_another: bool,
 }
 
-/// What a restored instance held.
+/// The result of a restore.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Restored {
@@ -616,29 +616,29 @@ pub struct Restored {
     pub host: String,
     /// Tables per schema, with their rows.
     pub schemas: Vec<RestoredSchema>,
-    /// Binary logs that were applied, and the host whose they are.
+    /// The number of binary logs that were applied, and the host that wrote them.
     pub binlogs: usize,
     pub binlogs_of: Option<String>,
-    /// The last transaction that is in it.
+    /// The last restored transaction.
     pub gtid: String,
     /// Time of that transaction in seconds since 1970, where binary logs were applied.
     pub reached_s: Option<i64>,
-    /// Tables that were checked and found whole.
+    /// The number of tables that were checked and found intact.
     pub checked: u64,
     /// The schema, or the tables, that were loaded into the live database.
     pub loaded: Option<String>,
-    /// Rows whose foreign key leads nowhere, after a table was replaced by an older state of itself.
+    /// Rows whose foreign key has no parent row, after a table was replaced with an older version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dangling: Vec<Dangling>,
     /// The backup that was made before a live schema was replaced.
     pub saved_as: Option<String>,
-    /// Accounts that may use a schema that was loaded under a new name, as SQL writes them.
+    /// The accounts, in SQL notation, that can access a schema that was loaded under a new name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub open_to: Vec<String>,
-    /// Views that were left out, for what they refer to is not there.
+    /// Views that were skipped because the objects that they refer to are missing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<String>,
-    /// Events that stay off, for nobody knows whether they were enabled.
+    /// Events that stay disabled, because it is unknown whether they were enabled.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub events_off: Vec<String>,
     /// Tables whose stored generated columns now have other values than in the backup.
@@ -653,16 +653,16 @@ pub struct Restored {
     /// The backup's time zone, if the server's zone differs from it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub other_time_zone: Option<String>,
-    /// The schema that still has what was replaced, where no backup is proved to have all of it.
+    /// The schema that keeps the replaced data, if no backup is proven to contain all of it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept: Option<String>,
-    /// It was loaded before and cut off; this time it was only brought to its end.
+    /// An interrupted restore had already loaded the data, and this request only completed it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ended: bool,
     pub took_ms: u64,
 }
 
-/// Rows of a table that refer to rows which another one does not have.
+/// Rows of a table that refer to missing rows of another table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Dangling {

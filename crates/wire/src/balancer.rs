@@ -1,4 +1,4 @@
-//! A load balancer that somebody else keeps: how it is probed, and what the probes tell of the hosts behind it.
+//! An external load balancer: how it is probed, and what the probes report about its backends.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize};
 
 /// The reading that names the gateways which have answered through it, with spaces between them.
 pub const ANSWERED: &str = "answered";
-/// The reading of [`crate::ProbeKind::Doors`]: those that are open, with spaces between them.
+/// The reading of [`crate::ProbeKind::Doors`]: the reachable addresses, separated by spaces.
 pub const OPEN: &str = "open";
-/// The note of a probe that has got no address for its name.
+/// The note of a probe that could not resolve the balancer's name.
 pub const UNRESOLVED: &str = "balancer-unresolved";
 
-/// A port at an IP address, or at a name that is looked up by whoever tries it.
+/// A port at an IP address, or at a name that the probing host resolves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Address {
     pub host: String,
@@ -41,17 +41,17 @@ impl fmt::Display for Address {
     }
 }
 
-/// What shows that a balancer serves a port.
+/// The response that shows that a balancer serves a port.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Sign {
     Connection,
-    /// A connection that is not closed at once, as a balancer without servers does.
+    /// A connection that stays open. A balancer without backends closes it immediately.
     KeptConnection,
     SqlGreeting,
-    /// The page that names the cluster and the host. It is asked for until so many `gateways` have answered.
+    /// The page that names the cluster and the host. It is requested until `gateways` gateways have answered.
     Page {
-        /// What clients call the site: a balancer may choose by it.
+        /// The site name that clients use. A balancer may route by it.
         site: String,
         path: String,
         tls: bool,

@@ -1,4 +1,4 @@
-//! The filesystem on which an engine keeps its data, and how much room it has left.
+//! The filesystem on which an engine keeps its data, and its free space.
 
 use std::path::PathBuf;
 
@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 const MIB: u64 = 1 << 20;
 const GIB: u64 = 1 << 30;
 
-/// Less than this free is none, in bytes: what a page or a piece of the log needs is more.
+/// With fewer free bytes, a disk counts as full: a page or a log segment needs more.
 pub const ROOM: u64 = MIB;
-/// A disk fills up once less than this part of it is free, in percent, ...
+/// A disk is nearly full once less than this percentage is free, ...
 pub const TIGHT_PERCENT: u64 = 15;
-/// ... unless more than this is free, in bytes: so much lasts on any disk.
+/// ... unless more than this many bytes are free, which is enough on any disk.
 pub const TIGHT: u64 = 50 * GIB;
 
 /// Fewer free inodes count as none: a log rotation or a table rebuild needs several.
@@ -41,11 +41,11 @@ impl Inodes {
 pub struct Disk {
     /// Where it is mounted.
     pub mount: PathBuf,
-    /// What is taken and what is free.
+    /// Used plus free space.
     pub size: u64,
-    /// What others than root may still fill.
+    /// The space available to users other than root.
     pub free: u64,
-    /// What the binary and relay logs of a database in the directory take; 0 where that is not known.
+    /// The size of the binary and relay logs of a database in the directory; 0 if unknown.
     pub logs: u64,
     /// The kernel reports its block device as rotational. Virtual disks often do, whatever backs them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -66,7 +66,6 @@ impl Disk {
         self.free < TIGHT && self.free.saturating_mul(100) < self.size.saturating_mul(TIGHT_PERCENT)
     }
 
-    /// The percentage that is taken.
     pub fn used_percent(&self) -> u64 {
         100 - self.free.saturating_mul(100).checked_div(self.size).unwrap_or(100).min(100)
     }
@@ -77,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_disk_fills_up_before_it_is_full() {
+    fn a_disk_is_reported_as_nearly_full_before_it_is_full() {
         let state = |size: u64, free: u64| {
             let disk = Disk { size, free, ..Disk::default() };
             (disk.full(), disk.tight(), disk.used_percent())

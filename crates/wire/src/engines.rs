@@ -1,5 +1,4 @@
-//! The engines in one image of Quorate's own, for hosts that install nothing: what the operator's program and a host must
-//! know of it.
+//! Quorate's engine image, for hosts that install no packages: the definitions that the CLI and the hosts share.
 //!
 //! An image has only `/usr`. Everything else (configuration, data, sockets, logs, accounts) is the host's, where operators
 //! look for it. Units run with the image as their root, into which the host's other directories are bound.
@@ -20,26 +19,26 @@ pub use set::ImageSet;
 pub const ENGINES: &str = "/opt/quorate/engines";
 /// The link to the image whose programs this host uses.
 pub const CURRENT: &str = "/opt/quorate/engines/current";
-/// Where programs of the image can be called on the host, by Quorate and by people.
+/// The directory from which Quorate and operators can run the image's programs on the host.
 pub const PROGRAMS: &str = "/opt/quorate/bin";
-/// What an image says of itself, in it.
+/// Inside an image: its description.
 pub const DESCRIPTION: &str = "usr/share/quorate/image.json";
-/// Every package that something in it is from, a line each, with its version.
+/// Inside an image: every package that contributed a file, one per line with its version.
 pub const CONTENTS: &str = "usr/share/quorate-packages";
-/// A second root in it, with the packages that the operator's services name.
+/// Inside an image: a second root, with the packages of the operator's services.
 pub const OF_SERVICES: &str = "usr/quorate-services";
 
-/// Makes a unit run in the image: a file among the unit's settings.
+/// The name of the drop-in that makes a unit run in the image.
 pub const SETTINGS: &str = "quorate-engines.conf";
-/// Where the directories of a package are declared that must be there at every boot; its name follows.
+/// The path prefix of the file that declares a package's boot-time directories. The package name follows.
 pub const DECLARED: &str = "/etc/tmpfiles.d/quorate-";
 
-/// The directories of a host that programs in an image see as their own. Of `/run` those that others look into: the rest
-/// systemd gives to each unit again.
+/// The host directories that are bound into an image. Under `/run`, only those that other processes access; systemd
+/// provides the rest to each unit.
 pub const BOUND: [&str; 5] = ["/etc", "/var", "/run/haproxy", "/run/mysqld", "/run/quorate"];
 
-/// What systemd gives a unit in an image by itself from version 248 on: a `/run` of its own, and the ways to say that it is
-/// ready and to log. A directory that it made on the way would have the unit's umask.
+/// The settings that systemd 248 and later apply automatically to a unit in an image: a private `/run`, and the sockets
+/// for readiness notification and logging. A parent directory that systemd created would have the unit's umask.
 pub const OWN_RUN: [&str; 2] =
     ["TemporaryFileSystem=/run /run/systemd", "BindReadOnlyPaths=-/run/systemd/notify -/run/systemd/journal"];
 
@@ -88,10 +87,10 @@ pub fn library_path(architecture: Architecture) -> String {
     format!("Environment=LD_LIBRARY_PATH=/usr/lib/{architecture}-linux-gnu")
 }
 
-/// How much larger an image is when it is unpacked, with some room left.
-const GROWS: u64 = 6;
+/// The ratio of an image's unpacked size to its file size, with headroom.
+const UNPACKED_SIZE_FACTOR: u64 = 6;
 
-/// An image, as the cluster remembers it.
+/// An engine image, as recorded in the cluster state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Image {
@@ -119,7 +118,7 @@ fn debian_name<S: Serializer>(architecture: &Architecture, serializer: S) -> Res
     serializer.serialize_str(architecture.debian())
 }
 
-/// How a host has an image.
+/// The state of an image on a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Condition {
@@ -138,7 +137,7 @@ impl Image {
         self.packages.contains_key(package)
     }
 
-    /// Of one of its packages.
+    /// The version of one of its packages.
     pub fn version(&self, package: &str) -> Option<String> {
         Some(self.packages.get(package)?.version.clone())
     }
@@ -149,7 +148,7 @@ impl Image {
 #[serde(rename_all = "camelCase")]
 pub struct Packaged {
     pub version: String,
-    /// Its own units by name, with their text, and those of Quorate's that run its programs, without.
+    /// Units by name: the package's own with their text, and Quorate's units that run its programs with `None`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub units: BTreeMap<String, Option<String>>,
     /// What the package's scripts would do.
@@ -157,20 +156,20 @@ pub struct Packaged {
     pub setup: Setup,
 }
 
-/// What a package makes on a host when it is installed, beside its programs.
+/// What a package's installation creates on a host, apart from its programs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Setup {
-    /// Accounts, as sysusers.d(5) has them.
+    /// Accounts, in sysusers.d(5) format.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub accounts: String,
-    /// Directories and links, as tmpfiles.d(5) has them. Those below `/run` are made at every boot.
+    /// Directories and links, in tmpfiles.d(5) format. Those under `/run` are created at every boot.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub directories: String,
-    /// What of the package's `/etc` the host gets where it has nothing there.
+    /// The paths in the package's `/etc` that are copied to the host if they are missing there.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub configuration: Vec<String>,
-    /// What makes the first data, where this path is missing.
+    /// The command that creates the initial data, if the path `unless` is missing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first: Option<First>,
 }
@@ -192,21 +191,21 @@ pub fn directory(digest: &str) -> PathBuf {
     Path::new(ENGINES).join(digest.get(..16).unwrap_or(digest))
 }
 
-/// Why an image of `size` bytes cannot be unpacked where so many are free.
+/// The error if `free` bytes are not enough to unpack an image of `size` bytes.
 pub fn no_room(size: u64, free: u64) -> Option<Note> {
-    let needed = size.saturating_mul(GROWS);
+    let needed = size.saturating_mul(UNPACKED_SIZE_FACTOR);
     let note = || Note::new("engines-no-room").with("directory", ENGINES);
     (free < needed).then(|| note().with("free", free >> 20).with("needed", needed >> 20))
 }
 
-/// What makes a unit run in the image with this digest, as settings of its section `[Service]`.
+/// The `[Service]` settings that make a unit run in the image with this digest.
 pub fn settings(digest: &str, architecture: Architecture) -> Vec<String> {
     let bound: Vec<_> = BOUND.iter().map(|path| format!("-{path}")).collect();
     let settings = [
         format!("RootDirectory={}", directory(digest).display()),
         "MountAPIVFS=yes".to_owned(),
         format!("BindPaths={}", bound.join(" ")),
-        // Where Quorate's own program is.
+        // Contains the Quorate binary.
         "BindReadOnlyPaths=-/usr/local".to_owned(),
         // Bound even if no link points there yet: the operator may change zone or resolver without an `apply`.
         "BindReadOnlyPaths=-/usr/share/zoneinfo -/run/systemd/resolve -/run/resolvconf -/run/NetworkManager".to_owned(),

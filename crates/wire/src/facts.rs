@@ -1,4 +1,4 @@
-//! What a host is, as its helper reports it in one go.
+//! A host's observed state, which its helper reports in one reply.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -43,8 +43,8 @@ pub struct Facts {
     pub mtus: BTreeMap<String, u32>,
     /// `enforcing`, `permissive`, `disabled` or empty where there is none.
     pub selinux: String,
-    /// TCP ports that something listens on → the process' name. A wildcard address is shown as such. Only for
-    /// whoever asks about ports ([`FactQuery::Firewall`]).
+    /// The listening TCP ports and their processes. A wildcard address is shown as such. Collected only if the request
+    /// includes [`FactQuery::Firewall`].
     pub listening: Vec<Listening>,
     pub root: bool,
     /// Whether systemd is the host's init.
@@ -53,9 +53,9 @@ pub struct Facts {
     pub answers: BTreeMap<String, Fact>,
     /// The cluster that this host belongs to, by its ownership manifest.
     pub cluster: Option<String>,
-    /// What the manifest says Quorate made: resource keys.
+    /// The keys of the resources in the manifest, which Quorate created.
     pub owned: Vec<String>,
-    /// Of the units among them, those that Quorate has seen come up at least once.
+    /// The units in `owned` that have started successfully at least once.
     #[serde(default)]
     pub came_up: Vec<String>,
     /// The cluster's state as this host keeps it (control hosts only).
@@ -94,12 +94,12 @@ pub struct Listening {
     pub port: u16,
     /// Empty when it could not be found out.
     pub process: String,
-    /// The one that the process belongs to; empty likewise.
+    /// The unit of the process. Empty if unknown.
     #[serde(default)]
     pub unit: String,
 }
 
-/// One thing that a component wants to know of a host before it can say what the host must look like.
+/// A query for host state that a component needs to determine the host's desired state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum FactQuery {
@@ -109,21 +109,21 @@ pub enum FactQuery {
     File(PathBuf),
     /// Whether a path exists.
     Exists(PathBuf),
-    /// A directory, and whose disk it is on.
+    /// Whether a directory exists, and whether it is on the system or database disk.
     Directory(PathBuf),
     /// Which of these distribution packages are installed, in which version.
     Packages(Vec<String>),
     /// Which version of these packages the host has, or would install.
     Offered(Vec<String>),
-    /// Fetches the lists of what the package sources offer again: what that said.
+    /// Refreshes the package lists, and returns the output.
     PackageLists,
-    /// What of the system runs in an older version than is installed, such as the kernel.
+    /// The parts of the system, such as the kernel, that run an older version than the installed one.
     Reboot,
     /// The time zones of the host and its database server.
     TimeZone,
     /// Galera's position: from the running server, or from the files of a stopped one.
     Galera,
-    /// Where a member of a replicated database stands, by its files and by its agent.
+    /// The state of a replicated database's member, from its files and its agent.
     Replication,
     Kubernetes,
     /// The release of the platform with this identifier. Only a control host can answer.
@@ -137,28 +137,28 @@ pub enum FactQuery {
         certificate: PathBuf,
         key: PathBuf,
     },
-    /// Whether anything on the segment answers for an address (asked by ARP), from this interface's network.
+    /// Whether any machine on the local segment answers an ARP request for this address.
     Answers(IpAddr),
     /// VRRP router identifiers heard on the segment within a little more than a second.
     Vrids,
     /// The same on the interface that has this address.
     VridsAt(IpAddr),
-    /// Which of these openings the host's firewall refuses.
+    /// Which of these openings the host's firewall blocks.
     Firewall(Vec<Opening>),
-    /// The filesystem under a directory that an engine fills.
+    /// The filesystem of an engine's data directory.
     Disk(PathBuf),
-    /// What this program prints. An argument list, never a shell.
+    /// The output of this command. It is an argument list, and never runs in a shell.
     Printed {
         run: Vec<String>,
         /// A file that is its standard input, such as one with a password.
         input: Option<PathBuf>,
     },
-    /// Whether the installed database server would take these settings, which it is to have in this file.
+    /// Whether the installed database server would accept these settings in this file.
     ServerSettings {
         path: PathBuf,
         content: String,
     },
-    /// Whether another database server, or its option files, are in the way of ours.
+    /// Whether another database server, or its option files, conflict with Quorate's server.
     OtherServer {
         from_image: bool,
     },
@@ -170,22 +170,22 @@ pub enum FactQuery {
         check: crate::service::Check,
         published: Vec<std::net::SocketAddr>,
     },
-    /// Whether the kernel is of this version, as major and minor, or a later one, and has these modules.
+    /// Whether the kernel has at least this major and minor version, and these modules.
     Kernel {
         oldest: (u32, u32),
         modules: Vec<String>,
     },
-    /// What is in the directory of a brick of GlusterFS.
+    /// The contents of a GlusterFS brick's directory.
     Brick(PathBuf),
-    /// Whether the shared storage would hide something there.
+    /// Whether mounting the shared storage there would hide existing files.
     MountPoint(PathBuf),
-    /// What somebody else's NFS server does for this host.
+    /// Tests an external NFS export from this host.
     Export(crate::storage::nfs::Examination),
-    /// What somebody else's web server answers at this URL, whoever has signed its certificate.
+    /// The response of an external web server at this URL, without verifying its certificate.
     Page(String),
-    /// The same, of a server whose certificate this host trusts.
+    /// Like [`Self::Page`], but this host must trust the server's certificate.
     TrustedPage(String),
-    /// A database that somebody else keeps, as it is seen from this host, and these schemas in it.
+    /// An external database and these schemas in it, as seen from this host.
     External {
         server: ExternalServer,
         schemas: Vec<String>,
@@ -193,7 +193,7 @@ pub enum FactQuery {
 }
 
 impl FactQuery {
-    /// What a program prints that reads nothing.
+    /// A query for the output of a command without input.
     pub fn printed(run: Vec<String>) -> Self {
         Self::Printed { run, input: None }
     }
@@ -237,7 +237,7 @@ impl FactQuery {
     }
 }
 
-/// What was found.
+/// The answer to a [`FactQuery`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Fact {
@@ -249,31 +249,31 @@ pub enum Fact {
     /// Name → version.
     Packages(BTreeMap<String, String>),
     Brick(crate::storage::BrickFacts),
-    /// `None`: the host has been told to mount it already, and its probe says how it is.
+    /// `None` if the host is already configured to mount the export. Its probe then reports the state.
     Export(Option<crate::storage::nfs::Examined>),
     Galera(GaleraPosition),
     Kubernetes(Box<crate::kubernetes::NodeFacts>),
     Placement(crate::placement::Reading),
     Platform(Result<crate::platform::Installed, Note>),
     Replication(Box<ReplicaFacts>),
-    /// Name → client URLs, empty for a member that never started. `Err` text when nobody answered.
+    /// The members, with empty client URLs for one that never started. `Err` if no member answered.
     EtcdMembers(Result<Vec<EtcdMember>, String>),
     /// The hardware address that answered.
     Answers(Option<String>),
     Vrids(Vec<u8>),
     TimeZone(crate::database::time_zone::ZoneFacts),
-    /// `None`: nothing is refused.
+    /// `None` if the firewall blocks nothing that is needed.
     Firewall(Option<Refusal>),
     /// `None`: there is no such directory yet.
     Disk(Option<Disk>),
-    /// `Err`: it could not be run or ended with a failure; its last words.
+    /// `Err` holds the last output of a command that failed or could not be run.
     Printed(Result<String, String>),
     /// The status and the beginning of the body; `Err`: why there is no answer.
     Page(Result<(u16, String), String>),
     External(Result<Box<ExternalFacts>, ExternalTrouble>),
-    /// Why not; `None` where it takes them, or is not installed yet.
+    /// Why the server rejects the settings. `None` if it accepts them, or is not installed yet.
     ServerSettings(Option<Note>),
-    /// What keeps the component that asked from coming to this host.
+    /// Why the querying component cannot be deployed on this host.
     Obstacle(Option<Note>),
 }
 
@@ -299,12 +299,12 @@ pub struct EtcdMember {
     pub name: String,
     pub peer_urls: Vec<String>,
     pub client_urls: Vec<String>,
-    /// Without a vote, until it has everything.
+    /// A non-voting member, until it has caught up.
     #[serde(default)]
     pub learner: bool,
 }
 
-/// Where a Galera member stands.
+/// The state and replication position of a Galera member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GaleraPosition {
     /// The server runs and answers.
@@ -318,18 +318,18 @@ pub struct GaleraPosition {
     pub uuid: Option<String>,
     /// Last committed transaction; `None` when only a recovery run can tell.
     pub seqno: Option<i64>,
-    /// Galera has given its data up: another member's replace them, or were about to.
+    /// Galera has invalidated its data: a state transfer from another member is replacing it, or was about to.
     #[serde(default)]
     pub given_up: bool,
     /// The data directory holds a database at all.
     pub initialised: bool,
-    /// It has been part of a primary component at least once: its data are a cluster's.
+    /// It has been in a primary component at least once, so its data belongs to a cluster.
     pub formed: bool,
-    /// Databases of somebody's own beside the server's: data that a bootstrap must not overwrite.
+    /// Schemas other than the system ones. A bootstrap must not overwrite them.
     pub foreign_schemas: Vec<String>,
     /// How long the unit has been starting without coming up, in milliseconds: it waits for its peers.
     pub waiting_ms: u64,
-    /// The member that the group has agreed to write to, as this one knows.
+    /// The elected writer, as far as this member knows.
     #[serde(default)]
     pub writer: Option<String>,
     /// `wsrep_local_state_comment` of a running member, such as `Synced`.
@@ -344,23 +344,23 @@ pub struct GaleraPosition {
     pub start_seqno: Option<i64>,
 }
 
-/// Where a member of a replicated database stands.
+/// The state of a replicated database's member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ReplicaFacts {
-    /// The data directory belongs to a replicated database that has been open: it was bootstrapped here, or follows it.
+    /// The data directory belongs to a replicated database that has been in service, as its first primary or a replica.
     pub data: bool,
-    /// Databases of somebody's own beside the server's: data that must not be thrown away.
+    /// Schemas other than the system ones. They must not be discarded.
     pub foreign_schemas: Vec<String>,
-    /// What the agent says; `None`: it does not answer.
+    /// The agent's status. `None` if the agent does not answer.
     pub agent: Option<Status>,
-    /// How far the log of a server goes that is down, as [`Status::furthest`] counts.
+    /// The log position of a stopped server, in the unit of [`Status::furthest`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<u64>,
 }
 
 impl ReplicaFacts {
-    /// How far this host's log goes; `None`: nobody can say.
+    /// This host's log position. `None` if it is unknown.
     pub fn furthest(&self) -> Option<u64> {
         let seen = self.agent.as_ref().filter(|agent| agent.server.up).map(Status::furthest);
         seen.or(self.log)

@@ -1,7 +1,7 @@
-//! What a drill breaks on a host, so that it can be described, injected, undone and looked for afterwards.
+//! The faults that a drill injects on a host, and what is needed to describe, undo and later detect them.
 //!
-//! A fault is ordered from a host's own helper. Before it is injected, the host itself is given the order to undo it
-//! (a timer of its own systemd), so that nothing stays broken when the operator's machine, or the way to it, is gone.
+//! The host's own helper injects a fault. It first sets a systemd timer that undoes the fault, so that nothing stays
+//! broken if the operator's machine fails or becomes unreachable.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -11,13 +11,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::Note;
 
-/// Something that goes wrong on one host.
+/// A fault on one host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Fault {
     /// SIGKILL to the unit's processes. Its service manager may start it again by itself.
     Kill { unit: String },
-    /// SIGSTOP to the unit's processes: alive, and silent.
+    /// SIGSTOP to the unit's processes, which stay alive but unresponsive.
     Freeze { unit: String },
     /// The unit is stopped in an orderly way.
     Stop { unit: String },
@@ -37,7 +37,7 @@ pub enum Fault {
     ReadLock,
     /// A global variable of the database server is changed. Quorate must restore it by itself.
     Setting { variable: String, value: u64 },
-    /// The host is reset at once, as if its power had failed: nothing is written out, nobody is told.
+    /// The host is reset immediately, as in a power failure: nothing is flushed, and no peer is notified.
     Reset,
 }
 
@@ -99,11 +99,11 @@ impl Impairment {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Cut {
-    /// The addresses that are out of reach; empty: all but the host itself.
+    /// The addresses that become unreachable. If empty, all except the host's own.
     pub from: Vec<IpAddr>,
     pub direction: Direction,
-    /// Whose SSH connection stays in any case: the operator's address. The drill must be able to see and to undo. Without
-    /// it, the answer to a cut from everybody arrives when the host has healed itself.
+    /// The operator's address, whose SSH connection is exempt so that the drill can observe and undo the fault. Without
+    /// it, the reply to a complete cut arrives only after the host has undone the fault itself.
     pub except_ssh_of: Option<IpAddr>,
 }
 
@@ -111,12 +111,12 @@ pub struct Cut {
 #[serde(rename_all = "camelCase")]
 pub enum Direction {
     Both,
-    /// What comes in is dropped; what goes out arrives.
+    /// Inbound packets are dropped; outbound packets arrive.
     In,
     Out,
 }
 
-/// A fault with what is needed to take it back.
+/// A fault, with the data needed to undo it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Injection {

@@ -1,4 +1,4 @@
-//! What must get through to a host, and what its firewall refuses of that.
+//! The traffic that a host must accept, and the part of it that its firewall blocks.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -13,7 +13,7 @@ pub const INSPECTED: &str = "inspected";
 #[serde(rename_all = "camelCase")]
 pub struct Opening {
     pub what: Traffic,
-    /// Who sends them; empty: anybody.
+    /// The allowed sources. If empty, any source.
     pub from: BTreeSet<IpAddr>,
     /// Whether the cluster may work without it, as with a port that only some network plugins use.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -32,7 +32,7 @@ pub enum Traffic {
     /// New connections to these ports.
     Tcp(BTreeSet<u16>),
     Udp(BTreeSet<u16>),
-    /// What the holders of virtual IPs tell each other (IP protocol 112).
+    /// VRRP between the holders of virtual IPs (IP protocol 112).
     Vrrp,
     /// IP-in-IP tunnels (IP protocol 4).
     IpInIp,
@@ -42,16 +42,16 @@ pub enum Traffic {
     PodsToHost(String),
 }
 
-/// What a host's firewall refuses of the openings that the host needs.
+/// The required openings that a host's firewall blocks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Refusal {
-    /// Who keeps the rules: `nftables`, `ufw`, `firewalld`, `iptables` or `Docker`.
+    /// The tool that manages the rules: `nftables`, `ufw`, `firewalld`, `iptables` or `Docker`.
     pub by: String,
     pub refused: Vec<Opening>,
     /// Commands that open it, to be copied.
     pub lines: Vec<String>,
-    /// Whether Quorate can open it so that it lasts.
+    /// Whether Quorate can add persistent rules to this firewall.
     pub manageable: bool,
 }
 
@@ -69,7 +69,7 @@ impl Refusal {
         (!openings.is_empty()).then(|| what(&openings))
     }
 
-    /// Whether hosts of the cluster are shut out, and not only its clients.
+    /// Whether it blocks traffic between cluster hosts, and not only from clients.
     pub fn parts_hosts(&self) -> bool {
         self.refused.iter().any(|o| !o.from.is_empty() && !o.optional)
     }

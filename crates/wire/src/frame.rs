@@ -1,5 +1,5 @@
-//! The framing of messages: a four-byte big-endian length, then that many bytes of JSON. A piece of an image, a blob or a dump
-//! follows its request as it is, behind a zero byte, which JSON never has.
+//! The framing of messages: a four-byte big-endian length, then that many bytes of JSON. A chunk of an image, a blob or
+//! a dump follows its request unencoded, after a zero byte, which never occurs in JSON.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -11,7 +11,7 @@ use crate::{Envelope, Request};
 /// The largest frame either side accepts, in bytes. A plan of a hundred hosts stays below a megabyte per host.
 pub const MAX_FRAME: usize = 64 << 20;
 
-/// Why bytes are not a message.
+/// Why a frame cannot be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum FrameError {
     #[error("a frame of {0} bytes is larger than the limit of {MAX_FRAME}")]
@@ -34,10 +34,10 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, FrameError> {
     Ok(serde_json::from_slice(bytes)?)
 }
 
-/// A request up to what follows it, and that, which is not copied.
+/// Encodes a request as its head (the JSON and any zero separator) and its binary payload, which is not copied.
 pub fn encode_request(mut request: Envelope<Request>) -> Result<(Vec<u8>, Vec<u8>), FrameError> {
     let mut head = encode(&request)?;
-    let tail = piece(&mut request).map(std::mem::take);
+    let tail = payload(&mut request).map(std::mem::take);
     head.extend(tail.as_ref().map(|_| 0));
     let tail = tail.unwrap_or_default();
     if head.len() + tail.len() > MAX_FRAME {
@@ -47,16 +47,16 @@ pub fn encode_request(mut request: Envelope<Request>) -> Result<(Vec<u8>, Vec<u8
     }
 }
 
-/// The request in a frame's bytes up to its first zero, with those behind that.
+/// Decodes a request from the frame's bytes up to the first zero (`head`) and the payload after it (`tail`).
 pub fn decode_request(head: &[u8], tail: Vec<u8>) -> Result<Envelope<Request>, FrameError> {
     let mut request = decode(head.strip_suffix(&[0]).unwrap_or(head))?;
-    if let Some(data) = piece(&mut request) {
+    if let Some(data) = payload(&mut request) {
         *data = tail;
     }
     Ok(request)
 }
 
-fn piece(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
+fn payload(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
     match &mut request.body {
         Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) => Some(data),
         Request::Import(ImportRequest::Dump(request)) => request.payload(),
@@ -64,13 +64,14 @@ fn piece(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
     }
 }
 
-/// For a process that is to pass many large frames. The C library returns each one's memory to the kernel, and the next has to
-/// fault it in again, until a still larger block has been freed once (mallopt(3), `M_MMAP_THRESHOLD`).
+/// Speeds up a process that will transfer many large frames. The C library returns each frame's memory to the kernel,
+/// and the next frame faults it in again, until an even larger block has been freed once (mallopt(3),
+/// `M_MMAP_THRESHOLD`).
 pub fn reuse_memory() {
     drop(std::hint::black_box(Vec::<u8>::with_capacity(24 << 20)));
 }
 
-/// The length that a frame's first four bytes announce.
+/// The length in a frame's four-byte prefix.
 pub fn announced(prefix: [u8; 4]) -> Result<usize, FrameError> {
     let length = u32::from_be_bytes(prefix) as usize;
     if length > MAX_FRAME { Err(FrameError::TooLarge(length)) } else { Ok(length) }
@@ -81,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_piece_of_an_image_travels_as_it_is() {
+    fn an_image_chunk_is_sent_unencoded() {
         for data in [vec![], vec![0, b'}', 0, 0xff]] {
             let message = Envelope {
                 id: 7,
@@ -115,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_survives_the_wire() {
+    fn a_message_round_trips() {
         let message = Envelope { id: 7, body: Request::Probe { probes: vec![] } };
         let bytes = encode(&message).unwrap();
         let back: Envelope<Request> = decode(&bytes).unwrap();

@@ -1,8 +1,8 @@
 //! Messages between operator, helper, agent and server. No I/O.
 //!
-//! The operator's program sends [`Request`]s to the helper on a host and gets one [`Reply`] for each, as
-//! length-delimited JSON frames ([`frame`]). Everything that crosses a process boundary is defined here, so that
-//! who decides and who acts on a host speak of the same things.
+//! The CLI sends [`Request`]s to the helper on a host and gets one [`Reply`] for each, as length-delimited JSON frames
+//! ([`frame`]). Everything that crosses a process boundary is defined here, so that the planner and the hosts share the
+//! same types.
 
 mod architecture;
 pub mod backup;
@@ -68,27 +68,27 @@ pub use resource::{
 };
 pub use state::{Begun, ClusterState, HostRecord, JournalEntry, Outcome, Progress};
 
-/// Changes whenever a message changes its meaning; operator and helper are the same program, so a mismatch
-/// means a stale agent or a foreign program on the pipe.
+/// The protocol version. It changes whenever a message changes its meaning. The CLI and the helper are the same binary,
+/// so a mismatch means a stale agent or an unrelated program on the pipe.
 pub const PROTOCOL: u32 = 1;
 
-/// Where everything lives that Quorate keeps on a host. Root only.
+/// Quorate's state directory on a host. Root only.
 pub const STATE_DIR: &str = "/var/lib/quorate";
-/// Where helpers live on a host: owned by root and writable by nobody else.
+/// The directory of the helper binaries on a host. Owned by root, and writable only by root.
 pub const HELPER_DIR: &str = "/var/lib/quorate/bin";
-/// The program that units on a host run; a copy of the helper that last configured the host.
+/// The binary that units on a host run: a copy of the helper that last configured the host.
 pub const PROGRAM: &str = "/usr/local/lib/quorate/quorate";
 /// Configuration and certificates that Quorate's own units read.
 pub const CONFIG_DIR: &str = "/etc/quorate";
 /// systemd units and drop-ins that those in `/etc` override.
 pub const LOCAL_UNITS: &str = "/usr/local/lib/systemd/system";
-/// In [`STATE_DIR`], for the agent to read: the generation of the cluster file of which the host has everything.
+/// In [`STATE_DIR`], read by the agent: the generation of the cluster file that is fully applied on this host.
 pub const GENERATION_FILE: &str = "generation";
-/// The same for who holds which address, which may be known before all else is done.
+/// Like [`GENERATION_FILE`], for the assignment of virtual IPs, which may be applied before the rest of the file.
 pub const ADDRESSES_FILE: &str = "generation-of-addresses";
 /// One-shot flags that must not outlive a reboot.
 pub const RUNTIME_DIR: &str = "/run/quorate";
-/// Where the agent notes what it has seen work of what others install.
+/// Where the agent records which externally installed servers have worked at least once.
 pub const SEEN_DIR: &str = "/var/lib/quorate/seen";
-/// Port of the agent's verdicts on every host.
+/// The port on which every host's agent answers health checks.
 pub const AGENT_PORT: u16 = 9346;

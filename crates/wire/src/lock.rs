@@ -1,7 +1,7 @@
 //! The run lock: one run at a time changes a cluster, and a run that lost the lock cannot act late.
 //!
-//! The lock lives on a majority of the control hosts. Every grant carries a fencing token that only grows; each
-//! host remembers the highest token it has seen and refuses actions that carry a lower one.
+//! The lock is held on a majority of the control hosts. Every grant carries an increasing fencing token. Each host
+//! remembers the highest token it has seen, and rejects actions that carry a lower one.
 
 use serde::{Deserialize, Serialize};
 
@@ -15,7 +15,7 @@ pub struct LockHolder {
     /// Such as `root@operator pid 4711`.
     pub holder: String,
     pub run: String,
-    /// Milliseconds since 1970 by this host's clock, for the message to whoever is refused.
+    /// Milliseconds since 1970 by this host's clock. Shown to a run that is refused the lock.
     pub since_ms: i64,
     /// Milliseconds until the grant expires unless renewed; not positive once it has.
     pub left_ms: i64,
@@ -24,7 +24,7 @@ pub struct LockHolder {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum LockRequest {
-    /// Take the lock with a token above every token seen. Hosts that are no control hosts only note the token.
+    /// Acquire the lock with a token above every token seen. Hosts other than control hosts only record the token.
     Acquire {
         token: u64,
         holder: String,
@@ -43,6 +43,6 @@ pub enum LockRequest {
 #[serde(rename_all = "camelCase")]
 pub enum LockGrant {
     Granted,
-    /// Somebody else holds it, or has held it since with a higher token.
+    /// Another run holds the lock, or has since held it with a higher token.
     Refused(LockHolder),
 }

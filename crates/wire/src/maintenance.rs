@@ -1,15 +1,15 @@
-//! Hosts that are kept free of what others can do, because somebody works on them.
+//! Hosts in maintenance, which hand their roles to other hosts while an operator works on them.
 
 use serde::{Deserialize, Serialize};
 
-/// The list of them in the state directory of every host, for the agents to read.
+/// The [`Maintenance`] list in every host's state directory. The agents read it.
 pub const FILE: &str = "maintenance.json";
 
-/// All of them. A host that was away when it changed hears of it from the others.
+/// The hosts in maintenance. A host that was unreachable during a change learns the list from the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Maintenance {
-    /// Milliseconds since 1970 by the operator's clock: of two lists the later one counts.
+    /// Milliseconds since 1970 by the operator's clock. Of two lists, the later one wins.
     pub changed_ms: i64,
     pub hosts: Vec<Maintained>,
 }
@@ -43,6 +43,6 @@ pub struct Maintained {
     pub since_ms: i64,
     /// Such as `root@operator`.
     pub by: String,
-    /// Whether alerts about missing members wait meanwhile.
+    /// The host may be stopped, and is not only drained. Alerts about missing members are suppressed meanwhile.
     pub quiet: bool,
 }

@@ -1,4 +1,4 @@
-//! What the operator's program asks of a helper, and what it answers.
+//! The CLI's requests to a helper, and the helper's replies.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -20,7 +20,7 @@ use crate::probe::{Probe, ProbeReport};
 use crate::resource::{Comparison, Resource};
 use crate::state::{Begun, ClusterState, HostRecord, Revision};
 
-/// A message with the number that ties a reply to its request; several may be under way at once.
+/// A message with the ID that matches a reply to its request. Several requests may be in flight at once.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Envelope<T> {
     pub id: u64,
@@ -30,11 +30,11 @@ pub struct Envelope<T> {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Request {
-    /// Everything about the host, and what the components want to know.
+    /// Collect the host's facts, and answer the components' queries.
     Facts {
         queries: Vec<FactQuery>,
     },
-    /// Compare; with `lock`, take the lock in the same round trip.
+    /// Compare these resources with the host. With `lock`, acquire the run lock in the same round trip.
     Observe {
         resources: Vec<Resource>,
         lock: Option<LockRequest>,
@@ -54,72 +54,73 @@ pub enum Request {
         probes: Vec<Probe>,
     },
     Lock(LockRequest),
-    /// Run the probes once and give up the lock in the same round trip; with a generation, [`Request::End`] comes first.
+    /// Run the probes once and release the lock in the same round trip. With `generation`, [`Request::End`] is
+    /// performed first.
     Finish {
         probes: Vec<Probe>,
         token: u64,
         generation: Option<u64>,
     },
-    /// Keep this state; refused when the host already has a later generation.
+    /// Store the cluster state. Refused if the host already has a later generation.
     Store {
         token: u64,
         state: Box<ClusterState>,
     },
-    /// What was stored last and how far the host was brought, and nothing else: cheaper than all facts.
+    /// Read only the host's [`HostRecord`], which is cheaper than collecting all facts.
     Kept,
     /// The earlier revisions of the cluster file that the host has.
     Revisions,
     /// A page of the systemd journal.
     Logs(LogRequest),
-    /// A run is about to take its first step: what it owes until it has ended.
+    /// Record a run's pending steps on this host, before its first step starts.
     Begin {
         token: u64,
         begun: Begun,
     },
-    /// Everything that the run was to do on this host is done; with a generation, everything of that file.
+    /// Record that the run has completed its steps on this host. With `generation`, that generation is fully applied.
     End {
         token: u64,
         generation: Option<u64>,
     },
-    /// The host has all that says who holds which address by that file, though not everything of it.
+    /// Record that the host has this generation's assignment of virtual IPs, although the rest is not applied yet.
     Addressed {
         token: u64,
         generation: u64,
     },
-    /// Take back everything in the manifest of this cluster.
+    /// Uninstall: revert every resource in this cluster's manifest.
     Withdraw {
         token: u64,
         cluster: String,
         delete_data: bool,
     },
-    /// Break something, with the order to undo it given to the host first.
+    /// Inject a fault, after scheduling its reversal on the host.
     Inject(Injection),
-    /// Undo a fault now; fine when its own timer has undone it already.
+    /// Undo a fault now. Also succeeds if its timer has already undone it.
     Undo {
         id: String,
     },
-    /// What is left of any drill on this host.
+    /// List what drills have left behind on this host.
     Residue,
-    /// End the connections at this address, so that clients hear of it and reconnect.
+    /// Close the connections to this address, so that clients notice and reconnect.
     HangUp {
         token: u64,
         address: IpAddr,
     },
-    /// What this host's agent is asked about the replicated database.
+    /// Forward a request about the replicated database to this host's agent.
     Database(Ask),
     /// Set or clear this host's pause marker, and pin or release its load balancer.
     Pause(Option<Pause>),
     /// Compare this Galera member's tables with the other members'.
     VerifyTables,
-    /// Check the generated columns of a server that has no copies.
+    /// Check the generated columns of a standalone server.
     InspectTables,
-    /// Make, list or restore backups of the database.
+    /// Take, list or restore backups of the database.
     Backup(BackupRequest),
     /// Check, start or control an import into the database.
     Import(ImportRequest),
-    /// Take a snapshot of etcd, or pass one on.
+    /// Take or transfer an etcd snapshot.
     Snapshot(SnapshotRequest),
-    /// How much of an image of the engines the host has.
+    /// Report how much of an engine image the host has received.
     EnginesHeld {
         digest: String,
     },
@@ -128,33 +129,33 @@ pub enum Request {
         digest: String,
         at: u64,
     },
-    /// The next piece of such an image; with the last one it is unpacked.
+    /// The next chunk of an engine image. The image is unpacked after the last chunk.
     Engines {
         digest: String,
         /// SHA-256 of the transferred file: `digest`, unless another host exported it.
         checksum: String,
-        /// Of the whole image.
+        /// The size of the whole image.
         size: u64,
-        /// Where the piece belongs.
+        /// The offset of this chunk.
         at: u64,
-        /// The host may not be changed yet, and keeps the piece in memory.
+        /// The host must not be changed yet, so it buffers the chunk in memory.
         ahead: bool,
-        /// Behind the JSON in its frame.
+        /// Sent after the JSON, in the same frame.
         #[serde(skip)]
         data: Vec<u8>,
     },
-    /// What the bootstrap pair has, and is to have.
+    /// Read or change the content of the bootstrap pair.
     Bootstrap(crate::registry::Ask),
     /// Transfer a service's files before the step that installs them.
     Upload(crate::upload::Ask),
-    /// Who is in maintenance from now on, and which of the hosts this is.
+    /// Set the list of hosts in maintenance. `me` is the name of the receiving host.
     Maintenance {
         me: String,
         list: Maintenance,
     },
     /// Read or change a platform's own records.
     Sql(crate::database::external::Statement),
-    /// Start the whole host again, a second from now.
+    /// Reboot the host in one second.
     Reboot,
     /// Returns when the work has left this host, which is already listed as drained or in maintenance.
     Drain(Drain),
@@ -169,7 +170,7 @@ pub enum Request {
     History(HistoryRequest),
     /// The Prometheus metrics of this host's agent, whose port the operator's machine may not reach.
     AgentMetrics(SocketAddr),
-    /// Answers at once: keeps the connection known to be alive.
+    /// A keepalive, which is answered immediately.
     Ping,
 }
 
@@ -182,14 +183,14 @@ pub struct Act {
     pub step: String,
     pub token: u64,
     pub resources: Vec<Resource>,
-    /// Functions that must be seen performed before the step counts as done.
+    /// Probes that must pass before the step is complete.
     pub awaits: Vec<Probe>,
-    /// If it fails, its files are made what they were, and its units run with those again.
+    /// If the step fails, its previous files are restored, and its units run with those again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub rolls_back: bool,
-    /// Milliseconds for the whole step.
+    /// The timeout of the whole step.
     pub timeout_ms: u64,
-    /// Where to stand still for a test that kills the helper from outside.
+    /// Where to pause, for a test that kills the helper.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<Hold>,
 }
@@ -232,14 +233,14 @@ pub enum Reply {
     },
     Injected,
     Undone,
-    /// Empty: nothing is left.
+    /// Empty if drills have left nothing behind.
     Residue(Vec<Note>),
     Database(Told),
     Verified(Verification),
     Backup(Box<BackupReply>),
     Import(Box<ImportReply>),
     Snapshot(SnapshotReply),
-    /// What the host has of an image, and whether it is unpacked.
+    /// How many bytes of an image the host has, and whether it is unpacked.
     Engines {
         bytes: u64,
         whole: bool,
@@ -265,7 +266,7 @@ pub enum Reply {
 pub struct ActResult {
     /// Keys of the resources that were changed, in order.
     pub changed: Vec<String>,
-    /// `None`: done and seen to work.
+    /// `None` if the step succeeded and its probes passed.
     pub failure: Option<Note>,
     /// Validators that could not run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

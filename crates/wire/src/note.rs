@@ -1,7 +1,7 @@
-//! Something worth telling the operator, before it is put into words.
+//! Messages for the operator, before translation.
 //!
-//! Hosts and decision crates say *what* they saw as a code with arguments; the program renders it in the
-//! operator's language. So a fact is worded once, and nothing on a host depends on a locale.
+//! Hosts and decision crates report a code with arguments, and the CLI renders it in the operator's language. Each
+//! message is therefore worded once, and nothing on a host depends on a locale.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ pub const FILE_KEY: &str = "file_key";
 /// The argument of a note with the command that its text advises in place of a plain `quorate apply`.
 pub const INSTEAD_OF_APPLY: &str = "instead_of_apply";
 
-/// A code and its arguments; the texts are in the program's message catalogue under `note-<code>`.
+/// A code and its arguments. The texts are in the message catalogue under `note-<code>`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Note {
     pub code: String,
@@ -28,12 +28,12 @@ impl Note {
         Self::new("replication-not-primary-here").with("leader", leader)
     }
 
-    /// Whether the same may be done on another host, which the next pass finds.
+    /// Whether the operation can be retried on another host, which the run's next pass selects.
     pub fn is_elsewhere(&self) -> bool {
         self.code == code::REPLICATION_NOT_PRIMARY_HERE
     }
 
-    /// Whether a new version was tried and taken back: another try would only disturb again.
+    /// Whether a new version was rolled back. A retry would only cause another disruption.
     pub fn is_rollback(&self) -> bool {
         self.code.starts_with(code::ROLLBACK_PREFIX)
     }
@@ -58,7 +58,7 @@ impl Note {
         Self::new("block-without-end").with("path", path.display()).with("line", line)
     }
 
-    /// What is said of etcd, where that is Kubernetes' and not the cluster's own.
+    /// Wraps a note about etcd, to show that it concerns Kubernetes' etcd and not the cluster's own.
     pub fn of_kube_etcd(said: &Self) -> Self {
         Self::new("kube-etcd").with_note("said", said)
     }
@@ -75,10 +75,11 @@ impl Note {
         self
     }
 
-    /// The same note with what lies behind it as an argument: another note, which is put into words in its place.
+    /// The same note with a nested note, such as its cause, as an argument. The nested note is rendered in that
+    /// position.
     ///
-    /// The inner note's code and arguments become arguments `name.code`, `name.…`; who knows nothing of that finds the
-    /// inner note as one line of text under `name`.
+    /// The inner note's code and arguments become the arguments `name.code` and `name.…`. For readers that do not
+    /// support nesting, `name` holds the inner note as one line of text.
     #[must_use]
     pub fn with_note(mut self, name: &str, inner: &Self) -> Self {
         for (key, value) in &inner.args {
@@ -112,7 +113,7 @@ impl Note {
 impl std::fmt::Display for Note {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&self.code)?;
-        // What belongs to an inner note stands in its own line of text already.
+        // An inner note's arguments are already part of its one-line text.
         for (name, value) in self.args.iter().filter(|(name, _)| !name.contains('.')) {
             write!(f, " {name}={value}")?;
         }
@@ -125,7 +126,7 @@ mod tests {
     use super::Note;
 
     #[test]
-    fn inner_notes_come_back_whole() {
+    fn nested_notes_round_trip() {
         let cause = Note::new("refused").with("port", 22);
         let middle = Note::new("bastion").with("host", "b").with_note("error", &cause);
         let outer = Note::new("unreachable").with_note("error", &middle).with("host", "a");

@@ -1,6 +1,6 @@
-//! How one sees that something works: a function performed, not a port that is open.
+//! Health probes. They check that a function works, not only that a port is open.
 //!
-//! The same probes serve `status`, the verification after `apply`, the quorum guard and the agent's verdicts.
+//! `status`, the verification after `apply`, the quorum guard and the agent's health checks share the same probes.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -12,12 +12,12 @@ use crate::database::external::ExternalServer;
 use crate::firewall::Opening;
 use crate::note::Note;
 
-/// A probe with its name; it runs on the host that the name's component is on.
+/// A named probe. It runs on a host of its component.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Probe {
     /// The component's identifier, such as `etcd`.
     pub component: String,
-    /// What is looked at, unique in its component on its host.
+    /// Unique within the component on its host.
     pub name: String,
     pub kind: ProbeKind,
 }
@@ -42,7 +42,7 @@ pub enum ProbeKind {
         key: PathBuf,
         members: Vec<String>,
     },
-    /// The local server is a synced member of the primary component, of this many in all.
+    /// The local server is a synced member of a primary component with this many members.
     Galera {
         members: usize,
     },
@@ -50,16 +50,15 @@ pub enum ProbeKind {
     GaleraWritable,
     /// Whether automatic database failover is paused. It always passes, and needs no agent.
     FailoverPause,
-    /// The unit runs, and a member that is in the primary component sees an arbitrator there, as the agents of the members
-    /// tell.
+    /// The unit runs, and the members' agents report that a member in the primary component sees an arbitrator.
     Arbitrator {
         unit: String,
         agents: Vec<SocketAddr>,
     },
-    /// The local server is the primary of a replicated database, or follows the present one; asked of its agent and of
-    /// itself.
+    /// The local server is the primary of a replicated database, or replicates from the current primary. Both the agent
+    /// and the server are queried.
     Replication,
-    /// The local server, alone, takes writes.
+    /// The local standalone server accepts writes.
     Mariadb,
     /// An HTTP GET to `address` answers 200 and the body contains the text.
     Http {
@@ -67,7 +66,7 @@ pub enum ProbeKind {
         path: String,
         contains: String,
     },
-    /// Somebody listens there.
+    /// A server listens at this address.
     Listens {
         address: SocketAddr,
     },
@@ -75,25 +74,28 @@ pub enum ProbeKind {
     Nfs {
         address: SocketAddr,
     },
-    /// Somebody else's load balancer serves this port. `seldom`: a success stands for a while, for servers log each try.
+    /// An external load balancer serves this port. With `seldom`, a success is cached for a while, because servers log
+    /// every attempt.
     Balancer {
         address: crate::balancer::Address,
         sign: crate::balancer::Sign,
         seldom: bool,
     },
-    /// Which of these can be reached ([`crate::balancer::OPEN`]): never a failure, they are other hosts'.
+    /// Reports which of these addresses are reachable ([`crate::balancer::OPEN`]). Never fails, because they belong to
+    /// other hosts.
     Doors {
         doors: Vec<SocketAddr>,
     },
-    /// Somebody else's server listens there, or has not been installed yet ([`AWAITED`]): the file `seen` is there once it
-    /// has listened. Who `notes` that makes the file. `ours` sees a server of Quorate's that has not left the port yet.
+    /// An externally installed server listens at `address`, or is not installed yet ([`AWAITED`]). The file `seen`
+    /// exists once it has listened; a probe with `notes` creates it. `ours` detects a Quorate server that still holds
+    /// the port.
     Expected {
         address: SocketAddr,
         seen: PathBuf,
         notes: bool,
         ours: Box<ProbeKind>,
     },
-    /// The interface that has this address is named in the file: never a failure, for that is not known.
+    /// Warns if the file does not name the interface that has this address: never a failure, for that is not known.
     Interface {
         address: IpAddr,
         named_in: PathBuf,
@@ -104,7 +106,7 @@ pub enum ProbeKind {
     },
     /// Reports packet loss, an MTU black hole or flapping that the local agent has measured.
     NetworkQuality,
-    /// A daemon has left no [`Note`] in this file, as it does for as long as something is wrong.
+    /// This file holds no [`Note`]. A daemon keeps one there for as long as it has a problem.
     Noted {
         path: PathBuf,
     },
@@ -122,21 +124,21 @@ pub enum ProbeKind {
     HaproxyAlive {
         socket: PathBuf,
     },
-    /// HAProxy's own view over its socket: exactly one server of the backend takes connections.
+    /// HAProxy reports on its socket that exactly one server of the backend accepts connections.
     HaproxyWriter {
         socket: PathBuf,
         backend: String,
     },
-    /// HAProxy's own view over its socket: some server of the backend takes connections.
+    /// HAProxy reports on its socket that at least one server of the backend accepts connections.
     HaproxyReader {
         socket: PathBuf,
         backend: String,
     },
-    /// HAProxy's own view over its socket, of the backends in which no server takes connections ([`EMPTY`]): never a failure.
+    /// Reads from HAProxy's socket the backends in which no server accepts connections ([`EMPTY`]). Never fails.
     HaproxyBackends {
         socket: PathBuf,
     },
-    /// A database that somebody else keeps lets the account log in and takes writes; the file holds the password.
+    /// An external database accepts the account's login and its writes.
     External {
         server: ExternalServer,
         password_file: PathBuf,
@@ -145,8 +147,8 @@ pub enum ProbeKind {
     SqlGreeting {
         address: SocketAddr,
     },
-    /// The latest backup that was restored for a trial is not older than twice the time between backups; the directory that
-    /// they go to is there, and binary logs are brought there as often as they should.
+    /// The latest verified backup is at most two intervals old, the backup directory exists, and binary logs are
+    /// archived on schedule.
     Backup {
         status: PathBuf,
         interval_s: u64,
@@ -155,39 +157,39 @@ pub enum ProbeKind {
         #[serde(default)]
         binlogs_every_s: Option<u64>,
     },
-    /// The same where a host takes snapshots of etcd alone.
+    /// Like [`Self::Backup`], for a host that takes only etcd snapshots.
     Snapshots {
         directory: Option<PathBuf>,
     },
-    /// The same of the shared files, where no database is backed up.
+    /// Like [`Self::Backup`], for the shared files if no database is backed up.
     FilesBackup {
         interval_s: u64,
         directory: Option<PathBuf>,
     },
-    /// The host's firewall refuses none of these. Ports for clients at which it lets nobody in but the cluster's hosts and
-    /// these virtual IPs are readings ([`HOSTS_ONLY`]).
+    /// The host's firewall blocks none of these openings. Client ports that are open only to the cluster's hosts and
+    /// `vips` are reported as readings ([`HOSTS_ONLY`]).
     Firewall {
         openings: Vec<Opening>,
         #[serde(default)]
         vips: Vec<IpAddr>,
     },
-    /// There is room where an engine keeps its data.
+    /// An engine's data directory has free space.
     Disk {
         directory: PathBuf,
     },
-    /// How many of the local MariaDB's connections are taken: never a failure, those that are open go on.
+    /// Reads how many of the local MariaDB's connections are in use. Never fails, because open connections still work.
     Connections,
-    /// Which of these schemas the local MariaDB lacks: never a failure, it serves the others.
+    /// Reads which of these schemas the local MariaDB lacks. Never fails, because it still serves the others.
     Schemas {
         names: Vec<String>,
     },
-    /// What loads of backups left in the local MariaDB when they were cut off: never a failure.
+    /// Reads what interrupted restores have left in the local MariaDB. Never fails.
     CutOffLoads,
     /// Reads whether an import into the local MariaDB is unfinished: never a failure.
     Import,
     /// Reads the UTC offsets of the local MariaDB: never a failure.
     TimeZone,
-    /// `/etc/hosts` leads each of these names to its address, and to no other.
+    /// `/etc/hosts` maps each of these names to its address, and to no other.
     Names {
         addresses: BTreeMap<String, IpAddr>,
     },
@@ -195,7 +197,7 @@ pub enum ProbeKind {
     NameListed {
         name: String,
     },
-    /// Whether this host holds the address: never a failure, the holders are counted over all hosts.
+    /// Reads whether this host holds the address. Never fails, because the holders are counted across all hosts.
     Holds {
         address: IpAddr,
     },
@@ -207,7 +209,7 @@ pub enum ProbeKind {
     Director {
         services: Vec<SocketAddr>,
     },
-    /// How long the certificate in this file is valid yet: never a failure, another host has the same.
+    /// Reads the remaining validity of this certificate. Never fails, because another host has the same expiry.
     Expiry {
         certificate: PathBuf,
     },
@@ -215,31 +217,31 @@ pub enum ProbeKind {
     Certificates {
         directories: Vec<PathBuf>,
     },
-    /// The service's server passes [its own check](crate::service::Spec). One that somebody else starts is [`AWAITED`] until
-    /// it has once; who `notes` that makes a file.
+    /// The service's server passes [its own check](crate::service::Spec). An externally started server is [`AWAITED`]
+    /// until it first passes; a probe with `notes` records that in a file.
     Service {
         name: String,
         notes: bool,
     },
-    /// The brick's fence follows etcd. It names whom it refuses ([`crate::singleton::FENCED`]).
+    /// The brick's fence is in sync with etcd. Reports the fenced hosts ([`crate::singleton::FENCED`]).
     Fence,
-    /// The brick is served. It names those that lack what it has ([`BEHIND`]).
+    /// The brick is being served. Reports the bricks that lack its writes ([`BEHIND`]).
     Brick,
     /// A write through the mount of the shared storage has just been acknowledged. It names the bricks that it is not connected
     /// to ([`BEHIND`]).
     Mount,
-    /// The host's own NTP server has a time, and the host's clock agrees with most of those that answer, these sources
-    /// among them.
+    /// The host's own NTP server is synchronised, and the host's clock agrees with most of the servers that answer,
+    /// including `sources`.
     Clock {
         own: SocketAddr,
         sources: Vec<SocketAddr>,
     },
-    /// Something of the bootstrap pair.
+    /// A check of the bootstrap pair.
     Bootstrap(crate::registry::Check),
     Kubernetes(crate::kubernetes::Check),
     Platform(crate::platform::Check),
-    /// This program ends well and prints the text: for engines that bring a client of their own. An argument list, never a
-    /// shell. Lines of the form `name=value` are readings.
+    /// The command succeeds and prints `text`: for engines that have their own client. It is an argument list, and
+    /// never runs in a shell. Output lines of the form `name=value` become readings.
     Prints {
         run: Vec<String>,
         text: String,
@@ -247,18 +249,19 @@ pub enum ProbeKind {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         input: Option<PathBuf>,
     },
-    /// This host leaves none of these choices to another one because nobody reaches it; asked of its agent.
+    /// According to its agent, this host yields none of these choices because it is unreachable.
     Reached {
         agent: SocketAddr,
         choices: Vec<String>,
-        /// By choice, ports of somebody else's server on this host. Where one is silent, that is why nobody gets through.
+        /// By choice, the ports of an externally installed server on this host. If one does not answer, that server is
+        /// the cause, not the network.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         theirs: BTreeMap<String, Vec<SocketAddr>>,
     },
 }
 
 impl ProbeKind {
-    /// Whether its readings say what the host leads or holds.
+    /// Whether its readings report the host's roles or addresses.
     pub fn tells_who_leads(&self) -> bool {
         matches!(
             self,
@@ -272,20 +275,20 @@ impl ProbeKind {
     }
 }
 
-/// The reading of a member that serves: who is to belong to its cluster, and does not yet.
+/// The reading of a serving member that lists the expected members that have not joined yet.
 pub const NOT_JOINED: &str = "notJoined";
 
-/// The note of a member that serves with one whom the file does not name; `addresses` are those of all.
+/// The note of a member whose cluster has a member that is not in the cluster file. `addresses` lists all members.
 pub const FOREIGN_MEMBER: &str = "galera-cluster-large";
-/// The same where its address is known.
+/// Like [`FOREIGN_MEMBER`], if the unexpected member's address is known.
 pub const STRANGER: &str = "galera-stranger";
 
-/// The note of a member that gets a copy of all data: a run waits for it, however long that takes.
+/// The note of a member that is being cloned. A run waits for it without a time limit.
 pub const COPYING: &str = "replication-copying";
-/// The note of a copy that catches up, and says how far it is: a run waits for as long as that changes.
+/// The note of a brick that is healing, with its progress. A run waits as long as the progress changes.
 pub const HEALING: &str = "brick-behind";
 
-/// The reading that names what a host leads, with spaces between: choices, or components that have a leader.
+/// The reading with a host's roles, separated by spaces: choices, or components that have a leader.
 pub const LEADS: &str = "leads";
 
 /// The reading of a port at which another installer's server has never listened.
@@ -294,19 +297,21 @@ pub const AWAITED: &str = "awaited";
 /// The reading of a unit that the next `apply` installs.
 pub const NOT_INSTALLED: &str = "notInstalled";
 
-/// The reading of a gateway that names its backends without a server, with spaces between them.
+/// The reading of a gateway that lists its backends without a server, separated by spaces.
 pub const EMPTY: &str = "empty";
 
-/// With a port behind it, the reading of a firewall that lets nobody in there but the cluster's hosts: the lines that open it.
+/// The prefix of a firewall reading, followed by a port that is open only to the cluster's hosts. The value is the
+/// commands that open the port.
 pub const HOSTS_ONLY: &str = "hostsOnly:";
 
-/// The reading of a member that cannot tell by itself whether its data are current: others do, by [`BEHIND`].
+/// The reading of a member that cannot detect whether its data is current. Its peers report that with [`BEHIND`].
 pub const COPY: &str = "copy";
 
 /// The reading that names the hosts whose [`COPY`] misses writes, with spaces between them.
 pub const BEHIND: &str = "behind";
 
-/// The reading of a member that all others wait for: what rests on it does not work, however many are well.
+/// The reading of a member that blocks all others. Capabilities that depend on it are down, however many members are
+/// healthy.
 pub const HOLDS_UP: &str = "holdsUp";
 /// The reading of a coordination member that rejects writes, but still serves reads and renews leases.
 pub const READ_ONLY: &str = "rejectsWrites";
@@ -314,28 +319,28 @@ pub const READ_ONLY: &str = "rejectsWrites";
 pub const NO_FAILOVER: &str = "no-failover";
 /// The reading of a member that keeps serving without coordination, and the code of the capability's note.
 pub const FAILSAFE: &str = "failsafe";
-/// The reading of a member that takes over only by way of one of these hosts, with commas between them.
+/// The reading of a member that can take over only while one of these hosts works. They are separated by commas.
 pub const BY_WAY_OF: &str = "byWayOf";
-/// The reading of a member that leads nothing, and has a task that another one takes over when its host is drained.
+/// The reading of a member that is not a leader, but has a task that another takes over when its host is drained.
 pub const RELIEVABLE: &str = "relievable";
 
-/// The reading of a clock: how many servers lie between it and a reference.
+/// The reading with a clock's NTP stratum.
 pub const STRATUM: &str = "stratum";
-/// The same: by how many seconds it is ahead.
+/// The reading with the seconds by which a clock is ahead.
 pub const CLOCK_AHEAD: &str = "clockAhead";
 
 /// A reading of a probe that had nothing to check. `status` omits the check instead of showing it as passed.
 pub const NOT_APPLICABLE: &str = "notApplicable";
 
-/// What a probe saw.
+/// The result of a probe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeReport {
     pub component: String,
     pub name: String,
     pub ok: bool,
-    /// Why not, or what is noteworthy; `None` when all is as it should be.
+    /// The cause of a failure, or a warning. `None` if there is nothing to report.
     pub note: Option<Note>,
-    /// Readings for those who look closer, such as `clusterSize` or `leader`.
+    /// Named values, such as `clusterSize` or `leader`.
     #[serde(default)]
     pub readings: BTreeMap<String, String>,
     /// How long the probe took, in milliseconds.

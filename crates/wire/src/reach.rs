@@ -1,4 +1,4 @@
-//! Whether others can reach a host: what the agents try of each other, and what they tell each other of it.
+//! Whether a host is reachable: the agents' probes of each other, and the reports that they exchange.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
@@ -13,42 +13,43 @@ pub const INCUMBENT: &str = "incumbent-";
 /// Reading of a failed endpoint probe: the TCP connection was established, so no firewall blocks the port.
 pub const CONNECTED: &str = "connected";
 
-/// Hosts of which one at a time is chosen to answer for all. Each of them can be tried at its own address, whether it is
-/// the chosen one or not.
+/// A group of hosts of which one at a time is selected as the active one. Each can be probed at its own address,
+/// whether it is active or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Choice {
     /// Unique in its cluster.
     pub name: String,
-    /// The agent's verdict on whether a host could answer.
+    /// The agent's health check that shows whether a host could serve.
     pub verdict: String,
-    /// The virtual address that is the chosen one's, where keepalived moves it.
+    /// The active host's virtual IP, if keepalived moves it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<IpAddr>,
-    /// No verdict knows whether a candidate could answer: a port where nothing listens counts against it.
+    /// No health check shows whether a candidate could serve, so a port without a listener counts against it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub by_ports: bool,
     pub candidates: Vec<Candidate>,
 }
 
-/// One of them, and where others must reach it; the same functions in the same order for each.
+/// A host of a [`Choice`], and the addresses at which others must reach it. Every candidate lists the same services in
+/// the same order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
     pub host: String,
     pub doors: Vec<SocketAddr>,
 }
 
-/// What one agent says, at `/reach`.
+/// One agent's report at `/reach`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReachReport {
     pub host: String,
-    /// What it tried, and whether somebody listened there and the way was free.
+    /// The addresses that it probed, and whether each was reachable and had a listener.
     #[serde(default)]
     pub tried: BTreeMap<SocketAddr, bool>,
-    /// The choices for which it could answer, but for what others say.
+    /// The choices for which it could serve, disregarding the other agents' reports.
     #[serde(default)]
     pub fit: BTreeSet<String>,
-    /// The choices that it leaves to others, each with a host that is reached where it is not.
+    /// The choices that it yields, each with a host that is reachable where this one is not.
     #[serde(default)]
     pub yields: BTreeMap<String, String>,
     /// Who is in maintenance, as far as it knows.
@@ -57,19 +58,19 @@ pub struct ReachReport {
     /// Its partial failures, by the choice that they affect.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub handicaps: BTreeMap<String, Handicap>,
-    /// The choices that have fallen on it.
+    /// The choices in which it is the active host.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
-    /// Published ports whose address it has, and that no other host gets through to.
+    /// Published ports on an address that it holds, which no other host can reach.
     #[serde(default)]
     pub shut: BTreeSet<String>,
-    /// The generation of the cluster file of which this host has everything; 0 where it is not known.
+    /// The generation of the cluster file that is fully applied on this host; 0 if unknown.
     #[serde(default)]
     pub generation: u64,
     /// The virtual IPs of that file, with the hosts that may hold each.
     #[serde(default)]
     pub addresses: BTreeMap<IpAddr, BTreeSet<String>>,
-    /// The choices that it keeps out of, as a newer file gives their address to others or to nobody: with its generation.
+    /// The choices that it stays out of because a newer file no longer assigns it their address, with that generation.
     #[serde(default)]
     pub outdated: BTreeMap<String, u64>,
 }
@@ -83,7 +84,7 @@ pub enum Handicap {
     Stalling(String),
 }
 
-/// That a host leaves a choice to another one: it is in maintenance, it has a handicap, or others do not reach it.
+/// The note of a host that yields a choice to `other`: it is in maintenance, has a handicap, or is unreachable.
 pub fn yields(choice: &str, other: &str, maintenance: bool, handicap: Option<&Handicap>) -> Note {
     let note = match (maintenance, handicap) {
         (true, _) => Note::new("maintenance-yields"),
@@ -94,7 +95,7 @@ pub fn yields(choice: &str, other: &str, maintenance: bool, handicap: Option<&Ha
     note.with("choice", choice).with("host", other)
 }
 
-/// That a host keeps out of a choice, as its address is not its own any more.
+/// The note of a host that stays out of a choice because the address is no longer assigned to it.
 pub fn outdated(choice: &str, generation: u64) -> Note {
     Note::new("reach-outdated").with("choice", choice).with("generation", generation)
 }
@@ -104,14 +105,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_told_survives_the_way() {
+    fn a_report_round_trips_and_tolerates_other_fields() {
         let tried = [("10.0.0.1:80", true), ("[fd00::1]:3306", false)].map(|(a, ok)| (a.parse().unwrap(), ok));
-        let told =
+        let report =
             ReachReport { host: "a".into(), tried: tried.into(), fit: ["x".into()].into(), ..ReachReport::default() };
-        let text = serde_json::to_string(&told).unwrap();
+        let text = serde_json::to_string(&report).unwrap();
         assert!(text.contains(r#""10.0.0.1:80":true"#), "{text}");
-        assert_eq!(serde_json::from_str::<ReachReport>(&text).unwrap(), told);
-        // An agent that tells less, or more.
+        assert_eq!(serde_json::from_str::<ReachReport>(&text).unwrap(), report);
+        // A report from an agent with fewer or additional fields.
         assert!(serde_json::from_str::<ReachReport>(r#"{"host":"a","news":1}"#).unwrap().tried.is_empty());
     }
 }

@@ -1,4 +1,4 @@
-//! What a host must look like, piece by piece.
+//! The resources that make up a host's desired state.
 //!
 //! A resource is observed, compared and, where it differs, changed by the helper. The comparison holds nothing
 //! volatile: applying a resource to its own result changes nothing.
@@ -19,7 +19,7 @@ use crate::upload::{Entry, Upload};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Resource {
-    /// A distribution package, any version; or the same programs out of an image of Quorate's own, by its digest.
+    /// A distribution package in any version, or the same programs from the engine image with the digest `image`.
     Package {
         name: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -27,13 +27,13 @@ pub enum Resource {
         /// The newest version that the host's package source offers.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         newest: bool,
-        /// Units that must change over to its programs.
+        /// Units that must switch to the package's new programs.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         touches: Vec<Touch>,
     },
     /// An upstream release of a program that Kubernetes nodes need.
     Release(crate::upstream::Install),
-    /// A container's image in its runtime's store, by its digest: loaded from an archive on the host, or pulled.
+    /// A container image in its runtime's store, by digest. It is loaded from an archive on the host, or pulled.
     ContainerImage {
         reference: String,
         archive: Option<PathBuf>,
@@ -45,7 +45,8 @@ pub enum Resource {
     User {
         name: String,
     },
-    /// The same with fixed numbers. The units in `touches` are stopped before an existing account is renumbered.
+    /// A system account with a fixed UID and GID. The units in `touches` are stopped before an existing account is
+    /// renumbered.
     ServiceUser {
         name: String,
         id: crate::service::AccountId,
@@ -57,7 +58,7 @@ pub enum Resource {
         group: String,
         mode: u32,
     },
-    /// A whole file. `touches` names the units that must take up a change.
+    /// A whole file. `touches` lists the units to reload or restart when it changes.
     File {
         path: PathBuf,
         content: String,
@@ -65,13 +66,13 @@ pub enum Resource {
         group: String,
         mode: u32,
         touches: Vec<Touch>,
-        /// Beginnings of lines that count at a unit's next start alone: where only they change, nothing that runs is
-        /// disturbed.
+        /// Prefixes of lines that matter only at a unit's next start. A change to only these lines causes no reload or
+        /// restart.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         later: Vec<String>,
     },
-    /// The operator's own settings of the local database server: a file for everybody to read, written once the server has
-    /// said that it understands them.
+    /// The operator's own settings for the local database server. The file is world-readable, and is written only after
+    /// the server has validated them.
     ServerSettings {
         path: PathBuf,
         content: String,
@@ -85,10 +86,10 @@ pub enum Resource {
         mode: u32,
         /// The name among the cluster's secrets.
         secret: String,
-        /// The whole file, with [`SECRET`] in the secret's place; `None`: it is the secret and nothing else.
+        /// A template of the file, with [`SECRET`] as the placeholder. `None` if the file contains only the secret.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         around: Option<String>,
-        /// Where there are any, they are the whole file, and `secret` only says what it is.
+        /// If not empty, these make up the whole file, and `secret` is only a label.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pieces: Vec<crate::service::Piece>,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -99,8 +100,7 @@ pub enum Resource {
     },
     /// A file or directory from the operator's machine.
     Upload(Upload),
-    /// What a host that makes backups must know and nobody else may read, as JSON
-    /// ([`crate::backup::Credentials`]); root only.
+    /// The secrets of a backup host, as JSON ([`crate::backup::Credentials`]). Readable only by root.
     BackupCredentials {
         path: PathBuf,
         /// Filled in on the way to a host; never part of a plan.
@@ -113,21 +113,22 @@ pub enum Resource {
         marker: String,
         content: String,
     },
-    /// A kernel setting's live value; the file that keeps it over a reboot is a [`Resource::File`].
+    /// The live value of a kernel setting. A separate [`Resource::File`] persists it across reboots.
     Sysctl {
         key: String,
         value: String,
     },
-    /// A private key and a certificate chain, issued by the cluster's intermediate authority.
-    /// Renewed when it is missing, damaged, names other subjects, or has less than a third of its life left.
+    /// A private key and a certificate chain, issued by the cluster's intermediate CA. Renewed if it is missing or
+    /// damaged, has different subjects, or has less than a third of its lifetime left.
     Certificate(Certificate),
-    /// Rules that let these in, among those of the host's own firewall and in its own way; nothing where it refuses none.
+    /// Rules that allow this traffic, added to the host's own firewall in its native form. None are added if the
+    /// firewall blocks none of it.
     Openings {
         openings: Vec<Opening>,
     },
     /// Persistent SELinux labels for the files that systemd must execute or read.
     SelinuxLabels,
-    /// The program itself, for units to run: [`crate::PROGRAM`], a copy of the running helper.
+    /// The Quorate binary that units run: [`crate::PROGRAM`], a copy of the running helper.
     Program {
         touches: Vec<Touch>,
     },
@@ -137,27 +138,27 @@ pub enum Resource {
         enabled: bool,
         active: bool,
     },
-    /// A unit that the agent starts and stops, each time in a role: never at boot, never by systemd itself. What must be is
-    /// that it does not start at boot, that it runs, and that it runs with what its files say; a restart is asked of the
-    /// agent, after the lead was handed over where it is here.
+    /// A unit that only the agent starts and stops, each time with a role. Its desired state: not started at boot,
+    /// running, and using its current files. Restarts are requested from the agent, after a switchover if this host is
+    /// the primary.
     Piloted {
         unit: String,
-        /// The address, with its prefix length, that the agent puts on an interface; taken back with the unit.
+        /// The address, with its prefix length, that the agent adds to an interface. It is removed with the unit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         address: Option<String>,
     },
-    /// A file under `/run` that tells the next start of a unit something once. Always written, never drift.
+    /// A file under `/run` with a one-time instruction for a unit's next start. Always written, and never drift.
     Flag {
         path: PathBuf,
         content: String,
     },
-    /// Ends a unit at once, without its consent. Only for servers that wait for peers and hold no data open: such a
-    /// MariaDB ignores every polite request.
+    /// Kills a unit immediately. Only for servers that are waiting for peers and have no data open: MariaDB ignores
+    /// graceful shutdown requests in that state.
     Kill {
         unit: String,
     },
-    /// Makes a unit owe a restart or reload although none of its files has changed. A later [`Resource::Unit`] in the
-    /// same step performs it.
+    /// Records a pending restart or reload of a unit although none of its files has changed. A later [`Resource::Unit`]
+    /// in the same step performs it.
     Touch(Touch),
     /// Seeds a pristine MariaDB as a member of a new Galera cluster: it knows the cluster's identity and all its
     /// members before it first starts, and works only once all of them are connected.
@@ -166,16 +167,16 @@ pub enum Resource {
         member: String,
         /// Every member, this host included.
         members: Vec<String>,
-        /// Filled in by the operator's program, once per run, the same for all members; never part of a plan.
+        /// Filled in by the CLI once per run, and the same for all members; never part of a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         seed: Option<GaleraSeed>,
     },
-    /// Lets a stopped member of a Galera cluster lead its recovery. Galera remembers who left last and refuses any
-    /// other, also where all have the same position or where nobody left in order; the plan has compared positions.
+    /// Allows a stopped Galera member to bootstrap the cluster in a recovery. Galera allows only the member that left
+    /// last, even if all have the same position or none shut down cleanly. The plan has already compared the positions.
     GaleraLead {
         /// This host.
         member: String,
-        /// Others may have writes that it lacks: it begins another history, so that they copy everything.
+        /// Other members may have writes that this one lacks. It starts a new history, so that they take a full copy.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         anew: bool,
     },
@@ -187,23 +188,23 @@ pub enum Resource {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         password: Option<Secret>,
     },
-    /// Who belongs to an etcd cluster that runs, changed by asking these members.
+    /// A membership change in a running etcd cluster, requested through the members in `through`.
     EtcdMember {
         member: String,
         through: Vec<SocketAddr>,
         change: EtcdChange,
-        /// Of Kubernetes' etcd, not of the cluster's own.
+        /// For Kubernetes' etcd instead of the cluster's own.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         of_kubernetes: bool,
     },
     Kubernetes(Work),
     /// The platform's Helm release.
     Platform(crate::platform::Update),
-    /// An empty directory that nobody can write into while nothing is mounted there.
+    /// An empty directory that is not writable while nothing is mounted on it.
     MountPoint {
         path: PathBuf,
     },
-    /// Makes an empty directory a brick of GlusterFS.
+    /// Initialises an empty directory as a GlusterFS brick.
     NewBrick(crate::storage::NewBrick),
     Growth(Growth),
     /// A database (schema) with its character set.
@@ -212,12 +213,12 @@ pub enum Resource {
         charset: String,
         /// `None`: the server's own choice.
         collation: Option<String>,
-        /// Whether a schema that is there must have them as well. Otherwise they are for making it, and what an
-        /// application has made of it since is left, and told.
+        /// Whether the character set and collation are enforced on an existing schema. Otherwise they apply only at
+        /// creation, and an application's later changes are reported but not reverted.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         held: bool,
     },
-    /// The same on a server that somebody else keeps: made where it is missing, never changed.
+    /// A schema on an external server. It is created if missing, and never changed.
     ExternalSchema {
         server: ExternalServer,
         name: String,
@@ -230,23 +231,25 @@ pub enum Resource {
         host: String,
         auth: SqlAuth,
         grants: Vec<Grant>,
-        /// The schemas of the cluster file: privileges on those of others are left alone. `None`: on nothing else.
+        /// The schemas in the cluster file. Privileges on other schemas are left untouched. With `None`, the account
+        /// keeps no other privileges.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         within: Option<Vec<String>>,
     },
     /// The table in which Galera's members agree on one writer, with its only row.
     SqlWriterTable,
-    /// What only an engine's own program can tell and change, such as a policy inside it. Argument lists, never a shell.
+    /// State that only an engine's own tool can read and change, such as an internal policy. Commands are argument
+    /// lists, and never run in a shell.
     Command {
         /// Unique on its host, such as `cache/limit`.
         name: String,
-        /// Prints what it is now.
+        /// The command that prints the current state.
         shows: Vec<String>,
-        /// What is printed when all is as it must be, without the space around it.
+        /// Its output in the desired state, without surrounding whitespace.
         wanted: String,
-        /// Makes it so.
+        /// The command that sets the desired state.
         sets: Vec<String>,
-        /// Takes it back; empty where it goes with the engine.
+        /// The command that reverts it. Empty if the state is removed with the engine.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unsets: Vec<String>,
         /// The name among the cluster's secrets of what `sets` reads from its standard input.
@@ -256,8 +259,7 @@ pub enum Resource {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<Secret>,
     },
-    /// What Quorate once made on the host and no file asks for any more, by its key in the manifest: made again what it
-    /// was before.
+    /// Reverts a resource that Quorate created and that is no longer desired. `key` identifies it in the manifest.
     TakeBack {
         key: String,
     },
@@ -274,29 +276,29 @@ pub struct Certificate {
     /// DNS names and IP addresses.
     pub subjects: Vec<String>,
     pub touches: Vec<Touch>,
-    /// Filled in by the operator's program when the plan is carried out; never part of a plan.
+    /// Filled in by the CLI when the plan is executed; never part of a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issued: Option<Issued>,
     /// The root that the chain must end in, PEM.
     #[serde(default)]
     pub root: String,
-    /// Whether the chain is handed out with its root. MariaDB's own clients, from 11.4 on, then take it on the host itself
-    /// without being told of the authority.
+    /// Whether the served chain includes its root. MariaDB's own clients, from 11.4 on, then accept it on the local
+    /// host without a configured CA.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub with_root: bool,
-    /// Its program reads the certificate for each connection, and the root only when it starts.
+    /// The program reloads the certificate for each connection, but reads the root only at startup.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub read_each_time: bool,
-    /// For a server that anybody may speak to: etcd and the database let nobody in by it.
+    /// For a client-facing server. etcd and the database do not accept it as a client certificate.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub serves_only: bool,
-    /// Its root file is for the clients of such servers too.
+    /// Its root file also contains the CAs that verify `serves_only` certificates.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub trusts_servers: bool,
-    /// What a root that is trusted no more needs instead, where that is more than a new certificate does.
+    /// Used instead of `touches` when a root is no longer trusted, if that needs more than a new certificate does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub distrust: Vec<Touch>,
-    /// One of [Kubernetes' authorities](crate::kubernetes::AUTHORITIES), where that issues it and is its root.
+    /// The [Kubernetes CA](crate::kubernetes::AUTHORITIES) that is its issuer and root, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authority: Option<String>,
 }
@@ -309,7 +311,7 @@ impl Certificate {
     }
 }
 
-/// What a comparison calls a root that was trusted and is no more.
+/// The [`Change::aspect`] of a root CA that is no longer trusted.
 pub const FORMER_ROOT: &str = "former root";
 
 /// Fresh identities of a Galera cluster and its members, as UUIDs.
@@ -319,28 +321,28 @@ pub struct GaleraSeed {
     pub members: std::collections::BTreeMap<String, String>,
 }
 
-/// What becomes of a member of etcd.
+/// An operation on an etcd member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum EtcdChange {
-    /// This host's member comes, without a vote; a file tells the next start of its unit whom it joins. What it was before
-    /// it lost its data goes.
+    /// Adds this host's member as a learner. The file `flag` tells the unit's next start which cluster to join. If the
+    /// member has lost its data, its old entry is removed.
     Join { peer_url: String, flag: PathBuf },
-    /// It votes, once it has everything that the others have.
+    /// Promotes the learner once it has caught up.
     Vote,
-    /// What stands in etcd under this prefix goes.
+    /// Deletes all keys with this prefix.
     Forget { prefix: String },
-    /// From its next start on it serves other hosts again.
+    /// Lets the member serve other hosts again from its next start.
     Open,
     /// The member may start although an integrity check has rejected its data.
     AcceptDamaged,
     /// Clears the CORRUPT alarm, which etcd stores with the data, on a member that is now the only one.
     Disarm,
-    /// A directory is made beside its data, with what this snapshot has and with it as the only member.
+    /// Restores this snapshot as a single-member cluster, into a new directory next to the member's data.
     Restore { snapshot: PathBuf, peer_url: String },
-    /// What it has is set aside: it comes again, or goes on with what was restored.
+    /// Moves the member's data aside. It then joins again or, with `restored`, continues with the restored data.
     SetAside { restored: bool },
-    /// It goes, by its name or, where it has never started and has none, by its address.
+    /// Removes the member by name or, if it has never started and has no name, by peer URL.
     Leave { peer_url: String },
     /// This host closes the connections from a lost member's address to its own peer port.
     Disconnect { address: std::net::IpAddr, peer_port: u16 },
@@ -362,14 +364,14 @@ pub struct Issued {
     pub key: Secret,
 }
 
-/// A unit that uses a file, and what it needs to take up a change.
+/// A unit that uses a file, and the reload or restart that it needs after a change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Touch {
     pub unit: String,
     pub effect: UnitEffect,
 }
 
-/// What brings a change into a running unit, weakest first.
+/// How a running unit picks up a change, least disruptive first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum UnitEffect {
@@ -382,7 +384,7 @@ pub enum UnitEffect {
 pub enum SqlAuth {
     /// The operating system's account of the same name, over the local socket.
     Socket,
-    /// A certificate of the cluster's authority, over TCP.
+    /// A certificate from the cluster CA, over TCP.
     Certificate,
     /// The same, with exactly this subject.
     Subject(String),
@@ -405,11 +407,11 @@ pub struct Grant {
 }
 
 impl Grant {
-    /// Privileges for an account that makes schemas and accounts itself. With them, the schema of `on` is a pattern.
+    /// Privileges for an account that creates schemas and accounts itself. With these, the schema in `on` is a pattern.
     pub const HANDS_ON: &str = "ALL PRIVILEGES, GRANT OPTION";
 }
 
-/// Stands where a secret comes in [`Resource::SecretFile`].
+/// The placeholder for the secret in [`Resource::SecretFile`].
 pub const SECRET: &str = "@SECRET@";
 
 impl Resource {
@@ -499,7 +501,7 @@ impl Resource {
         }
     }
 
-    /// Units that must take up a change of this resource.
+    /// The units to reload or restart when this resource changes.
     pub fn touches(&self) -> &[Touch] {
         match self {
             Self::File { touches, .. }
@@ -515,9 +517,9 @@ impl Resource {
         }
     }
 
-    /// Those of them that must, when this is what changes.
+    /// The reloads and restarts that these specific changes require.
     pub fn touched_by(&self, changes: &[Change]) -> &[Touch] {
-        let of_leaf = |change: &Change| change.aspect == "certificate";
+        let is_leaf_change = |change: &Change| change.aspect == "certificate";
         let former_root = |change: &Change| change.aspect == FORMER_ROOT;
         let later = match self {
             Self::File { later, .. } => later,
@@ -527,32 +529,33 @@ impl Resource {
                 return distrust;
             }
             Self::Certificate(Certificate { read_each_time: true, .. })
-                if !changes.is_empty() && changes.iter().all(of_leaf) =>
+                if !changes.is_empty() && changes.iter().all(is_leaf_change) =>
             {
                 return &[];
             }
             _ => return self.touches(),
         };
-        let at_once = |text: &str| {
+        let live_lines = |text: &str| {
             let counts = |line: &&str| !later.iter().any(|beginning| line.starts_with(beginning.as_str()));
             text.lines().filter(counts).map(str::to_owned).collect::<Vec<_>>()
         };
-        let idle = |change: &Change| change.aspect == "content" && at_once(&change.before) == at_once(&change.after);
-        if !changes.is_empty() && !later.is_empty() && changes.iter().all(idle) { &[] } else { self.touches() }
+        let is_deferred =
+            |change: &Change| change.aspect == "content" && live_lines(&change.before) == live_lines(&change.after);
+        if !changes.is_empty() && !later.is_empty() && changes.iter().all(is_deferred) { &[] } else { self.touches() }
     }
 
-    /// Whether it changes who belongs to a group.
+    /// Whether it changes the membership of a group.
     pub fn changes_members(&self) -> bool {
         matches!(self, Self::EtcdMember { .. })
     }
 
-    /// Whether a host tells only after it is written what must take it up.
+    /// Whether the restarts that it requires are known only after it is written, in the run's next pass.
     pub fn is_taken_up_later(&self) -> bool {
         matches!(self, Self::SecretFile { path, .. } if path.starts_with(crate::kubernetes::PKI))
     }
 
-    /// Whether it acts once and leaves no state to compare: such resources stand in steps, never in what a host must
-    /// look like.
+    /// Whether it is a one-time action that leaves no state to compare. Actions occur in steps, never in a host's
+    /// desired state.
     pub fn is_act(&self) -> bool {
         matches!(
             self,
@@ -570,7 +573,7 @@ impl Resource {
         )
     }
 
-    /// Whether an act takes away for a while what serves.
+    /// Whether the action temporarily interrupts a running service.
     pub fn disturbs(&self) -> bool {
         matches!(
             self,
@@ -580,27 +583,27 @@ impl Resource {
         )
     }
 
-    /// Whether a step with this act ends when the act does: what its component awaits comes with other steps.
+    /// Whether the step is complete when this action ends. The probes that its component awaits depend on other steps.
     pub fn ends_step(&self) -> bool {
         matches!(self, Self::Kubernetes(Work::Join { .. } | Work::Joined))
     }
 
-    /// Whether an act goes through an endpoint of the cluster, whose virtual IP must be there by then.
+    /// Whether the action uses a cluster endpoint, whose virtual IP must be assigned by then.
     pub fn uses_endpoint(&self) -> bool {
         matches!(self, Self::Kubernetes(Work::Register { .. }))
     }
 
-    /// Whether an act is safe only in a run with all others of its kind.
+    /// Whether the action is safe only in a run that includes all other actions of its kind.
     pub fn is_joint(&self) -> bool {
         matches!(self, Self::Growth(_))
     }
 
-    /// Whether an act takes away what serves until the next pass of the run.
+    /// Whether the action stops a service until the run's next pass.
     pub fn suspends(&self) -> bool {
         matches!(self, Self::Growth(Growth::Hold))
     }
 
-    /// Whether an act downloads, waits for pods, or goes through all of a brick.
+    /// Whether the action downloads, waits for pods, or walks a whole brick.
     pub fn takes_long(&self) -> bool {
         matches!(self, Self::Kubernetes(_) | Self::Growth(Growth::Mark { .. }))
     }
@@ -610,7 +613,7 @@ impl Resource {
         if let Self::Platform(update) = self { Some(update.limit_s()) } else { None }
     }
 
-    /// Fills in identities that are made up for one run, by `identity`: the same for a name on every host.
+    /// Fills in the UUIDs that are generated for one run. `identity` must map a name to the same UUID for every host.
     pub fn identify(&mut self, mut identity: impl FnMut(&str) -> String) {
         if let Self::GaleraSeed { members, seed, .. } = self {
             let members = members.iter().map(|m| (m.clone(), identity(m))).collect();
@@ -618,24 +621,24 @@ impl Resource {
         }
     }
 
-    /// Whether a change of it is made together with the restart that it needs, on one host after another.
+    /// Whether the change is applied together with its restart, one host at a time.
     pub fn rolls(&self, difference: &Difference) -> bool {
         matches!(self, Self::Package { newest: true, .. }) && matches!(difference, Difference::Differs(_))
     }
 
-    /// Whether it is about a unit running: such resources come last on their host.
+    /// Whether it controls the run state of a unit. Such resources are applied last on their host.
     pub fn is_unit(&self) -> bool {
         matches!(self, Self::Unit { .. } | Self::Piloted { .. })
     }
 }
 
-/// How a host's piece compares with what it must be.
+/// The difference between a resource's actual and desired state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Comparison {
     /// [`Resource::key`].
     pub key: String,
     pub difference: Difference,
-    /// Whether Quorate left it as it is wanted now, and somebody else has changed it since.
+    /// Whether Quorate had already applied this desired state, and it has since been changed outside Quorate.
     pub drift: bool,
 }
 
@@ -645,9 +648,9 @@ pub enum Difference {
     None,
     Missing,
     Differs(Vec<Change>),
-    /// It differs in what is somebody else's to change: told, and left.
+    /// It differs in a way that Quorate does not manage. The difference is reported, but not changed.
     Left(Vec<Change>),
-    /// It could not be looked at; the text is the operating system's.
+    /// It could not be inspected. The text is the operating system's error.
     Unknown(String),
 }
 

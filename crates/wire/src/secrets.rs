@@ -1,6 +1,6 @@
-//! Whether a secret has been filled in: plans, logs and journals must hold none.
+//! Detects secrets that have been filled in. Plans, logs and journals must contain none.
 //!
-//! Every variant and every field is named here, so that whoever adds one is asked by the compiler whether it can carry a
+//! Every variant and field is named here, so that the compiler forces a decision on whether a new one can carry a
 //! secret.
 
 use crate::database::external::ExternalServer;
@@ -12,7 +12,7 @@ use crate::storage::{Growth, NewBrick};
 use crate::upload::Upload;
 
 impl Resource {
-    /// Whether a secret is in it, as on the way to a host.
+    /// Whether it contains a secret, as it does on the way to a host.
     pub fn carries_secret(&self) -> bool {
         match self {
             Self::SecretFile {
@@ -118,7 +118,7 @@ impl Resource {
 }
 
 impl Probe {
-    /// The same of a probe.
+    /// Whether the probe contains a secret.
     pub fn carries_secret(&self) -> bool {
         match &self.kind {
             ProbeKind::External { server, password_file: _ } => server.carries_secret(),

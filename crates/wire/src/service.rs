@@ -1,18 +1,19 @@
-//! What a host knows of a service: it comes and goes with each version, so that servers are judged by their own check.
+//! A service's specification on a host. It is replaced with each version, so that a server is judged by the check of
+//! its own version.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-/// Holds `NAME.json`, and `NAME/` with what root alone may read.
+/// Contains `NAME.json`, and `NAME/` with the files that only root may read.
 pub const DIRECTORY: &str = "/etc/quorate/services";
-/// The reading of a server that starts or stops: gateways leave it its connections, and give it no new ones.
+/// The reading of a server that is starting or stopping. Gateways keep its connections, but send it no new ones.
 pub const DRAINS: &str = "drains";
-/// The reading of a server that takes too long for its check: it still serves where no other one does.
+/// The reading of a server whose check is too slow. It still serves if no other server does.
 pub const SLOW: &str = "slow";
 
-/// The reading of a server that has a new version beside it: `ready`, or `drain` while that starts or stops.
+/// The reading of a server with a new version running alongside it: `ready`, or `drain` while that starts or stops.
 pub const BESIDE: &str = "beside";
 /// Holds `NAME.json` of the version that was started last, and `NAME.out`.
 pub const RUNTIME: &str = "/run/quorate-services";
@@ -23,17 +24,17 @@ pub fn beside(name: &str) -> String {
     format!("{name}.{BESIDE}")
 }
 
-/// Of a server that no package brings.
+/// The unit name of a server that does not come from a package.
 pub fn unit(name: &str) -> String {
     format!("{}{name}{}", UNIT.0, UNIT.1)
 }
 
-/// The server's name in such a unit's.
+/// The inverse of [`unit()`].
 pub fn of_unit(unit: &str) -> Option<&str> {
     unit.strip_prefix(UNIT.0)?.strip_suffix(UNIT.1)
 }
 
-/// Of a unit that runs at a spare port, the unit of the server itself.
+/// Maps the unit of a server at a spare port to the unit of the main server.
 pub fn stood_in_for(name: &str) -> Option<String> {
     Some(unit(of_unit(name)?.strip_suffix(BESIDE)?.strip_suffix('.')?))
 }
@@ -45,21 +46,21 @@ pub fn spec_file(name: &str) -> PathBuf {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Spec {
-    /// `None`: somebody else starts it.
+    /// `None` if the server is started externally.
     pub unit: Option<String>,
     pub check: Check,
-    /// Where the gateways come: a server that does not listen there has not started.
+    /// The addresses that the gateways connect to. A server has not started until it listens on them.
     pub published: Vec<SocketAddr>,
-    /// From its start until the check must pass.
+    /// The startup timeout: seconds until the check must pass.
     pub start_s: u32,
     /// `host:port` of the database that it needs.
     pub database: Option<String>,
     /// The files that this version reads.
     pub files: Vec<PathBuf>,
-    /// The name of its container, where that is Docker's: it does not end with the unit's processes.
+    /// The name of its Docker container, if any. Such a container does not stop with the unit's processes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub docker: Option<String>,
-    /// It runs only while its [keeper](crate::singleton::keeper) has the lease.
+    /// It is a singleton, and runs only while its [lease controller](crate::singleton::keeper) holds the lease.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub once: bool,
 }
@@ -74,7 +75,7 @@ pub enum Check {
         host: Option<String>,
     },
     Tcp(SocketAddr),
-    /// A call that does nothing is answered.
+    /// An NFS NULL call is answered.
     Nfs(SocketAddr),
     /// An argument list, never a shell.
     Command(Vec<String>),
@@ -122,16 +123,16 @@ pub enum Trust {
     Any,
 }
 
-/// Of a file that holds several secrets.
+/// A part of a file that holds several secrets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Piece {
     Text(String),
-    /// By its name among the cluster's.
+    /// The name of a cluster secret.
     Secret(String, Escape),
 }
 
-/// How a text is written so that it stays text.
+/// How a value is escaped for the place where it is inserted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Escape {

@@ -1,4 +1,4 @@
-//! What the operator's program and the hosts must agree on of services that run once: names, places, readings.
+//! The names, paths and readings of singleton services that the CLI and the hosts share.
 
 use std::path::{Path, PathBuf};
 
@@ -6,26 +6,27 @@ use serde::{Deserialize, Serialize};
 
 use crate::service::RUNTIME;
 
-/// Of their keys in etcd.
+/// The prefix of their keys in etcd.
 pub const PREFIX: &str = "quorate/once/";
 pub const FENCE_UNIT: &str = "quorate-fence.service";
-/// What a brick's fence is told; and the same where the storage is mounted, for keepers and for the mount's watcher.
+/// The configuration of a brick's fence, and its copy on hosts that mount the storage, for lease controllers and the
+/// mount's watcher.
 pub const FENCE: &str = "/etc/quorate/fence.json";
 pub const SITE: &str = "/etc/quorate/mount/once.json";
 
-/// The reading of a host that could take over: the one that serves, or nothing.
+/// The reading of a host that could take over. Its value is the active host, or empty.
 pub const STANDBY: &str = "standby";
-/// The reading of a fence: `SERVICE/HOST` of each that it refuses, with spaces between.
+/// The reading of a fence: `SERVICE/HOST` of each fenced instance, separated by spaces.
 pub const FENCED: &str = "fenced";
 
 const UNIT: (&str, &str) = ("quorate-keeper-", ".service");
 
-/// The unit that holds a service's lease, and starts and stops its server.
+/// The lease controller's unit, which holds a service's lease, and starts and stops its server.
 pub fn keeper(service: &str) -> String {
     format!("{}{service}{}", UNIT.0, UNIT.1)
 }
 
-/// The service's name in such a unit's.
+/// The inverse of [`keeper`].
 pub fn of_keeper(unit: &str) -> Option<&str> {
     unit.strip_prefix(UNIT.0)?.strip_suffix(UNIT.1)
 }
@@ -35,7 +36,7 @@ pub fn permit(service: &str) -> PathBuf {
     Path::new(RUNTIME).join(format!("{service}.permit"))
 }
 
-/// What a host leads where the service works there.
+/// The name of the role that the service's active host has.
 pub fn lead(service: &str) -> String {
     format!("service-{service}")
 }
@@ -47,9 +48,9 @@ pub struct ReplicaSet {
     pub quorum: usize,
 }
 
-/// What the NFS export's server and its configuration agree on.
+/// The definitions that the NFS export's server and its configuration share.
 pub mod export {
-    /// On the loopback address: there alone nfs-ganesha asks for its volume file.
+    /// On the loopback address. nfs-ganesha requests its volume file only there.
     pub const VOLFILE_PORT: u16 = 24007;
     /// At the top of the volume: the files, and which clients have locks on them.
     pub const FILES: &str = "nfs";

@@ -1,4 +1,4 @@
-//! What a cluster remembers of itself, kept on its control hosts, and the journal of what was done.
+//! The cluster state that the control hosts store, and the journal of executed steps.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,32 +7,32 @@ use serde::{Deserialize, Serialize};
 
 use crate::maintenance::Maintenance;
 
-/// The cluster as its control hosts keep it: any operator's machine can take over from here.
+/// The cluster state on the control hosts. With it, any operator's machine can take over.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterState {
     pub cluster: String,
-    /// Grows by one with every changed cluster file.
+    /// Incremented whenever the cluster file changes.
     pub generation: u64,
     /// The cluster file's text.
     pub file: String,
-    /// The text of the generation before: what hosts may still be, as long as not all have been brought to this one.
+    /// The previous generation's text. Hosts may still run it until this generation is applied on all of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous: Option<String>,
     /// Who committed this generation. Earlier releases did not record it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub author: Option<Author>,
     pub secrets: ClusterSecrets,
-    /// Where the hosts have their engines from; `None`: from the distribution's packages.
+    /// The engine images of the hosts. `None` if the engines come from the distribution's packages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub engines: Option<crate::engines::ImageSet>,
-    /// Hosts of the file that were taken out of the cluster since: another file may do without them.
+    /// Hosts in `file` that have since been removed from the cluster. The next file may omit them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<String>,
-    /// Hosts that are being taken out: what was begun is to be brought to its end.
+    /// Hosts whose removal has started and must be completed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leaving: Vec<String>,
-    /// Hosts that were removed and are still trusted, until the replacement of the authorities has begun.
+    /// Hosts that were removed but are still trusted. Cleared when the CA rotation starts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<String>,
     /// Hosts of the file that have not yet been prepared for their new name or address.
@@ -84,30 +84,30 @@ pub struct Author {
     pub at_ms: i64,
 }
 
-/// Generated once per cluster. Travels only inside frames, rests only in root's files of mode 0600.
+/// Generated once per cluster. Sent only inside frames, and stored only in root's files with mode 0600.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterSecrets {
-    /// The root certificate, PEM; its key stays with the operator. While the authorities are replaced, others that are
-    /// accepted follow it.
+    /// The root certificate, PEM; its key stays with the operator. During a CA rotation, it is followed by the other
+    /// trusted roots.
     pub root_certificate: String,
     pub intermediate_certificate: String,
     pub intermediate_key: Secret,
-    /// Takes the place of the intermediate once every host accepts its root.
+    /// Replaces the intermediate CA once every host trusts its root.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_authority: Option<Authority>,
-    /// The former authorities have gone from here, and no run has yet taken them from all hosts.
+    /// The old CAs have been removed from these secrets, but no run has removed them from all hosts yet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub forgetting: bool,
-    /// Since a host has left a cluster whose servers are trusted outside.
+    /// Set once a host has been removed from a cluster whose servers are trusted by external clients.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<Outside>,
-    /// Those of [Kubernetes' authorities](crate::kubernetes::AUTHORITIES) that the next replacement is to take in.
+    /// The [Kubernetes CAs](crate::kubernetes::AUTHORITIES) that the next CA rotation must include.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub exposed: BTreeSet<String>,
     /// Account name → password.
     pub passwords: BTreeMap<String, Secret>,
-    /// Where the file asks for backups.
+    /// Set if the cluster file configures backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<BackupSecrets>,
 }
@@ -137,7 +137,7 @@ impl ClusterSecrets {
     }
 }
 
-/// An authority that issues certificates.
+/// The certificate and key of a CA.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Authority {
     /// PEM.
@@ -145,48 +145,48 @@ pub struct Authority {
     pub key: Secret,
 }
 
-/// A former root of the cluster, which goes on standing for what clients outside are shown.
+/// A former root CA of the cluster. It remains the root of the certificates that external clients verify.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outside {
     /// PEM.
     pub root: String,
     pub intermediate: Authority,
-    /// Takes the place of the intermediate once every host accepts it.
+    /// Replaces the intermediate CA once every host trusts it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<Authority>,
-    /// PEM: what the cluster's own hosts trust of these servers. The first stands for the intermediate.
+    /// The trust anchors, PEM, with which cluster hosts verify client-facing servers. The first is for `intermediate`.
     pub accepted: String,
-    /// A host has left that had the intermediate's key, or one that was issued by it.
+    /// A removed host had the intermediate's key, or the key of a certificate that it issued.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub exposed: bool,
-    /// Such a host was lost during a replacement that leaves them: they go with the one after it.
+    /// Such a host was lost during a rotation that keeps these CAs, so the following rotation retires them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lost: bool,
-    /// They go with the replacement of the authorities that is under way, or else with the next one.
+    /// These CAs are retired by the CA rotation in progress, or else by the next one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ends: bool,
 }
 
-/// What backups need. Only the control hosts and the operators have the key that opens them.
+/// The secrets for backups. Only the control hosts and the operators have the decryption key.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackupSecrets {
     /// The private key (age, X25519).
     pub identity: Secret,
-    /// Which cluster this is, among those that had its name: backups of others are left alone.
+    /// Distinguishes this cluster from others with the same name, whose backups are left untouched.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
-    /// The key was an earlier cluster's, whose backups it opens as well.
+    /// The key comes from an earlier cluster, and also decrypts that cluster's backups.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherited: bool,
-    /// Of an S3-compatible store.
+    /// For an S3-compatible store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_key: Option<Secret>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_key: Option<Secret>,
 }
 
-/// What a host keeps of its cluster, and how far it was brought to it.
+/// The cluster state that a host stores, and how much of it is applied there.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HostRecord {
@@ -196,37 +196,37 @@ pub struct HostRecord {
     pub progress: Progress,
     #[serde(default)]
     pub maintenance: Maintenance,
-    /// Of the image that its engines come from, if they do.
+    /// The condition of the host's engine image, if it uses one.
     #[serde(default)]
     pub image: Option<crate::engines::Condition>,
 }
 
-/// How far a host was brought, by its own notes.
+/// A host's own record of what has been applied on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Progress {
-    /// The newest generation of the file of which everything was done here; `None` where nobody has noted one yet.
+    /// The newest generation that is fully applied on this host. `None` if none has been recorded yet.
     #[serde(default)]
     pub generation: Option<u64>,
-    /// A run that began here and did not come to the end of its steps.
+    /// A run that started on this host and has not completed its steps.
     #[serde(default)]
     pub begun: Option<Begun>,
 }
 
-/// A run that was begun, as each host notes it before the first step.
+/// A started run, as each host records it before the first step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Begun {
     pub run: String,
     /// Such as `root@operator (pid 4711)`.
     pub holder: String,
-    /// The generation of the file that it brings about.
+    /// The generation of the cluster file that the run applies.
     pub generation: u64,
     /// Milliseconds since 1970 by the operator's clock.
     pub at_ms: i64,
-    /// What it was to do on this host; as an answer, what of it is still to be done.
+    /// The run's steps on this host. In a reply, only those that are still pending.
     pub steps: Vec<String>,
-    /// Whether it has the run lock now.
+    /// Whether the run currently holds the run lock.
     #[serde(default)]
     pub under_way: bool,
 }
@@ -249,6 +249,6 @@ pub enum Outcome {
     Intent,
     Done,
     Failed(String),
-    /// A later run came to its end without needing the step again.
+    /// A later run completed without needing the step.
     Superseded,
 }

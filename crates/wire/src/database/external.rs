@@ -1,4 +1,4 @@
-//! A database that somebody else keeps: how it is reached, and what was seen of it from one host.
+//! An external database: how to connect to it, and what one host observed.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +27,7 @@ pub struct ExternalServer {
 }
 
 impl ExternalServer {
-    /// Where it is, as it is shown.
+    /// `HOST:PORT`, for display.
     pub fn place(&self) -> String {
         format!("{}:{}", self.host, self.port)
     }
@@ -44,22 +44,22 @@ pub struct Verification {
     pub checks_name: bool,
 }
 
-/// What a session with the server told.
+/// The facts that a session collected from the server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExternalFacts {
-    /// As the server tells it, such as `8.0.36` or `10.11.6-MariaDB`.
+    /// As the server reports it, such as `8.0.36` or `10.11.6-MariaDB`.
     pub version: String,
     /// `version_comment`: who built it.
     pub comment: String,
     pub read_only: bool,
     /// Whether the session was encrypted.
     pub encrypted: bool,
-    /// The shortest of several statements that do nothing, in microseconds.
+    /// The fastest of several no-op statements, in microseconds.
     pub round_trip_us: u64,
     /// Of the schemas asked for, those that the account sees.
     pub schemas: BTreeMap<String, SchemaFacts>,
-    /// What the account may do, without anything that tells how it logs in.
+    /// The account's grants, without authentication details.
     pub grants: Vec<Grant>,
     /// Exceptions to its global grants (MySQL's partial revokes).
     #[serde(default)]
@@ -74,15 +74,15 @@ pub struct SchemaFacts {
     pub collation: String,
 }
 
-/// Why no session came about; the texts are the system's or the server's.
+/// Why no session could be opened. The texts come from the operating system or the server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum ExternalTrouble {
-    /// Nobody answers there, or not in time.
+    /// The server did not answer, or not in time.
     Unreachable(String),
     /// The account or its password is wrong.
     Denied(String),
-    /// The server knows no account that may come from this host.
+    /// The server has no account that may connect from this host.
     NotFromHere(String),
     /// The server offers TLS, but the handshake failed.
     TlsHandshake(String),
@@ -125,10 +125,10 @@ pub struct Statement {
     pub values: Vec<String>,
 }
 
-/// What came of it.
+/// The result of a [`Statement`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rows {
-    /// Of text alone; NULL is empty.
+    /// All values are text; NULL is an empty string.
     pub rows: Vec<Vec<String>>,
     pub changed: u64,
 }

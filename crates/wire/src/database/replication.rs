@@ -1,5 +1,5 @@
-//! What the helper and the operator's program ask of a database host's agent over its own socket, [`AGENT_SOCKET`]: one
-//! JSON line there, one JSON line back.
+//! Requests from the helper and the CLI to a database host's agent on [`AGENT_SOCKET`]. A request and its reply are one
+//! line of JSON each.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,67 +8,68 @@ use serde::{Deserialize, Serialize};
 
 use crate::note::Note;
 
-/// Where the agent of a replicated database listens; for root alone.
+/// The socket of a replicated database's agent. Root only.
 pub const AGENT_SOCKET: &str = "/run/quorate/agent.sock";
-/// The role in which the agent starts the server, as the unit's environment. Without it nobody starts the server.
+/// The unit's environment file, with the role in which the agent starts the server. The unit cannot start without it.
 pub const ROLE_FILE: &str = "/run/quorate/mariadb-role.env";
-/// Tells the agent of exactly one host that it bootstraps the database: every host was looked at, and none has one.
+/// Instructs the agent on exactly one host to bootstrap the database, after all hosts were confirmed to be empty.
 pub const FOUND_FLAG: &str = "/run/quorate/database-found";
-/// The database's account of the agents, on their own hosts alone, by certificate.
+/// The agents' database account. It is valid only on their own hosts, and authenticates by certificate.
 pub const AGENT_ACCOUNT: &str = "quorate_agent";
 /// In the data directory: the identity of the data, written by the agent.
 pub const DATA_FILE: &str = "quorate-data";
-/// The agent's table of the packet filter: the gate in front of the server's ports.
+/// The agent's nftables table, which controls access to the server's ports.
 pub const GATE: &str = "quorate_database";
 
-/// Under which all keys of the agents stand in etcd.
+/// The prefix of all the agents' keys in etcd.
 pub const KEYS: &str = "quorate/database/";
 /// The key of the record that names the primary, and the prefix of the hosts' reports.
 pub const RECORD_KEY: &str = "quorate/database/record";
 pub const REPORT_KEYS: &str = "quorate/database/hosts/";
 
-/// The trouble of a replica that has a replication filter, and of one that had.
+/// The note of a replica that has a replication filter, and of one that had.
 pub const FILTERED: &str = "replication-filtered";
 pub const WAS_FILTERED: &str = "replication-was-filtered";
-/// The trouble of a replica whose table checksums differ from the primary's.
+/// The note of a replica whose table checksums differ from the primary's.
 pub const ROWS_DIFFER: &str = "replication-rows-differ";
 /// A Galera member's tables differ from the majority's.
 pub const GALERA_ROWS_DIFFER: &str = "galera-rows-differ";
 /// Tables differ between Galera members, and no version has a majority.
 pub const GALERA_ROWS_DISPUTED: &str = "galera-rows-disputed";
-/// The trouble of a replica that has committed a transaction of its own.
+/// The note of a replica that has committed a transaction of its own.
 pub const ERRANT: &str = "replication-errant";
-/// The trouble of a former primary whose data is older than that of the replica named by the argument `ahead`.
+/// The note of a former primary whose data is older than that of the replica named by the argument `ahead`.
 pub const ROLLED_BACK: &str = "replication-rolled-back";
 
-/// The trouble of a replica that has skipped a transaction.
+/// The note of a replica that has skipped a transaction.
 pub const SKIPPED: &str = "replication-skipped";
 
-/// Why a server is needed.
+/// The reasons for refusing [`Ask::Rest`].
 pub const NEEDED: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
 pub const LEADS: &str = "database-leads";
 pub const AWAITS_RELIEF: &str = "replication-awaits-relief";
 pub const MAY_TAKE_OVER: &str = "replication-may-take-over";
 
-/// For another replica to become synchronous. One that lags never does; the primary then goes on as if it had no other.
+/// How long to wait for another replica to become synchronous. A lagging one never does; the primary then continues as
+/// if it had no other replica.
 pub const RELIEF: Duration = Duration::from_secs(20);
 
-/// What is asked.
+/// A request to the agent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Ask {
-    /// How the database is seen from this host.
+    /// Report the database's status as seen from this host.
     Status {},
-    /// Hand the lead over: to this host, or to the synchronous one. Answered when it was accepted, not when it is done.
+    /// Switch over to `to`, or else to the synchronous replica. The reply is sent on acceptance, not on completion.
     Switchover { to: Option<String> },
     /// Let this host become primary although acknowledged writes may be missing here.
     Force {},
-    /// Throw this host's data away and copy the primary's.
+    /// Discard this host's data, and clone the primary.
     Rebuild {},
     /// Compare this replica's tables with the primary's now.
     Verify {},
-    /// This host's server is to be stopped. Refused for as long as it is needed, with [`LEADS`], [`AWAITS_RELIEF`] or
-    /// [`MAY_TAKE_OVER`]; another replica becomes synchronous meanwhile.
+    /// Prepare to stop this host's server. Refused with [`LEADS`], [`AWAITS_RELIEF`] or [`MAY_TAKE_OVER`] while the
+    /// server is needed; meanwhile, another replica becomes synchronous.
     Rest {},
     /// Pause automatic failover. Only the primary accepts this.
     Pause {},
@@ -76,42 +77,41 @@ pub enum Ask {
     Resume {},
 }
 
-/// What is answered.
+/// The agent's reply.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Told {
     Status(Box<Status>),
-    /// The order was taken.
     Accepted,
     Refused(Note),
 }
 
-/// How the database is seen from a host.
+/// The database's status as seen from one host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Status {
     pub host: String,
     #[serde(rename = "standing")]
     pub state: MemberState,
-    /// The code of what it waits for or why it shuts itself off.
+    /// The note code of what the host is waiting for, or of why it is fencing itself.
     pub why: Option<String>,
-    /// Writes are acknowledged by this host alone. Only of a primary.
+    /// Writes are acknowledged without a replica. Set only on a primary.
     pub asynchronous: bool,
-    /// Whether etcd was read lately.
+    /// Whether etcd was read recently.
     pub coordinated: bool,
-    /// The lease has missed a renewal: writes stop soon, unless the next one comes through. Only of a primary.
+    /// The lease has missed a renewal, so writes stop soon unless the next one succeeds. Set only on a primary.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lease_overdue: bool,
-    /// It confirms writes, and another replica could.
+    /// This is the synchronous replica, and another replica could take that role.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub relievable: bool,
     /// Who holds the leader key now.
     pub leader: Option<String>,
-    /// What etcd keeps of the database; `None`: it was never bootstrapped.
+    /// The database's record in etcd. `None` if it was never bootstrapped.
     pub record: Option<RecordSummary>,
     /// The local server, as it was last seen.
     pub server: Server,
-    /// Why the server does not start or cannot be copied again, as it was last tried.
+    /// Why the last attempt to start or clone the server failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trouble: Option<Note>,
     /// Commits have waited for a replica's acknowledgement for longer than it takes to replace the replica.
@@ -177,14 +177,14 @@ impl Status {
                 .is_some_and(|note| [ROWS_DIFFER, ERRANT, SKIPPED, ROLLED_BACK].contains(&note.code.as_str()))
     }
 
-    /// How far the host's log would go after a forced failover: the last sequence number of all domains together. That
-    /// discards what a stopped applier has not applied.
+    /// The host's log position after a forced failover: the sum of all domains' last sequence numbers. A forced
+    /// failover discards what a stopped applier has not applied.
     pub fn furthest(&self) -> u64 {
         last(&self.server.position).max(if self.server.sql { last(&self.server.received) } else { 0 })
     }
 }
 
-/// The last sequence number of all domains of a position together.
+/// The sum of the last sequence numbers of all domains in a GTID position.
 pub fn last(position: &str) -> u64 {
     position.split(',').filter_map(|gtid| gtid.rsplit('-').next()?.trim().parse::<u64>().ok()).sum()
 }
@@ -209,7 +209,7 @@ pub enum MemberState {
 pub struct RecordSummary {
     pub epoch: u64,
     pub primary: String,
-    /// Hosts of which one is sure to have whatever was acknowledged; empty: the primary alone has it.
+    /// The synchronous replicas. At least one has every acknowledged write; if there is none, only the primary does.
     pub sync: Vec<String>,
     /// An operator has paused automatic failover.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -222,20 +222,20 @@ pub struct RecordSummary {
 pub struct Server {
     /// It answers.
     pub up: bool,
-    /// This life of it as a replica.
+    /// Identifies its current incarnation as a replica.
     pub instance: String,
     pub writable: bool,
-    /// Whose log it receives.
+    /// The host that it replicates from.
     pub source: Option<String>,
-    /// It is receiving.
+    /// The replication I/O thread is receiving.
     pub io: bool,
-    /// It applies what it received.
+    /// The replication SQL thread is running.
     pub sql: bool,
-    /// Its own log's end, as MariaDB writes it.
+    /// The end of its own binary log, as a GTID position.
     pub position: String,
-    /// How far what it received goes.
+    /// The GTID position that it has received.
     pub received: String,
-    /// Milliseconds by which it is behind, where that is known.
+    /// The replication lag, if known.
     pub lag_ms: Option<u64>,
     /// Its disk has no free blocks or inodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

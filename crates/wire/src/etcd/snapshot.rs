@@ -1,4 +1,4 @@
-//! A snapshot of etcd on its way between a host and the operator's machine, in pieces.
+//! The chunked transfer of an etcd snapshot between a host and the operator's machine.
 
 use std::path::PathBuf;
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::note::Note;
 
-/// Whose etcd a snapshot is of.
+/// The etcd cluster that a snapshot belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Of {
@@ -22,24 +22,24 @@ impl Of {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum SnapshotRequest {
-    /// Take one of etcd as it runs, through this host's member, and keep it here.
+    /// Take a snapshot of the running etcd through this host's member, and stage it on this host.
     Take(Of),
-    /// Open one of those that lie beside the backups, and keep it here.
+    /// Decrypt a snapshot from the backup target, and stage it on this host.
     Open { of: Of, name: String, identity: Secret },
-    /// Open the authorities that lie beside such a one of Kubernetes.
+    /// Decrypt the CAs that are stored next to a Kubernetes snapshot at the backup target.
     OpenAuthorities { name: String, identity: Secret },
-    /// The bytes of what is kept here from there on.
+    /// Read the staged snapshot from this offset.
     Read { at: u64 },
-    /// The next bytes of one that is to be kept here, in Base64.
+    /// The next chunk of a snapshot to stage on this host, in Base64.
     Write { at: u64, data: String },
-    /// It is not needed any more.
+    /// Delete the staged snapshot.
     Drop,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum SnapshotReply {
-    /// Where it is kept, and how much of it is there.
+    /// The path and current size of the staged snapshot.
     Kept {
         path: PathBuf,
         bytes: u64,

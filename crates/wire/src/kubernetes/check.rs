@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
-/// The reading of a node that is ready: what its kubelet has told Kubernetes.
+/// The reading of a ready node: the version that its kubelet has reported to Kubernetes.
 pub const KUBELET_VERSION: &str = "kubeletVersion";
 
-/// The readings of [`Check::Quota`], in bytes; and the share in percent from which it is told.
+/// The readings of [`Check::Quota`], in bytes, and the usage in percent at which it warns.
 pub const ETCD_SIZE: &str = "etcdSize";
 pub const ETCD_QUOTA: &str = "etcdQuota";
 pub const ETCD_TIGHT: u64 = 80;
@@ -24,23 +24,24 @@ pub const UNFENCED_CLAIMS: &str = "unfencedClaims";
 /// A reading of [`Check::NoBlockedPods`]: some of the lost nodes whose pods Kubernetes deliberately does not evict.
 pub const EVICTION_WITHHELD: &str = "evictionWithheld";
 
-/// How one sees that a part of it works.
+/// A health check of one part of Kubernetes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Check {
-    /// The API server is ready, or has waited for etcd no longer than an election takes. For any account.
+    /// The API server is ready, or has waited for etcd no longer than an election takes. Any account can run this
+    /// check.
     Serves { address: SocketAddr },
-    /// It is ready, and takes a write.
+    /// The API server is ready, and accepts a write.
     Writes { address: SocketAddr },
-    /// The scheduler or the controller manager calls itself healthy.
+    /// The scheduler or the controller manager reports itself healthy.
     Healthy { program: String, port: u16 },
-    /// The kubelet does.
+    /// The kubelet reports itself healthy.
     Kubelet { address: SocketAddr },
     /// The kubelet has been healthy for some seconds without a restart.
     KubeletStable { address: SocketAddr },
     /// How much of its quota etcd has used, by its metrics at this address. Never a failure.
     Quota { address: SocketAddr },
-    /// A pod with this image is given a node, and some node is ready. The pod is deleted at once.
+    /// A pod with this image is scheduled, and at least one node is ready. The pod is deleted immediately.
     Schedules { image: String },
     /// A pod of CoreDNS is ready.
     Resolves,
@@ -51,7 +52,7 @@ pub enum Check {
     Binds { class: String },
     /// No pod waits for a lost node to be tainted or fenced, or for a volume that another node holds.
     NoBlockedPods,
-    /// Kubernetes calls this node ready, as far as it can be asked.
+    /// Kubernetes reports this node as ready, as far as the API can be queried.
     Ready,
     /// This node does not wait for its network plugin while one of its host-network pods fails to start.
     NetworkPlugin,

@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 use super::{Addons, Master, ObservedLabels, Release, Roles};
 use crate::encryption::EncryptionFacts;
 
-/// What a host has of Kubernetes.
+/// The state of Kubernetes on a host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NodeFacts {
-    /// A file of a Kubernetes that somebody else has set up.
+    /// A file from a Kubernetes installation that Quorate did not set up.
     pub foreign: Option<String>,
-    /// The name that it has as a node.
+    /// The host's node name.
     pub name: Option<String>,
     pub releases: Vec<Release>,
     /// The versions of etcd and containerd, if they run from upstream releases.
@@ -22,30 +22,30 @@ pub struct NodeFacts {
     /// The version that the kubelet's unit runs.
     pub kubelet: Option<String>,
     pub kubelet_runs: bool,
-    /// A change of that version was begun and not ended.
+    /// A change of the kubelet's version has started, but not finished.
     pub switching: bool,
-    /// The kubelet's certificates are good for a while.
+    /// The kubelet's certificates are valid, and do not expire soon.
     pub enrolled: bool,
     /// The kubelet was set up by an earlier release, and serves a certificate that cannot be verified.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub self_signed: bool,
-    /// What the control plane was last written as.
+    /// The control plane configuration that was last written.
     pub master: Option<Master>,
-    /// It was seen to run so, its manifests are unchanged and no certificate is due.
+    /// That configuration was seen running, its manifests are unchanged, and no certificate is due for renewal.
     pub whole: bool,
     #[serde(default, skip_serializing_if = "EncryptionFacts::is_empty")]
     pub encryption: EncryptionFacts,
-    /// Equal on masters that have the same authorities.
+    /// Equal on control plane nodes that have the same CAs.
     #[serde(default)]
     pub authorities: String,
-    /// Its API servers have had another authority, or are getting one.
+    /// The API servers' CA has been rotated, or is being rotated.
     #[serde(default)]
     pub replaced: bool,
-    /// On a master whose API server answers.
+    /// Set on a control plane node whose API server answers.
     pub cluster: Option<ApiFacts>,
 }
 
-/// What Kubernetes says of itself.
+/// The state that the Kubernetes API reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ApiFacts {
@@ -57,7 +57,7 @@ pub struct ApiFacts {
     /// The digests of the applied manifests, by their paths in the cluster file.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub manifests: BTreeMap<String, String>,
-    /// [`ETCD_SECRET`](super::ETCD_SECRET) is good, or the operator's own.
+    /// [`ETCD_SECRET`](super::ETCD_SECRET) is valid, or is managed by the operator.
     #[serde(default)]
     pub etcd_secret: bool,
     /// The DaemonSet of [`Work::NetworkProbe`](super::Work::NetworkProbe) does not exist.
@@ -66,7 +66,7 @@ pub struct ApiFacts {
     /// By name, each with its provisioner.
     #[serde(default)]
     pub storage_classes: BTreeMap<String, String>,
-    /// Those of them that Quorate has made.
+    /// The storage classes that Quorate created.
     #[serde(default)]
     pub own_classes: BTreeSet<String>,
     /// The volumes of [`PROVISIONER`](super::PROVISIONER), by the path at which they expect the shared storage.
@@ -75,7 +75,7 @@ pub struct ApiFacts {
     /// The claims, as `NAMESPACE/NAME`, of `ReadWriteOnce` volumes that an earlier release created without fencing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfenced_claims: Vec<String>,
-    /// Servers in pods are still told to accept an authority that has gone.
+    /// Servers in pods are still configured to trust a retired CA.
     #[serde(default)]
     pub former_authorities: bool,
     /// The key with which all Secrets were last rewritten.

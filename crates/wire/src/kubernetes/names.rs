@@ -12,7 +12,7 @@ pub const ENCRYPTION_CONFIG: &str = "/etc/kubernetes/generated/encryption.json";
 pub const AUDIT_LOGS: &str = "/var/log/kubernetes/audit";
 pub const KUBELET: &str = "kubelet.service";
 pub const KEEPER: &str = "quorate-kube-keeper.service";
-/// The kubeconfigs of a node's kubelet, and of root on a master; kubeadm has them there too.
+/// The kubeconfigs of a node's kubelet, and of root on a control plane node. kubeadm uses the same paths.
 pub const KUBELET_CONFIG: &str = "/etc/kubernetes/kubelet.conf";
 pub const ADMIN_CONFIG: &str = "/etc/kubernetes/admin.conf";
 /// The kubelet's certificate and key, which it renews itself.
@@ -23,9 +23,9 @@ pub const ETCD_CERTIFICATES: &str = "/etc/quorate/kube-etcd";
 
 /// Namespace and name of the Secret with which Rainbond reaches Kubernetes' etcd (R517-10).
 pub const ETCD_SECRET: [&str; 2] = ["rbd-system", "rbd-etcd-secret"];
-/// The group of those who got a kubeconfig from Quorate. Unlike `system:masters`, its rights can be taken away.
+/// The group of the kubeconfigs that Quorate issues. Unlike those of `system:masters`, its permissions can be revoked.
 pub const ADMINS: &str = "quorate:admins";
 
-/// Of the storage class; and the directory of the shared storage that has its volumes.
+/// The storage class's provisioner, and the directory of its volumes on the shared storage.
 pub const PROVISIONER: &str = "quorate.dev/shared-storage";
 pub const VOLUMES: &str = "kube-volumes";

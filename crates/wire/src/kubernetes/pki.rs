@@ -2,20 +2,20 @@
 
 pub const PKI: &str = "/etc/kubernetes/pki";
 
-/// The stems of the authorities' files in [`PKI`]. Certificate and key are secrets of the cluster ([`secret`]). While one is
-/// replaced, its file has two certificates; new ones come from the first.
+/// The file stems of the CAs in [`PKI`]. Their certificates and keys are cluster secrets ([`secret`]). During a
+/// rotation, a CA's file has two certificates, and the first is the issuer of new certificates.
 pub const AUTHORITIES: [&str; 4] = [CA, CLIENT_CA, FRONT_PROXY_CA, ETCD_CA];
-/// Of the API servers. The key for tokens is replaced with it, for pods rest on both.
+/// The API servers' CA. The token signing key is rotated with it, because pods depend on both.
 pub const CA: &str = "ca";
-/// In [`PKI`]: the certificates of those that it had before, and of the one that is going.
+/// In [`PKI`]: the certificates of the API servers' former CAs, including one that is being retired.
 pub const FORMER: &str = "ca.former";
-/// Of their clients, and of the kubelets'. Until it is first replaced it is a copy of [`CA`].
+/// The CA of the API servers' and kubelets' clients. Until its first rotation, it is a copy of [`CA`].
 pub const CLIENT_CA: &str = "client-ca";
 pub const FRONT_PROXY_CA: &str = "front-proxy-ca";
 pub const ETCD_CA: &str = "etcd-ca";
-/// The key that signs the tokens of service accounts, and its public half. While it is replaced, another one follows that.
+/// The private and public key for service account tokens. During a rotation, a second public key follows the first.
 pub const SIGNING: [&str; 2] = ["sa.key", "sa.pub"];
-/// Those files in [`PKI`] that the contents of its etcd rest on: tokens are signed by them, and pods are told to trust them.
+/// The files in [`PKI`] that the data in etcd depends on: they sign its tokens, and pods are configured to trust them.
 pub const WITH_SNAPSHOTS: [&str; 8] = [
     "ca.crt",
     "ca.key",
@@ -26,7 +26,8 @@ pub const WITH_SNAPSHOTS: [&str; 8] = [
     SIGNING[0],
     SIGNING[1],
 ];
-/// In [`PKI`]: what signs the kubelets' requests, with its key. The controller manager takes no file with two authorities.
+/// In [`PKI`]: the CA certificate and key that sign the kubelets' requests. The controller manager rejects a file with
+/// two CAs.
 pub const CLIENT_SIGNER: &str = "client-signer.pem";
 /// In [`PKI`]: the same for the kubelets' serving certificates, which come from [`CA`].
 pub const SERVER_SIGNER: &str = "server-signer.pem";
@@ -36,7 +37,8 @@ pub fn secret(file: &str) -> String {
     format!("kubernetes/{file}")
 }
 
-/// A file in [`PKI`], wherever `read` has it from. Earlier versions had one authority for servers and clients.
+/// Reads a file of [`PKI`] with `read`. [`CLIENT_CA`] falls back to [`CA`], because earlier versions had one CA for
+/// servers and clients.
 pub fn pki_file<T>(name: &str, read: impl Fn(&str) -> Option<T>) -> Option<T> {
     read(name).or_else(|| read(&format!("{CA}{}", name.strip_prefix(CLIENT_CA)?)))
 }

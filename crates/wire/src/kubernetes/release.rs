@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 pub const RELEASES: &str = "/usr/local/lib/quorate-kubernetes";
 /// In [`RELEASES`]: a link to the one whose kubelet runs.
 pub const CURRENT: &str = "current";
-/// What Quorate fetches of a release.
+/// The binaries that Quorate downloads for a release.
 pub const PROGRAMS: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
 /// Debian's packages that a node needs.
 pub const PACKAGES: [&str; 7] =
@@ -16,7 +16,7 @@ pub const FOLDER: &str = "kubernetes";
 /// The image of every pod's sandbox. One for all releases, so that no upgrade restarts containerd.
 pub const PAUSE: &str = "pause:3.9";
 
-/// What a node is to have of a release.
+/// The release to install on a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Release {
@@ -25,12 +25,12 @@ pub struct Release {
     pub master: bool,
 }
 
-/// Of a version such as `v1.30.3`.
+/// The minor version in a string such as `v1.30.3`.
 pub fn minor(version: &str) -> Option<u32> {
     version.split('.').nth(1)?.parse().ok()
 }
 
-/// Where a program lies among releases, as Kubernetes publishes them.
+/// The relative path of a binary, in the layout of Kubernetes' download site.
 pub fn program(version: &str, architecture: &str, name: &str) -> String {
     format!("{version}/bin/linux/{architecture}/{name}")
 }
@@ -40,7 +40,7 @@ pub fn lists_images<'a>(version: &'a str, repository: &'a str) -> [&'a str; 7] {
     ["config", "images", "list", "--kubernetes-version", version, "--image-repository", repository]
 }
 
-/// Of that list, those that a master needs, or any other node.
+/// The images from kubeadm's list that a control plane node (`master`) or another node needs.
 pub fn images(listed: &str, repository: &str, master: bool) -> Vec<String> {
     let needed = |image: &&str| match image.rsplit('/').next().and_then(|last| last.split(':').next()) {
         Some("etcd" | "pause") => false,
@@ -50,7 +50,7 @@ pub fn images(listed: &str, repository: &str, master: bool) -> Vec<String> {
     listed.split_whitespace().filter(needed).map(str::to_owned).chain([format!("{repository}/{PAUSE}")]).collect()
 }
 
-/// The other name of CoreDNS' image. kubeadm knows it in its own default registry alone, and mirrors have it too.
+/// The alternative name of the CoreDNS image. kubeadm uses it only with its default registry, but mirrors have it too.
 pub fn nested(image: &str) -> Option<String> {
     let (repository, tag) =
         image.rsplit_once("/coredns:").filter(|(repository, _)| !repository.ends_with("/coredns"))?;

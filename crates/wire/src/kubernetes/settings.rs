@@ -5,17 +5,17 @@ use std::net::{IpAddr, SocketAddr};
 
 use serde::{Deserialize, Serialize};
 
-/// What a node is told of itself.
+/// A node's own settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Node {
     pub name: String,
     pub drain_s: u64,
-    /// With the bridge: the addresses of all pods.
+    /// With the bridge network: the address range of all pods.
     pub pods: Option<String>,
-    /// With the bridge: those of the other nodes' pods, each with its node.
+    /// With the bridge network: each other node's pod range, with that node's address.
     pub routes: BTreeMap<String, IpAddr>,
-    /// On a master: the API servers of the others.
+    /// On a control plane node: the other API servers.
     pub other_masters: Vec<SocketAddr>,
     /// On a control plane node: the address of each node, for which its kubelet may request a serving certificate.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -27,7 +27,7 @@ pub struct Node {
     pub storage: Option<String>,
 }
 
-/// The way to programs and images outside.
+/// The HTTP proxy for downloading binaries and images.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proxy {
     pub url: String,
@@ -36,14 +36,14 @@ pub struct Proxy {
 }
 
 impl Proxy {
-    /// As Go's programs are told of it.
+    /// The environment variables that Go programs read.
     pub fn environment(&self) -> [String; 3] {
         let Self { url, except } = self;
         [format!("HTTP_PROXY={url}"), format!("HTTPS_PROXY={url}"), format!("NO_PROXY={}", except.join(","))]
     }
 }
 
-/// All that a master's control plane is made of: where any of it changes, it restarts.
+/// The complete configuration of a node's control plane. Any change restarts it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Master {
@@ -55,11 +55,11 @@ pub struct Master {
     pub failover: FailoverTiming,
     /// Its own API server.
     pub address: SocketAddr,
-    /// Where clients come, as `HOST:PORT`.
+    /// The endpoint for clients, as `HOST:PORT`.
     pub endpoint: String,
     /// Names and addresses of the API server.
     pub subjects: Vec<String>,
-    /// The same of etcd's member, whose common name is the first. None where that is of the cluster's etcd.
+    /// Names and addresses of the etcd member; the first is its common name. Empty if the cluster's etcd is shared.
     pub etcd_subjects: Vec<String>,
     /// The files that flags refer to, by path. They are written and rolled back together with the manifests.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -91,7 +91,7 @@ impl FailoverTiming {
     }
 }
 
-/// What exists once in the cluster: kube-proxy, CoreDNS, the network plugin, rights.
+/// The cluster-wide objects: kube-proxy, CoreDNS, the network plugin and RBAC rules.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Addons {
@@ -100,7 +100,7 @@ pub struct Addons {
     pub manifest: Option<String>,
 }
 
-/// What a node is to Kubernetes, by its labels and its taint.
+/// A node's roles, according to its labels and its taint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Roles {
     pub master: bool,

@@ -10,11 +10,11 @@ use super::{Addons, ETCD_SECRET, Master, NodeLabels, Release, Roles, Suspension,
 use crate::encryption::WriteKey;
 use crate::resource::Issued;
 
-/// Something that is done on a node. Each looks first how far an earlier attempt came.
+/// An operation on a node. Each one first checks how far an earlier attempt got.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Work {
-    /// Programs and images come; nothing that runs takes them up.
+    /// Downloads binaries and images, without affecting anything that is running.
     Fetch { release: Release, from: String },
     /// The kubelet gets a client certificate and a serving certificate.
     Enrol {
@@ -31,7 +31,7 @@ pub enum Work {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         issued: Option<Issued>,
     },
-    /// A new node makes itself known at the endpoint, `HOST:PORT`, before its kubelet starts.
+    /// Registers a new node at the endpoint, `HOST:PORT`, before its kubelet starts.
     Register {
         node: String,
         endpoint: String,
@@ -50,7 +50,7 @@ pub enum Work {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         update: Option<Secret>,
     },
-    /// The control plane comes to run so. `restarts`: one runs already.
+    /// Runs the control plane with this configuration. `restarts` is set if one is already running.
     Master {
         master: Master,
         restarts: bool,
@@ -59,33 +59,36 @@ pub enum Work {
     },
     /// Through a control plane node: rewrites all Secrets with this key, and purges their old versions from etcd.
     EncryptSecrets { key: String },
-    /// A further master of a new cluster gets its control plane, and becomes a node. Its API server is not waited for.
+    /// Starts the control plane on an additional node of a new cluster, and registers the node. Does not wait for its
+    /// API server.
     Join { master: Master },
-    /// That one comes to be ready.
+    /// Waits until the control plane that [`Self::Join`] started is ready.
     Joined,
     /// After containerd has changed: waits for the control plane, whose pods the kubelet may have to restart.
     AwaitControlPlane,
     /// The kubelet changes to this version.
     Kubelet { version: String, drain: bool },
-    /// Through a master. `ready`: the nodes are waited for, so that CoreDNS' pods spread over them.
+    /// Through a control plane node. With `ready`, it waits for the nodes, so that the CoreDNS pods spread across them.
     Addons { addons: Addons, nodes: BTreeMap<String, Roles>, ready: bool },
     /// Through a control plane node: every node runs an idle pod of this image, for [`Check::PodNetwork`](super::Check::PodNetwork).
     NetworkProbe { image: String },
-    /// Through a master: the Secret [`ETCD_SECRET`] gets a certificate for Kubernetes' etcd.
+    /// Through a control plane node: stores a certificate for Kubernetes' etcd in the Secret [`ETCD_SECRET`].
     EtcdSecret,
-    /// Through a master: there is a class of [`PROVISIONER`](super::PROVISIONER) with this name.
+    /// Through a control plane node: creates a storage class of [`PROVISIONER`](super::PROVISIONER).
     StorageClass { name: String },
-    /// Through a master: one that was made so is removed. Its volumes stay.
+    /// Through a control plane node: removes a class that [`Self::StorageClass`] created. Its volumes stay.
     NoStorageClass { name: String },
-    /// Through a master: the servers in pods are told of no authority that the masters do not accept.
+    /// Through a control plane node: removes the CAs that the API servers no longer trust from the list for servers in
+    /// pods.
     ForgetAuthorities,
-    /// Through a master: what pods are given to speak to the API comes to be of its present authority and key.
+    /// Through a control plane node: updates the CA and the tokens that pods get for the API to the current CA and key.
     TellPods,
-    /// Through a master: the pods that have read something before it was replaced are recreated.
+    /// Through a control plane node: recreates the pods that read a CA or a token before it was rotated.
     RestartPods,
-    /// The kubelet gives up its certificate, whose authority is about to be replaced.
+    /// Deletes the kubelet's certificate, whose CA is about to be replaced.
     Unenrol { node: String },
-    /// The kubelet and Kubernetes' own pods end, until the next run: what they have seen of its etcd will be untrue.
+    /// Stops the kubelet and Kubernetes' own pods until the next run, because their view of etcd is about to become
+    /// invalid.
     Halt { node: String },
     /// The node stops all pods, and its kubelet cannot start until [`Self::Resume`].
     Suspend { node: String, suspension: Suspension },
@@ -94,7 +97,7 @@ pub enum Work {
     /// The node stops all pods, and drops its certificates and its bridge. A control plane node records `master`, which
     /// the next run starts.
     Readdress { node: String, master: Option<Master> },
-    /// Through a master: a node is drained and forgotten.
+    /// Through a control plane node: drains and deletes a node.
     Leave { node: String },
 }
 

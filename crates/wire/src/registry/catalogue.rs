@@ -1,4 +1,4 @@
-//! Everything that a bundle names, and which names there may be: each becomes a path on the bootstrap hosts.
+//! The index of a bundle's images and files, and the validation of their names, which become paths on bootstrap hosts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::Architecture;
 use crate::note::Note;
 
-/// Below which paths the kinds of files are served.
+/// The path prefixes under which each kind of file is served.
 pub const FILES: &str = "files/";
 pub const CHARTS: &str = "charts/";
 pub const PACKAGES: &str = "debian/";
@@ -20,7 +20,7 @@ pub const fn engine_image(architecture: Architecture) -> &'static str {
     }
 }
 
-/// A SHA-256, written as the OCI does: `sha256:` and 64 digits.
+/// A SHA-256 digest in OCI notation: `sha256:` and 64 hexadecimal digits.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Digest(String);
@@ -40,7 +40,7 @@ impl Digest {
         &self.0
     }
 
-    /// Where the registry has it, below the directory of its blobs.
+    /// The blob's path, relative to the registry's blob directory.
     pub fn place(&self) -> String {
         format!("sha256/{}/{}/data", &self.0[..2], self.0)
     }
@@ -70,7 +70,7 @@ impl TryFrom<String> for Digest {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Image {
     pub manifest: Digest,
-    /// Where that is an index: the manifests of the platforms that were taken.
+    /// If `manifest` is an index: the manifests of the included platforms.
     pub platforms: Vec<Digest>,
     /// Layers and configurations of all of them.
     pub layers: Vec<Digest>,
@@ -101,7 +101,7 @@ pub struct Catalogue {
     pub images: BTreeMap<String, Image>,
     /// By their paths.
     pub files: BTreeMap<String, Digest>,
-    /// Of all that these consist of.
+    /// The size of every blob of these images and files.
     pub sizes: BTreeMap<Digest, u64>,
 }
 
@@ -119,7 +119,7 @@ impl Catalogue {
         images.map(|(name, _)| name).chain(files.map(|(path, _)| path)).cloned().collect()
     }
 
-    /// Refuses a name that would lead out of its folder, or be a file and a folder at once.
+    /// Rejects a name that would escape its directory, or be both a file and a directory.
     ///
     /// # Errors
     /// The first such name.
@@ -147,7 +147,7 @@ pub fn is_path(path: &str) -> bool {
     path.len() <= 1024 && path.split('/').all(part) && !path.contains(|c: char| c.is_control() || c == '\\')
 }
 
-/// As the distribution protocol has it.
+/// Whether it is a valid repository name in the distribution protocol.
 pub fn is_repository(name: &str) -> bool {
     let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
     let joins = |signs: &str| matches!(signs, "." | "_" | "__") || signs.bytes().all(|b| b == b'-');
@@ -155,7 +155,7 @@ pub fn is_repository(name: &str) -> bool {
     name.len() <= 255 && name.split('/').all(part)
 }
 
-/// The same.
+/// Whether it is a valid tag in the distribution protocol.
 pub fn is_tag(tag: &str) -> bool {
     let word = |c: char| c.is_ascii_alphanumeric() || c == '_';
     tag.len() <= 128 && tag.starts_with(word) && tag.chars().all(|c| word(c) || c == '.' || c == '-')
@@ -165,7 +165,7 @@ pub fn is_tag(tag: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn with(images: &[&str], files: &[&str]) -> bool {
+    fn is_accepted(images: &[&str], files: &[&str]) -> bool {
         let digest = Digest::new([7; 32]);
         let image = Image { manifest: digest.clone(), platforms: vec![], layers: vec![] };
         let images = images.iter().map(|name| ((*name).to_owned(), image.clone())).collect();
@@ -174,27 +174,30 @@ mod tests {
     }
 
     #[test]
-    fn no_name_leads_out_of_its_folder() {
+    fn names_cannot_escape_their_directory() {
         let pinned = format!("a/b@{}", Digest::new([7; 32]));
-        assert!(with(
+        assert!(is_accepted(
             &["example.com-5000/a__b/c--d:V1.2_x", &pinned],
             &["files/安装 包/a..b", "files/a", "files/a-b/c"]
         ));
         for name in
             ["../a:1", "a/../b:1", "a:..", "a:b/c", "/a:1", "A:1", "a", "a/_manifests:1", "a@sha256:0", "a..b:1"]
         {
-            assert!(!with(&[name], &[]), "{name}");
+            assert!(!is_accepted(&[name], &[]), "{name}");
         }
         for path in
             ["files/../../etc/x", "/etc/x", "files//a", "files/", "files/a\n", "files/a\\b", "v2/a", "quorate/x"]
         {
-            assert!(!with(&[], &[path]), "{path}");
+            assert!(!is_accepted(&[], &[path]), "{path}");
         }
-        assert!(!with(&[], &["files/a", "files/a/b"]), "the second would be written through the link of the first");
+        assert!(
+            !is_accepted(&[], &["files/a", "files/a/b"]),
+            "the second would be written through the link of the first"
+        );
     }
 
     #[test]
-    fn a_digest_is_nothing_but_its_digits() {
+    fn malformed_digests_are_rejected() {
         let read = |text: &str| serde_json::from_value::<Digest>(text.into()).is_ok();
         assert!(read(&Digest::new([255; 32]).to_string()));
         assert!(!read(&format!("sha256:../{}", "a".repeat(61))) && !read("sha256:") && !read(&"a".repeat(64)));

@@ -1,4 +1,4 @@
-//! The bootstrap pair: what its hosts keep, what they tell each other, and what the operator's program asks of them.
+//! The bootstrap pair: the data on its hosts, the status that they exchange, and the CLI's requests to them.
 //!
 //! A host keeps blobs by their digests. A [`Catalogue`] gives them names, and a [`Generation`] says which catalogue is served.
 
@@ -17,48 +17,48 @@ use crate::note::Note;
 
 /// Where a bootstrap host keeps what it serves.
 pub const DIRECTORY: &str = "/var/lib/quorate-bootstrap";
-/// What its keeper has found out since the boot.
+/// The bootstrap daemon's runtime state, which does not survive a reboot.
 pub const RUNTIME: &str = "/run/quorate-bootstrap";
 /// In [`RUNTIME`]: the [`KeeperStatus`].
 pub const STATUS: &str = "standing.json";
 /// In [`RUNTIME`]: without it nginx serves nothing of the generation.
 pub const SERVES: &str = "serves";
-/// In [`RUNTIME`]: the name's line in a zone file, as the keeper has chosen it.
+/// In [`RUNTIME`]: the zone file record for the service name, as the bootstrap daemon has selected it.
 pub const RECORD: &str = "record";
 /// In a generation's directory: the [`Generation`].
 pub const GENERATION: &str = "generation.json";
-/// In [`DIRECTORY`]: the [`Uploads`], behind a line with their digest.
+/// In [`DIRECTORY`]: the [`Uploads`], preceded by a line with their digest.
 pub const UPLOADS: &str = "uploads";
-/// In [`RUNTIME`]: where the keeper takes uploads from nginx.
+/// In [`RUNTIME`]: the socket on which the bootstrap daemon receives uploads from nginx.
 pub const UPLOAD_SOCKET: &str = "uploads.sock";
 /// The one account that may upload, and the file with its password.
 pub const UPLOADER: &str = "upload";
 pub const UPLOAD_PASSWORD: &str = "/etc/quorate/bootstrap/upload-password";
 /// The token of a client without an account.
 pub const ANONYMOUS: &str = "anonymous";
-/// The keeper's [`Settings`].
+/// The bootstrap daemon's [`Settings`].
 pub const SETTINGS: &str = "/etc/quorate/bootstrap/keeper.json";
-/// The authority that every host knows the pair by.
+/// The CA with which every host verifies the pair.
 pub const AUTHORITY: &str = "/etc/quorate/pki/ca.crt";
 /// On a witness: the highest [`Revision`] that both bootstrap hosts have reached.
 pub const WITNESS_RECORD: &str = "/var/lib/quorate/witness/revision.json";
 
 /// The reading that names the host which answered.
 pub const ANSWERED_BY: &str = "answeredBy";
-/// The reading with the address of the pair for which a host's resolvers know no name.
+/// The reading with the pair's address if the host's resolvers have no reverse record for it.
 pub const NAMELESS: &str = "nameless";
 /// The reading with the number of the generation that is served.
 pub const SERVED: &str = "generation";
-/// The reading with the number of images and files that are not served, for they are damaged.
+/// The reading with the number of images and files that are not served because they are damaged.
 pub const DAMAGED: &str = "damaged";
-/// The reading of the standby: for how many seconds the name has led to it; 0 while it does not.
+/// The standby's reading: for how many seconds the service name has pointed to it, or 0 if it does not.
 pub const ON_STANDBY: &str = "standbySeconds";
-/// The reading of any host: the newest generation that it was told of.
+/// A reading on any host: the newest generation that it was notified of.
 pub const PUSHED: &str = "pushed";
 /// The same as a metric. A bootstrap host reads it from witnesses that run an earlier release.
 pub const PUSHED_METRIC: &str = "quorate_bootstrap_pushed_generation";
 
-/// What one bundle has brought.
+/// The content of one bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Content {
@@ -68,11 +68,12 @@ pub struct Content {
     /// The catalogue is a blob like all others.
     pub catalogue: Digest,
     pub catalogue_size: u64,
-    /// Paths of one thing of each kind, which probes fetch.
+    /// The path of one item of each kind, which probes fetch.
     pub samples: Vec<String>,
 }
 
-/// What the pair serves between two pushes. Numbers only grow: the way back is a new generation with the former content.
+/// What the pair serves between two pushes. Numbers only increase: a rollback is a new generation with the previous
+/// content.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Generation {
@@ -83,7 +84,8 @@ pub struct Generation {
 }
 
 impl Generation {
-    /// Which of two is the newer. Hosts that were each pushed to alone may have two of one number.
+    /// The sort key; the greater is newer. Hosts that received separate pushes may have two generations with one
+    /// number.
     pub fn rank(&self) -> (u64, i64) {
         (self.number, self.pushed_ms)
     }
@@ -97,7 +99,7 @@ pub struct Revision {
     pub uploads: u64,
 }
 
-/// The host that the name is to lead to. Of two choices the later one counts.
+/// The host that the service name should point to. Of two choices, the later one wins.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Choice {
@@ -105,7 +107,7 @@ pub struct Choice {
     pub host: String,
 }
 
-/// What a keeper says of its host.
+/// The status that a bootstrap daemon reports for its host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct KeeperStatus {
@@ -114,20 +116,20 @@ pub struct KeeperStatus {
     pub newest: u64,
     /// Whether it has an older one, and so serves nothing.
     pub behind: bool,
-    /// Why else it serves nothing.
+    /// Any other reason why it serves nothing.
     pub withheld: Option<Note>,
-    /// Whether it leaves the name to the other host, which has all that this one cannot repair.
+    /// Whether it yields the service name to its peer, which has everything that this host cannot repair.
     pub yields: bool,
     /// The first few of the images and files that it cannot serve.
     pub damaged: Vec<String>,
     pub damaged_count: usize,
     pub peer_serves: bool,
     pub choice: Option<Choice>,
-    /// Whether the name leads here although this is the standby.
+    /// Whether the service name points to this host although it is the standby.
     pub on_standby: bool,
-    /// Why it does not get from the other host what it lacks.
+    /// Why it cannot copy the missing content from its peer.
     pub unmended: Option<Note>,
-    /// Why the name could not be pointed.
+    /// Why the service name could not be pointed at the selected host.
     pub unpointed: Option<Note>,
     /// The digest of its [`Uploads`], if there were any.
     pub uploads: Option<Digest>,
@@ -136,7 +138,7 @@ pub struct KeeperStatus {
     pub replicated: Revision,
 }
 
-/// Where clients come.
+/// The name and port that clients connect to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Service {
     pub name: String,
@@ -144,7 +146,7 @@ pub struct Service {
 }
 
 impl std::fmt::Display for Service {
-    /// As it stands in addresses and in the names of images.
+    /// The form used in URLs and image names.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         if self.port == 443 { f.write_str(&self.name) } else { write!(f, "{}:{}", self.name, self.port) }
     }
@@ -156,7 +158,7 @@ pub struct Member {
     pub address: IpAddr,
 }
 
-/// How the name comes to a host.
+/// How the service name is routed to the active host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Front {
@@ -167,11 +169,11 @@ pub enum Front {
         ttl_s: u32,
         key: String,
     },
-    /// By nothing that Quorate does.
+    /// By a mechanism that Quorate does not manage.
     Outside,
 }
 
-/// What a keeper is told.
+/// The configuration of the bootstrap daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Settings {
@@ -180,7 +182,7 @@ pub struct Settings {
     pub peer: Option<Member>,
     pub primary: String,
     pub front: Front,
-    /// Further hosts, which know the newest generation and uploads when the peer cannot be asked.
+    /// Additional hosts that know the newest generation and upload count while the peer is unreachable.
     pub witnesses: Vec<IpAddr>,
 }
 
@@ -191,53 +193,54 @@ pub struct WitnessSettings {
     pub pair: Vec<IpAddr>,
 }
 
-/// What a probe looks at.
+/// A probe of the bootstrap pair.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Check {
-    /// One thing of each kind is fetched from this address, under the service's name.
+    /// Fetches one item of each kind from this address, using the service name.
     Serves { service: Service, address: IpAddr },
-    /// The same, or it says that it is behind.
+    /// Like [`Self::Serves`], but also passes if the host reports that it is catching up.
     Started { service: Service, address: IpAddr },
-    /// The same from where this host's resolver leads. `by_dns`: not by `/etc/hosts`. `resolvers`: those that know the name.
+    /// Like [`Self::Serves`], at the address that this host resolves. `by_dns`: the name must come from DNS, not
+    /// `/etc/hosts`. `resolvers`: the DNS servers that know the name.
     ByName { service: Service, by_dns: bool, resolvers: Vec<IpAddr> },
-    /// This host's keeper knows of no damage, and the name is pointed.
+    /// This host's bootstrap daemon reports no damage, and no failure to point the service name.
     Whole,
-    /// This host does not leave its virtual IP to the other one, by an order or for its damage.
+    /// This host does not yield its virtual IP to its peer, whether on request or because of damage.
     Stands,
-    /// The newest generation that this host was told of: never a failure.
+    /// Reads the newest generation that this host was notified of. Never fails.
     Pushed,
 }
 
-/// What the operator's program asks.
+/// A request from the CLI.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Ask {
-    /// Of any host.
+    /// Report what the host stores. Any host answers.
     Look,
     Catalogue(Digest),
     Uploads,
-    /// Which of these blobs, with their sizes, it lacks; refused where there is no room for them.
+    /// Report which of these blobs, given with their sizes, are missing. Refused if they do not fit on the disk.
     Lacks(BTreeMap<Digest, u64>),
-    /// The next piece of a blob.
+    /// The next chunk of a blob.
     Put {
         digest: Digest,
         size: u64,
         at: u64,
-        /// Behind the JSON in its frame.
+        /// Sent after the JSON, in the same frame.
         #[serde(skip)]
         data: Vec<u8>,
     },
-    /// Take these from the other host.
+    /// Copy these blobs from the peer.
     Borrow(BTreeMap<Digest, u64>),
-    /// Make all ready for a generation, and serve nothing of it yet.
+    /// Prepare a generation without serving it yet.
     Stage(Generation),
     Flip(Generation),
-    /// Of any host: note that this generation has been served.
+    /// On any host: record that this generation has been served.
     Pushed(u64),
     /// Hash every blob now.
     Verify,
-    /// The name is to lead to this host; or the order is over.
+    /// Request that the service name points to this host. `None` ends the request.
     Order(Option<String>),
 }
 
@@ -247,7 +250,7 @@ pub enum Told {
     Holding {
         generation: Option<Box<Generation>>,
         newest: u64,
-        /// How many manifests were uploaded, and the bytes of all that they need.
+        /// The number of uploaded manifests, and the total size of their blobs.
         uploaded: (usize, u64),
         /// It does not serve, because it lacks uploads that it cannot copy from its peer.
         #[serde(default)]
@@ -255,9 +258,9 @@ pub enum Told {
     },
     Catalogue(Catalogue),
     Uploads(Uploads),
-    /// With the bytes that it has of each.
+    /// The missing blobs, with the bytes already received of each.
     Lacking(BTreeMap<Digest, u64>),
-    /// Bytes of the blob that are there; `whole`: all, and their digest is right.
+    /// The bytes received of the blob. `whole`: it is complete, and its digest matches.
     Has {
         bytes: u64,
         whole: bool,
@@ -267,14 +270,14 @@ pub enum Told {
     Done,
 }
 
-/// A few of many names.
+/// The first few names, for a message.
 pub fn some_of(names: &[String]) -> String {
     const FEW: usize = 5;
     let more = (names.len() > FEW).then_some("…");
     names.iter().take(FEW).map(String::as_str).chain(more).collect::<Vec<_>>().join(", ")
 }
 
-/// The name under which an address is looked up.
+/// The name for a reverse DNS lookup of an address.
 pub fn reverse(address: IpAddr) -> String {
     match address {
         IpAddr::V4(v4) => v4.octets().iter().rev().map(|part| format!("{part}.")).collect::<String>() + "in-addr.arpa",
@@ -290,7 +293,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_are_written_backwards() {
+    fn reverse_builds_the_ptr_name() {
         assert_eq!(reverse([10, 88, 0, 11].into()), "11.0.88.10.in-addr.arpa");
         assert_eq!(reverse("fd00::1a".parse().unwrap()), format!("a.1.{}0.0.d.f.ip6.arpa", "0.".repeat(26)));
     }

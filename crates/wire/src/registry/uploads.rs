@@ -1,6 +1,6 @@
-//! The images that clients have uploaded to the pair. They stand beside the generations, and outlive each of them.
+//! The images that clients have uploaded to the pair. They are stored apart from the generations, and outlive them.
 //!
-//! Two such lists merge in any order: of each name the later word counts, and a name that was deleted stays as such.
+//! Two such lists merge in any order: for each name, the last write wins, and a deletion leaves a tombstone.
 
 use std::collections::BTreeMap;
 
@@ -12,11 +12,11 @@ use super::catalogue::{Catalogue, Digest, Image};
 pub struct Uploaded {
     pub image: Image,
     pub sizes: BTreeMap<Digest, u64>,
-    /// It has had a tag, so it did not come as a part of an index alone.
+    /// It has had a tag, so it was not uploaded only as part of an index.
     pub tagged: bool,
 }
 
-/// The last word on a name.
+/// The latest upload or deletion of a name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Upload {
@@ -26,7 +26,7 @@ pub struct Upload {
 }
 
 impl Upload {
-    /// Two hosts may have had a word in the same millisecond.
+    /// The sort key. The digest breaks ties, because two hosts may write in the same millisecond.
     fn rank(&self) -> (i64, Option<&Digest>) {
         (self.at_ms, self.is.as_ref().map(|is| &is.image.manifest))
     }
@@ -49,7 +49,7 @@ impl Uploads {
         }
     }
 
-    /// What of `other` is later than the word here.
+    /// The entries of `other` that are newer than those in this list.
     #[must_use]
     pub fn news(&self, other: &Self) -> Self {
         let later =
@@ -57,7 +57,7 @@ impl Uploads {
         Self(other.0.iter().filter(later).map(|(name, upload)| (name.clone(), upload.clone())).collect())
     }
 
-    /// Without deletions of long ago. Both hosts have taken each, so none is needed for long.
+    /// The list without old tombstones. Both hosts have applied each deletion, so none is needed for long.
     #[must_use]
     pub fn worth_keeping(&self) -> Self {
         const MONTH_MS: i64 = 30 * 86_400_000;
@@ -66,35 +66,36 @@ impl Uploads {
         Self(kept.map(|(name, upload)| (name.clone(), upload.clone())).collect())
     }
 
-    /// A word on these names that is later than the ones here, whatever the clock says.
-    fn word(&self, names: impl Iterator<Item = String>, is: Option<&Uploaded>, now_ms: i64) -> Self {
-        let word = |name: String| {
+    /// Entries for these names that are newer than the existing ones, even if the clock has gone backwards.
+    fn newer_entries(&self, names: impl Iterator<Item = String>, is: Option<&Uploaded>, now_ms: i64) -> Self {
+        let entry = |name: String| {
             let at_ms = self.0.get(&name).map_or(now_ms, |before| now_ms.max(before.at_ms.saturating_add(1)));
             (name, Upload { at_ms, is: is.cloned() })
         };
-        Self(names.map(word).collect())
+        Self(names.map(entry).collect())
     }
 
-    /// An image comes. It has its digest for a name too, so it stays for those who have pinned it when its tag moves on.
+    /// The entries that add an image. It is also named by its digest, so it stays available when its tag moves.
     #[must_use]
     pub fn with(&self, repository: &str, tag: Option<&str>, is: &Uploaded, now_ms: i64) -> Self {
         let pinned = format!("{repository}@{}", is.image.manifest);
         let before = self.0.get(&pinned).and_then(|upload| upload.is.as_ref());
         let is = Uploaded { tagged: tag.is_some() || before.is_some_and(|before| before.tagged), ..is.clone() };
-        self.word(tag.map(|tag| format!("{repository}:{tag}")).into_iter().chain([pinned]), Some(&is), now_ms)
+        self.newer_entries(tag.map(|tag| format!("{repository}:{tag}")).into_iter().chain([pinned]), Some(&is), now_ms)
     }
 
-    /// A name goes. A digest takes its tags along, and the manifests of its platforms that never had a tag. Empty: there is none.
+    /// The tombstones that delete a name; empty if it does not exist. Deleting a digest also deletes its tags, and the
+    /// manifests of its platforms that never had a tag.
     #[must_use]
     pub fn without(&self, name: &str, now_ms: i64) -> Self {
         let Some(gone) = self.0.get(name).and_then(|upload| upload.is.as_ref()) else { return Self::default() };
         let (repository, tag) = Image::split(name);
-        let beside = self.live().filter(|(other, _)| Image::split(other).0 == repository);
-        let goes = |(other, is): &(&String, &Uploaded)| match (tag, &is.image.manifest) {
+        let in_repository = self.live().filter(|(other, _)| Image::split(other).0 == repository);
+        let is_deleted = |(other, is): &(&String, &Uploaded)| match (tag, &is.image.manifest) {
             (Some(_), _) => *other == name,
             (None, digest) => *digest == gone.image.manifest || (gone.image.platforms.contains(digest) && !is.tagged),
         };
-        self.word(beside.filter(goes).map(|(other, _)| other.clone()), None, now_ms)
+        self.newer_entries(in_repository.filter(is_deleted).map(|(other, _)| other.clone()), None, now_ms)
     }
 }
 
@@ -121,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_merge_in_any_order_and_no_clock_undoes_a_later_word() {
+    fn lists_merge_in_any_order_and_the_last_write_wins_despite_clock_skew() {
         let none = Uploads::default();
         let (first, rival) =
             (none.with("a", Some("x"), &image(1, &[]), 9), none.with("a", Some("x"), &image(2, &[]), 9));
@@ -134,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn a_digest_takes_along_its_tags_and_its_platforms_that_never_had_one() {
+    fn deleting_a_digest_deletes_its_tags_and_its_never_tagged_platforms() {
         let none = Uploads::default();
         let all = merged(&[
             &none.with("a", None, &image(1, &[]), 0),

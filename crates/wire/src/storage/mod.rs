@@ -1,5 +1,5 @@
-//! What the operator's program, the hosts and their units must agree on of GlusterFS: names, places, and what a brick tells of
-//! itself.
+//! The GlusterFS definitions that the CLI, the hosts and their units share: names, paths and a brick's facts. A brick's
+//! *place* is its index in the volume.
 
 pub mod nfs;
 pub mod nfs_server;
@@ -12,21 +12,21 @@ use serde::{Deserialize, Serialize};
 
 use crate::singleton::ReplicaSet;
 
-/// Brings the bricks' program too.
+/// It also installs the brick server.
 pub const PACKAGE: &str = "glusterfs-client";
 pub const CLIENT_PROGRAM: &str = "/usr/sbin/glusterfs";
-/// Before one of GlusterFS's programs: runs it in the image of the engines.
+/// The command prefix that runs a GlusterFS program in the engine image.
 pub const INSIDE: [&str; 3] = [crate::PROGRAM, "storage", "inside"];
 
 pub const VOLUME: &str = "shared";
-/// GlusterFS serves no directory without it, so a brick whose disk is missing does not start. Whose brick it is stands in
-/// [`PLACE`].
+/// GlusterFS serves no directory without this ID, so a brick whose disk is missing does not start. [`PLACE`] records
+/// which brick a directory is.
 pub const VOLUME_ID: &str = "71756f72-6174-4573-8861-726564000001";
-/// In a brick's directory: the files, and whose they are.
+/// In a brick's directory: the data, and the file with the brick's identity.
 pub const DATA: &str = "brick";
 pub const PLACE: &str = "place";
 
-/// The first after those of glusterd, and below those that the kernel gives to connections.
+/// The first port after glusterd's, and below the kernel's ephemeral range.
 pub const PORT: u16 = 24009;
 
 pub const BRICK_UNIT: &str = "quorate-brick.service";
@@ -42,24 +42,26 @@ pub const MOUNT_DIR: &str = "/etc/quorate/mount";
 pub const CLIENT: &str = "client.vol";
 pub const WATCH: &str = "watch.json";
 pub const CERTIFICATE: &str = "storage";
-/// In a brick's: its replica set without a quorum, through which the others are told that this brick is new.
+/// In [`BRICK_DIR`]: the volume file of its replica set without a quorum, used to tell the peers that this brick is
+/// new.
 pub const JOIN: &str = "join.vol";
-/// What a mount is called among those of its host, behind `glusterfs:`.
+/// The mount's source name on its host, after `glusterfs:`.
 pub const SOURCE: &str = "quorate/shared";
-/// In a mount's: the lines of /etc/hosts with the [`name`] of each brick, and what marks them there.
+/// In [`MOUNT_DIR`]: the `/etc/hosts` lines with the [`name`] of each brick, and the marker of their block there.
 pub const NAMES: &str = "hosts";
 pub const NAMES_MARKER: &str = "shared storage";
 
-/// While this file is there the host does not mount the volume, also after a boot. It has [`STOPPED`] once the mount has ended.
+/// While this file exists, the host does not mount the volume, even after a reboot. It contains [`STOPPED`] once the
+/// volume is unmounted.
 pub const HELD: &str = "/var/lib/quorate/mount-held";
 pub const STOPPED: &str = "stopped\n";
 
-/// The name by which the brick at this place is known to clients, and in what other bricks note of it.
+/// The name of the brick at this place, as clients and the other bricks' metadata use it.
 pub fn subvolume(place: usize) -> String {
     format!("{VOLUME}-client-{place}")
 }
 
-/// In a brick's configuration: the volume file for the brick at this place alone, with which its own is compared.
+/// In [`BRICK_DIR`]: the volume file with only the brick at this place, used to compare the local brick with it.
 pub fn alone(place: usize) -> String {
     format!("{}.vol", subvolume(place))
 }
@@ -69,14 +71,14 @@ pub fn name(place: usize) -> String {
     format!("brick-{}.quorate.invalid", place + 1)
 }
 
-/// What the watcher of a brick or a mount is told.
+/// The configuration of a brick's or a mount's watcher.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Watch {
     pub host: String,
-    /// The hosts with a brick, by their places; none where the storage is somebody else's.
+    /// The hosts with a brick, indexed by place. Empty for external storage.
     pub bricks: Vec<String>,
-    /// Where there are several replica sets: a write reaches only one of them.
+    /// Set if there are several replica sets, in which case a write reaches only one of them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sets: Vec<ReplicaSet>,
     pub directory: PathBuf,
@@ -126,19 +128,19 @@ pub const SAVED: &str = "saved";
 /// Reading of a mount: the hosts whose bricks have lost one of its file locks.
 pub const LOST_LOCKS: &str = "lostLocks";
 
-/// What is in a brick's directory.
+/// The observed state of a brick's directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BrickFacts {
-    /// What stands in [`PLACE`].
+    /// The content of [`PLACE`].
     pub place: Option<String>,
     /// GlusterFS would serve it.
     pub prepared: bool,
     /// There are files in it.
     pub filled: bool,
-    /// How many bricks have had its place before it.
+    /// How many earlier bricks have had this place.
     pub generation: u64,
-    /// The same of the latest brick that it knows of at each place, by subvolume.
+    /// The latest generation that this brick knows for each place, by subvolume.
     pub generations: BTreeMap<String, u64>,
     /// It is on the disk of the system or of the database.
     pub system_disk: bool,
@@ -146,7 +148,7 @@ pub struct BrickFacts {
     pub unmounted: Option<PathBuf>,
 }
 
-/// An empty brick that is to be served.
+/// An empty brick to initialise.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NewBrick {
@@ -156,21 +158,22 @@ pub struct NewBrick {
     pub subvolume: String,
     /// See [`BrickFacts::generation`].
     pub generation: u64,
-    /// The subvolumes that have the files, and must note first that this one lacks them all; none in a new volume.
+    /// The subvolumes that have the data. They must first record that this brick lacks all of it. Empty in a new
+    /// volume.
     pub sources: Vec<String>,
 }
 
-/// What a host does when the volume gets further replica sets.
+/// An operation on a host when replica sets are added to the volume.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Growth {
-    /// A brick of the only set gives its directories the attributes that a volume of several sets goes by.
+    /// A brick of the only set adds the directory attributes that a volume with several sets needs.
     Mark { directory: PathBuf },
-    /// A brick's [`PLACE`] is told of them, so that it is never served without them.
+    /// Records the new sets in a brick's [`PLACE`], so that it is never served without them.
     Place { directory: PathBuf, place: String },
-    /// The mount ends, and is [`HELD`].
+    /// Unmounts the volume, and creates [`HELD`].
     Hold,
-    /// It may start again.
+    /// Allows the volume to be mounted again.
     Release,
 }
 

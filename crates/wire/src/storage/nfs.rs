@@ -1,4 +1,4 @@
-//! Somebody else's NFS server: what a host mounts of it, and what it finds there before it does.
+//! An external NFS server: the export that a host mounts, and the checks before it does.
 
 use serde::{Deserialize, Serialize};
 
@@ -15,13 +15,13 @@ pub struct Export {
     /// Its name or address.
     pub server: String,
     pub path: String,
-    /// As the option `vers` has it. `4` is the latest minor version that the server has.
+    /// The value of the `vers` option. `4` is the latest minor version that the server supports.
     pub version: String,
     pub options: Vec<String>,
 }
 
 impl Export {
-    /// Whether it is had by version 3, whose locks are a protocol of their own.
+    /// Whether it uses NFS 3, which has a separate locking protocol.
     pub fn needs_statd(&self) -> bool {
         self.version == "3"
     }
@@ -38,11 +38,11 @@ impl Export {
 pub struct Examination {
     pub export: Export,
     pub host: String,
-    /// The host that checks it at the same time, and whose lock must keep this one out.
+    /// The host that checks the export at the same time, and whose lock must exclude this host.
     pub partner: Option<String>,
 }
 
-/// What was found; `Err`: why root cannot mount it and write a file there.
+/// The result of an [`Examination`]. `Err` is why root cannot mount the export and write a file there.
 pub type Examined = Result<Found, Note>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,11 +50,11 @@ pub type Examined = Result<Found, Note>;
 pub struct Found {
     /// The version of NFS that was agreed on.
     pub version: String,
-    /// Root's file is root's, and root can give it away.
+    /// Root is not squashed: it owns the files that it creates, and can change their owner.
     pub root_stays: bool,
     pub locks: Locks,
     pub disk: Disk,
-    /// The shortest of a few, in microseconds.
+    /// The fastest of several round trips, in microseconds.
     pub round_trip_us: u64,
 }
 
@@ -65,7 +65,7 @@ pub enum Locks {
     Exclusive,
     /// This host had a lock while the partner had the same.
     Doubled,
-    /// The server gave one, and there was nobody to contend with.
+    /// The server granted a lock, but there was no partner to contend for it.
     Granted,
     Refused(String),
     /// Version 3, and [`STATD`] does not run yet.
