@@ -1,8 +1,8 @@
-//! How often things fail and how long that lasts, as far as the file says so.
+//! Failure rates and repair times from the cluster file.
 
 use serde::{Deserialize, Serialize};
 
-/// Mean time between failures, and until repair: positive and finite, the second shorter than the first. Hours.
+/// Mean time between failures and mean time to repair, in hours. Both are positive and finite, and MTTR < MTBF.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Availability {
@@ -10,18 +10,18 @@ pub struct Availability {
     pub mttr_hours: f64,
 }
 
-/// What the file says for all things of a kind; `None`: whoever calculates has a default.
+/// Figures for each kind of failure. `None` selects the default of the availability calculation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Availabilities {
-    /// A host, unless it says so itself.
+    /// Failure of a host that has no figures of its own.
     pub host: Option<Availability>,
     /// A component on a host.
     pub component: Option<Availability>,
     /// All hosts of a failure domain at once.
     pub domain: Option<Availability>,
-    /// The way to a failure domain.
+    /// Loss of the network connection to a failure domain.
     pub cut: Option<Availability>,
-    /// Something that somebody else keeps.
+    /// Failure of an external service.
     pub outside: Option<Availability>,
 }

@@ -1,4 +1,4 @@
-//! Backups: where to, when, and how long they are kept.
+//! Backup destinations, schedules and retention.
 
 use std::path::PathBuf;
 
@@ -10,18 +10,18 @@ use crate::types::{Cluster, HostName, SecretSource};
 pub struct Backup {
     pub to: BackupTo,
     pub schedule: Schedule,
-    /// Days of which the last backup stays.
+    /// Number of days whose last backup is kept.
     pub daily: u32,
-    /// Weeks of which the last backup stays.
+    /// Number of weeks whose last backup is kept.
     pub weekly: u32,
-    /// Minutes between two times that binary logs are brought over: what is lost with a host between backups.
+    /// Minutes between binary log uploads, which is the data loss window (RPO).
     pub binlog_every: u32,
-    /// The hosts that back the shared files up too, in the order in which they come forward.
+    /// The hosts that also back up the shared files, in order of preference.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<HostName>,
 }
 
-/// Snapshots of etcd alone, for a Kubernetes beside which no database is backed up.
+/// Snapshots of the Kubernetes etcd, in a cluster without database backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshots {
     pub to: BackupTo,
@@ -29,19 +29,19 @@ pub struct Snapshots {
     pub weekly: u32,
 }
 
-/// Backups of the shared files, where no database is backed up.
+/// Backups of the shared files, in a cluster without database backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FilesBackup {
     pub to: BackupTo,
     pub schedule: Schedule,
     pub daily: u32,
     pub weekly: u32,
-    /// The control hosts that make them, in the order in which they come forward.
+    /// The control hosts that create the backups, in order of preference.
     pub hosts: Vec<HostName>,
 }
 
 impl Cluster {
-    /// The one place of its backups and snapshots.
+    /// The destination that all backups and snapshots share.
     pub fn backups_to(&self) -> Option<&BackupTo> {
         let of_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.to));
         let of_kubernetes = || Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to);
@@ -58,7 +58,7 @@ impl Cluster {
         kinds.into_iter().filter_map(|(kind, enabled)| enabled.then_some(kind)).collect()
     }
 
-    /// The hosts that back the shared files up, in the order in which they come forward.
+    /// The hosts that back up the shared files, in order of preference.
     pub fn files_makers(&self) -> &[HostName] {
         let with_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.files));
         with_database.or(self.files_backup.as_ref().map(|files| &files.hosts)).map_or(&[], Vec::as_slice)
@@ -67,14 +67,14 @@ impl Cluster {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BackupTo {
-    /// A directory on the host that makes the backups.
+    /// A directory on the backup host.
     Directory { host: HostName, path: PathBuf },
-    /// A bucket of an S3-compatible store; any host with the role `database`, or else `control`, makes them.
+    /// An S3-compatible bucket. Any `database` host, or otherwise any `control` host, can create the backups.
     S3 {
-        /// Without a slash at its end.
+        /// Without a trailing slash.
         endpoint: String,
         bucket: String,
-        /// Without slashes at its ends; may be empty.
+        /// Without leading or trailing slashes; may be empty.
         prefix: String,
         region: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -87,7 +87,7 @@ pub enum BackupTo {
 /// When backups are made; all times are UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Schedule {
-    /// Every so many hours, from midnight; a divisor of 24.
+    /// At a fixed interval, starting at midnight. `hours` divides 24.
     Every {
         hours: u8,
     },
@@ -95,7 +95,7 @@ pub enum Schedule {
         hour: u8,
         minute: u8,
     },
-    /// `day` from Monday, 0.
+    /// `day` is 0 for Monday.
     Weekly {
         day: u8,
         hour: u8,
@@ -106,7 +106,7 @@ pub enum Schedule {
 const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 impl Schedule {
-    /// What is written as `hourly`, `every 6h`, `daily 02:30` or `weekly sun 02:30`.
+    /// Parses `hourly`, `every 6h`, `daily 02:30` or `weekly sun 02:30`.
     pub fn parse(text: &str) -> Option<Self> {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words.as_slice() {
@@ -134,7 +134,7 @@ impl Schedule {
         }
     }
 
-    /// The same for systemd's `OnCalendar=` (systemd.time(7)).
+    /// The schedule in the syntax of systemd's `OnCalendar=` (systemd.time(7)).
     pub fn on_calendar(self) -> String {
         match self {
             Self::Every { hours } => format!("*-*-* 00/{hours}:00:00 UTC"),

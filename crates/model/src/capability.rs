@@ -1,4 +1,4 @@
-//! What a user of the platform notices: the words that rules, status and services of the file share.
+//! Capabilities: the user-visible functions to which failure rules, `status` and services refer.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! Character sets that a database can be made with.
+//! Character sets for database schemas.
 
 use serde::{Deserialize, Serialize};
 
@@ -31,12 +31,12 @@ impl Charset {
         }
     }
 
-    /// The character set that is written like this.
+    /// Inverse of [`Self::word`].
     pub fn from_word(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|c| c.word() == word)
     }
 
-    /// Whether a collation is one of this character set: its name begins with it.
+    /// Whether a collation belongs to this character set, judging by the prefix of its name.
     pub fn has_collation(self, collation: &str) -> bool {
         let rest = match self {
             Self::Utf8 => collation.strip_prefix("utf8mb3").or_else(|| collation.strip_prefix("utf8")),

@@ -1,6 +1,6 @@
-//! Every kind of problem that a cluster file can have, with the arguments that its texts may name.
+//! The codes of all cluster file problems, with the arguments that their messages may use.
 //!
-//! A test holds this list against the texts in both languages, so a check cannot be added without its message.
+//! A test compares this list with the messages in both languages, so a check cannot be added without its message.
 
 use crate::problem::Code;
 

@@ -1,7 +1,7 @@
-//! Changes of the hosts that commands make in a cluster file: in place, with its comments and its order.
+//! In-place edits of the cluster file, which preserve its comments and order.
 //!
-//! The text is changed by lines and read again. What then does not have exactly the wanted hosts, such as a list that
-//! stands in one line, is left to whoever wrote it.
+//! An edit changes the text and parses it again. If the result does not have exactly the expected hosts, for example
+//! because the list is written on one line, the edit returns `None` and the operator must edit the file manually.
 
 mod addresses;
 
@@ -15,7 +15,7 @@ use crate::types::Role;
 use crate::yaml::At;
 use crate::{raw, yaml};
 
-/// The file without these hosts; `None` where it is written in a way that only a person can change.
+/// Removes hosts from the file. Returns `None` if the file must be edited manually.
 pub fn without_hosts(text: &str, leaving: &[&str]) -> Option<String> {
     let named = names(text)?;
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
@@ -25,33 +25,33 @@ pub fn without_hosts(text: &str, leaving: &[&str]) -> Option<String> {
     let stays = |line: &usize| !entries.iter().any(|e| e.contains(line));
     let mut changed: String = (0..lines.len()).filter(stays).map(|line| lines[line]).collect();
     let expected = named.iter().map(|(name, _)| name).filter(|name| !leaving.contains(&name.as_str()));
-    while let Some(shorter) = without_a_server(&changed, leaving) {
+    while let Some(shorter) = without_service_host(&changed, leaving) {
         changed = shorter;
     }
     has_hosts(&changed, expected).then_some(changed)
 }
 
-/// The file with one of these hosts less among those of a service, unless it is the last.
-fn without_a_server(text: &str, leaving: &[&str]) -> Option<String> {
+/// Removes one of these hosts from a service's `hosts`, unless it is the only entry. `None` if nothing was removed.
+fn without_service_host(text: &str, leaving: &[&str]) -> Option<String> {
     let mut text = Source::new(text).text.to_string();
     let file: raw::File = yaml::read(&text).ok()?;
     let mut lists = file.spec.services.iter().filter_map(|service| service.hosts.as_ref());
     let gone = lists.find_map(|hosts| {
         let at = hosts.value.iter().position(|host| leaving.contains(&host.value.as_str()))?;
-        with_its_gap(&hosts.value, at)
+        range_with_separator(&hosts.value, at)
     })?;
     text.get(gone.clone()).filter(|gone| !gone.is_empty())?;
     text.replace_range(gone, "");
     Some(text)
 }
 
-/// Where an entry of a list stands, with what is between it and its neighbour, be that a comma or a new line.
-fn with_its_gap(list: &[At<String>], at: usize) -> Option<Range<usize>> {
+/// The byte range of a list entry, including the comma or line break that separates it from its neighbour.
+fn range_with_separator(list: &[At<String>], at: usize) -> Option<Range<usize>> {
     let span = |at: usize| list.get(at).map(|entry| (entry.span.offset, entry.span.offset + entry.span.len));
     Some(if at == 0 { span(0)?.0..span(1)?.0 } else { span(at - 1)?.1..span(at)?.1 })
 }
 
-/// The file with one more host, behind the others; `None` as above.
+/// Appends a host to the list. Returns `None` if the file must be edited manually.
 pub fn with_host(text: &str, name: &str, address: IpAddr, roles: &[Role]) -> Option<String> {
     let named = names(text)?;
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
@@ -68,7 +68,7 @@ pub fn with_host(text: &str, name: &str, address: IpAddr, roles: &[Role]) -> Opt
     has_hosts(&changed, expected).then_some(changed)
 }
 
-/// The file with another host in the place of one, with the same roles; `None` as above.
+/// Replaces a host's name and address, and keeps its roles. Returns `None` if the file must be edited manually.
 pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> Option<String> {
     let source = Source::new(text);
     let file: raw::File = yaml::read(&source.text).ok()?;
@@ -80,7 +80,7 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
         changed.get(span.offset..span.offset + span.len)?;
         changed.replace_range(span.offset..span.offset + span.len, &new);
     }
-    // Where else it is named, such as among candidates, the check tells by missing it.
+    // Other references to the old name, such as candidates, now fail validation, which gives their positions.
     while let Some(span) = crate::parse(&changed).err().and_then(|problems| {
         let names_it = |span: &Span| {
             changed
@@ -95,9 +95,10 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
     has_hosts(&changed, names).then_some(changed)
 }
 
-/// The file with a host of the `next` one behind the host that it replaces, and without one of its roles; `None` as above.
+/// Copies the successor's entry from `next`, without the role `without`, and inserts it after the host that it
+/// replaces. Returns `None` if the file must be edited manually.
 pub fn with_both(text: &str, next: &str, (former, successor): (&str, &str), without: Option<Role>) -> Option<String> {
-    let next = replacing(next, former, successor, without)?;
+    let next = with_replaces_key(next, former, successor, without)?;
     let (named, theirs) = (names(text)?, names(&next)?);
     let place = |named: &[(String, Span)], host: &str| named.iter().position(|(name, _)| name == host);
     let (lines, their_lines): (Vec<&str>, Vec<&str>) = (text.split_inclusive('\n').collect(), next.lines().collect());
@@ -115,8 +116,8 @@ pub fn with_both(text: &str, next: &str, (former, successor): (&str, &str), with
     has_hosts(&changed, expected.into_iter()).then_some(changed)
 }
 
-/// The file in which a host says whom it replaces, and lacks a role.
-fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -> Option<String> {
+/// Sets the successor's `replaces` key and removes its role `without`.
+fn with_replaces_key(text: &str, former: &str, successor: &str, without: Option<Role>) -> Option<String> {
     let mut text = Source::new(text).text.to_string();
     let file: raw::File = yaml::read(&text).ok()?;
     let host = file.spec.hosts.value.iter().find(|h| h.name.value == successor)?;
@@ -130,7 +131,7 @@ fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -
     }
     let roles = &host.roles.value;
     if let Some(at) = roles.iter().position(|role| without.is_some() && Role::from_word(&role.value) == without) {
-        edits.push((with_its_gap(roles, at)?, String::new()));
+        edits.push((range_with_separator(roles, at)?, String::new()));
     }
     edits.sort_by_key(|(range, _)| std::cmp::Reverse(range.start));
     for (range, new) in edits {
@@ -140,7 +141,7 @@ fn replacing(text: &str, former: &str, successor: &str, without: Option<Role>) -
     Some(text)
 }
 
-/// The file with another `bootstrap.signer`; `None` as above.
+/// Sets `bootstrap.signer`. Returns `None` if the file must be edited manually.
 pub fn with_signer(text: &str, signer: &str) -> Option<String> {
     let mut changed = Source::new(text).text.to_string();
     let file: raw::File = yaml::read(&changed).ok()?;
@@ -150,7 +151,7 @@ pub fn with_signer(text: &str, signer: &str) -> Option<String> {
     (crate::parse(&changed).ok()?.bootstrap?.signer == signer).then_some(changed)
 }
 
-/// A name as other readers of YAML take it for text, too.
+/// Quotes a name if other YAML parsers could read it as a number, a boolean or null.
 fn scalar(name: &str) -> String {
     let number = name.bytes().all(|b| b.is_ascii_digit() || b"+-._eExXoOaAbBcCdDfF".contains(&b))
         && name.bytes().any(|b| b.is_ascii_digit());
@@ -158,7 +159,7 @@ fn scalar(name: &str) -> String {
     if number || word { format!("\"{name}\"") } else { name.to_owned() }
 }
 
-/// The hosts' names, and where they stand.
+/// The host names with their positions.
 fn names(text: &str) -> Option<Vec<(String, Span)>> {
     let file: raw::File = yaml::read(&Source::new(text).text).ok()?;
     Some(file.spec.hosts.value.into_iter().map(|h| (h.name.value, h.name.span)).collect())
@@ -173,7 +174,7 @@ fn indent(line: &str) -> usize {
     line.len() - line.trim_start().len()
 }
 
-/// The lines of the entry of a list that the host with this name is.
+/// The lines of the list entry that contains the host name at this position.
 fn entry(lines: &[&str], name: Span) -> Option<Range<usize>> {
     let at = usize::try_from(name.line).ok()?.checked_sub(1)?;
     let named = lines.get(at)?;
@@ -185,7 +186,7 @@ fn entry(lines: &[&str], name: Span) -> Option<Range<usize>> {
     let remark = |line: &str| line.trim_start().starts_with('#');
     let inside = |line: &&&str| blank(line) || remark(line) || indent(line) > outer;
     let mut end = start + 1 + lines.get(start + 1..)?.iter().take_while(inside).count();
-    // What stands before the next entry belongs to that one.
+    // Trailing blank lines and outer comments belong to the next entry.
     let of_next = |line: &str| blank(line) || (remark(line) && indent(line) <= outer);
     while end > start + 1 && lines.get(end - 1).is_some_and(|line| of_next(line)) {
         end -= 1;
@@ -221,7 +222,7 @@ spec:
 ";
 
     #[test]
-    fn a_host_that_goes_runs_no_service_any_more() {
+    fn removed_hosts_are_dropped_from_services() {
         let with = |first: &str, second: &str| {
             format!("  services:\n    - {{ name: a, hosts: {first} }} # kept\n    - name: b\n      hosts:{second}\n")
         };
@@ -232,7 +233,7 @@ spec:
     }
 
     #[test]
-    fn a_host_goes_with_its_lines_and_nothing_else() {
+    fn removing_a_host_deletes_only_its_lines() {
         let without = |names: &[&str]| without_hosts(TEXT, names).unwrap();
         assert_eq!(
             without(&["node1"]),
@@ -247,7 +248,7 @@ spec:
     }
 
     #[test]
-    fn a_host_comes_behind_the_others_as_they_are_written() {
+    fn a_new_host_is_appended_in_the_style_of_the_file() {
         let with =
             |text: &str| with_host(text, "node4", "10.88.0.14".parse().unwrap(), &[Role::Control, Role::Database]);
         let new = "    - { name: node4, address: 10.88.0.14, roles: [control, database] }\n";
@@ -259,14 +260,14 @@ spec:
     }
 
     #[test]
-    fn a_successor_has_the_place_of_the_former_one() {
+    fn a_successor_takes_the_entry_of_the_replaced_host() {
         let changed = with_successor(TEXT, "node3", "node7", "10.88.0.17".parse().unwrap()).unwrap();
         assert_eq!(changed, TEXT.replace("node3", "node7").replace("10.88.0.13", "10.88.0.17"));
         assert_eq!(with_successor(TEXT, "node9", "node7", "10.88.0.17".parse().unwrap()), None);
     }
 
     #[test]
-    fn a_successor_is_named_wherever_the_former_one_was() {
+    fn references_to_a_replaced_host_are_updated() {
         let text = crate::preset(crate::Preset::ThreeNode)
             .replace("vip: 10.88.0.101", "vip: 10.88.0.101, candidates: [node1, 'node3']")
             .replace("name: demo", "name: node3");
@@ -276,7 +277,7 @@ spec:
     }
 
     #[test]
-    fn a_successor_stands_behind_the_former_one_for_a_while() {
+    fn a_successor_is_inserted_after_the_host_it_replaces() {
         let address = "10.88.0.17".parse().unwrap();
         let two_roles =
             TEXT.replace("[control]", "[control, build]").replace("- control", "- build\n        - control");
@@ -299,7 +300,7 @@ spec:
     }
 
     #[test]
-    fn only_a_replacement_makes_an_even_number_of_members_right() {
+    fn only_a_replacement_allows_an_even_member_count() {
         let text = crate::preset(crate::Preset::ThreeNode);
         let next = with_successor(text, "node2", "node7", "10.88.0.17".parse().unwrap()).unwrap();
         let both = with_both(text, &next, ("node2", "node7"), None).unwrap();
@@ -315,7 +316,7 @@ spec:
     }
 
     #[test]
-    fn what_stands_in_one_line_is_left_alone() {
+    fn a_host_list_on_one_line_is_not_edited() {
         let host = |n: u8| format!("{{ name: node{n}, address: 10.88.0.1{n}, roles: [control] }}");
         let start = TEXT.find("  hosts:").unwrap();
         let text = format!("{}  hosts: [{}, {}]\n", &TEXT[..start], host(1), host(2));

@@ -1,4 +1,4 @@
-//! Endpoints of the checked cluster: the addresses that clients are given, and who answers there.
+//! Validated endpoints: the stable addresses that clients connect to.
 
 use std::net::IpAddr;
 
@@ -7,35 +7,36 @@ use serde::{Deserialize, Serialize};
 use crate::front::{Lvs, Tls};
 use crate::types::HostName;
 
-/// A stable endpoint: what clients are given instead of a host's name.
+/// A stable address that clients use instead of a host name.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Endpoint {
     pub name: String,
     pub kind: EndpointKind,
-    /// What connections go through in front of what answers; `None`: the usual (HAProxy in front of the database).
+    /// The balancer in front of the backends. `None` selects the default (HAProxy for the database).
     pub through: Option<Through>,
     /// Ports that clients use; never empty.
     pub ports: Vec<u16>,
     /// Names that every host resolves to this endpoint.
     pub names: Vec<String>,
-    /// Who listens at these ports.
+    /// The tool that serves the ports.
     #[serde(default)]
     pub ports_by: Owner,
-    /// Who moves the virtual IP; where that is the platform, the ports are its own too.
+    /// The tool that manages the virtual IP. If that is the platform, it also serves the ports.
     #[serde(default)]
     pub address_by: Owner,
-    /// Whether gateways pass its connections on: services are published at it, or it has TLS or directors.
+    /// Whether the gateways proxy its connections, because it has published services, TLS or LVS directors.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub proxied: bool,
-    /// Whether the bootstrap pair answers at it.
+    /// Whether the bootstrap pair serves it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub pair: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
-    /// There where connections go through LVS.
+    /// Set if connections go through LVS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lvs: Option<Lvs>,
-    /// No file asks for it: the address that the endpoint of this name had before, which answers until the names have moved.
+    /// Marks the endpoint's previous address, which is served until its names have moved. Never set by the cluster
+    /// file.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub former: bool,
 }
@@ -69,7 +70,7 @@ impl Owner {
 }
 
 impl Endpoint {
-    /// Tells the endpoint from its former address, where both answer.
+    /// An identifier that distinguishes the endpoint from its previous address while both are served.
     pub fn tag(&self) -> String {
         if self.former { format!("{}-former", self.name) } else { self.name.clone() }
     }
@@ -78,15 +79,15 @@ impl Endpoint {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum EndpointKind {
     Vip(Vip),
-    /// An existing load balancer or address outside Quorate's care.
+    /// An externally managed load balancer or address.
     External {
         address: String,
     },
-    /// A DNS name outside Quorate's care.
+    /// An externally managed DNS name.
     Dns {
         name: String,
     },
-    /// The address of one host: a name that clients can keep, and nothing that could take over.
+    /// The address of one host. Clients get a stable name, but there is no failover.
     Host {
         host: HostName,
     },
@@ -117,12 +118,12 @@ impl Through {
         }
     }
 
-    /// Whether it can take clients in at a former address too; the others know one alone.
+    /// Whether it can also accept clients at a previous address. The other balancers support only one address.
     pub const fn serves_several_addresses(self) -> bool {
         matches!(self, Self::Haproxy)
     }
 
-    /// The balancer that is written like this.
+    /// Inverse of [`Self::word`].
     pub fn from_word(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|t| t.word() == word)
     }

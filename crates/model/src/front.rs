@@ -1,4 +1,4 @@
-//! What stands between an endpoint's clients and the services: TLS at the gateways, and directors in front of those.
+//! The layers between an endpoint's clients and the services: TLS at the gateways, and LVS directors in front of them.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -10,11 +10,11 @@ use crate::types::HostName;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tls {
-    /// Among the endpoint's; never empty.
+    /// A subset of the endpoint's ports; never empty.
     pub ports: Vec<u16>,
-    /// Certificate and key on the operator's machine; `None`: the cluster's authority issues one.
+    /// Certificate and key on the operator's machine. With `None`, the cluster's CA issues the certificate.
     pub files: Option<(PathBuf, PathBuf)>,
-    /// Whether plain HTTP at its other ports is sent to the first of these.
+    /// Whether plain HTTP on the endpoint's other ports is redirected to the first TLS port.
     pub redirect: bool,
 }
 
@@ -22,11 +22,11 @@ pub struct Tls {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lvs {
     pub scheduler: Scheduler,
-    /// How long a client stays with its gateway; 0: not at all.
+    /// Session persistence timeout; 0 disables persistence.
     pub persistence_s: u32,
-    /// 1 for the others.
+    /// Gateways that are not listed have weight 1.
     pub weights: BTreeMap<HostName, u16>,
-    /// Who answers instead while fewer than so many gateways do.
+    /// The fallback server, and the number of healthy gateways below which it is used.
     pub sorry: Option<(IpAddr, usize)>,
 }
 

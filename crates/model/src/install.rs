@@ -73,7 +73,7 @@ impl fmt::Debug for InstallInputs {
 
 /// Parses a document of Helm or Kubernetes, which read YAML 1.1. An empty one is `null`. The error is the line of the problem.
 pub fn parse_foreign_yaml(text: &str) -> Result<Value, usize> {
-    if crate::yaml::says_nothing(text) { Ok(Value::Null) } else { crate::yaml::read_foreign(text) }
+    if crate::yaml::is_blank(text) { Ok(Value::Null) } else { crate::yaml::read_foreign(text) }
 }
 
 impl Cluster {

@@ -1,6 +1,7 @@
-//! The same slip on several hosts is several things to correct. The reader stops at the first key that does not exist; so the
-//! file is gone through once more by its schema, which knows every key. That also finds keys without a value, which the reader
-//! passes over.
+//! Finds all unknown keys, and keys without a value.
+//!
+//! The parser stops at the first unknown key, but the same typo often occurs on several hosts. A second pass therefore
+//! compares the file with its schema. That pass also finds keys without a value, which the parser ignores.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -16,15 +17,14 @@ use crate::types::Doubt;
 use crate::values;
 use crate::yaml::{self, At};
 
-/// Generated once, for it takes longer than to read most files.
+/// Cached, because generating the schema takes longer than parsing most files.
 static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
 
-/// All keys of the file that do not exist, in its order; up to what cannot be read at all. `first` is the one at which the
-/// reader stopped.
+/// All unknown keys in file order, up to the first unparsable text. `first` is the one at which the parser stopped.
 pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
     let mut found = Found::in_file(text).unknown;
     found.sort_by_key(|problem| problem.span);
-    // The reader knows the keys in the order in which they are explained, the schema by their letters.
+    // The schema lists the expected keys alphabetically. Use the parser's order, which is that of the documentation.
     if let Some(keys) = first.args.get("expected") {
         let sorted = |keys: &str| keys.split(", ").map(str::to_owned).collect::<BTreeSet<_>>();
         let known = sorted(keys);
@@ -37,7 +37,7 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
     found
 }
 
-/// The keys of a file that have no value, although they were written.
+/// Warnings for keys that are present but have no value.
 pub fn without_value(text: &str) -> Vec<Doubt> {
     let mut found = Found::default();
     // Without the schema, so that it also works for a recipe.
@@ -55,7 +55,7 @@ pub fn without_value(text: &str) -> Vec<Doubt> {
         } else if parents == ["spec", "platform"] && key.value == "install" {
             Some(misread("install-empty"))
         } else {
-            // The checks know what that one means.
+            // Validation reports an empty `tls` itself.
             (key.value != "tls").then(|| Doubt::NoValue(key.value.clone(), key.span.line))
         }
     };
@@ -74,29 +74,29 @@ struct Found {
 impl Found {
     fn in_file(text: &str) -> Self {
         let (schema, mut found): (&Value, _) = (&SCHEMA, Self::default());
-        // How the reading ends is for the reader to say.
+        // Errors are ignored, because the main parse reports them.
         let _ = yaml::read_with(text, Keys { root: schema, here: Some(schema), found: &mut found });
         found
     }
 }
 
-/// Whether this is a key of the cluster's description.
-pub(crate) fn is_of_spec(key: &str) -> bool {
+/// Whether this key belongs directly under `spec`.
+pub(crate) fn is_spec_key(key: &str) -> bool {
     let spec =
         Keys { root: &SCHEMA, here: SCHEMA.pointer("/properties/spec"), found: &mut Found::default() }.resolved();
     spec.and_then(|spec| spec.get("properties")?.get(key)).is_some()
 }
 
-/// A value of the file, and what the schema says of it.
+/// A visitor that compares one value of the file with its part of the schema.
 struct Keys<'s, 'f> {
     root: &'s Value,
-    /// `None`: anything may stand here.
+    /// `None` allows any value.
     here: Option<&'s Value>,
     found: &'f mut Found,
 }
 
 impl<'s> Keys<'s, '_> {
-    /// The part of the schema that says which keys or entries there are, behind references and "or nothing".
+    /// The part of the schema that lists the keys or items, after resolving references and nullable wrappers.
     fn resolved(&self) -> Option<&'s Value> {
         let mut here = self.here?;
         loop {
@@ -112,7 +112,7 @@ impl<'s> Keys<'s, '_> {
 }
 
 impl<'de> DeserializeSeed<'de> for Keys<'_, '_> {
-    /// Whether there is any.
+    /// Whether the value is not null.
     type Value = bool;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<bool, D::Error> {
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_misspelt_on_each_host_is_named_on_each() {
+    fn a_misspelt_key_is_reported_on_every_host() {
         let text = preset(Preset::ThreeNode).replace("failureDomain:", "failureDomian:").replace("address:", "adress:");
         let problems = parse(&text).unwrap_err().0;
         assert_eq!(problems.len(), text.matches("failureDomian:").count() + text.matches("adress:").count());
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn all_of_many_are_counted() {
+    fn thousands_of_unknown_keys_are_all_reported() {
         let host =
             |n: usize| format!("    - {{ name: h{n}, adress: 10.0.{}.{}, roles: [compute] }}\n", n / 250, n % 250);
         let hosts: String = (0..5000).map(host).collect();

@@ -1,4 +1,4 @@
-//! Kubernetes as Quorate deploys it: masters are the control hosts, workers the compute hosts.
+//! Kubernetes as Quorate deploys it: control hosts are control plane nodes, and compute hosts are workers.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
@@ -17,8 +17,8 @@ use crate::types::{Cluster, Host, Role};
 pub struct Kubernetes {
     pub minor: u32,
     pub patch: u32,
-    /// An address or a directory on the hosts, with releases as Kubernetes publishes them. `None`: the bootstrap pair, or
-    /// without one Kubernetes' own.
+    /// A URL or a directory on the hosts, with binaries in the layout of the official releases. `None`: the bootstrap
+    /// pair, or otherwise the official downloads.
     pub programs: Option<String>,
     #[serde(default, skip_serializing_if = "crate::Upstream::is_empty")]
     pub upstream: crate::Upstream,
@@ -35,12 +35,12 @@ pub struct Kubernetes {
     pub failover_s: Option<u64>,
     /// As `http://HOST:PORT`.
     pub proxy: Option<String>,
-    /// Domains, addresses and networks that the file exempts from it.
+    /// Domains, addresses and networks that bypass the proxy.
     pub no_proxy: Vec<String>,
-    /// By registry, the address that is asked before it.
+    /// Map from a registry to the mirror that is tried first.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub mirrors: BTreeMap<String, String>,
-    /// It keeps its data in the cluster's etcd, not in one of its own.
+    /// Whether Kubernetes uses the cluster's etcd instead of a dedicated one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shares_etcd: bool,
     #[serde(default, skip_serializing_if = "ControlPlane::is_default")]
@@ -56,10 +56,10 @@ pub struct Kubernetes {
     pub manifests: Vec<Manifest>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub install: Option<crate::Install>,
-    /// Workers have its etcd on their loopback.
+    /// Whether workers expose the Kubernetes etcd on their loopback interface.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub etcd_proxy: bool,
-    /// That is by etcd's grpc-proxy.
+    /// Whether they do so with etcd's grpc-proxy.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub grpc_proxy: bool,
 }
@@ -68,7 +68,7 @@ pub struct Kubernetes {
 pub enum NetworkPlugin {
     /// A bridge on each node, and routes between them.
     Bridge,
-    /// The operator's, by its address or its path on the masters.
+    /// The operator's manifest: a URL, or a path on the control plane nodes.
     Manifest(String),
     /// The operator installs one.
     None,
@@ -97,7 +97,7 @@ impl Kubernetes {
     pub const SCHEDULER_PORT: u16 = 10259;
     /// The pod failover time of new clusters, which is also the shortest.
     pub const FAILOVER_S: u64 = 60;
-    /// Where Kubernetes publishes its programs, and its images.
+    /// The official sources of the Kubernetes binaries and images.
     pub const PROGRAMS: &str = "https://dl.k8s.io/release";
     pub const IMAGES: &str = "registry.k8s.io";
 
@@ -110,24 +110,25 @@ impl Kubernetes {
         }
     }
 
-    /// Those, and the masters'.
+    /// The worker roles and the `control` role.
     pub fn node_roles(platform: Option<Platform>) -> Vec<Role> {
         [&[Role::Control], Self::worker_roles(platform)].concat()
     }
 
-    /// As Kubernetes writes it.
+    /// The version in the form `v1.34.3`.
     pub fn version(&self) -> String {
         format!("v1.{}.{}", self.minor, self.patch)
     }
 
-    /// The pods of a node on the bridge. It follows from the node's address, so no other host's coming or going changes it.
+    /// A node's pod subnet with the bridge plugin. It derives from the node's address, so adding or removing other
+    /// hosts does not change it.
     pub fn pods_of(&self, node: IpAddr) -> Option<Ipv4Net> {
         let IpAddr::V4(node) = node else { return None };
         let place = node.to_bits() % (1 << 24u8.checked_sub(self.pods.prefix_len())?);
         Ipv4Net::new(Ipv4Addr::from_bits(self.pods.network().to_bits() + (place << 8)), 24).ok()
     }
 
-    /// The address of a service that Kubernetes gives a fixed place: 1 is its API, 10 its DNS.
+    /// The service IP at a fixed offset in the service network: 1 is the Kubernetes API, 10 is DNS.
     pub fn service(&self, place: u32) -> Ipv4Addr {
         Ipv4Addr::from_bits(self.services.network().to_bits() + place)
     }
@@ -139,18 +140,18 @@ impl Cluster {
         self.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.shares_etcd)
     }
 
-    /// None where Quorate deploys no Kubernetes.
+    /// The control plane nodes; empty if Quorate does not deploy Kubernetes.
     pub fn masters(&self) -> Vec<&Host> {
         if self.kubernetes.is_some() { self.with_role(Role::Control) } else { vec![] }
     }
 
-    /// The nodes that run the users' pods: the masters where no host has a worker's role.
+    /// The nodes that run user pods. If no host has a worker role, these are the control plane nodes.
     pub fn workers(&self) -> Vec<&Host> {
         let workers: Vec<_> = self.nodes().into_iter().filter(|host| self.runs_pods(host)).collect();
         if workers.is_empty() { self.masters() } else { workers }
     }
 
-    /// Masters and workers.
+    /// Control plane nodes and workers.
     pub fn nodes(&self) -> Vec<&Host> {
         let is_node = |host: &&Host| host.roles.contains(&Role::Control) || self.runs_pods(host);
         self.hosts.iter().filter(|_| self.kubernetes.is_some()).filter(is_node).collect()

@@ -1,8 +1,8 @@
-//! The cluster file, checked: types, identifiers, positions, validation. No I/O.
+//! The cluster file: types, identifiers, source positions and validation. No I/O.
 //!
-//! The way of the text: `yaml` reads it into the types of `raw`, with positions; `check` turns those into
-//! [`Cluster`] or into every [`Problem`] that it finds. Messages are no business of this crate: a problem has a code
-//! and arguments, and the texts in each language are the program's.
+//! `yaml` parses the text into the types of `raw`, with positions. `check` turns those into a [`Cluster`], or into a
+//! list of every [`Problem`] that it finds. This crate has no messages: a problem has a code and arguments, which the
+//! `messages` crate translates.
 
 mod availability;
 mod backup;
@@ -90,10 +90,10 @@ pub const MAX_BYTES: usize = yaml::MAX_BYTES;
 /// Reads a cluster file and checks all of it.
 ///
 /// # Errors
-/// Everything that is wrong, each with its position, in the order of the file. What keeps the file from being read
-/// at all (syntax, an unknown key, a value of the wrong type) comes alone, keys that do not exist all together.
+/// All problems with their positions, in file order. An error that prevents parsing (syntax, an unknown key, a value of
+/// the wrong type) is reported alone, except that all unknown keys are reported together.
 pub fn parse(text: &str) -> Result<Cluster, Problems> {
-    // Too large a file is not even looked through.
+    // Reject an oversized file before any processing.
     if text.len() > yaml::MAX_BYTES {
         return Err(Problems(vec![yaml::too_large(text.len())]));
     }
@@ -103,22 +103,22 @@ pub fn parse(text: &str) -> Result<Cluster, Problems> {
             Ok(cluster) => return Ok(cluster),
             Err(problems) => problems.0,
         },
-        Err(problem) => unreadable(problem, &source.text),
+        Err(problem) => explain_parse_error(problem, &source.text),
     };
-    Err(as_written(found, &source, text))
+    Err(explain_problems(found, &source, text))
 }
 
-/// Reads another file that people write, as leniently as a cluster file. Only its shape is checked.
+/// Parses another hand-written file, as leniently as a cluster file. Only its structure is checked.
 ///
 /// # Errors
-/// What keeps it from being read, with its position.
+/// The parse error, with its position.
 pub fn read<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Problems> {
     let source = Source::new(text);
-    yaml::read(&source.text).map_err(|problem| as_written(vec![problem], &source, text))
+    yaml::read(&source.text).map_err(|problem| explain_problems(vec![problem], &source, text))
 }
 
-/// Problems with their causes, at their places in the text as it was typed.
-fn as_written(found: Vec<Problem>, source: &Source<'_>, text: &str) -> Problems {
+/// Replaces problems with their root causes, maps their positions to the original text, and masks secrets.
+fn explain_problems(found: Vec<Problem>, source: &Source<'_>, text: &str) -> Problems {
     let causes = typed::cause::Causes::new(&source.text);
     let in_the_file = |problem: Problem| {
         let mut problem = causes.of(problem);
@@ -127,15 +127,15 @@ fn as_written(found: Vec<Problem>, source: &Source<'_>, text: &str) -> Problems 
         problem
     };
     let mut found: Vec<Problem> = found.into_iter().map(in_the_file).collect();
-    // One slip may have brought about several problems.
+    // One typo can cause several problems, which are now identical.
     found.dedup();
     mask::mask_arguments(&mut found, text);
     Problems(found)
 }
 
-/// What is said of a file that has another shape: rather what it is than the first key that is unknown.
-fn unreadable(problem: Problem, text: &str) -> Vec<Problem> {
-    if yaml::says_nothing(text) {
+/// Explains a parse error. An empty file, another tool's file or a wrong header takes precedence over unknown keys.
+fn explain_parse_error(problem: Problem, text: &str) -> Vec<Problem> {
+    if yaml::is_blank(text) {
         return vec![codes::YAML_EMPTY.at(problem.span)];
     }
     if let Some(other) = typed::other_tool::problem(text) {

@@ -67,7 +67,7 @@ impl ManifestObject {
         let (mut objects, mut line) = (Vec::new(), 1);
         for document in lines.split(|line| is_separator(line)) {
             let text = document.concat();
-            if !crate::yaml::says_nothing(&text) {
+            if !crate::yaml::is_blank(&text) {
                 let header: Header = crate::yaml::read_foreign(&text).map_err(|inside| line + inside - 1)?;
                 if header.api_version.is_empty() || header.kind.is_empty() {
                     return Err(line);

@@ -1,7 +1,7 @@
 //! Hides secrets in the file's own text, for messages that show the lines around a mistake.
 //!
-//! A password in plain text is refused, but whoever shows the offending line would print it. This works on text, not
-//! on the parsed file, because it must also work where the file cannot be parsed.
+//! A plain-text password is refused, but showing the offending line would print it. Masking operates on the text,
+//! because it must also work if the file cannot be parsed.
 
 use crate::problem::Problem;
 use crate::typed::source::Source;
@@ -9,8 +9,8 @@ use crate::typed::source::Source;
 /// Keys of the mapping that says where a secret comes from.
 const SOURCES: [&str; 3] = ["env", "file", "prompt"];
 
-/// What keys begin with whose values are secrets, in lower case.
-const WORDS: [&str; 12] = [
+/// Lower-case prefixes of keys whose values are secrets.
+const SECRET_KEYS: [&str; 12] = [
     "pass",
     "pwd",
     "api_key",
@@ -25,13 +25,13 @@ const WORDS: [&str; 12] = [
     "口令",
 ];
 
-/// And under `notify`, where robots and mailboxes have their own words for one.
-const TOLD: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
+/// Additional prefixes under `notify`, because chat bots and mail providers have their own terms for secrets.
+const NOTIFY_SECRET_KEYS: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
 
 /// The text with everything that looks like a secret replaced by `*`, byte for byte, so that positions still hold.
 #[must_use]
 pub fn mask_secrets(text: &str) -> String {
-    // As the reader sees it: `password：…` is a password too.
+    // Match against the normalised text, so that `password：…` is also recognised.
     let source = Source::new(text);
     let read = mask_options(&mask(&source.text));
     let mut masked = String::with_capacity(text.len());
@@ -46,18 +46,20 @@ pub fn mask_secrets(text: &str) -> String {
     masked
 }
 
-/// Takes out of the problems' own words what the lines beside them hide.
+/// Masks problem arguments that would reveal a secret that is hidden in the source excerpt.
 pub(crate) fn mask_arguments(problems: &mut [Problem], text: &str) {
-    /// Bytes from a problem's place on in which what it quotes is looked for.
-    const NEAR: usize = 300;
+    /// Number of bytes after a problem's position that are searched for its arguments.
+    const SEARCH_BYTES: usize = 300;
     let masked = mask_secrets(text);
-    // What is nearly a variable's name is no secret.
-    let slip =
+    // A misspelt variable name is not a secret.
+    let is_variable_typo =
         |p: &Problem| p.code == crate::codes::UNKNOWN_VARIABLE.id && p.args.get("nearest").is_some_and(|n| n != "none");
-    for problem in problems.iter_mut().filter(|problem| !slip(problem) && !is_about_container_option(problem)) {
+    for problem in
+        problems.iter_mut().filter(|problem| !is_variable_typo(problem) && !is_about_container_option(problem))
+    {
         let near = |text: &'_ str| {
             let from = text.floor_char_boundary(problem.span.offset);
-            text[from..text.floor_char_boundary(from + NEAR)].to_owned()
+            text[from..text.floor_char_boundary(from + SEARCH_BYTES)].to_owned()
         };
         let (written, shown) = (near(text), near(&masked));
         let secret = |value: &str| {
@@ -86,10 +88,10 @@ fn mask(text: &str) -> String {
     let mut masked = String::with_capacity(text.len());
     // Lines that are indented deeper than this belong to a secret that began above.
     let mut block: Option<usize> = None;
-    // A password key with nothing behind it: the next line decides what follows.
+    // Indentation of a password key without a value on its line. The next line decides whether a secret follows.
     let mut open: Option<usize> = None;
     let mut pem = false;
-    // Lines that are indented deeper than this stand under `notify`.
+    // Lines that are indented deeper than this are under `notify`.
     let mut notify: Option<usize> = None;
     for line in text.split_inclusive('\n') {
         let indent = line.len() - line.trim_start_matches([' ', '-']).len();
@@ -114,14 +116,14 @@ fn mask(text: &str) -> String {
         notify = notify
             .filter(|at| indent > *at || !outside)
             .or(lower.trim_start().starts_with("notify:").then_some(indent));
-        let words = [&WORDS[..], if notify.is_some() { &TOLD } else { &[] }].concat();
+        let words = [&SECRET_KEYS[..], if notify.is_some() { &NOTIFY_SECRET_KEYS } else { &[] }].concat();
         let secret_start = |from| secret_start(&lower, from, &words);
         let mut done = 0;
-        // A robot's URL is its password.
-        let hook = line.find("://").map(|at| at + 3).or_else(|| of_hook(&lower));
+        // A bot's URL is a credential.
+        let hook = line.find("://").map(|at| at + 3).or_else(|| hook_value_start(&lower));
         let hook = hook.filter(|_| notify.is_some()).map(|at| (at, line.len()));
         let address = hook.filter(|(at, _)| secret_start(0).is_none_or(|start| start >= *at));
-        let login = in_address(line).filter(|(_, end)| secret_start(0).is_none_or(|start| start > *end));
+        let login = url_password_range(line).filter(|(_, end)| secret_start(0).is_none_or(|start| start > *end));
         if let Some((start, end)) = address.or(login) {
             masked.push_str(&line[..start]);
             hide(&line[start..end], &mut masked);
@@ -137,7 +139,7 @@ fn mask(text: &str) -> String {
                 break;
             }
             done = end;
-            // A scalar may go on in the lines below, whatever it begins with.
+            // Any scalar can continue on the following lines.
             block = Some(indent);
         }
         masked.push_str(&line[done..]);
@@ -175,9 +177,9 @@ fn mask_options(text: &str) -> String {
     masked
 }
 
-/// Where the value of the next password key begins, unless it is the mapping that is asked for.
+/// The start of the next secret key's value, unless that value is a valid secret source.
 fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
-    // The usual short form of a store's secret key, which other words end in.
+    // `sk` abbreviates an S3 secret key. Match it only as a whole word, because keys such as `disk` end in it.
     let short = |rest: &str| rest.find(" sk:").or(rest.find("{sk:")).map(|at| at + 1);
     while let Some(found) = words.iter().filter_map(|word| lower[from..].find(word)).chain(short(&lower[from..])).min()
     {
@@ -197,7 +199,7 @@ fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
     None
 }
 
-/// Whether this says where a secret comes from. What is no name of a variable may be the secret.
+/// Whether this entry names a secret source. An invalid variable name may be the secret itself, so it does not count.
 fn is_source(entry: &str) -> bool {
     let name = entry.strip_prefix("env:").and_then(|rest| rest.split(['}', ',']).next()?.split(" #").next());
     let odd =
@@ -205,8 +207,8 @@ fn is_source(entry: &str) -> bool {
     SOURCES.iter().any(|source| entry.starts_with(source)) && !name.is_some_and(odd)
 }
 
-/// Where the password in `scheme://user:password@host` stands, also without the scheme.
-fn in_address(line: &str) -> Option<(usize, usize)> {
+/// The range of the password in `scheme://user:password@host`. The scheme is optional.
+fn url_password_range(line: &str) -> Option<(usize, usize)> {
     let mut begin = 0;
     line.split_inclusive(char::is_whitespace).find_map(|word| {
         begin += word.len();
@@ -219,8 +221,8 @@ fn in_address(line: &str) -> Option<(usize, usize)> {
     })
 }
 
-/// Where the value of a channel begins that is no mapping: whoever writes one there writes the robot's URL or key.
-fn of_hook(lower: &str) -> Option<usize> {
+/// The start of a channel's value if it is a scalar instead of a mapping. Such a value is the bot's URL or key.
+fn hook_value_start(lower: &str) -> Option<usize> {
     let (key, value) = lower.split_once(": ")?;
     let hook = ["webhook", "dingtalk", "feishu", "wecom"].contains(&key.trim_start());
     (hook && !value.trim_start().starts_with(['{', '#', '&', '*'])).then_some(key.len() + 2)
@@ -235,7 +237,7 @@ fn secret_end(value: &str) -> usize {
             let close = value[1..].bytes().position(|b| b == *quote);
             close.map_or(line_end, |at| at + 2)
         }
-        // Too much hidden is harmless: a password may hold commas and braces.
+        // Hiding too much is harmless, and a password may contain commas and braces.
         _ => line_end,
     }
 }
@@ -255,7 +257,7 @@ mod tests {
     use super::mask_secrets;
 
     #[test]
-    fn no_problem_quotes_what_its_line_hides() {
+    fn problems_do_not_quote_masked_secrets() {
         for notify in [
             "wecom: { urlFrom: { https://a.cn/send?key=SEKR3T } }",
             "email: { server: a.cn, from: a@a.cn, to: [b@a.cn], password=SEKR3T }",

@@ -1,4 +1,4 @@
-//! Who is told when something fails, and how.
+//! Notification channels.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,15 +11,15 @@ pub struct Notify {
     /// The HTTP proxy for hooks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
-    /// Never empty; one of each kind at most.
+    /// Never empty; at most one of each kind.
     pub channels: Vec<Channel>,
 }
 
-/// One way to people.
+/// A notification destination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Channel {
-    /// The address holds a token, so it is a secret too. `secret`: with which messages are signed.
+    /// The URL contains a token, so it is also a secret. `secret` signs the messages.
     Hook {
         kind: Hook,
         url: SecretSource,
@@ -28,7 +28,7 @@ pub enum Channel {
     Email(Email),
 }
 
-/// What takes messages over HTTP.
+/// The kind of an HTTP destination.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Hook {
@@ -47,7 +47,7 @@ pub struct Email {
     pub from: String,
     /// Never empty.
     pub to: Vec<String>,
-    /// Never without TLS.
+    /// User and password; never set without TLS.
     pub login: Option<(String, SecretSource)>,
 }
 
@@ -79,7 +79,7 @@ impl MailTls {
 }
 
 impl Channel {
-    /// What the names of its secrets begin with.
+    /// The prefix of channel secrets among the cluster's secrets.
     pub const SECRETS: &str = "notify/";
 
     /// Its key in the file.
@@ -93,17 +93,17 @@ impl Channel {
         }
     }
 
-    /// The name among the cluster's secrets of its address; no account can be called so.
+    /// The name of its URL among the cluster's secrets. It cannot collide with an account name.
     pub fn url_name(&self) -> String {
         format!("{}{}-url", Self::SECRETS, self.word())
     }
 
-    /// The same of its password, or of what it signs with.
+    /// The name of its password or signing secret among the cluster's secrets.
     pub fn secret_name(&self) -> String {
         format!("{}{}-secret", Self::SECRETS, self.word())
     }
 
-    /// Its secrets by their names, with where the operator keeps them.
+    /// The names and sources of its secrets.
     pub fn secrets(&self) -> Vec<(String, &SecretSource)> {
         let (url, secret) = match self {
             Self::Hook { url, secret, .. } => (Some(url), secret.as_ref()),

@@ -1,6 +1,6 @@
-//! The platform that stands on the foundation.
+//! The platform that runs on top of the cluster.
 //!
-//! Another installer brings most of it. The file names it all the same, for what users notice rests on it.
+//! Its own installer deploys most of it. The cluster file still names it, because capabilities depend on it.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Platform {
     pub kind: PlatformKind,
-    /// Its major and minor version; `None` where the file does not say.
+    /// Major and minor version, if the file sets one.
     pub version: Option<(u32, u32)>,
-    /// The third number of its version, which installers want to know.
+    /// Patch version, which installers need.
     #[serde(default)]
     pub patch: Option<u32>,
 }
@@ -19,12 +19,12 @@ impl Platform {
     /// The name of Rainbond's built-in registry, which its gateway serves.
     pub const RAINBOND_REGISTRY: &str = "goodrain.me";
 
-    /// Whether an installer of its own brings it.
+    /// Whether the platform has its own installer.
     pub fn has_installer(self) -> bool {
         self.kind != PlatformKind::Kubernetes
     }
 
-    /// Whether Helm can put it on a Kubernetes that its installer has not brought.
+    /// Whether Helm can install it on a Kubernetes cluster that its own installer did not deploy.
     pub fn has_chart(self) -> bool {
         match self.kind {
             PlatformKind::Rainbond => self.version == Some((5, 17)) || self.is_rainbond_6(),
@@ -68,13 +68,13 @@ impl Platform {
         self.kind == PlatformKind::Rainbond && !self.is_rainbond_6()
     }
 
-    /// Whether that is grctl, of Rainbond 5.1.
+    /// Whether its installer is grctl (Rainbond 5.1).
     pub fn by_grctl(self) -> bool {
         self.kind == PlatformKind::Rainbond && self.version == Some((5, 1))
     }
 }
 
-/// Where DCE's installer finds what it installs, on each bootstrap host.
+/// Paths of DCE's installation media on each bootstrap host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Offline {
     pub directory: String,
@@ -112,7 +112,7 @@ impl PlatformKind {
         }
     }
 
-    /// The kind that is written like this.
+    /// Inverse of [`Self::word`].
     pub fn from_word(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|k| k.word() == word)
     }
@@ -126,7 +126,7 @@ impl PlatformKind {
     }
 }
 
-/// From those of the endpoint `bootstrap`: the ports of images, charts and files, and that of the console of the files' server.
+/// Derives four ports from those of the `bootstrap` endpoint: images, charts, files, and the file server's console.
 pub fn bootstrap_ports(ports: &[u16]) -> Option<[u16; 4]> {
     let [images, charts, files] = *ports else { return None };
     let console = files.checked_add(1).filter(|console| !ports.contains(console))?;

@@ -1,15 +1,15 @@
-//! The example files, carried inside the program so that `quorate init` and the tests use the same text.
+//! The example files, embedded in the binary so that `quorate init` and the tests use the same text.
 
 /// An architecture that `quorate init` can start from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Preset {
-    /// One host: to try things out; survives nothing.
+    /// One host, for evaluation; tolerates no failure.
     Single,
-    /// Three hosts that each do everything; survives any one host.
+    /// Three hosts that each have all roles; tolerates the loss of any one.
     ThreeNode,
     /// Three control hosts and three database hosts on five machines.
     FiveNode,
-    /// Kubernetes with three masters and two workers.
+    /// Kubernetes with three control plane nodes and two workers.
     Kubernetes,
     /// Three hosts with separate management, cluster and service networks.
     Networks,

@@ -1,26 +1,26 @@
-//! What is wrong with a cluster file: codes, facts and positions, but no prose.
+//! Problems in a cluster file: codes, arguments and positions, but no message text.
 //!
-//! The texts live once per language in `crates/messages/locales/*/problems.ftl`, so that English and Chinese
-//! cannot drift apart from the checks. A problem carries only what those texts need.
+//! The messages are defined once per language in `crates/messages/locales/*/problems.ftl`, so that English and Chinese
+//! cannot drift apart from the checks. A problem carries only the arguments that those messages need.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// A place in the file.
+/// A position in the file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Span {
     /// Bytes from the start of the file.
     pub offset: usize,
     /// Bytes covered; 0 where only a point is known.
     pub len: usize,
-    /// From 1.
+    /// Starts at 1.
     pub line: u32,
-    /// From 1, in characters.
+    /// Starts at 1, and counts characters.
     pub column: u32,
 }
 
 impl Span {
-    /// The start of the file: where nothing better is known.
+    /// The start of the file, used if the position is unknown.
     pub const START: Self = Self { offset: 0, len: 0, line: 1, column: 1 };
 
     /// The point at which it begins.
@@ -29,15 +29,15 @@ impl Span {
     }
 }
 
-/// Values of the file that are shown are cut to this many characters: a message is no place for a megabyte.
+/// Values from the file are truncated to this many characters in messages.
 const MAX_ARG_CHARS: usize = 160;
 
 /// A kind of problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Code {
-    /// The part of the texts' identifiers behind `problem-`.
+    /// The message ID without the prefix `problem-`.
     pub id: &'static str,
-    /// The arguments that its problems carry and its texts may use.
+    /// The arguments that its problems carry and its messages may use.
     pub args: &'static [&'static str],
 }
 
@@ -51,13 +51,13 @@ impl Code {
 /// One thing that the operator must change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// Which texts to show: `problem-<code>` with its attributes `.reason` and `.hint`.
+    /// Selects the message `problem-<code>` with its attributes `.reason` and `.hint`.
     pub code: &'static str,
-    /// The values that the texts name. Never holds a secret.
+    /// The message arguments. They never contain a secret.
     pub args: BTreeMap<&'static str, String>,
-    /// Where to point.
+    /// The primary position.
     pub span: Span,
-    /// Other places that belong to it, such as the first use of a name; with what stands there.
+    /// Related positions, such as the first use of a name, each with a label.
     pub related: Vec<(Span, String)>,
 }
 
@@ -73,7 +73,7 @@ impl Problem {
     }
 }
 
-/// The file may hold anything, and a terminal obeys control characters.
+/// Truncates a value from the file and replaces its control characters, which a terminal would interpret.
 pub(crate) fn printable(text: &str) -> String {
     let mut shown: String =
         text.chars().take(MAX_ARG_CHARS).map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect();
@@ -93,7 +93,7 @@ impl fmt::Display for Problem {
     }
 }
 
-/// Everything found wrong in one reading, in the order of the file; never empty.
+/// All problems found in one parse, in file order; never empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problems(pub Vec<Problem>);
 

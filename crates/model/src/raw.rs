@@ -1,10 +1,10 @@
-//! The cluster file as it is written: every key that exists, nothing checked yet.
+//! The cluster file as it is written: all valid keys, before validation.
 //!
 //! The JSON Schema for editors comes from these types, so their comments are the operator's documentation.
 //! `make docs-generate` builds the reference from them, including their `Default:`, `Example:` and `See:` lines.
-//! Values stay text or plain numbers here: a wrong one is then a finding with a position of its own, beside all
-//! the others, instead of the first error that ends the reading. Positions are lost inside tagged, untagged and
-//! flattened types, so alternatives are optional keys of which the checks want exactly one.
+//! Values remain strings or plain numbers here, so that an invalid one becomes a finding with its own position instead
+//! of aborting the parse. Positions are lost inside tagged, untagged and flattened types, so alternatives are optional
+//! keys of which validation requires exactly one.
 
 mod backup;
 mod console;
@@ -483,12 +483,12 @@ enum Scalar {
     Flag(bool),
 }
 
-/// Something that must not be read further, such as a password: its presence and position are all that is kept.
+/// A value that must not be stored, such as a password. Only its presence and position are kept.
 #[derive(Debug)]
 pub(crate) struct Hidden;
 
 impl Hidden {
-    /// Also where YAML sees no value: in a password that begins with `!`, `&` or `#`.
+    /// Records the key even if YAML sees no value, as with a password that begins with `!`, `&` or `#`.
     fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<At<Self>>, D::Error> {
         At::deserialize(deserializer).map(Some)
     }
@@ -595,8 +595,8 @@ impl JsonSchema for SecretSource {
     }
 }
 
-/// The part of the file that says what it is: read alone when the rest has another shape, since a file of another
-/// format is better told apart by its header than by its first unknown key.
+/// The file's header. It is parsed alone if the rest is invalid, because it identifies a file of another format better
+/// than the first unknown key does.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Header {

@@ -6,19 +6,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::types::{Cluster, Endpoint, Host, Role, SecretSource};
 
-/// That Quorate runs the pair.
+/// Settings of a bootstrap pair that Quorate runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bootstrap {
-    /// Whose bundles it takes.
+    /// The public key that bundles must be signed with.
     pub signer: String,
     /// Whether it is a package source of the hosts.
     pub packages: bool,
     /// Whether clients may upload images.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub uploads: bool,
-    /// Registries whose images the hosts look for there first.
+    /// Registries for which the hosts try the pair first.
     pub mirrors: Vec<String>,
-    /// That Quorate points the endpoint's DNS name.
+    /// Set if Quorate updates the endpoint's DNS record.
     pub dns: Option<BootstrapDns>,
 }
 
@@ -38,7 +38,7 @@ pub struct BootstrapDns {
     pub server: Option<DnsServer>,
 }
 
-/// Somebody else's server, which takes updates (RFC 2136).
+/// An external DNS server that accepts dynamic updates (RFC 2136).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DnsServer {
     pub address: IpAddr,
@@ -50,7 +50,7 @@ pub struct DnsServer {
 impl Bootstrap {
     /// The name of the TSIG key among the cluster's secrets.
     pub const DNS_KEY: &str = "bootstrap/dns-key";
-    /// The same of the password for uploads.
+    /// The name of the upload password among the cluster's secrets.
     pub const UPLOAD: &str = "bootstrap/upload";
 
     pub fn dns_server(&self) -> Option<&DnsServer> {
@@ -59,12 +59,12 @@ impl Bootstrap {
 }
 
 impl Cluster {
-    /// The hosts of the pair, the primary first; none where Quorate runs no pair.
+    /// The hosts of the pair, the primary first; empty if Quorate runs no pair.
     pub fn pair(&self) -> Vec<&Host> {
         if self.bootstrap.is_some() { self.with_role(Role::Bootstrap) } else { vec![] }
     }
 
-    /// The endpoint in front of them.
+    /// The endpoint in front of the pair.
     pub fn pair_endpoint(&self) -> Option<&Endpoint> {
         self.endpoints.iter().find(|endpoint| endpoint.pair && !endpoint.former)
     }

@@ -1,4 +1,4 @@
-//! What the YAML scanner stumbled over, in words that the texts translate. Its own messages describe the grammar, in English.
+//! Maps YAML scanner errors to translatable keywords. The scanner's own messages describe the grammar, in English only.
 
 use granit_parser::ErrorKind;
 
@@ -8,7 +8,7 @@ pub(crate) fn detail(kind: &ErrorKind) -> &'static str {
         | ErrorKind::UnexpectedEofFlowSequence
         | ErrorKind::UnexpectedEofFlowMapping
         | ErrorKind::UnexpectedEofImplicitFlowMapping => "bracket-open",
-        // After a list that was left open, the next line's colon stands where none can.
+        // After an unclosed list, the colon on the next line is misplaced.
         ErrorKind::ExpectedFlowMappingSeparator
         | ErrorKind::ExpectedFlowSequenceSeparator
         | ErrorKind::InvalidColonPlacement

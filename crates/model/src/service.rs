@@ -1,4 +1,4 @@
-//! Services: servers on the cluster's hosts that Quorate runs, or checks and publishes, or only counts on.
+//! Services that Quorate runs, checks and publishes, or only includes in its failure calculations.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -17,28 +17,28 @@ pub struct Service {
     /// Unique in the file; a DNS label.
     pub name: String,
     pub place: ServicePlace,
-    /// What does not work without it.
+    /// The capability that depends on the service.
     pub capability: Capability,
-    /// `None`: somebody else starts it.
+    /// `None` if the service is managed externally.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run: Option<Run>,
-    /// `None`: it is only counted on. Whatever is run or published has one.
+    /// `None` if the service is only used in calculations. Always set if it is run or published.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health: Option<Health>,
-    /// Where it listens, those of its routes and its health check among them; sorted.
+    /// Its listening ports, including those of its routes and its health check; sorted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<u16>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub routes: Vec<Route>,
-    /// Of one that runs once: the address that moves with it, with the prefix of its network.
+    /// The virtual IP of a singleton service, with the prefix length of its network.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vip: Option<IpNet>,
-    /// Of an external one.
+    /// The login of an external service.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account: Option<ServiceAccount>,
 }
 
-/// The name of that account's password among the service's secrets.
+/// The name of the account's password among the service's secrets.
 pub const ACCOUNT_SECRET: &str = "password";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,7 +50,7 @@ pub struct ServiceAccount {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum ServicePlace {
-    /// On these hosts, of which `needs` suffice; 1 ≤ `needs` ≤ their number.
+    /// On these hosts, of which at least `needs` must work; 1 ≤ `needs` ≤ their number.
     Hosts { hosts: Vec<HostName>, needs: usize },
     /// Outside the cluster's hosts.
     External { address: String },
@@ -60,15 +60,15 @@ pub enum ServicePlace {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Run {
     pub program: Program,
-    /// Of the distribution, installed first.
+    /// Distribution packages to install first.
     pub packages: Vec<String>,
     pub env: BTreeMap<String, Template>,
-    /// By their absolute paths, as the service sees them.
+    /// File contents by absolute path, as the service sees it.
     pub files: BTreeMap<String, Template>,
     /// The same for files and directories that are copied from the operator's machine.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub sources: BTreeMap<String, FileSource>,
-    /// Its own secrets by their names; those without a source are generated.
+    /// The service's secrets by name. Those without a source are generated.
     pub secrets: BTreeMap<String, Option<SecretSource>>,
     pub memory_mib: Option<u32>,
     pub user: Option<String>,
@@ -79,17 +79,17 @@ pub struct Run {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entrypoint: Option<String>,
     pub time_zone: Option<String>,
-    /// From its start until its health check must pass.
+    /// Startup timeout for the health check to pass.
     pub start_s: u32,
-    /// How long its connections are waited for before it is stopped.
+    /// Time to wait for open connections before a stop.
     pub drain_s: u32,
-    /// Where a new version listens beside the old one. The service has one port then, and is published.
+    /// The port on which a new version runs alongside the old one. If set, the service has one port and is published.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub spare_port: Option<u16>,
-    /// It needs the shared storage, which all its hosts mount.
+    /// Whether it needs the shared storage, which all its hosts then mount.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub storage: bool,
-    /// One of its hosts runs it, and the others stand by. It needs the shared storage then.
+    /// Whether it is a singleton: one host runs it and the others stand by. Implies `storage`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub once: bool,
 }
@@ -97,9 +97,9 @@ pub struct Run {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Program {
-    /// A container. `reference` ends in a digest; `archive` lies on the hosts; volumes are `host:container[:ro]`.
+    /// A container. `reference` ends in a digest; `archive` is a path on the hosts; volumes are `host:container[:ro]`.
     Image { reference: String, archive: Option<PathBuf>, args: Vec<Template>, volumes: Vec<String>, runtime: Runtime },
-    /// A unit that a package brings.
+    /// A systemd unit that a package installs.
     Unit(String),
     /// A program by its absolute path, and its arguments.
     Command(Vec<Template>),
@@ -131,7 +131,7 @@ impl Runtime {
     }
 }
 
-/// How one sees that a server works.
+/// The health check of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Health {
@@ -152,27 +152,27 @@ pub enum Health {
     Nfs {
         port: u16,
     },
-    /// Its unit is active; of one that listens nowhere no more is known.
+    /// The unit is active, which is all that can be checked for a service without ports.
     Runs,
 }
 
-/// What an endpoint passes on to a service.
+/// A gateway route from an endpoint to a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Route {
     pub endpoint: String,
     pub protocol: Protocol,
-    /// The service's.
+    /// The service's port.
     pub port: u16,
-    /// The endpoint's; never empty, and one alone for TCP.
+    /// The endpoint's ports; never empty, and exactly one for TCP.
     pub at: Vec<u16>,
-    /// Names that clients ask for, such as `a.example.com` or `*.example.com`; empty: any.
+    /// Host names to match, such as `a.example.com` or `*.example.com`. An empty list matches any.
     pub hosts: Vec<String>,
-    /// Without a slash at its end, so empty for all paths.
+    /// The path prefix without a trailing slash, so empty for all paths.
     pub path: String,
-    /// How long a server may be silent.
+    /// Idle timeout of a backend.
     pub timeout_s: u32,
     pub max_body_mib: Option<u32>,
-    /// A client's address decides on the server.
+    /// Session affinity by client address.
     pub sticky: bool,
     /// `None`: the gateways connect to the service without TLS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -229,7 +229,7 @@ impl Protocol {
 }
 
 impl Service {
-    /// Those of the cluster that it runs on.
+    /// The hosts that run it; empty for an external service.
     pub fn hosts(&self) -> &[HostName] {
         match &self.place {
             ServicePlace::Hosts { hosts, .. } => hosts,
@@ -237,12 +237,12 @@ impl Service {
         }
     }
 
-    /// The name among the cluster's secrets of one of its own; no account can be called so.
+    /// The name of one of its secrets among the cluster's secrets. It cannot collide with an account name.
     pub fn secret(&self, name: &str) -> String {
         format!("service/{}/{name}", self.name)
     }
 
-    /// Where a new version listens beside the old one.
+    /// The port on which a new version runs alongside the old one.
     pub fn spare_port(&self) -> Option<u16> {
         self.run.as_ref()?.spare_port
     }
@@ -262,24 +262,24 @@ impl Service {
         self.run.as_ref().is_some_and(|run| run.storage)
     }
 
-    /// Whether one of its hosts runs it, and the others stand by.
+    /// Whether it is a singleton: one host runs it and the others stand by.
     pub fn runs_once(&self) -> bool {
         self.run.as_ref().is_some_and(|run| run.once)
     }
 
-    /// Whether it is the one that `storage.export` stands for.
+    /// Whether it is the service that implements `storage.export`.
     pub fn is_export(&self) -> bool {
         self.run.as_ref().is_some_and(|run| matches!(run.program, Program::Export { .. }))
     }
 
-    /// Whether it is told how to reach the database.
+    /// Whether any of its templates uses a database variable.
     pub fn uses_database(&self) -> bool {
-        self.run.iter().flat_map(Run::templates).flat_map(Template::variables).any(Variable::is_of_database)
+        self.run.iter().flat_map(Run::templates).flat_map(Template::variables).any(Variable::refers_to_database)
     }
 }
 
 impl Run {
-    /// `None`: it is no container.
+    /// `None` if the service is not a container.
     pub fn runtime(&self) -> Option<Runtime> {
         if let Program::Image { runtime, .. } = self.program { Some(runtime) } else { None }
     }
@@ -299,7 +299,7 @@ impl Run {
 }
 
 impl Cluster {
-    /// The services' own secrets by their names, with where the operator keeps those that are not generated.
+    /// The names of all service secrets, with the source of each one that is not generated.
     pub fn service_secrets(&self) -> impl Iterator<Item = (String, Option<&SecretSource>)> {
         self.services.iter().flat_map(|service| {
             let secrets = service.run.iter().flat_map(|run| &run.secrets);
@@ -309,12 +309,12 @@ impl Cluster {
         })
     }
 
-    /// The addresses that move with services.
+    /// The virtual IPs of singleton services.
     pub fn service_vips(&self) -> impl Iterator<Item = (&Service, IpAddr)> {
         self.services.iter().filter_map(|service| Some((service, service.vip?.addr())))
     }
 
-    /// Whether an address is one that moves, with an endpoint or with a service.
+    /// Whether an address is the virtual IP of an endpoint or a service.
     pub fn is_vip(&self, address: IpAddr) -> bool {
         self.vips().any(|(_, vip)| vip.address == address) || self.service_vips().any(|(_, vip)| vip == address)
     }

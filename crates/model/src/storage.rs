@@ -1,4 +1,4 @@
-//! Shared storage: where its files are kept, and where hosts see them.
+//! Shared storage: its backends and mount points.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,10 +11,10 @@ pub enum Storage {
     Glusterfs(Glusterfs),
     /// One NFS server, on the only host with the role `storage`.
     Nfs(NfsServer),
-    /// Storage that somebody else keeps.
+    /// Externally managed storage.
     External {
         address: String,
-        /// `None`: it is only calculated with.
+        /// `None` if the storage is only used in failure calculations.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         export: Option<Export>,
     },
@@ -33,12 +33,12 @@ pub struct NfsServer {
     pub mounts: Vec<Mount>,
 }
 
-/// A directory of somebody else's NFS server, which the hosts mount.
+/// A directory on an external NFS server, which the hosts mount.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Export {
     pub path: String,
     pub version: NfsVersion,
-    /// For the kernel's client, beside Quorate's own.
+    /// Mount options in addition to Quorate's defaults.
     pub options: Vec<String>,
     /// No host is in two of them.
     pub mounts: Vec<Mount>,
@@ -76,7 +76,7 @@ impl NfsVersion {
 }
 
 impl Storage {
-    /// Where hosts see the files.
+    /// The mount points.
     pub fn mounts(&self) -> &[Mount] {
         match self {
             Self::Glusterfs(Glusterfs { mounts, .. })
@@ -94,7 +94,7 @@ impl Storage {
         }
     }
 
-    /// Where this host does.
+    /// The mount point on this host.
     pub fn mount_on(&self, host: &HostName) -> Option<&str> {
         self.mounts().iter().find(|mount| mount.hosts.contains(host)).map(|mount| mount.path.as_str())
     }
@@ -106,13 +106,13 @@ impl Storage {
 pub struct Glusterfs {
     /// Copies of each file; 2 or more.
     pub replicas: usize,
-    /// A file is kept by one of them. All have an arbiter, or none.
+    /// Each file is stored on one set. Either all sets have an arbiter or none has.
     pub sets: Vec<ReplicaSet>,
-    /// The operator's word that two copies do without an arbiter.
+    /// Whether the operator accepts the split-brain risk of two replicas without an arbiter.
     pub may_split: bool,
     /// Where each host has its brick.
     pub directory: String,
-    /// The operator's word that copies may lie on the disk of the system.
+    /// Whether the operator allows bricks on the system disk.
     pub system_disk: bool,
     pub tls: bool,
     /// No host is in two of them.
@@ -123,11 +123,11 @@ pub struct Glusterfs {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaSet {
     pub copies: Vec<HostName>,
-    /// Keeps their names and which copy is current, and no content.
+    /// Stores file names and which copy is current, but no content.
     pub arbiter: Option<HostName>,
 }
 
-/// Where hosts see the shared files.
+/// A mount point of the shared storage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mount {
     pub path: String,
@@ -142,7 +142,7 @@ impl ReplicaSet {
 }
 
 impl Glusterfs {
-    /// The hosts with a brick. A brick is known to the others by its place in this order.
+    /// The hosts with a brick. Bricks identify each other by their index in this order.
     pub fn bricks(&self) -> impl Iterator<Item = &HostName> {
         self.sets.iter().flat_map(ReplicaSet::bricks)
     }

@@ -1,10 +1,10 @@
-//! "Did you mean …?": the nearest of the names that would have been right.
+//! "Did you mean …?" suggestions: the valid name that is closest to an invalid one.
 
 /// Longer words are not worth comparing and would cost quadratic time on hostile input.
 const MAX_CHARS: usize = 64;
 
-/// What other tools call things, and what they are called here.
-const ELSEWHERE: [(&str, &[&str]); 22] = [
+/// Quorate's names, each with its equivalents in other tools.
+const SYNONYMS: [(&str, &[&str]); 22] = [
     ("control", &["master", "masters", "manage", "manager", "controlplane", "controller", "server"]),
     ("compute", &["worker", "workers", "agent", "slave", "minion"]),
     ("database", &["db", "mysql", "mariadb", "databases"]),
@@ -63,16 +63,16 @@ pub(crate) fn compose_advice(key: &str) -> Option<&'static str> {
     COMPOSE.iter().find(|(_, keys)| keys.contains(&key)).map(|(advice, _)| *advice)
 }
 
-/// The candidate that is called `word` elsewhere.
-fn elsewhere<'a>(word: &str, mut candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+/// The candidate that other tools call `word`.
+fn find_synonym<'a>(word: &str, mut candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let word: String = word.chars().filter(|c| !matches!(c, '-' | '_')).flat_map(char::to_lowercase).collect();
-    candidates.find(|c| ELSEWHERE.iter().any(|(here, there)| here == c && there.contains(&word.as_str())))
+    candidates.find(|c| SYNONYMS.iter().any(|(here, there)| here == c && there.contains(&word.as_str())))
 }
 
-/// The candidate that a slip of the fingers most likely turned into `word`, if any is near enough.
+/// The candidate of which `word` is most likely a synonym or a typo, if any is close enough.
 pub(crate) fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let candidates: Vec<&str> = candidates.into_iter().collect();
-    if let Some(meant) = elsewhere(word, candidates.iter().copied()) {
+    if let Some(meant) = find_synonym(word, candidates.iter().copied()) {
         return Some(meant);
     }
     let limit = (word.chars().count() / 3).max(1);
@@ -116,7 +116,7 @@ mod tests {
     use super::nearest;
 
     #[test]
-    fn slips_are_recognised_and_strangers_are_not() {
+    fn typos_get_a_suggestion_and_unrelated_words_do_not() {
         let keys = ["address", "roles", "name", "failureDomain"];
         for (typed, meant) in [
             ("adress", Some("address")),

@@ -1,4 +1,4 @@
-//! Texts of a service in which `{{ name }}` stands for something that the cluster knows.
+//! Service templates, in which `{{ name }}` expands to a value from the cluster.
 
 use serde::{Deserialize, Serialize};
 
@@ -20,11 +20,11 @@ pub enum Variable {
     HostAddress,
     /// The addresses of all of the service's hosts, with commas between them.
     Peers,
-    /// The one at which this server is to listen.
+    /// The port on which this instance must listen.
     Port,
-    /// The address that moves with it.
+    /// The service's virtual IP.
     Vip,
-    /// Three quarters of its memory.
+    /// Three quarters of the service's memory limit.
     HeapMib,
     /// Where clients reach this endpoint.
     Endpoint(String),
@@ -33,9 +33,9 @@ pub enum Variable {
     /// The account that owns this schema.
     DatabaseUser(String),
     DatabasePassword(String),
-    /// `user:password@host:port/schema`: what follows a URL's scheme, which is the driver's.
+    /// `user:password@host:port/schema`: a URL without the scheme, which depends on the driver.
     DatabaseUrl(String),
-    /// One of the service's own.
+    /// One of the service's secrets.
     Secret(String),
 }
 
@@ -44,7 +44,7 @@ impl Variable {
         matches!(self, Self::DatabasePassword(_) | Self::DatabaseUrl(_) | Self::Secret(_))
     }
 
-    pub(crate) fn is_of_database(&self) -> bool {
+    pub(crate) fn refers_to_database(&self) -> bool {
         use Variable::{DatabaseHost, DatabasePassword, DatabasePort, DatabaseUrl, DatabaseUser};
         matches!(self, DatabaseHost | DatabasePort | DatabaseUser(_) | DatabasePassword(_) | DatabaseUrl(_))
     }
@@ -58,10 +58,10 @@ pub(crate) fn starts_with_variable(text: &str) -> bool {
 }
 
 impl Template {
-    /// Reads a text; `{{{{` stands for `{{` itself.
+    /// Parses a template. `{{{{` is a literal `{{`.
     ///
     /// # Errors
-    /// What stands between braces and is not `known`, or behind braces that are not closed.
+    /// A variable name that `known` rejects, or the text after unclosed braces.
     pub(crate) fn parse(mut text: &str, known: impl Fn(&str) -> Option<Variable>) -> Result<Self, &str> {
         let mut parts = Vec::new();
         while let Some((before, rest)) = text.split_once("{{") {

@@ -1,13 +1,13 @@
-//! Who keeps the hosts' clocks together.
+//! Time synchronisation.
 
 use serde::{Deserialize, Serialize};
 
 use crate::types::{Cluster, Host, Role};
 
-/// For the hosts that follow them, two of five may be wrong; more only cost packets.
+/// With five sources, clients tolerate two wrong ones. More would only add traffic.
 const SOURCES: usize = 5;
 
-/// That Quorate keeps the clocks.
+/// Settings of time synchronisation that Quorate manages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Time {
     /// NTP servers outside the cluster, by name or address.
@@ -15,7 +15,7 @@ pub struct Time {
 }
 
 impl Cluster {
-    /// The hosts that all others take their time from: the control hosts, or the first ones where there are none.
+    /// The time sources of all other hosts: the first control hosts, or the first hosts if none has that role.
     pub fn time_sources(&self) -> Vec<&Host> {
         let control = self.hosts.iter().any(|host| host.roles.contains(&Role::Control));
         let fit = |host: &&Host| self.time.is_some() && (!control || host.roles.contains(&Role::Control));

@@ -1,4 +1,4 @@
-//! The checked cluster: what every other crate works with.
+//! The validated cluster, which all other crates use.
 //!
 //! Values of these types come from [`crate::parse`] only, so every invariant that validation promises
 //! (unique names, addresses inside their networks, odd quorums, candidates that have the role) holds here.
@@ -100,7 +100,7 @@ impl Role {
         }
     }
 
-    /// The role that is written like this.
+    /// Inverse of [`Self::word`].
     pub fn from_word(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|r| r.word() == word)
     }
@@ -127,7 +127,7 @@ pub struct Cluster {
     pub respelled: Vec<Respelled>,
     #[serde(default)]
     pub firewall: Firewall,
-    /// `None`: hosts keep what they have, and new clusters get packages.
+    /// `None`: hosts keep their current source, and new clusters use packages.
     #[serde(default)]
     pub engines: Option<Engines>,
     #[serde(default)]
@@ -138,12 +138,12 @@ pub struct Cluster {
     pub bootstrap: Option<Bootstrap>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub console: Option<crate::Console>,
-    /// Of the platform's installer.
+    /// The installation media of the platform's installer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<Offline>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes: Option<crate::Kubernetes>,
-    /// Where the platform is Kubernetes and cannot be deployed as the file has it: a word for the reason.
+    /// A keyword for the reason, if the file describes a Kubernetes cluster that cannot be deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kubernetes_lacks: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -152,20 +152,20 @@ pub struct Cluster {
     pub doubts: Vec<Doubt>,
 }
 
-/// What a file may say, and probably does not mean.
+/// A warning about input that is valid but probably unintended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Doubt {
-    /// The `tls` of this endpoint has no value, and so asks for none.
+    /// The `tls` key of this endpoint has no value, so TLS is disabled.
     EmptyTls(String),
-    /// Numbers that are no address, and so are a name.
+    /// Digits and dots that are not a valid IP address, and are therefore treated as a name.
     NoAddress(String),
-    /// A key in this line has no value.
+    /// A key without a value, and its line.
     NoValue(String, u32),
     /// Valid input that probably does something else than intended. Its text is `misread-<kind>`.
     Misread { kind: &'static str, args: Vec<(&'static str, String)> },
 }
 
-/// A failure domain of a host that looks like one that was written differently before, and is taken for it.
+/// A host's failure domain that resembles one with a different spelling, and is treated as that one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Respelled {
@@ -175,7 +175,7 @@ pub struct Respelled {
     pub taken_for: String,
 }
 
-/// Where hosts have their engines from.
+/// The source from which hosts install the engines.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Engines {
@@ -234,23 +234,23 @@ pub struct Host {
     /// Taints of its Kubernetes node.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub taints: Vec<crate::Taint>,
-    /// The cluster's settings with the host's own laid over them.
+    /// The cluster's SSH settings with the host's overrides applied.
     pub ssh: Ssh,
-    /// How often this very host fails, where the file says so.
+    /// This host's own failure rate and repair time, if the file sets them.
     pub availability: Option<Availability>,
-    /// The host that is to leave once this one has joined, for as long as the file has both.
+    /// The host to remove after this one has joined. Set only while the file lists both.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaces: Option<HostName>,
 }
 
 impl Host {
-    /// Where the operator's machine connects to.
+    /// The address that the operator's machine connects to.
     pub fn ssh_address(&self) -> IpAddr {
         self.external_address.unwrap_or(self.address)
     }
 
-    /// What tells this host's replicated database server from the others (MariaDB's `server_id`): the last 32 bits of its
-    /// address, so that it stays when hosts are added or the file is sorted again.
+    /// MariaDB's `server_id` for replication. It is the last 32 bits of the address, so it does not change when hosts
+    /// are added or reordered.
     pub fn server_id(&self) -> u32 {
         server_id(self.address)
     }
@@ -267,16 +267,16 @@ pub(crate) fn server_id(address: IpAddr) -> u32 {
     }
 }
 
-/// The key that is used where the file names none.
+/// The default SSH key.
 pub const USUAL_KEY: &str = "~/.ssh/id_ed25519";
 
-/// How to log in, with nothing left to default.
+/// SSH login settings, with all defaults applied.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ssh {
     pub user: String,
     pub port: u16,
     pub auth: SshAuth,
-    /// Where the key's passphrase comes from; `None`: it is asked for where it is needed.
+    /// The source of the key's passphrase. With `None`, the operator is prompted if necessary.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passphrase: Option<SecretSource>,
     /// Whether commands go through `sudo`; `None` when the user is root.
@@ -308,7 +308,7 @@ impl Eq for OmittedLogin {}
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum SshAuth {
-    /// Nothing was named: what `ssh` offers by itself, [`USUAL_KEY`] and the keys in ssh-agent.
+    /// The default keys, as `ssh` would offer them: [`USUAL_KEY`] and the keys in ssh-agent.
     UsualKeys,
     /// This key and no other; `~/` means the operator's home directory.
     KeyFile(PathBuf),
@@ -322,7 +322,7 @@ pub struct Sudo {
     pub password: Option<SecretSource>,
 }
 
-/// A host that connections go through.
+/// An SSH jump host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Bastion {
@@ -330,7 +330,7 @@ pub struct Bastion {
     pub user: String,
     pub port: u16,
     pub auth: SshAuth,
-    /// As for a host.
+    /// See [`Ssh::passphrase`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passphrase: Option<SecretSource>,
 }
@@ -357,7 +357,7 @@ pub struct Etcd {
     pub peer_port: u16,
 }
 
-/// Where etcd listens for clients and for peers unless it is told otherwise.
+/// etcd's default client and peer ports.
 pub const ETCD_PORTS: [u16; 2] = [2379, 2380];
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -365,10 +365,10 @@ pub struct Database {
     pub mode: DatabaseMode,
     /// Databases that applications use, each with its own account.
     pub schemas: Vec<Schema>,
-    /// Further accounts, with what each may do; none where somebody else keeps the database.
+    /// Additional accounts with their privileges; empty for an external database.
     pub accounts: Vec<Account>,
     pub backup: Option<Backup>,
-    /// Settings of the servers beside those that Quorate makes.
+    /// Server settings in addition to those that Quorate generates.
     #[serde(default)]
     pub settings: BTreeMap<String, String>,
     /// An IANA name. `None`: the servers keep the zone that they have.
@@ -385,7 +385,7 @@ pub enum DatabaseMode {
     /// A primary and one synchronous replica (a third member follows asynchronously), on the two or three hosts with
     /// the role `database`.
     Replication(Replication),
-    /// A database that somebody else keeps.
+    /// An externally managed database.
     External {
         host: String,
         port: u16,
@@ -397,7 +397,7 @@ pub enum DatabaseMode {
 }
 
 impl DatabaseMode {
-    /// Whether what is written to any member reaches all of them.
+    /// Whether a write to any member is replicated to all of them.
     pub fn written_anywhere(&self) -> bool {
         matches!(self, Self::Galera(_))
     }
@@ -426,7 +426,7 @@ pub struct Replication {
     pub on_replica_loss: OnReplicaLoss,
     #[serde(default, skip_serializing_if = "Durability::is_default")]
     pub durability: Durability,
-    /// How far a replica may be behind that is still read from, in seconds.
+    /// Maximum replication lag of a replica that serves reads, in seconds.
     pub max_lag_s: u32,
 }
 
@@ -513,7 +513,8 @@ pub struct Schema {
     pub charset: Charset,
     /// `None`: the server's own choice for the character set.
     pub collation: Option<String>,
-    /// Whether the file names one of them: then the schema keeps them, and otherwise its application may choose.
+    /// Whether the file sets a character set or collation. If so, both are enforced; otherwise the application may
+    /// change them.
     #[serde(default)]
     pub held: bool,
     /// The account that owns it; may do everything inside the schema and nothing outside.
@@ -522,13 +523,13 @@ pub struct Schema {
     pub password_from: Option<SecretSource>,
 }
 
-/// An account of the database beside the owners of schemas.
+/// A database account in addition to the schema owners.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Account {
     pub user: String,
     /// `None`: generated once for the cluster.
     pub password_from: Option<SecretSource>,
-    /// From where it may log in, as the server matches it; never empty. `%` is anywhere.
+    /// Allowed client hosts in the server's syntax; never empty. `%` matches any host.
     pub hosts: Vec<String>,
     pub grants: Vec<AccountGrant>,
 }
@@ -543,8 +544,8 @@ pub struct AccountGrant {
 }
 
 impl Database {
-    /// The accounts whose passwords are the cluster's, each with where the operator keeps its password: owners of
-    /// schemas, further accounts; or, where somebody else keeps the database, the one that it is used with.
+    /// The accounts whose passwords are cluster secrets, each with its password source: schema owners and additional
+    /// accounts, or the single login of an external database.
     pub fn logins(&self) -> Vec<(&str, Option<&SecretSource>)> {
         if let DatabaseMode::External { user, password_from, .. } = &self.mode {
             return vec![(user, password_from.as_ref())];
@@ -555,7 +556,7 @@ impl Database {
 }
 
 impl Cluster {
-    /// The key that must have signed an image of the engines, if the file names one.
+    /// The key that engine images must be signed with, if the file names one.
     pub fn signer(&self) -> Option<&str> {
         match &self.engines {
             Some(Engines::Image { signer, .. }) => signer.as_deref(),
@@ -563,8 +564,9 @@ impl Cluster {
         }
     }
 
-    /// Kinds of failure domains that no host connects, each group with a host that has it, where there are several: `rack`
-    /// on some and `cabinet` on the others may mean the same, and one rack would count as two.
+    /// Groups of failure domain kinds that never occur together on a host, each with an example host; empty unless
+    /// there are several groups. `rack` on some hosts and `cabinet` on others may mean the same, so one rack would
+    /// count as two.
     pub fn kinds_apart(&self) -> Vec<(Vec<&str>, &HostName)> {
         let mut groups: Vec<(Vec<&str>, &HostName)> = Vec::new();
         for host in self.hosts.iter().filter(|host| !host.failure_domain.is_empty()) {
@@ -614,7 +616,7 @@ impl Cluster {
         }
     }
 
-    /// The host that stands beside this one to take its place.
+    /// The host that is replacing this one.
     pub fn successor(&self, host: &HostName) -> Option<&Host> {
         self.hosts.iter().find(|other| other.replaces.as_ref() == Some(host))
     }
@@ -649,7 +651,7 @@ impl Cluster {
         Some(server)
     }
 
-    /// Somebody else's NFS server, with the directory of it that the hosts mount.
+    /// The external NFS server's address, and the export that the hosts mount.
     pub fn export(&self) -> Option<(&str, &crate::Export)> {
         let Some(Storage::External { address, export }) = &self.storage else { return None };
         Some((address, export.as_ref()?))
@@ -668,8 +670,8 @@ impl Cluster {
         })
     }
 
-    /// The endpoints at whose virtual IPs HAProxy answers for the database. At the address of a replicated database it
-    /// does only where it is asked for: otherwise whoever is the primary holds the address.
+    /// The endpoints whose virtual IPs HAProxy serves for the database. For a replicated database, `database` is
+    /// included only with `through: haproxy`; otherwise the primary holds that address.
     pub fn balanced(&self) -> impl Iterator<Item = (&Endpoint, &Vip)> {
         let replicated = matches!(self.database, Some(Database { mode: DatabaseMode::Replication(_), .. }));
         self.vips().filter(move |(e, _)| match (e.name.as_str(), e.through) {
@@ -686,12 +688,12 @@ impl Cluster {
         candidates.filter(|c| seen.insert(*c)).filter_map(|c| hosts.get(c).copied()).collect()
     }
 
-    /// The secrets of the ways to people, by their names, with where the operator keeps them.
+    /// The names and sources of the notification channels' secrets.
     pub fn notify_secrets(&self) -> Vec<(String, &SecretSource)> {
         self.notify.iter().flat_map(|notify| &notify.channels).flat_map(|channel| channel.secrets()).collect()
     }
 
-    /// The endpoints at whose ports the platform listens itself.
+    /// The endpoints whose ports the platform serves itself.
     pub fn left_to_platform(&self) -> impl Iterator<Item = &Endpoint> {
         self.endpoints.iter().filter(|e| e.ports_by == Owner::Platform)
     }
@@ -708,16 +710,16 @@ pub const PLATFORM: &str = "platform";
 pub const CONTROL: &str = "control";
 /// The endpoint in front of DCE's bootstrap hosts.
 pub const BOOTSTRAP: &str = "bootstrap";
-/// Its ports unless said otherwise, in this order: images, charts, files.
+/// Default ports of the `bootstrap` endpoint: images, charts, files.
 pub const BOOTSTRAP_PORTS: [u16; 3] = [443, 8081, 9000];
 /// The endpoint in front of the database.
 pub const DATABASE: &str = "database";
-/// The endpoint in front of a replicated database's replicas, for those who only read.
+/// The read-only endpoint in front of a replicated database's replicas.
 pub const DATABASE_READ: &str = "database-read";
 
-/// Where clients reach a database server of Quorate's.
+/// The client port of a database server that Quorate manages.
 pub const DATABASE_PORT: u16 = 3306;
-/// Where a server has connections that its clients cannot take: for its own agent, and for replicas.
+/// A separate port for the agent and the replicas, whose connection slots clients cannot exhaust.
 pub const REPLICATION_PORT: u16 = 3307;
 
 /// Schemas that every database server has.

@@ -1,7 +1,7 @@
 //! The only place that knows the YAML library: text in, raw types with positions out, errors as problems.
 //!
-//! Errors of the library are mapped one by one rather than printed: its messages may quote a value of the file,
-//! and a value may be a password.
+//! Library errors are mapped individually instead of printed, because their messages may quote a value from the file,
+//! which may be a password.
 
 use std::borrow::Cow;
 
@@ -16,13 +16,13 @@ use crate::{codes, scanner, suggest};
 /// Largest file that is read, in bytes: a hundred hosts need about 20 KiB.
 pub(crate) const MAX_BYTES: usize = 8 * 1024 * 1024;
 
-/// The key that the file may hold only to be refused with a better reason than "unknown".
+/// A key that is parsed only so that it can be refused with a specific message. It is never suggested.
 const NOT_OFFERED: &str = "password";
 
 /// The expectation by which an empty list of engine images is recognised among the library's errors.
 pub(crate) const AT_LEAST_ONE_IMAGE: &str = "at least one engine image";
 
-/// A value and where it stands.
+/// A value with its position.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct At<T> {
     pub value: T,
@@ -36,7 +36,7 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for At<T> {
     }
 }
 
-/// A value, and where it is defined. For an alias, that is not where it stands.
+/// A value, and the position of its definition. For an alias, that is the position of the anchor.
 pub(crate) fn with_definition<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<(At<T>, Span), D::Error> {
@@ -62,7 +62,7 @@ impl<T: schemars::JsonSchema> schemars::JsonSchema for At<T> {
     }
 }
 
-/// A key that may be left out, where one without a value is worth a word.
+/// An optional key that also records whether it was present without a value, which causes a warning.
 #[derive(Debug)]
 pub(crate) struct Written<T> {
     pub value: Option<T>,
@@ -79,13 +79,13 @@ pub(crate) fn written<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializ
     Option::deserialize(deserializer).map(|value| Written { empty: value.is_none(), value })
 }
 
-/// The problem of a file with so many bytes.
+/// The problem for a file of `size` bytes that exceeds the limit.
 pub(crate) fn too_large(size: usize) -> Problem {
     codes::FILE_TOO_LARGE.at(Span::START).arg("size", size).arg("limit", MAX_BYTES)
 }
 
-/// Whether there is nothing but comments, marks of documents and the word for nothing.
-pub(crate) fn says_nothing(text: &str) -> bool {
+/// Whether the text contains only blank lines, comments, document markers and nulls.
+pub(crate) fn is_blank(text: &str) -> bool {
     text.lines().map(str::trim).all(|line| line.starts_with('#') || matches!(line, "" | "---" | "..." | "null" | "~"))
 }
 
@@ -116,7 +116,7 @@ fn foreign_options(duplicates: DuplicateKeyPolicy) -> serde_saphyr::Options {
     }
 }
 
-/// Goes through one document with a visitor of the caller's own.
+/// Parses one document with the caller's visitor.
 pub(crate) fn read_with<'de, S: DeserializeSeed<'de>>(text: &'de str, seed: S) -> Result<S::Value, Problem> {
     serde_saphyr::with_deserializer_from_str_with_options(text, options(), |deserializer| {
         seed.deserialize(deserializer)
@@ -163,12 +163,12 @@ fn span(location: &Location) -> Span {
     }
 }
 
-/// A count as it stands in a place.
+/// Converts a line or column number for a `Span`, saturating on overflow.
 pub(crate) fn number(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
-/// The place of an error. Those of the scanner have a line and a column, and no offset.
+/// The position of an error. Scanner errors have only a line and a column, so their offset is computed.
 fn place(location: &Location, text: &str) -> Span {
     let place = span(location);
     if *location == Location::UNKNOWN || location.span().byte_offset().is_some() {
@@ -182,7 +182,7 @@ fn place(location: &Location, text: &str) -> Span {
 }
 
 fn problem(error: &Error, text: &str) -> Problem {
-    // Of a mistake behind an alias, the place of the alias: the text that it stands for may be fine elsewhere.
+    // Report an error in an aliased value at the alias, because the anchored value may be valid elsewhere.
     let place = error.location().map_or(Span::START, |l| self::place(&l, text));
     let error = match error.without_snippet() {
         Error::AliasError { error, .. } => error,
@@ -223,7 +223,7 @@ fn problem(error: &Error, text: &str) -> Problem {
     }
 }
 
-/// The problem of a key that does not exist, where these do.
+/// The problem for an unknown key, given the keys that are valid at this position.
 pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>, place: Span) -> Problem {
     if ["password", "passwd", "pass", "pwd", "passphrase"].contains(&key.to_ascii_lowercase().as_str()) {
         return codes::PLAIN_PASSWORD.at(place).arg("key", key);
@@ -238,12 +238,12 @@ pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>
         .at(place)
         .arg("key", key)
         .arg("nearest", nearest.unwrap_or(if offered.is_empty() { "empty" } else { "none" }));
-    // Our own words, which are not cut short as those of the file are.
+    // Bypass `arg`, which truncates: this list does not come from the file.
     problem.args.insert("expected", offered.join(", "));
     problem
 }
 
-/// Reduces what the library expected to a word that the texts can translate.
+/// Reduces the type that the library expected to a keyword that the messages can translate.
 fn wrong_type(expected: &str, place: Span, text: &str) -> Problem {
     let expected = expected.to_ascii_lowercase();
     let has = |words: &[&str]| words.iter().any(|w| expected.contains(w));
@@ -262,7 +262,7 @@ fn wrong_type(expected: &str, place: Span, text: &str) -> Problem {
     };
     let written = text.get(place.offset..place.offset + place.len).unwrap_or_default().trim();
     let before = text.get(..place.offset).unwrap_or_default();
-    let meant = meant(kind, written).unwrap_or_else(|| hint_for_key(kind, before).to_owned());
+    let meant = suggested_value(kind, written).unwrap_or_else(|| hint_for_key(kind, before).to_owned());
     codes::WRONG_TYPE.at(place).arg("expected", kind).arg("meant", meant)
 }
 
@@ -281,9 +281,9 @@ fn hint_for_key(kind: &str, before: &str) -> &'static str {
     }
 }
 
-/// The value as it should be written, where what was written leaves no doubt. Repeats words of a list, and digits: no
-/// secret has its place there.
-fn meant(kind: &str, written: &str) -> Option<String> {
+/// The corrected value, if it is unambiguous. Only list items and digits are repeated, because no secret belongs in a
+/// list or a number.
+fn suggested_value(kind: &str, written: &str) -> Option<String> {
     let word = |w: &str| !w.is_empty() && w.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
     match kind {
         "list" if written.split([',', ' ']).filter(|w| !w.is_empty()).all(word) && !written.is_empty() => {
@@ -295,7 +295,7 @@ fn meant(kind: &str, written: &str) -> Option<String> {
     }
 }
 
-/// The plain number that digits with zeroes before or lines between them stand for.
+/// Normalises a number that has leading zeros or underscores.
 pub(crate) fn decimal(written: &str) -> Option<String> {
     let digits = written.replace('_', "");
     let number = digits.trim_start_matches('0');

@@ -1,4 +1,4 @@
-//! No input makes the reader panic, and every finding points into the text.
+//! No input makes the parser panic, and every finding points into the text.
 
 use model::{Preset, mask_secrets, parse, preset};
 use proptest::prelude::*;

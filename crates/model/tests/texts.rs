@@ -1,4 +1,4 @@
-//! Every kind of problem has its three texts in both languages, and no text names an argument that is never given.
+//! Every problem has a message, a reason and a hint in both languages, and none uses an undeclared argument.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -85,7 +85,7 @@ fn every_problem_is_explained_in_every_language() {
 }
 
 #[test]
-fn both_languages_name_the_same_facts() {
+fn both_languages_use_the_same_arguments() {
     let [(_, en), (_, zh)] = LANGUAGES;
     assert_eq!(texts(en), texts(zh));
 }

@@ -1,8 +1,8 @@
-//! Accounts of the database: who may do what, and what no application may.
+//! Validation of database accounts and their privileges.
 //!
-//! A privilege on the server as a whole reaches the server's own tables and every other schema. Those that change
-//! something there, or administer the server, would let an application write where the cluster has closed a server to
-//! writing, or undo what keeps its copies equal; so they are refused, whoever asks for them.
+//! A global privilege also covers the system tables and every other schema. Global privileges that modify data or
+//! administer the server are always refused: an application could use them to write to a server that the cluster has
+//! made read-only, or to break replication.
 
 use std::net::Ipv4Addr;
 
@@ -13,7 +13,7 @@ use crate::types::{Account, AccountGrant, Schema};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// Privileges on a table, and so on a schema.
+/// Privileges that apply to a table, and therefore also to a schema.
 const TABLE: [&str; 12] = [
     "SELECT",
     "INSERT",
@@ -28,7 +28,7 @@ const TABLE: [&str; 12] = [
     "SHOW VIEW",
     "TRIGGER",
 ];
-/// Privileges on a schema alone.
+/// Privileges that apply to a schema but not to a table.
 const SCHEMA: [&str; 6] =
     ["CREATE TEMPORARY TABLES", "LOCK TABLES", "EXECUTE", "CREATE ROUTINE", "ALTER ROUTINE", "EVENT"];
 /// Privileges on the server that change nothing: for monitors, exporters and copies.
@@ -41,10 +41,10 @@ const SERVER: [&str; 7] = [
     "SLAVE MONITOR",
     "REPLICATION SLAVE",
 ];
-/// Of the privileges on schemas, those that also an account for the whole server may have.
+/// The schema privileges that may also be granted globally.
 const READING: [&str; 5] = ["SELECT", "SHOW VIEW", "LOCK TABLES", "EVENT", "TRIGGER"];
 const ALL: [&str; 2] = ["ALL", "ALL PRIVILEGES"];
-/// Privileges that administer the server, which is Quorate's business.
+/// Administrative privileges, which are reserved for Quorate.
 ///
 /// Source: MariaDB's and MySQL's lists of privileges. SUPER and READ ONLY ADMIN write to a server in spite of
 /// `read_only`; FILE reads the server's keys; the others change accounts or replication.
@@ -67,10 +67,10 @@ const ADMINISTRATION: [&str; 17] = [
     "PROXY",
     "SYSTEM_VARIABLES_ADMIN",
 ];
-/// The longest that servers keep of where an account may come from.
+/// Maximum length of the host part of an account.
 const MAX_HOST: usize = 255;
 
-/// What a grant is for.
+/// The scope of a grant.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Level {
     Server,
@@ -87,7 +87,7 @@ fn account(raw: &raw::Account, schemas: &[Schema], found: &mut Findings) -> Acco
     if SYSTEM_USERS.contains(&raw.user.value.to_ascii_lowercase().as_str()) {
         found.add(codes::RESERVED_DATABASE_NAME.at(raw.user.span).arg("name", &raw.user.value));
     }
-    ssh::hidden(raw.password.as_ref(), found);
+    ssh::refuse_password(raw.password.as_ref(), found);
     let hosts = raw.hosts.as_ref().map_or_else(
         || vec!["%".to_owned()],
         |list| {
@@ -119,8 +119,8 @@ fn host(at: &At<String>, found: &mut Findings) -> String {
     })
 }
 
-/// A network with the dotted mask that servers know. They take a prefix length, a network of IPv6, or an address that is not
-/// the network's first for a name, and let nobody in.
+/// Converts a network to the dotted netmask form. Servers treat a prefix length, an IPv6 network or an address with
+/// host bits as a host name, which matches no client.
 fn network(base: &str, mask: &str) -> Option<String> {
     let base = u32::from(base.parse::<Ipv4Addr>().ok()?);
     let mask = match mask.parse::<u32>() {
@@ -145,10 +145,10 @@ fn schema_of(on: &str) -> Option<&str> {
     on.rsplit_once('.').map(|(schema, _)| schema)
 }
 
-/// What the grant is for; `None` where that is wrong already.
+/// The scope of a grant; `None` if it is malformed, which is reported.
 fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<Level> {
     let name = |text: &str| text != "*" && names::is_database_name(text, MAX_NAME);
-    // A schema's name may have dots; of a table's it is the last that counts.
+    // A schema name may contain dots, so the last dot separates the table.
     let level = match on.value.rsplit_once('.') {
         Some(("*", "*")) => return Some(Level::Server),
         Some((schema, "*")) if name(schema) => Level::Schema,

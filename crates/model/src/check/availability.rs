@@ -1,11 +1,11 @@
-//! Availability: hours that can be taken into account.
+//! Validation of failure rates and repair times.
 
 use super::Findings;
 use crate::availability::{Availabilities, Availability};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// What the file says for all things of a kind.
+/// The cluster-wide figures for each kind of failure.
 pub(super) fn for_all(raw: &raw::Availabilities, found: &mut Findings) -> Availabilities {
     let mut of = |raw: &Option<raw::Availability>| raw.as_ref().and_then(|a| check(a, found));
     Availabilities {

@@ -1,4 +1,4 @@
-//! Backups: one target that is not the data's own place, a time, and how many stay.
+//! Validation of the backup destination, schedule and retention.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -15,13 +15,13 @@ const DAILY: u32 = 7;
 const WEEKLY: u32 = 4;
 const BINLOG_EVERY: u32 = 5;
 const REGION: &str = "us-east-1";
-/// What is lost together with what is backed up, what Quorate deletes, and what is not for files.
-const NOT_BELOW: [&str; 10] =
+/// Directories that would be lost with the data, that Quorate deletes, or that belong to the system.
+const FORBIDDEN_DIRECTORIES: [&str; 10] =
     [places::DATABASE_DATA, "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
 
-/// The same on a master.
-fn of_kubernetes() -> impl Iterator<Item = &'static str> {
-    places::of_etcd().chain([places::KUBELET_DATA, places::CONTAINERD_DATA])
+/// Additional forbidden directories on a control plane node.
+fn kubernetes_directories() -> impl Iterator<Item = &'static str> {
+    places::etcd_directories().chain([places::KUBELET_DATA, places::CONTAINERD_DATA])
 }
 
 pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Backup> {
@@ -38,15 +38,15 @@ pub(super) fn snapshots(raw: &raw::Snapshots, hosts: &[Checked<'_>], found: &mut
     Some(Snapshots { to: to(&raw.to, (hosts, Role::Control), found)?, daily, weekly })
 }
 
-/// Those of the shared files alone; the hosts are still to be chosen.
+/// Backups of the shared files with their own destination. The caller selects the backup hosts.
 pub(super) fn files(raw: &raw::FilesAlone, hosts: &[Checked<'_>], found: &mut Findings) -> Option<FilesBackup> {
     let (to, schedule) = (to(&raw.to, (hosts, Role::Control), found), schedule(raw.schedule.as_ref(), found));
     let (daily, weekly) = keep(raw.keep.as_ref(), found);
     Some(FilesBackup { to: to?, schedule: schedule?, daily, weekly, hosts: vec![] })
 }
 
-/// The same where they go with Kubernetes' snapshots.
-pub(super) fn files_beside(Snapshots { to, daily, weekly }: &Snapshots) -> FilesBackup {
+/// Backups of the shared files to the destination of the Kubernetes snapshots. The caller selects the backup hosts.
+pub(super) fn files_with_snapshots(Snapshots { to, daily, weekly }: &Snapshots) -> FilesBackup {
     FilesBackup { to: to.clone(), schedule: SCHEDULE, daily: *daily, weekly: *weekly, hosts: vec![] }
 }
 
@@ -66,12 +66,12 @@ fn keep(raw: Option<&raw::Keep>, found: &mut Findings) -> (u32, u32) {
     (daily.unwrap_or(DAILY), number("weekly", raw.and_then(|keep| keep.weekly.as_ref()), 520).unwrap_or(WEEKLY))
 }
 
-/// All hosts, and the role of those that may make them.
-type Makers<'h, 'a> = (&'h [Checked<'a>], Role);
+/// All hosts, and the role that a backup host must have.
+type BackupHosts<'h, 'a> = (&'h [Checked<'a>], Role);
 
-fn to(at: &At<raw::BackupTo>, makers: Makers<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
+fn to(at: &At<raw::BackupTo>, backup_hosts: BackupHosts<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
     match (&at.value.directory, &at.value.s3) {
-        (Some(directory), None) => self::directory(directory, makers, found),
+        (Some(directory), None) => self::directory(directory, backup_hosts, found),
         (None, Some(s3)) => self::s3(s3, found),
         (directory, _) => {
             let count = if directory.is_some() { "2" } else { "0" };
@@ -81,17 +81,20 @@ fn to(at: &At<raw::BackupTo>, makers: Makers<'_, '_>, found: &mut Findings) -> O
     }
 }
 
-fn directory(raw: &raw::BackupDirectory, (hosts, role): Makers<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
+fn directory(raw: &raw::BackupDirectory, (hosts, role): BackupHosts<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
     let path = Path::new(&raw.path.value);
     let plain = path.components().skip(1).all(|c| matches!(c, Component::Normal(_))) && path.components().count() > 1;
     let fine = path.is_absolute()
         && plain
         && !raw.path.value.chars().any(char::is_control)
-        && !NOT_BELOW.into_iter().chain(of_kubernetes().filter(|_| role == Role::Control)).any(|d| path.starts_with(d));
-    let slip = paths::slip(&raw.path.value, &raw.path);
-    let fine = fine && slip.is_none();
-    if let Some(slip) = slip {
-        found.add(slip);
+        && !FORBIDDEN_DIRECTORIES
+            .into_iter()
+            .chain(kubernetes_directories().filter(|_| role == Role::Control))
+            .any(|d| path.starts_with(d));
+    let syntax_problem = paths::syntax_problem(&raw.path.value, &raw.path);
+    let fine = fine && syntax_problem.is_none();
+    if let Some(syntax_problem) = syntax_problem {
+        found.add(syntax_problem);
     } else if !fine {
         found.add(codes::BACKUP_PATH.at(raw.path.span).arg("path", &raw.path.value));
     }
@@ -108,7 +111,7 @@ fn directory(raw: &raw::BackupDirectory, (hosts, role): Makers<'_, '_>, found: &
             return None;
         }
         Some(at) => at.value.clone(),
-        // Without a member the mode's own check has said so.
+        // If there is no member, the check of the database mode reports it.
         None => (*members.last()?).to_owned(),
     };
     fine.then(|| BackupTo::Directory { host: HostName(host), path: PathBuf::from(&raw.path.value) })
@@ -120,7 +123,7 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupTo> {
     if !server.is_some_and(is_server) {
         found.add(codes::BACKUP_ENDPOINT.at(raw.endpoint.span).arg("endpoint", &raw.endpoint.value));
     }
-    // The rules for names of buckets, without the exceptions that older ones enjoy.
+    // The S3 bucket naming rules, without the exceptions for legacy buckets.
     let bucket = &raw.bucket.value;
     if !(3..=63).contains(&bucket.len()) || !names::is_dns_name(bucket) {
         found.add(codes::BACKUP_BUCKET.at(raw.bucket.span).arg("bucket", bucket));
@@ -141,7 +144,7 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupTo> {
     })
 }
 
-/// A name or an address, with a port or without.
+/// A name or an address, with an optional port.
 fn is_server(text: &str) -> bool {
     let (name, port) = match text.rsplit_once(':') {
         Some((name, port)) if !port.contains(']') => (name, Some(port)),

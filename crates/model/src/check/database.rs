@@ -1,8 +1,8 @@
-//! The database: one mode, the hosts that it needs, and the schemas in it.
+//! Validation of the database: its mode, hosts and schemas.
 
 use std::collections::BTreeMap;
 
-use super::hosts::{Checked, lasting};
+use super::hosts::{Checked, count_after_replacements};
 use super::{Findings, accounts, backup, names, paths, platform, quorum, settings, ssh};
 use crate::charset::Charset;
 use crate::database_tls::{DatabaseTls, DatabaseTlsMode};
@@ -18,12 +18,12 @@ use crate::{codes, raw, suggest};
 const BUFFER_POOL_MIB: u32 = 256;
 const GCACHE_MIB: u32 = 128;
 const MAX_CONNECTIONS: u32 = 500;
-/// What an agent allows that is not told.
+/// Equals the agent's default.
 const MAX_LAG_S: u32 = 10;
 /// MariaDB's limits for identifiers and account names, in characters.
 pub(super) const MAX_NAME: usize = 64;
 pub(super) const MAX_USER: usize = 80;
-/// What MariaDB keeps for itself, and Quorate.
+/// Names that MariaDB or Quorate reserves.
 pub(super) const RESERVED_SCHEMAS: [&str; 6] = {
     let [a, b, c, d] = SYSTEM_SCHEMAS;
     [a, b, c, d, "test", OWN_SCHEMA]
@@ -75,7 +75,8 @@ fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> 
         return None;
     }
     if let Some(replication) = &raw.replication {
-        // The primary waits for one replica; a third member stands by. More would only follow.
+        // One replica is synchronous, and a third member is a standby. More members would only replicate
+        // asynchronously.
         let few_or_many = |count| !(2..=3).contains(&count);
         count(
             hosts,
@@ -90,7 +91,7 @@ fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> 
         Some(DatabaseMode::Single)
     } else if let Some(galera) = &raw.galera {
         let arbitrator = galera.value.arbitrator.as_ref();
-        count(hosts, lasting, found, |count| match arbitrator {
+        count(hosts, count_after_replacements, found, |count| match arbitrator {
             _ if count < 2 => Some(codes::GALERA_FEW.at(galera.span)),
             None if count.is_multiple_of(2) => {
                 let finding = codes::GALERA_EVEN.at(galera.span).arg("need", quorum::majority(count));
@@ -116,7 +117,7 @@ fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> 
     }
 }
 
-/// Holds the number of database hosts against what the mode needs.
+/// Checks the number of database hosts against the mode's requirement.
 fn count(
     hosts: &[Checked<'_>],
     counted: fn(&[&Checked<'_>]) -> usize,
@@ -135,7 +136,7 @@ fn count(
     }
 }
 
-/// The host of the arbitrator: one of the file's, and none that has the data.
+/// The arbitrator's host, which must exist and must not be a database host.
 fn arbitrator(at: &At<String>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<HostName> {
     let Some(host) = hosts.iter().find(|h| h.name() == at.value) else {
         let without = hosts.iter().filter(|h| !h.roles.contains(&Role::Database));
@@ -154,7 +155,7 @@ fn arbitrator(at: &At<String>, hosts: &[Checked<'_>], found: &mut Findings) -> O
     Some(HostName(at.value.clone()))
 }
 
-/// Servers that could not be told apart in the replicated log; only addresses of IPv6 can have the same last 32 bits.
+/// Refuses duplicate server IDs. Only IPv6 addresses can differ and still have the same last 32 bits.
 fn server_ids(hosts: &[Checked<'_>], found: &mut Findings) {
     let mut seen: BTreeMap<u32, &Checked<'_>> = BTreeMap::new();
     for host in hosts.iter().filter(|h| h.roles.contains(&Role::Database)) {
@@ -185,7 +186,7 @@ fn replication(raw: &raw::Replication, found: &mut Findings) -> Replication {
     Replication { buffer_pool_mib, max_connections, timing, on_replica_loss, durability, max_lag_s }
 }
 
-/// One of a few words; the default where none is given.
+/// Parses one of a fixed set of keywords; the default if the key is absent.
 pub(super) fn choice<T: Copy + Default>(
     key: &str,
     at: Option<&At<String>>,
@@ -217,11 +218,11 @@ fn galera(raw: &raw::Galera, found: &mut Findings) -> Galera {
 
 fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
     names::server(&raw.host, found);
-    // Somebody else's naming rules apply here, so only what cannot be a name is refused.
+    // The external server has its own naming rules, so refuse only what cannot be a name at all.
     if raw.user.value.is_empty() || raw.user.value.chars().any(char::is_control) {
         found.add(codes::BAD_DATABASE_USER.at(raw.user.span).arg("name", &raw.user.value));
     }
-    ssh::hidden(raw.password.as_ref(), found);
+    ssh::refuse_password(raw.password.as_ref(), found);
     DatabaseMode::External {
         host: raw.host.value.clone(),
         port: raw.port.as_ref().and_then(|p| found.port(p)).unwrap_or(DATABASE_PORT),
@@ -233,7 +234,7 @@ fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
 
 fn external_tls(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseTls {
     let mode = raw.tls.as_ref().map(|at| choice("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::word, found));
-    let tls = DatabaseTls::new(mode, raw.ca_file.as_ref().map(|at| paths::here(at, found)));
+    let tls = DatabaseTls::new(mode, raw.ca_file.as_ref().map(|at| paths::local_path(at, found)));
     // An unknown mode has been reported already.
     if let (None, Some(at), Some(mode)) = (&tls, &raw.tls, mode)
         && at.value == mode.word()
@@ -256,7 +257,7 @@ fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
     } else if reserved(user, &SYSTEM_USERS) {
         found.add(codes::RESERVED_DATABASE_NAME.at(user.span).arg("name", &user.value));
     }
-    ssh::hidden(raw.password.as_ref(), found);
+    ssh::refuse_password(raw.password.as_ref(), found);
     let charset = raw.charset.as_ref().map_or(Some(Charset::default()), |at| charset(at, found));
     if let (Some(charset), Some(at)) = (charset, &raw.collation)
         && !charset.has_collation(&at.value)
@@ -274,7 +275,7 @@ fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
 }
 
 fn charset(at: &At<String>, found: &mut Findings) -> Option<Charset> {
-    // Servers have two names for it.
+    // `utf8mb3` is an alias of `utf8`.
     let word = if at.value == "utf8mb3" { "utf8" } else { &at.value };
     let charset = Charset::from_word(word);
     if charset.is_none() {

@@ -1,20 +1,20 @@
-//! Failure domains: which names mean one place. Two names for one rack would promise what the rack does not keep.
+//! Merges different spellings of a failure domain. Two names for one rack would overstate the failure tolerance.
 
 use std::collections::BTreeMap;
 
 use super::Findings;
 use crate::codes;
 use crate::raw;
-use crate::typed::alike::{is_slip, spellings};
-use crate::typed::character::is_lost;
+use crate::typed::alike::{is_typo, spellings};
+use crate::typed::character::has_lost_characters;
 use crate::types::{HostName, Respelled};
 
-/// Nobody has more kinds; comparing each with all others would take long.
-const MOST_KINDS: usize = 50;
+/// Typo detection compares all pairs of kinds, so it is skipped above this unrealistic number.
+const MAX_KINDS: usize = 50;
 
 pub(super) fn check(host: &raw::Host, found: &mut Findings) {
     for (kind, name) in &host.failure_domain {
-        if let Some(lost) = [kind, &name.value].into_iter().find(|text| is_lost(text)) {
+        if let Some(lost) = [kind, &name.value].into_iter().find(|text| has_lost_characters(text)) {
             found.add(codes::LOST_CHARACTERS.at(name.span).arg("name", lost));
         } else if let Some(wrong) = [kind, &name.value].into_iter().find(|text| !is_domain(text)) {
             found.add(codes::BAD_DOMAIN.at(name.span).arg("name", wrong));
@@ -26,8 +26,8 @@ fn is_domain(name: &str) -> bool {
     (1..=63).contains(&name.chars().count()) && !name.chars().any(char::is_control) && name.trim() == name
 }
 
-/// Each host's failure domains, those that were written in several ways in one; and what was respelled for that.
-pub(super) fn settle(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>, Vec<Respelled>) {
+/// Each host's failure domains with normalised spellings, and the list of spellings that were changed.
+pub(super) fn normalize(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>, Vec<Respelled>) {
     let kinds = kinds(hosts);
     let kind = |written: &String| kinds.get(written.as_str()).copied().unwrap_or_default();
     // Where one host has both spellings, they are two kinds.
@@ -43,7 +43,7 @@ pub(super) fn settle(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>, Ve
     }
     let names: BTreeMap<_, _> = names.into_iter().map(|(kind, names)| (kind, spellings(names))).collect();
     let mut respelled = Vec::new();
-    let settle = |host: &&raw::Host| {
+    let normalize = |host: &&raw::Host| {
         let domains = host.failure_domain.iter().map(|(written_kind, written)| {
             let kind = kind_on(host, written_kind);
             let name =
@@ -59,18 +59,18 @@ pub(super) fn settle(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>, Ve
         });
         domains.collect()
     };
-    (hosts.iter().map(settle).collect(), respelled)
+    (hosts.iter().map(normalize).collect(), respelled)
 }
 
-/// For each kind, as it is written, the one that is meant. A kind that only some hosts have and that is nearly called like
-/// that of the others is a slip: no host has both.
+/// Maps each kind as written to its canonical spelling. A kind is a typo if it resembles a more common kind and no host
+/// has both.
 fn kinds<'a>(hosts: &[&'a raw::Host]) -> BTreeMap<&'a str, &'a str> {
     let mut kinds = spellings(hosts.iter().flat_map(|host| host.failure_domain.keys()).map(String::as_str));
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for written in hosts.iter().flat_map(|host| host.failure_domain.keys()) {
         *counts.entry(kinds[written.as_str()]).or_default() += 1;
     }
-    if counts.len() > MOST_KINDS {
+    if counts.len() > MAX_KINDS {
         return kinds;
     }
     let first = |kind: &str| hosts.iter().position(|h| h.failure_domain.keys().any(|k| kinds[k.as_str()] == kind));
@@ -84,7 +84,7 @@ fn kinds<'a>(hosts: &[&'a raw::Host]) -> BTreeMap<&'a str, &'a str> {
     for (place, kind) in usual.iter().enumerate() {
         let other = usual[..place]
             .iter()
-            .find(|other| !meant.contains_key(*other) && is_slip(kind, other) && !together(kind, other));
+            .find(|other| !meant.contains_key(*other) && is_typo(kind, other) && !together(kind, other));
         meant.extend(other.map(|other| (*kind, *other)));
     }
     for kind in kinds.values_mut() {

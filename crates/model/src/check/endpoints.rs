@@ -1,4 +1,4 @@
-//! Endpoints: one kind each, ports, names; what a virtual IP needs is in [`super::vips`].
+//! Validation of endpoint kinds, ports and names. Virtual IPs are validated in [`super::vips`].
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -57,7 +57,7 @@ pub(super) fn check(
         } else {
             let vip = vips.remove(&index);
             if let (Some(vip), true) = (&vip, balanced(raw, through, spec)) {
-                beside_servers(raw, &vip.candidates, hosts, &ports, found);
+                check_server_port_conflicts(raw, &vip.candidates, hosts, &ports, found);
             }
             vip.map(EndpointKind::Vip)
         };
@@ -116,7 +116,7 @@ fn one_kind(raw: &raw::Endpoint, found: &mut Findings) {
     }
 }
 
-/// What the endpoint's connections go through, where that fits what stands behind it.
+/// Parses `through`, and checks that the balancer suits the endpoint's backends.
 fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Option<Through> {
     let at = raw.through.as_ref()?;
     let Some(through) = Through::from_word(&at.value) else {
@@ -140,7 +140,7 @@ fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Optio
     Some(through)
 }
 
-/// One host stands for the endpoint: it must be the one that answers.
+/// Checks an endpoint with a fixed `host`, which must be able to serve it.
 fn one_host(raw: &raw::Endpoint, at: &At<String>, spec: &raw::Spec, hosts: &[Host<'_>], found: &mut Findings) {
     let database = raw.name.value == DATABASE;
     let through = raw.through.is_some();
@@ -173,7 +173,7 @@ fn one_host(raw: &raw::Endpoint, at: &At<String>, spec: &raw::Spec, hosts: &[Hos
     }
 }
 
-/// The primary of a replicated database answers at the address itself, and every database host may become the primary.
+/// The primary of a replicated database holds the address itself, so every database host must be a candidate.
 fn primary(raw: &raw::Endpoint, hosts: &[Host<'_>], found: &mut Findings) {
     if raw.vip.is_some() {
         direct_port(raw, found);
@@ -191,7 +191,7 @@ fn primary(raw: &raw::Endpoint, hosts: &[Host<'_>], found: &mut Findings) {
     }
 }
 
-/// What Quorate reads from are the replicas that it keeps; where somebody else keeps the address, that is theirs to say.
+/// A `database-read` endpoint that Quorate manages requires replication. External addresses are not checked.
 fn replicas(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) {
     if !vips::replicated(spec) && (raw.vip.is_some() || raw.host.is_some()) {
         found.add(codes::READ_NEEDS_REPLICATION.at(raw.name.span).arg("endpoint", &raw.name.value));
@@ -204,9 +204,9 @@ fn balanced(raw: &raw::Endpoint, through: Option<Through>, spec: &raw::Spec) -> 
     vips::replicated(spec) && (name == DATABASE_READ || (name == DATABASE && through == Some(Through::Haproxy)))
 }
 
-/// A replicated database's server listens at all addresses of its host, for its own comes and goes: beside it HAProxy
-/// needs other ports.
-fn beside_servers(
+/// A replicated database server listens on all addresses of its host, because its virtual IP comes and goes. HAProxy on
+/// the same host therefore needs other ports.
+fn check_server_port_conflicts(
     raw: &raw::Endpoint,
     candidates: &[HostName],
     hosts: &[Host<'_>],
@@ -223,7 +223,7 @@ fn beside_servers(
     }
 }
 
-/// Nothing but the database itself listens there, on its own port.
+/// The database serves this endpoint directly, so only its own port is allowed.
 fn direct_port(raw: &raw::Endpoint, found: &mut Findings) {
     for port in raw.ports.iter().flat_map(|p| &p.value) {
         let _: Option<u16> = found.number("port", port, i64::from(DATABASE_PORT), i64::from(DATABASE_PORT));

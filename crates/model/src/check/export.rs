@@ -1,4 +1,4 @@
-//! The NFS export of the shared storage: a service that runs once, and who may mount it (RA16-22).
+//! Validation of the shared storage's NFS export, a singleton service, and of its clients (requirement RA16-22).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -7,7 +7,7 @@ use ipnet::IpNet;
 
 use super::hosts::Checked;
 use super::services::{named, only_with};
-use super::singleton::Site;
+use super::singleton::SingletonChecker;
 use super::{Findings, run};
 use crate::capability::Capability;
 use crate::places::NFS_PORT;
@@ -20,21 +20,21 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 const NAME: &str = "nfs-export";
-/// So many hosts stand for it where no storage host mounts the files.
+/// Default number of servers if fewer than two storage hosts mount the storage.
 const SERVERS: usize = 3;
 
 pub(super) fn check(
     at: &At<raw::OwnExport>,
-    site: &mut Site<'_>,
+    singletons: &mut SingletonChecker<'_>,
     platform: Option<Platform>,
     found: &mut Findings,
 ) -> Option<Service> {
-    let (raw, span, hosts) = (&at.value, Span { len: 0, ..at.span }, site.around.hosts);
-    let Some(storage @ Storage::Glusterfs(_)) = site.storage else {
+    let (raw, span, hosts) = (&at.value, Span { len: 0, ..at.span }, singletons.context.hosts);
+    let Some(storage @ Storage::Glusterfs(_)) = singletons.storage else {
         only_with("glusterfs", [("export", Some(span))], found);
         return None;
     };
-    if let Some(other) = site.around.spec.services.iter().find(|service| service.name.value == NAME) {
+    if let Some(other) = singletons.context.spec.services.iter().find(|service| service.name.value == NAME) {
         found.add(codes::NOT_ONCE.at(other.name.span).arg("service", NAME).arg("why", "name"));
     }
     let run = Run {
@@ -66,7 +66,7 @@ pub(super) fn check(
         vip: None,
         account: None,
     };
-    site.check(&mut service, span, Some(&raw.vip), found);
+    singletons.check(&mut service, span, Some(&raw.vip), found);
     Some(service)
 }
 
@@ -117,7 +117,7 @@ fn clients(
     }
     if at.value.clients.is_none() {
         roles.extend([Role::Control, Role::Compute, Role::Build]);
-        // Its gateways are workers too.
+        // Rainbond's gateways are also workers.
         roles.extend(platform.filter(|platform| platform.kind == PlatformKind::Rainbond).map(|_| Role::Gateway));
     }
     for host in hosts.iter().filter(|host| host.has_any(&roles)) {

@@ -10,7 +10,7 @@ use crate::file_source::{FileSource, SourceContents};
 use crate::raw::{self, FileEntry, FileValue};
 use crate::yaml::At;
 
-/// Quorate's own, and what would not outlast a boot.
+/// Quorate's own directories, and those that do not survive a reboot.
 const RESERVED: [&str; 7] =
     ["/etc/quorate/", "/var/lib/quorate/", "/usr/local/lib/quorate/", "/run/", "/proc/", "/sys/", "/dev/"];
 
@@ -18,7 +18,7 @@ const RESERVED: [&str; 7] =
 pub(super) fn separate(run: &mut raw::Run, found: &Findings) {
     for (path, FileEntry { value: At { value, span }, defined }) in std::mem::take(&mut run.file_entries) {
         let written = found.written(defined);
-        // The reader also turns `12e4567` and `.Inf` into the text `.inf`.
+        // The parser also turns `12e4567` and `.Inf` into the text `.inf`.
         let is_respelled = |text: &str| [".inf", "-.inf", ".nan"].contains(&text) && made_of(written, "+-._");
         match value {
             FileValue::Text(value) if !is_respelled(&value) => drop(run.files.insert(path, At { value, span })),
@@ -39,7 +39,7 @@ pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, 
     let mut sources = BTreeMap::new();
     for (target, At { value: raw, span }) in &run.sources {
         let contains = |path: &str| Path::new(path).starts_with(target);
-        // A directory could bring files for a reserved one below it.
+        // An uploaded directory could contain files for a reserved path below it.
         let free = run.image.is_some() || !RESERVED.into_iter().any(contains);
         value("file", target, *span, is_allowed(run, target) && free, found);
         // A runtime cannot create a mount point inside a read-only mount.
@@ -48,7 +48,7 @@ pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, 
             value("nested", path, *span, false, found);
         }
         value("source", &raw.source.value, raw.source.span, !raw.source.value.trim().is_empty(), found);
-        let path = paths::here(&raw.source, found);
+        let path = paths::local_path(&raw.source, found);
         sources.insert(target.clone(), FileSource { path, private: raw.private, contents: SourceContents::Unknown });
     }
     sources

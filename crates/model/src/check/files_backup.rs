@@ -1,4 +1,5 @@
-//! Backups of the shared files: a cluster has one place for backups, and a host that reaches it must mount them.
+//! Backups of the shared files. A cluster has one backup destination, and a host that reaches it must mount the
+//! storage.
 
 use super::hosts::Checked;
 use super::{Findings, backup};
@@ -15,18 +16,20 @@ pub(super) struct Others<'a> {
     pub of_kubernetes: Option<&'a Snapshots>,
 }
 
-/// Those that are made apart from the database's. Where that has any, their hosts are noted there instead.
+/// Returns the settings of separate file backups. If the files share the database's backup settings, this stores the
+/// backup hosts there instead and returns `None`.
 pub(super) fn check(
     at: &At<raw::FilesBackup>,
     (storage, hosts): (&Storage, &[Checked<'_>]),
     others: Others<'_>,
     found: &mut Findings,
 ) -> Option<FilesBackup> {
-    // Where something else is wrong, that may be why there is no such host.
+    // An earlier problem may be the reason why no host qualifies.
     if !found.problems.is_empty() {
         return None;
     }
-    let makers = |to: &BackupTo, role, found: &mut Findings| makers((to, role), (storage, hosts), at.span, found);
+    let backup_hosts =
+        |to: &BackupTo, role, found: &mut Findings| backup_hosts((to, role), (storage, hosts), at.span, found);
     let refuse = |why: &str, found: &mut Findings| {
         found.add(codes::FILES_BACKUP_PLACE.at(Span { len: 0, ..at.span }).arg("other", why));
         None
@@ -34,26 +37,26 @@ pub(super) fn check(
     let alone = match (&at.value, others.of_database, others.of_kubernetes) {
         (raw::FilesBackup::Beside(false), ..) => None,
         (raw::FilesBackup::Beside(true), Some(of_database), _) => {
-            of_database.files = makers(&of_database.to, Role::Database, found);
+            of_database.files = backup_hosts(&of_database.to, Role::Database, found);
             None
         }
-        (raw::FilesBackup::Beside(true), None, Some(snapshots)) => Some(backup::files_beside(snapshots)),
+        (raw::FilesBackup::Beside(true), None, Some(snapshots)) => Some(backup::files_with_snapshots(snapshots)),
         (raw::FilesBackup::Beside(true), None, None) => refuse("none", found),
         (raw::FilesBackup::Alone(_), Some(_), _) => refuse("database", found),
         (raw::FilesBackup::Alone(_), None, Some(_)) => refuse("platform", found),
         (raw::FilesBackup::Alone(raw), None, None) => backup::files(raw, hosts, found),
     }?;
-    // Each backup would have all before it in it, or be lost with a copy of what it is of.
+    // Inside the shared storage, each backup would contain all earlier ones, or be lost with a replica of the data.
     if let BackupTo::Directory { host, path } = &alone.to
         && storage.mount_on(host).into_iter().chain(storage.directory()).any(|files| path.starts_with(files))
     {
         found.add(codes::BACKUP_PATH.at(Span { len: 0, ..at.span }).arg("path", path.display()));
     }
-    Some(FilesBackup { hosts: makers(&alone.to, Role::Control, found), ..alone })
+    Some(FilesBackup { hosts: backup_hosts(&alone.to, Role::Control, found), ..alone })
 }
 
-/// The hosts that reach the place and mount the files.
-fn makers(
+/// The hosts that reach the destination and mount the storage.
+fn backup_hosts(
     (to, role): (&BackupTo, Role),
     (storage, hosts): (&Storage, &[Checked<'_>]),
     span: Span,
@@ -64,13 +67,13 @@ fn makers(
         BackupTo::S3 { .. } => host.roles.contains(&role),
     };
     let mut reach: Vec<_> = hosts.iter().filter(reaches).collect();
-    // Only these have the key, without which a backup is not verified.
+    // Prefer control hosts: only they have the key that is needed to verify a backup.
     reach.sort_by_key(|host| !host.roles.contains(&Role::Control));
     let reach: Vec<_> = reach.into_iter().map(Checked::name).collect();
-    let makers: Vec<_> =
+    let backup_hosts: Vec<_> =
         reach.iter().map(|name| HostName::from(*name)).filter(|host| storage.mount_on(host).is_some()).collect();
-    if makers.is_empty() {
+    if backup_hosts.is_empty() {
         found.add(codes::BACKUP_UNMOUNTED.at(span).arg("hosts", reach.join(", ")));
     }
-    makers
+    backup_hosts
 }

@@ -15,7 +15,7 @@ use crate::{codes, raw};
 
 pub(super) const HTTPS: u16 = 443;
 
-/// Whether a gateway of Quorate's can answer at an endpoint; a finding where not.
+/// Whether Quorate's gateways can serve an endpoint. Adds a finding if they cannot.
 pub(super) fn served(endpoint: &Endpoint, hosts: &[Host<'_>], span: Span, found: &mut Findings) -> bool {
     let own_hosts = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. })
         && endpoint.name != PLATFORM
@@ -51,7 +51,7 @@ pub(super) fn tls_files(
     found: &mut Findings,
 ) -> Option<(PathBuf, PathBuf)> {
     if let (Some(certificate), Some(key)) = (certificate, key) {
-        return Some((paths::here(certificate, found), paths::here(key, found)));
+        return Some((paths::local_path(certificate, found), paths::local_path(key, found)));
     }
     only_with("keyFile", [("certificateFile", certificate.map(|at| at.span))], found);
     only_with("certificateFile", [("keyFile", key.map(|at| at.span))], found);

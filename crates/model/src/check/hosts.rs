@@ -11,14 +11,14 @@ use crate::types::{Host, HostName, Respelled, Role, Ssh};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
-/// A host as far as it could be read.
+/// A host during validation, with the fields that could be parsed.
 pub(super) struct Checked<'a> {
     pub raw: &'a raw::Host,
     pub address: Option<IpAddr>,
     pub external: Option<IpAddr>,
     pub service_addresses: Vec<(IpAddr, Span)>,
     pub roles: BTreeSet<Role>,
-    /// Whether a role could not be read, so that counting roles means nothing.
+    /// Whether the roles are missing or invalid, in which case checks that count roles are skipped.
     pub roles_unclear: bool,
     labels: BTreeMap<String, String>,
     taints: Vec<crate::Taint>,
@@ -68,13 +68,13 @@ impl Checked<'_> {
 /// The hosts, and the failure domains that were written in several ways.
 pub(super) fn finish(hosts: Vec<Checked<'_>>) -> (Vec<Host>, Vec<Respelled>) {
     let raw: Vec<&raw::Host> = hosts.iter().map(|host| host.raw).collect();
-    let (domains, respelled) = domains::settle(&raw);
+    let (domains, respelled) = domains::normalize(&raw);
     let names = raw.iter().map(|host| host.name.value.as_str()).collect();
     (hosts.into_iter().zip(domains).filter_map(|(host, domains)| host.finish(domains, &names)).collect(), respelled)
 }
 
-/// How many members of a group stay when those have left whom another member replaces.
-pub(super) fn lasting(members: &[&Checked<'_>]) -> usize {
+/// The number of members that remain after all pending replacements within the group have finished.
+pub(super) fn count_after_replacements(members: &[&Checked<'_>]) -> usize {
     let replaced: BTreeSet<&str> = members.iter().filter_map(|member| member.replaces()).collect();
     members.iter().filter(|member| !replaced.contains(member.name())).count()
 }
@@ -185,7 +185,7 @@ fn roles(raw: &raw::Host, found: &mut Findings) -> (BTreeSet<Role>, bool) {
 
 fn duplicates(hosts: &[Checked<'_>], found: &mut Findings) {
     let mut internal: BTreeMap<IpAddr, &Checked<'_>> = BTreeMap::new();
-    // Hosts behind one router may share its address when their SSH ports are forwarded apart.
+    // Hosts behind one router may share its address if they use different forwarded SSH ports.
     let mut external: BTreeMap<(IpAddr, u16), &Checked<'_>> = BTreeMap::new();
     for host in hosts {
         if let Some(address) = host.address {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-use super::kubernetes::{is_place, without_password};
+use super::kubernetes::{is_https_url_or_path, without_password};
 use super::{Findings, paths};
 use crate::install::{ChartLocation, Install, ObjectPatch};
 use crate::platform::{Platform, PlatformKind};
@@ -20,7 +20,7 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
         found.add(codes::INSTALL_PLATFORM.at(at.span).arg("why", "version"));
     }
     let helm = |text: &str| Version::parse(text).filter(|it| it.0 == Install::HELM.0 && *it >= Install::HELM);
-    let place = |text: &str| is_place(text).then(|| text.trim_end_matches('/').to_owned());
+    let place = |text: &str| is_https_url_or_path(text).then(|| text.trim_end_matches('/').to_owned());
     let digest = |text: &str| {
         let hex = text.strip_prefix("sha256:").unwrap_or(text);
         (hex.len() == 64 && hex.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| hex.to_ascii_lowercase())
@@ -89,12 +89,12 @@ fn local(key: &str, at: &At<String>, found: &mut Findings) -> Option<std::path::
         found.add(codes::PATH_WINDOWS.at(at.span));
         return None;
     }
-    Some(paths::here(at, found))
+    Some(paths::local_path(at, found))
 }
 
 fn chart(at: &At<String>, found: &mut Findings) -> Option<ChartLocation> {
     let url = at.value.trim().trim_end_matches('/');
-    if !(url.starts_with("https://") && is_place(url)) {
+    if !(url.starts_with("https://") && is_https_url_or_path(url)) {
         return local("chart", at, found).map(ChartLocation::Local);
     }
     let is_archive = [".tgz", ".tar.gz"].iter().any(|suffix| url.ends_with(suffix));

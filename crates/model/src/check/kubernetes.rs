@@ -1,6 +1,7 @@
-//! Kubernetes: its keys, and what a file must have for Quorate to deploy it.
+//! Validation of the Kubernetes keys and of the requirements for deploying Kubernetes.
 //!
-//! A file that only names the platform is good for `survive` without all that; one that has a key of these is meant for `apply`.
+//! A file that only names the platform is valid for `survive` even if it does not meet the requirements. A file that
+//! sets any Kubernetes key is meant for `apply`, and must meet them.
 
 use std::collections::BTreeSet;
 
@@ -22,9 +23,9 @@ const PODS: &str = "10.244.0.0/16";
 const SERVICES: &str = "10.96.0.0/16";
 const DRAIN_S: u64 = 300;
 
-/// What the rest of the file says.
+/// The other sections of the file that these checks need.
 #[derive(Clone, Copy)]
-pub(super) struct Around<'h, 'a> {
+pub(super) struct Context<'h, 'a> {
     pub networks: &'h [Network<'a>],
     pub hosts: &'h [Host<'a>],
     pub endpoints: &'h [Endpoint],
@@ -32,11 +33,11 @@ pub(super) struct Around<'h, 'a> {
     pub storage: Option<&'h Storage>,
 }
 
-/// `None` for other platforms; the error names what the file lacks.
+/// `None` for platforms without Kubernetes. The error is a keyword for the unmet requirement.
 pub(super) fn check(
     at: &At<raw::Platform>,
     platform: Platform,
-    around: Around<'_, '_>,
+    context: Context<'_, '_>,
     found: &mut Findings,
 ) -> Option<Result<Kubernetes, &'static str>> {
     let raw = &at.value;
@@ -99,13 +100,13 @@ pub(super) fn check(
         }
     };
     let release = version.as_ref().and_then(|at| release(&at.value));
-    if let Some(at) = raw.backup.as_ref().filter(|_| around.database.is_some_and(|it| it.backup.is_some())) {
+    if let Some(at) = raw.backup.as_ref().filter(|_| context.database.is_some_and(|it| it.backup.is_some())) {
         found.add(codes::SNAPSHOTS_TWICE.at(at.span));
     }
-    let backup = raw.backup.as_ref().and_then(|at| backup::snapshots(&at.value, around.hosts, found));
+    let backup = raw.backup.as_ref().and_then(|at| backup::snapshots(&at.value, context.hosts, found));
     let install = raw.install.as_ref().map(|at| super::install::check(at, platform, found));
     let kubernetes = Kubernetes { backup, install, ..keys(raw, release.unwrap_or_default(), found)? };
-    let lacks = lacks(&kubernetes, platform, around);
+    let lacks = unmet_requirement(&kubernetes, platform, context);
     if let Some(why) = lacks.filter(|_| !written.is_empty() && found.problems.is_empty()) {
         let about = match why {
             "version" => version.as_ref(),
@@ -144,9 +145,9 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         }
     };
     let plugin = read("networkPlugin", raw.network_plugin.as_ref(), &|text| {
-        ["bridge", "none"].contains(&text) || is_place(text)
+        ["bridge", "none"].contains(&text) || is_https_url_or_path(text)
     });
-    let programs = read("programs", raw.programs.as_ref(), &is_place);
+    let programs = read("programs", raw.programs.as_ref(), &is_https_url_or_path);
     let image_repository = read("imageRepository", raw.image_repository.as_ref(), &is_repository);
     let pods = read("podNetwork", raw.pod_network.as_ref(), &range(8..=22));
     let services = read("serviceNetwork", raw.service_network.as_ref(), &range(12..=24));
@@ -201,15 +202,15 @@ fn manifest(at: &At<String>, found: &mut Findings) -> Manifest {
     if at.value.trim().is_empty() {
         found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", "manifests").arg("value", ""));
     }
-    Manifest { path: paths::here(at, found), contents: None }
+    Manifest { path: paths::local_path(at, found), contents: None }
 }
 
 fn is_usable(net: Ipv4Net) -> bool {
     !matches!(net.network().octets(), [0 | 127 | 224.., ..] | [169, 254, ..])
 }
 
-/// An address with TLS and without a password, or a path on the hosts.
-pub(super) fn is_place(text: &str) -> bool {
+/// An HTTPS URL without credentials, or an absolute path on the hosts.
+pub(super) fn is_https_url_or_path(text: &str) -> bool {
     let rest = text.strip_prefix("https://").filter(|rest| !rest.contains(['@', '?', ' '])).or(text.strip_prefix('/'));
     rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_control))
 }
@@ -218,7 +219,7 @@ pub(super) fn without_password(value: &str) -> String {
     value.rsplit_once('@').map_or_else(|| value.to_owned(), |(_, rest)| format!("***@{rest}"))
 }
 
-/// Without a password, for everybody on a node can read it.
+/// A proxy URL must not contain a password, because every user on a node can read it.
 pub(super) fn is_proxy(text: &str) -> bool {
     let place = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
     place.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())
@@ -237,8 +238,8 @@ fn is_host(text: &str) -> bool {
     names::is_dns_name(text) || text.parse::<std::net::Ipv4Addr>().is_ok()
 }
 
-/// By etcd, and by the other parts of Kubernetes.
-fn is_taken(port: u16) -> bool {
+/// Whether etcd or another Kubernetes component uses the port.
+fn is_reserved_port(port: u16) -> bool {
     crate::ETCD_PORTS.into_iter().chain(KUBE_ETCD_PORTS).chain([KUBE_BALANCER_PORT]).any(|taken| taken == port)
         || (KUBELET_HEALTH_PORT..=Kubernetes::SCHEDULER_PORT).contains(&port)
 }
@@ -247,36 +248,37 @@ pub(super) fn is_repository(text: &str) -> bool {
     let (registry, path) = text.split_once('/').unwrap_or((text, ""));
     let (name, port) = registry.split_once(':').unwrap_or((registry, "443"));
     let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"._-/".contains(&b);
-    // containerd takes a first part without a dot or a port for a path in Docker's registry.
+    // containerd reads a first component without a dot or a port as a path on Docker Hub.
     is_host(name) && registry.contains(['.', ':']) && port.parse::<u16>().is_ok() && path.bytes().all(plain)
 }
 
-/// A volume has one path on all nodes. The keeper, which makes it, sees no home directory.
-fn mounted_alike(around: Around<'_, '_>, roles: &[Role]) -> bool {
-    let nodes = around.hosts.iter().filter(|host| host.has_any(roles));
-    let paths: BTreeSet<_> = nodes.map(|host| around.storage?.mount_on(&host.name().into())).collect();
+/// A volume needs the same path on all nodes. The node daemon, which creates volumes, cannot see home directories.
+fn has_uniform_mount(context: Context<'_, '_>, roles: &[Role]) -> bool {
+    let nodes = context.hosts.iter().filter(|host| host.has_any(roles));
+    let paths: BTreeSet<_> = nodes.map(|host| context.storage?.mount_on(&host.name().into())).collect();
     let seen = |path: &str| !["/home", "/root"].iter().any(|home| std::path::Path::new(path).starts_with(home));
     paths.len() == 1 && paths.into_iter().all(|path| path.is_some_and(seen))
 }
 
-fn lacks(kubernetes: &Kubernetes, platform: Platform, around: Around<'_, '_>) -> Option<&'static str> {
+fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Context<'_, '_>) -> Option<&'static str> {
     let roles = Kubernetes::node_roles(Some(platform));
-    let direct = |e: &Endpoint| e.name == CONTROL && !e.proxied && matches!(e.ports[..], [port] if !is_taken(port));
-    let nodes = around.hosts.iter().filter(|host| host.has_any(&roles));
+    let direct =
+        |e: &Endpoint| e.name == CONTROL && !e.proxied && matches!(e.ports[..], [port] if !is_reserved_port(port));
+    let nodes = context.hosts.iter().filter(|host| host.has_any(&roles));
     let nodes: Vec<_> = nodes.filter_map(|host| host.address).collect();
-    let networks = || around.networks.iter().filter_map(|network| network.cidr);
+    let networks = || context.networks.iter().filter_map(|network| network.cidr);
     let (pods, services) = (IpNet::V4(kubernetes.pods), IpNet::V4(kubernetes.services));
     let overlap = |a: IpNet, b: IpNet| a.contains(&b) || b.contains(&a);
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
     let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pods_of(*node)).collect();
-    let has = |role, other: &[Role]| around.hosts.iter().any(|host| host.has_any(&[role]) && !host.has_any(other));
+    let has = |role, other: &[Role]| context.hosts.iter().any(|host| host.has_any(&[role]) && !host.has_any(other));
     let reasons = [
         ("version", !Kubernetes::MINORS.contains(&kubernetes.minor)),
-        ("endpoint", !around.endpoints.iter().any(direct)),
-        ("even", around.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
+        ("endpoint", !context.endpoints.iter().any(direct)),
+        ("even", context.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
         ("members", kubernetes.shares_etcd && has(Role::Etcd, &[]) && has(Role::Control, &[Role::Etcd])),
         ("rights", kubernetes.shares_etcd && platform.is_etcd_client()),
-        ("mount", kubernetes.storage_class.is_some() && !mounted_alike(around, &roles)),
+        ("mount", kubernetes.storage_class.is_some() && !has_uniform_mount(context, &roles)),
         ("secret", kubernetes.etcd_proxy && !platform.is_etcd_client()),
         ("ipv6", nodes.iter().any(std::net::IpAddr::is_ipv6)),
         ("overlap", overlap(pods, services) || networks().any(|net| overlap(net, pods) || overlap(net, services))),

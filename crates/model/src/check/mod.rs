@@ -1,7 +1,7 @@
-//! From the file as written to the cluster that every other crate may trust.
+//! Validation: turns the parsed file into a cluster that all other crates can trust.
 //!
-//! All findings are collected, so that one run of `quorate check` shows everything there is to correct. A check whose
-//! own input is already wrong stays silent: one mistake is one finding.
+//! All findings are collected, so that one run of `quorate check` shows everything that must be corrected. A check is
+//! skipped if its input is already invalid, so that one mistake causes one finding.
 
 mod accounts;
 mod availability;
@@ -57,10 +57,10 @@ const API_VERSION: &str = "quorate.dev/v1alpha1";
 const KIND: &str = "Cluster";
 /// Debian 12's own version.
 const ETCD_VERSION: &str = "3.4";
-/// Versions that can be installed: what Debian has. Others need packages that a bundle will bring.
+/// The versions that Debian packages. Others would need packages from a bundle.
 const ETCD_VERSIONS: [&str; 1] = [ETCD_VERSION];
 
-/// What was found so far.
+/// The problems and warnings collected so far.
 struct Findings<'t> {
     problems: Vec<Problem>,
     doubts: Vec<Doubt>,
@@ -82,8 +82,8 @@ impl<'t> Findings<'t> {
         self.doubts.push(Doubt::Misread { kind, args });
     }
 
-    /// The name that was probably meant. Whoever has a hundred problems has made one mistake, and is not made to wait for a
-    /// comparison of each word with all others.
+    /// The name that was probably meant. Skipped after 100 problems, which usually have one cause, because comparing
+    /// every word with every name is slow.
     fn nearest<'n>(&self, word: &str, names: impl IntoIterator<Item = &'n str>) -> &'n str {
         let few = self.problems.len() < 100;
         few.then(|| suggest::nearest(word, names)).flatten().unwrap_or("none")
@@ -93,7 +93,7 @@ impl<'t> Findings<'t> {
         self.text.get(span.offset..span.offset + span.len).unwrap_or_default()
     }
 
-    /// The first of these keys that stands in the mapping without a value, which YAML takes for no key at all.
+    /// The first of these keys that is in the mapping without a value, which the parser treats as absent.
     fn without_value(&self, mapping: Span, keys: &[&'static str]) -> &'static str {
         let indent = mapping.column as usize - 1;
         let mut lines = self.text.get(mapping.offset..).unwrap_or_default().lines();
@@ -111,7 +111,7 @@ impl<'t> Findings<'t> {
 
     /// A number inside the bounds, or a finding.
     fn number<T: TryFrom<i64>>(&mut self, key: &str, value: &At<i64>, min: i64, max: i64) -> Option<T> {
-        // The reader takes 8_080 for 8080; whoever wrote it may have meant another number.
+        // The parser reads `8_080` as 8080, but the author may have meant another number.
         let written = self.written(value.span);
         if written.contains('_') && written.bytes().all(|b| b.is_ascii_digit() || b == b'_') {
             let finding = codes::NOT_DECIMAL.at(value.span).arg("written", written);
@@ -155,14 +155,14 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, for_pods, &mut found));
     let availability = spec.availability.as_ref().map(|a| availability::for_all(a, &mut found)).unwrap_or_default();
     let mut endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
-    let around = services::Around { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
-    let mut services = services::check(around, &mut found);
+    let context = services::Context { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
+    let mut services = services::check(context, &mut found);
     if storage.is_some() == spec.storage.is_some() {
         storage::users(&mut services, &spec.services, storage.as_ref(), &mut found);
-        let mut site = singleton::Site::new(around, &networks, storage.as_ref());
-        site.services(&mut services, &mut found);
-        let asked = spec.storage.as_ref().and_then(|at| at.value.export.as_ref());
-        services.extend(asked.and_then(|at| export::check(at, &mut site, platform, &mut found)));
+        let mut singletons = singleton::SingletonChecker::new(context, &networks, storage.as_ref());
+        singletons.services(&mut services, &mut found);
+        let requested = spec.storage.as_ref().and_then(|at| at.value.export.as_ref());
+        services.extend(requested.and_then(|at| export::check(at, &mut singletons, platform, &mut found)));
     }
     let firewall = database::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
@@ -171,19 +171,20 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let console = spec.console.as_ref().map(|raw| console::check(raw, spec, &hosts, &endpoints, &mut found));
     let mut bootstrap = spec.bootstrap.as_ref().map(|at| registry::check(at, spec, (&hosts, &endpoints), &mut found));
     let written = spec.database.as_ref().map(|at| &at.value);
-    let around = kubernetes::Around {
+    let context = kubernetes::Context {
         networks: &networks,
         hosts: &hosts,
         endpoints: &endpoints,
         database: written,
         storage: storage.as_ref(),
     };
-    let asked = spec.platform.as_ref().zip(platform).and_then(|(at, it)| kubernetes::check(at, it, around, &mut found));
+    let requested =
+        spec.platform.as_ref().zip(platform).and_then(|(at, it)| kubernetes::check(at, it, context, &mut found));
     if found.problems.is_empty() {
-        node_labels::require_nodes(&hosts, platform.filter(|_| asked.is_some()), &mut found);
+        node_labels::require_nodes(&hosts, platform.filter(|_| requested.is_some()), &mut found);
     }
     let (mut kubernetes, kubernetes_lacks) =
-        asked.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));
+        requested.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));
     if let Some((platform, kubernetes)) = platform.zip(kubernetes.as_mut()) {
         install::add_rainbond_registry(platform, &services, &mut endpoints, kubernetes);
     }
@@ -201,14 +202,15 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
         of_database: database.as_mut().and_then(|database| database.backup.as_mut()),
         of_kubernetes: kubernetes.as_ref().and_then(|kubernetes| kubernetes.backup.as_ref()),
     };
-    let asked = spec.storage.as_ref().and_then(|at| at.value.backup.as_ref()).zip(storage.as_ref());
-    let files_backup = asked.and_then(|(at, storage)| files_backup::check(at, (storage, &hosts), others, &mut found));
+    let requested = spec.storage.as_ref().and_then(|at| at.value.backup.as_ref()).zip(storage.as_ref());
+    let files_backup =
+        requested.and_then(|(at, storage)| files_backup::check(at, (storage, &hosts), others, &mut found));
     let offline = platform::offline(spec, &mut found);
     // The gateway of Rainbond 6 listens on 12379, where the cluster's etcd would move to, and leaves 2379 free.
     let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd() && !(p.is_rainbond_6() && kubernetes.is_some()));
-    let beside = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
-    let by = owners::of_etcd(spec, &hosts, &services, &mut found);
-    let etcd = etcd(spec.etcd.as_ref(), by, beside, &mut found);
+    let avoid_default_ports = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
+    let by = owners::etcd_owner(spec, &hosts, &services, &mut found);
+    let etcd = etcd(spec.etcd.as_ref(), by, avoid_default_ports, &mut found);
     if found.problems.is_empty() {
         misread::check(spec, &mut found);
         let (hosts, respelled) = hosts::finish(hosts);
@@ -244,7 +246,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     }
 }
 
-/// What the header alone says is wrong; empty where the file has no readable header.
+/// The problems in the header alone; empty if the header cannot be parsed.
 pub(crate) fn header_problems(text: &str) -> Vec<Problem> {
     let mut found = Findings::new(text);
     if let Ok(read) = crate::yaml::read::<raw::Header>(text) {
@@ -255,7 +257,7 @@ pub(crate) fn header_problems(text: &str) -> Vec<Problem> {
 
 fn header(api_version: &At<String>, kind: &At<String>, found: &mut Findings) {
     for (code, at, expected) in [(codes::API_VERSION, api_version, API_VERSION), (codes::KIND, kind, KIND)] {
-        // Kinds are told apart by their words, not by their letter case.
+        // `kind` is case-insensitive.
         let right = if expected == KIND { at.value.eq_ignore_ascii_case(KIND) } else { at.value == expected };
         if !right {
             found.add(code.at(at.span).arg("found", &at.value).arg("expected", expected));
@@ -267,14 +269,17 @@ fn engines(at: &At<raw::Engines>, found: &mut Findings) -> Engines {
     match at.value.from.as_slice() {
         [word] if word.trim() == "packages" => Engines::Packages,
         images => Engines::Image {
-            paths: images.iter().map(|path| paths::here(&At { value: path.clone(), span: at.span }, found)).collect(),
+            paths: images
+                .iter()
+                .map(|path| paths::local_path(&At { value: path.clone(), span: at.span }, found))
+                .collect(),
             signer: at.value.signer.as_ref().map(|key| key.trim().to_owned()),
         },
     }
 }
 
-/// `beside`: the platform's installer is to find the usual ports free for its own etcd.
-fn etcd(raw: Option<&raw::Etcd>, by: Owner, beside: bool, found: &mut Findings) -> Etcd {
+/// `avoid_default_ports`: the platform's installer needs the default ports for its own etcd.
+fn etcd(raw: Option<&raw::Etcd>, by: Owner, avoid_default_ports: bool, found: &mut Findings) -> Etcd {
     let version = match raw.and_then(|e| e.version.as_ref()) {
         Some(at) if !ETCD_VERSIONS.contains(&at.value.as_str()) => {
             found.add(codes::ETCD_VERSION.at(at.span).arg("version", &at.value));
@@ -283,7 +288,7 @@ fn etcd(raw: Option<&raw::Etcd>, by: Owner, beside: bool, found: &mut Findings) 
         Some(at) => &at.value,
         None => ETCD_VERSION,
     };
-    let [client, peer] = ETCD_PORTS.map(|port| if beside { port + 10_000 } else { port });
+    let [client, peer] = ETCD_PORTS.map(|port| if avoid_default_ports { port + 10_000 } else { port });
     let written = [raw.and_then(|e| e.client_port.as_ref()), raw.and_then(|e| e.peer_port.as_ref())];
     let client_port = written[0].and_then(|at| found.number("clientPort", at, 1, u16::MAX.into())).unwrap_or(client);
     let peer_port = written[1].and_then(|at| found.number("peerPort", at, 1, u16::MAX.into())).unwrap_or(peer);

@@ -1,4 +1,4 @@
-//! Names: which ones are well-formed, and that no two things share one.
+//! Validation of names: syntax and uniqueness.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use super::Findings;
 use crate::codes;
 use crate::problem::Code;
-use crate::typed::character::{is_invisible, is_lost};
+use crate::typed::character::{has_lost_characters, is_invisible};
 use crate::types::Doubt;
 use crate::yaml::At;
 
@@ -23,21 +23,21 @@ pub(super) fn is_dns_name(name: &str) -> bool {
     name.len() <= 253 && name.split('.').all(is_label)
 }
 
-/// Refuses what is no DNS label. `what` is a word that the texts translate.
+/// Refuses a name that is not a DNS label. `what` is a keyword that the messages translate.
 pub(super) fn label(what: &str, name: &At<String>, found: &mut Findings) {
     if !is_label(&name.value) {
         found.add(codes::BAD_NAME.at(name.span).arg("what", what).arg("name", &name.value));
     }
 }
 
-/// What every host calls itself, or what its system has in `/etc/hosts` already.
+/// Whether the name is `localhost` or another standard entry of `/etc/hosts`.
 pub(super) fn is_local(name: &str) -> bool {
     const LOCAL: [&str; 7] =
         ["localhost", "localhost4", "localhost6", "ip6-localhost", "ip6-loopback", "ip6-allnodes", "ip6-allrouters"];
     LOCAL.contains(&name.split('.').next().unwrap_or_default()) || name.ends_with(".localhost")
 }
 
-/// Refuses what is no DNS name.
+/// Refuses an invalid DNS name.
 pub(super) fn dns_name(name: &At<String>, found: &mut Findings) {
     // An address in place of a name would otherwise pass: its octets are labels.
     if !is_dns_name(&name.value) || name.value.parse::<IpAddr>().is_ok() {
@@ -45,7 +45,7 @@ pub(super) fn dns_name(name: &At<String>, found: &mut Findings) {
     }
 }
 
-/// Refuses what is neither a DNS name nor an address.
+/// Refuses a value that is neither a DNS name nor an IP address.
 pub(super) fn server(name: &At<String>, found: &mut Findings) {
     if name.value.parse::<IpAddr>().is_ok() {
         return;
@@ -57,13 +57,15 @@ pub(super) fn server(name: &At<String>, found: &mut Findings) {
     }
 }
 
-/// The longest name of a file.
+/// Maximum length of a file name, in bytes.
 const MAX_FILE: usize = 255;
 
-/// Whether MariaDB takes a name for a schema, a table or an account: quoted it may hold anything of Unicode's first plane
-/// but a space at its end. Control characters, which it takes as well, would only hide what a name is.
+/// Whether MariaDB accepts a name for a schema, a table or an account. A quoted name may contain any character of the
+/// Basic Multilingual Plane, but no trailing space. MariaDB also accepts control characters; they are refused here
+/// because they obscure the name.
 ///
-/// Schemas and tables are files, in whose names most characters beyond ASCII's letters and digits take five bytes.
+/// Schemas and tables are stored as files, in whose names most characters other than ASCII letters and digits take five
+/// bytes.
 pub fn is_database_name(name: &str, max: usize) -> bool {
     let plain = |c: char| c.is_ascii_alphanumeric() || c == '_';
     let file: usize = name.chars().map(|c| if plain(c) { 1 } else { 5 }).sum();
@@ -71,25 +73,26 @@ pub fn is_database_name(name: &str, max: usize) -> bool {
         && file <= MAX_FILE
         && name.chars().all(|c| !c.is_control() && u32::from(c) <= 0xffff)
         && !name.ends_with(' ')
-        // MariaDB's own mark for names from before they were encoded.
+        // MariaDB's prefix for legacy names that are not encoded.
         && !name.starts_with("#mysql50#")
 }
 
-/// What a reader takes for an ordinary space, or does not see: a name in quotes keeps it, and is another one.
-fn hides(c: char) -> bool {
+/// Whether a character is invisible or looks like an ordinary space. A quoted name keeps it, and so differs from the
+/// name that a person sees.
+fn is_deceptive(c: char) -> bool {
     is_invisible(c) || (c.is_whitespace() && c != ' ')
 }
 
-/// Refuses what MariaDB takes for no name, or a reader for another one.
+/// Refuses a name that MariaDB rejects, or that a person would mistake for another one.
 pub(super) fn in_database(code: Code, name: &At<String>, max: usize, found: &mut Findings) {
-    if is_lost(&name.value) {
+    if has_lost_characters(&name.value) {
         found.add(codes::LOST_CHARACTERS.at(name.span).arg("name", &name.value));
-    } else if !is_database_name(&name.value, max) || name.value.chars().any(hides) {
+    } else if !is_database_name(&name.value, max) || name.value.chars().any(is_deceptive) {
         found.add(code.at(name.span).arg("name", &name.value));
     }
 }
 
-/// Refuses the second and every further use of a name.
+/// Refuses duplicate names.
 pub(super) fn unique<'a>(what: &str, names: impl IntoIterator<Item = &'a At<String>>, found: &mut Findings) {
     let mut first: BTreeMap<&str, &At<String>> = BTreeMap::new();
     for name in names {
@@ -108,7 +111,7 @@ mod tests {
 
     /// Each was tried on MariaDB 10.11.
     #[test]
-    fn a_name_is_what_mariadb_takes_for_one() {
+    fn database_names_follow_mariadb_rules() {
         let long = |of: &str, count| of.repeat(count);
         for name in
             ["web-shop", "商店", "a.b", "a/b", "a b", "1e5", "-x", "a'b", "a`b", &long("x", 64), &long("商", 51)]

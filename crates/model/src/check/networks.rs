@@ -1,4 +1,4 @@
-//! Networks: readable, named once, and without overlap, so that an address belongs to one of them at most.
+//! Validation of networks: valid ranges, unique names, and no overlap, so that an address belongs to at most one.
 
 use std::net::IpAddr;
 
@@ -10,7 +10,7 @@ use crate::raw;
 use crate::types::Network;
 use crate::yaml::At;
 
-/// A network as far as it could be read.
+/// A network during validation, with its range if that could be parsed.
 pub(super) struct Checked<'a> {
     pub raw: &'a raw::Network,
     pub cidr: Option<IpNet>,
@@ -65,17 +65,17 @@ pub(super) fn containing<'n, 'a>(networks: &'n [Checked<'a>], address: IpAddr) -
     networks.iter().find(|n| n.cidr.is_some_and(|c| c.contains(&address)))
 }
 
-/// Whether every network could be read: only then is "in none of them" a finding.
+/// Whether all networks are valid. Only then can an address be reported as outside them.
 pub(super) fn all_known(networks: &[Checked<'_>]) -> bool {
     !networks.is_empty() && networks.iter().all(|n| n.cidr.is_some())
 }
 
-/// The networks in a row, for messages.
+/// A comma-separated list of the networks, for messages.
 pub(super) fn list(networks: &[Checked<'_>]) -> String {
     networks.iter().map(|n| n.raw.cidr.value.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-/// Whether nobody may have the address: the network's own or its broadcast address.
+/// Whether the address is the network address or the broadcast address.
 pub(super) fn reserved(cidr: IpNet, address: IpAddr) -> bool {
     // In networks of two addresses or one (RFC 3021), every address is usable; IPv6 has no broadcast.
     match cidr {

@@ -1,6 +1,6 @@
 //! The `upstream` and `registries` keys of Kubernetes.
 
-use super::kubernetes::{is_place, is_repository, without_password};
+use super::kubernetes::{is_https_url_or_path, is_repository, without_password};
 use super::{Findings, paths, ssh};
 use crate::image_registry::ImageRegistry;
 use crate::service::ServiceAccount;
@@ -33,7 +33,7 @@ pub(super) fn upstream(at: Option<&At<raw::Upstream>>, shares_etcd: bool, found:
     }
     let from = raw.from.as_ref().map(|at| {
         let place = at.value.trim().trim_end_matches('/');
-        if !is_place(place) {
+        if !is_https_url_or_path(place) {
             invalid("from", at);
         }
         place.to_owned()
@@ -74,7 +74,7 @@ pub(super) fn registries(written: &[raw::ImageRegistry], found: &mut Findings) -
             let password = ssh::secret(&account.password_from, found)?;
             Some(ServiceAccount { user: account.user.value.trim().to_owned(), password })
         });
-        let ca_file = raw.ca_file.as_ref().map(|at| paths::here(at, found));
+        let ca_file = raw.ca_file.as_ref().map(|at| paths::local_path(at, found));
         registries.push(ImageRegistry { address, account, ca_file, plain_http: raw.plain_http });
     }
     registries

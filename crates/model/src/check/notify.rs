@@ -1,4 +1,4 @@
-//! Notifications: somebody to tell, and no password in the open.
+//! Validation of notifications: at least one recipient, and no password in plain text.
 
 use super::{Findings, database, names, ssh};
 use crate::notify::{Channel, Email, Hook, MailTls, Notify};
@@ -8,7 +8,7 @@ use crate::{codes, raw};
 const IMPLICIT: u16 = 465;
 
 pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
-    // All by name: a channel that is added and not read here would be accepted and never told.
+    // Destructure exhaustively, so that a new channel cannot be accepted and then silently ignored.
     let raw @ raw::Notify { language: _, proxy: _, email: _, webhook, wecom, dingtalk, feishu } = &at.value;
     let plain = [(Hook::Webhook, webhook), (Hook::Wecom, wecom)];
     let signed = [(Hook::Dingtalk, dingtalk), (Hook::Feishu, feishu)];
@@ -37,9 +37,9 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
 
 fn email(raw: &raw::Email, found: &mut Findings) -> Email {
     names::server(&raw.server, found);
-    ssh::hidden(raw.password.as_ref(), found);
+    ssh::refuse_password(raw.password.as_ref(), found);
     let tls = match (&raw.tls, &raw.port) {
-        // No server begins in the clear at this port.
+        // Port 465 always uses implicit TLS.
         (None, Some(port)) if port.value == i64::from(IMPLICIT) => MailTls::Implicit,
         (tls, _) => database::choice("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
     };

@@ -1,4 +1,4 @@
-//! What a file leaves to the platform's installer: ports and addresses of endpoints, and with them etcd's usual ports.
+//! Resources that the file assigns to the platform's installer: endpoint ports and addresses, and etcd's default ports.
 
 use std::net::Ipv4Addr;
 
@@ -8,13 +8,13 @@ use crate::platform::PlatformKind;
 use crate::types::{BOOTSTRAP, CONTROL, DATABASE, DATABASE_READ, Owner, Role};
 use crate::{Service, codes, raw};
 
-/// Who moves an endpoint's address, and who listens at its ports.
+/// The owners of an endpoint's address and of its ports.
 pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found: &mut Findings) -> (Owner, Owner) {
     let address = database::choice("by", raw.by.as_ref(), &Owner::ALL, Owner::word, found);
     let ports = database::choice("portsBy", raw.ports_by.as_ref(), &Owner::ALL, Owner::word, found);
     let ports = if address == Owner::Platform { address } else { ports };
     let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
-        // Where no gateway passes connections on, nothing of Quorate's could answer for the control plane.
+        // Unless a gateway proxies the endpoint, no Quorate component can serve the control plane's ports.
         let managers = raw.name.value == CONTROL && raw.vip.is_some() && raw.ports_by.is_none() && !proxied;
         let theirs = (managers && !has_kubernetes(spec)) || is_bootstrap(raw, spec);
         return (address, if theirs { Owner::Platform } else { ports });
@@ -34,8 +34,8 @@ pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found:
     (address, ports)
 }
 
-/// Whose etcd runs. Quorate can do without its own where nothing of its keeps a lease or a record there.
-pub(super) fn of_etcd(spec: &raw::Spec, hosts: &[Checked<'_>], services: &[Service], found: &mut Findings) -> Owner {
+/// The owner of etcd. Quorate can omit its own etcd only if none of its components stores a lease or a record there.
+pub(super) fn etcd_owner(spec: &raw::Spec, hosts: &[Checked<'_>], services: &[Service], found: &mut Findings) -> Owner {
     let Some((etcd, at)) = spec.etcd.as_ref().and_then(|etcd| Some((etcd, etcd.by.as_ref()?))) else {
         return Owner::Quorate;
     };
@@ -55,7 +55,7 @@ pub(super) fn of_etcd(spec: &raw::Spec, hosts: &[Checked<'_>], services: &[Servi
 
 /// Whether it leads to DCE's bootstrap hosts.
 pub(super) fn is_bootstrap(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
-    // A kind that is misspelt is a finding of its own.
+    // A misspelt kind is reported separately.
     raw.name.value == BOOTSTRAP && spec.platform.is_some() && kind(spec).is_none_or(|kind| kind == PlatformKind::Dce)
 }
 
@@ -68,7 +68,7 @@ pub(super) fn kind(spec: &raw::Spec) -> Option<PlatformKind> {
     PlatformKind::from_word(&spec.platform.as_ref()?.value.kind.value)
 }
 
-/// Whether the file asks for a Kubernetes of Quorate's.
+/// Whether the file asks Quorate to deploy Kubernetes.
 pub(super) fn has_kubernetes(spec: &raw::Spec) -> bool {
     kind(spec) == Some(PlatformKind::Kubernetes)
         || spec.platform.as_ref().is_some_and(|at| at.value.kubernetes.is_some())

@@ -1,5 +1,5 @@
-//! Paths as people write them, with one rule for all: only `~/` stands for something, the operator's home directory. What a
-//! shell, a browser or Windows would make of the rest names no file here.
+//! Validation of paths. Only `~/`, the operator's home directory, is expanded. Shell variables, URLs and Windows paths
+//! are refused.
 
 use std::path::PathBuf;
 
@@ -8,13 +8,13 @@ use crate::codes;
 use crate::problem::Problem;
 use crate::yaml::At;
 
-/// The path of a file on this machine.
-pub(super) fn here(at: &At<String>, found: &mut Findings) -> PathBuf {
+/// Validates a path on the operator's machine.
+pub(super) fn local_path(at: &At<String>, found: &mut Findings) -> PathBuf {
     let text = at.value.trim();
-    // `$HOME/` is what the shell makes of `~/`.
+    // Accept `$HOME/` as a synonym of `~/`.
     let rest = ["$HOME/", "${HOME}/", "～/"].iter().find_map(|home| text.strip_prefix(home));
     let path = rest.map_or_else(|| text.to_owned(), |rest| format!("~/{rest}"));
-    if let Some(problem) = slip(&path, at) {
+    if let Some(problem) = syntax_problem(&path, at) {
         found.add(problem);
     } else if path.starts_with('~') && !path.starts_with("~/") {
         found.add(codes::PATH_HOME.at(at.span));
@@ -22,8 +22,8 @@ pub(super) fn here(at: &At<String>, found: &mut Findings) -> PathBuf {
     PathBuf::from(path)
 }
 
-/// What is wrong with a path on any machine.
-pub(super) fn slip(path: &str, at: &At<String>) -> Option<Problem> {
+/// The problem with a path's syntax, for both local and remote paths.
+pub(super) fn syntax_problem(path: &str, at: &At<String>) -> Option<Problem> {
     // In double quotes the backslash of `D:\tools` has become a tab.
     let follows = |next: u8| matches!(next, b'\\' | b'/') || next.is_ascii_control();
     let drive = matches!(path.as_bytes(), [letter, b':', next, ..] if letter.is_ascii_alphabetic() && follows(*next));

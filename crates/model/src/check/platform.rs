@@ -1,4 +1,4 @@
-//! The platform: known words, known hosts, and a database where one is needed.
+//! Validation of the platform: its kind and version, its hosts, and its database if it needs one.
 
 use super::Findings;
 use super::hosts::Checked;
@@ -21,7 +21,7 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
     if !control && !hosts.is_empty() {
         found.add(codes::PLATFORM_NO_CONTROL.at(word.span).arg("kind", kind.word()));
     }
-    // A database inside the platform is one of its services: the plan then says openly where it is.
+    // A database built into the platform is declared as a service, so that the file states where it runs.
     let among_services = spec.services.iter().any(is_database);
     let version = at.value.version.as_ref().and_then(|v| version(kind, v, found));
     let patch = at.value.version.as_ref().and_then(|v| v.value.split('.').nth(2)?.parse().ok());
@@ -72,7 +72,7 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
         (Some(Ok(major)), Some(Ok(minor)), true) => Some((major, minor)),
         _ => None,
     };
-    // What is known of the others' later versions fits them.
+    // Only Rancher needs a known version: the rules for the other platforms also fit their later versions.
     let version = version.filter(|v| kind != PlatformKind::Rancher || matches!(v, (1, 6) | (2, 9..)));
     // The versions of DCE 5's installer begin with 0.
     let version = version.filter(|v| kind != PlatformKind::Dce || [0, 5].contains(&v.0));
@@ -90,7 +90,7 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
     version
 }
 
-/// Whether a control plane of several hosts keeps its state in a database that goes with one of the cluster's hosts.
+/// Whether a control plane on several hosts depends on a database that fails with a single host.
 fn database_alone(spec: &raw::Spec, hosts: &[Checked<'_>]) -> bool {
     let several = hosts.iter().filter(|h| h.roles.contains(&Role::Control)).count() > 1;
     let single = spec.database.as_ref().is_some_and(|d| d.value.single.is_some());
@@ -112,7 +112,7 @@ pub(super) fn host<'h, 'a>(at: &At<String>, hosts: &'h [Checked<'a>], found: &mu
     known
 }
 
-/// A word that is none of those expected.
+/// Reports a value that is not one of `expected`, with a suggestion.
 pub(super) fn unknown(code: Code, key: &'static str, at: &At<String>, expected: &[&str], found: &mut Findings) {
     let nearest = found.nearest(&at.value, expected.iter().copied());
     let finding = code.at(at.span).arg(key, &at.value).arg("nearest", nearest);

@@ -1,8 +1,8 @@
-//! Counts that decide what survives: members of etcd, and compute hosts of a plan that claims high availability.
+//! Counts that determine failure tolerance: etcd members, and the compute hosts of a highly available cluster.
 //!
-//! A plan claims high availability for workloads when its control plane has it, that is, with three or more members
-//! of etcd: whoever pays for those expects that what runs on a lost compute host is started on another one.
-//! A plan with a single member promises nothing and may have a single compute host.
+//! With three or more etcd members, the control plane is highly available. The operator then expects the workloads of a
+//! lost compute host to restart on another one. A cluster with a single member makes no such promise, and may have a
+//! single compute host.
 
 use std::net::IpAddr;
 
@@ -13,7 +13,7 @@ use crate::types::Role;
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// Every member answers every write; beyond nine, more members only make etcd slower (etcd's own FAQ).
+/// Every write is replicated to every member. Beyond nine, more members only make etcd slower (see the etcd FAQ).
 const MAX_ETCD: usize = 9;
 const MIN_COMPUTE: usize = 2;
 /// The limit in Rainbond 5.1's installation guide.
@@ -46,13 +46,13 @@ fn etcd_members<'h, 'a>(hosts: &'h [Checked<'a>]) -> Vec<&'h Checked<'a>> {
     if named.is_empty() { with(Role::Control) } else { named }
 }
 
-/// Members that are given each other's addresses in a form that only IPv4 has.
+/// Refuses IPv6 members, because members are configured with each other's addresses in an IPv4-only syntax.
 fn family<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h Checked<'a>)>, found: &mut Findings) {
     let mut there = members.filter_map(|(engine, host)| match host.address {
         Some(address @ IpAddr::V6(_)) => Some((engine, host, address)),
         _ => None,
     });
-    // One is enough: what is said of it holds for the others.
+    // Report only the first member; the same advice applies to the others.
     if let Some((engine, host, address)) = there.next() {
         let finding = codes::IPV6_MEMBER.at(host.raw.address.span).arg("host", host.name());
         found.add(finding.arg("address", address).arg("engine", engine));
@@ -60,7 +60,7 @@ fn family<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h Checked<'
 }
 
 fn etcd(place: Span, members: &[&Checked<'_>], found: &mut Findings) {
-    let count = hosts::lasting(members);
+    let count = hosts::count_after_replacements(members);
     let Some(last) = members.last() else {
         found.add(codes::ETCD_NONE.at(place));
         return;

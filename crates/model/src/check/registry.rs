@@ -1,4 +1,4 @@
-//! The bootstrap pair: one or two hosts, an endpoint that is theirs alone, and a key that can be one.
+//! Validation of the bootstrap pair: one or two hosts, a dedicated endpoint and a well-formed signer key.
 
 use super::hosts::Checked as Host;
 use super::{Findings, names, ssh};
@@ -8,7 +8,7 @@ use crate::types::{BOOTSTRAP, Endpoint, EndpointKind, Owner, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// Of a signer, in Base64.
+/// Length of a signer's public key in Base64.
 const SIGNER_LENGTH: usize = 128;
 const TTL_S: u32 = 5;
 
@@ -30,7 +30,7 @@ pub(super) fn check(
     } else {
         endpoint(at, spec, endpoints, found);
     }
-    // Editors fold a line of this length.
+    // Editors may wrap a line of this length.
     let signer: String = raw.signer.value.split_whitespace().collect();
     let is_key =
         signer.len() == SIGNER_LENGTH && signer.bytes().all(|b| b.is_ascii_alphanumeric() || b"+/".contains(&b));

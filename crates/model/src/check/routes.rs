@@ -1,9 +1,9 @@
-//! What is published: at an endpoint that Quorate serves, at ports that it has, and no request for two services.
+//! Validation of routes: each uses ports of an endpoint that Quorate serves, and no request matches two services.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::platform::unknown;
-use super::services::{Around, made_of, only_with, value};
+use super::services::{Context, made_of, only_with, value};
 use super::{Findings, backend_tls, database, front, names};
 use crate::problem::Span;
 use crate::service::{Protocol, Route};
@@ -11,15 +11,15 @@ use crate::types::{Endpoint, PLATFORM};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// The guide's (RA16-19): Rancher's agents are silent for minutes.
+/// The value from Rancher's guide (requirement RA16-19): its agents' connections are idle for minutes.
 const TIMEOUT_S: u32 = 900;
 /// A stream such as a watch can be silent for hours, and HTTP/2 pings do not reset HAProxy's timers.
 const GRPC_TIMEOUT_S: u32 = 86_400;
 
 /// The routes so far.
 pub(super) struct Table<'a> {
-    around: Around<'a>,
-    /// Ports of endpoints whose connections are passed on as they are.
+    context: Context<'a>,
+    /// The endpoint ports that have a TCP passthrough route.
     tcp: BTreeSet<(&'a str, i64)>,
     /// Endpoint, port, name, path and whether it is gRPC → the service. Gateways recognise gRPC by its content type.
     taken: BTreeMap<(String, u16, String, String, bool), String>,
@@ -30,11 +30,11 @@ pub(super) fn endpoint_of(raw: &raw::Route) -> &str {
 }
 
 impl<'a> Table<'a> {
-    pub(super) fn new(around: Around<'a>) -> Self {
-        let all = around.spec.services.iter().flat_map(|service| &service.publish).map(|at| &at.value);
+    pub(super) fn new(context: Context<'a>) -> Self {
+        let all = context.spec.services.iter().flat_map(|service| &service.publish).map(|at| &at.value);
         let tcp = all.filter(|raw| raw.protocol.as_ref().is_some_and(|at| at.value == Protocol::Tcp.word()));
         let tcp = tcp.map(|raw| (endpoint_of(raw), raw.at.as_ref().unwrap_or(&raw.port).value)).collect();
-        Self { around, tcp, taken: BTreeMap::new() }
+        Self { context, tcp, taken: BTreeMap::new() }
     }
 
     pub(super) fn add(&mut self, service: &str, at: &At<raw::Route>, found: &mut Findings) -> Option<Route> {
@@ -84,15 +84,15 @@ impl<'a> Table<'a> {
 
     fn endpoint(&self, raw: &raw::Route, span: Span, found: &mut Findings) -> Option<&'a Endpoint> {
         let name = At { value: endpoint_of(raw).to_owned(), span: raw.endpoint.as_ref().map_or(span, |at| at.span) };
-        let written: Vec<&str> = self.around.spec.endpoints.iter().map(|e| e.name.value.as_str()).collect();
+        let written: Vec<&str> = self.context.spec.endpoints.iter().map(|e| e.name.value.as_str()).collect();
         if !written.contains(&name.value.as_str()) {
             unknown(codes::UNKNOWN_ENDPOINT, "name", &name, &written, found);
         }
-        let endpoint = self.around.endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
-        front::served(endpoint, self.around.hosts, name.span, found).then_some(endpoint)
+        let endpoint = self.context.endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
+        front::served(endpoint, self.context.hosts, name.span, found).then_some(endpoint)
     }
 
-    /// Those of the endpoint at which a route is taken.
+    /// The endpoint ports on which a route is served.
     fn ports(
         &self,
         raw: &raw::Route,

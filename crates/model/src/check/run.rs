@@ -1,8 +1,8 @@
-//! How a service is run: one program, names that the cluster knows, and no secret where others would read it.
+//! Validation of a service's `run` section: exactly one program, known variables, and no secrets in arguments.
 
 use std::collections::BTreeMap;
 
-use super::services::{Around, made_of, only_with, value};
+use super::services::{Context, made_of, only_with, value};
 use super::{Findings, database, files, names, ssh};
 use crate::problem::Span;
 use crate::service::{Health, Program, Run, Runtime, Service};
@@ -11,14 +11,14 @@ use crate::types::{DATABASE, DatabaseMode};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// With `svc-` before it, the longest name of an account.
+/// With the prefix `svc-`, this is the maximum length of an account name.
 const MAX_NAME: usize = 28;
 pub(super) const START_S: u32 = 60;
 
-/// What `{{ name }}` may stand for in one service.
-struct Known {
+/// The variables that one service's templates may use.
+struct TemplateScope {
     variables: BTreeMap<String, Variable>,
-    /// A part of the file could not be read: what is missing here may be there.
+    /// Whether an invalid part of the file may define more variables. Unknown ones are then not reported.
     incomplete: bool,
 }
 
@@ -26,12 +26,12 @@ pub(super) fn check(
     service: &raw::Service,
     at: &At<raw::Run>,
     ports: &[u16],
-    around: Around<'_>,
+    context: Context<'_>,
     found: &mut Findings,
 ) -> Option<Run> {
     let (raw, name) = (&at.value, &service.name);
     value("name", &name.value, name.span, name.value.len() <= MAX_NAME, found);
-    let mut known = Known::new(raw, ports, around);
+    let mut known = TemplateScope::new(raw, ports, context);
     known.variables.extend(service.vip.as_ref().map(|_| ("vip".to_owned(), Variable::Vip)));
     let mut number = |key, at: &Option<At<i64>>, min, max| at.as_ref().and_then(|at| found.number(key, at, min, max));
     let memory_mib = number("memoryMib", &raw.memory_mib, 16, 1 << 24);
@@ -71,7 +71,7 @@ pub(super) fn check(
     names::unique("secret", raw.secrets.iter().map(|secret| &secret.name), found);
     let mut secrets = BTreeMap::new();
     for secret in &raw.secrets {
-        ssh::hidden(secret.password.as_ref(), found);
+        ssh::refuse_password(secret.password.as_ref(), found);
         let name = value("secret", &secret.name.value, secret.name.span, made_of(&secret.name.value, "_-"), found);
         secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::secret(at, found)));
     }
@@ -98,8 +98,8 @@ pub(super) fn check(
     })
 }
 
-/// Why two versions of a service could not run beside each other, as a word by which the texts say it.
-pub(super) fn not_beside(service: &Service) -> Option<&'static str> {
+/// A message keyword for the reason why two versions of a service cannot run at the same time.
+pub(super) fn spare_port_conflict(service: &Service) -> Option<&'static str> {
     let (run, spare) = (service.run.as_ref()?, service.spare_port()?);
     let has_port = |text: &Template| text.variables().any(|variable| *variable == Variable::Port);
     let reasons = [
@@ -114,13 +114,13 @@ pub(super) fn not_beside(service: &Service) -> Option<&'static str> {
     reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
 }
 
-/// Absolute and plain: it stands in units and in podman's options.
+/// An absolute path without special characters, which is safe in unit files and Podman's options.
 pub(super) fn is_path(path: &str) -> bool {
     let name = |name: &str| made_of(name, "._-+@") && name != "." && name != "..";
     path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(name))
 }
 
-fn program(at: &At<raw::Run>, known: &Known, found: &mut Findings) -> Option<Program> {
+fn program(at: &At<raw::Run>, known: &TemplateScope, found: &mut Findings) -> Option<Program> {
     let raw = &at.value;
     if raw.image.is_none() {
         let lists = [("args", &raw.args), ("entrypoint", &raw.entrypoint)]
@@ -151,12 +151,12 @@ fn program(at: &At<raw::Run>, known: &Known, found: &mut Findings) -> Option<Pro
     }
 }
 
-fn container(image: &At<String>, raw: &raw::Run, known: &Known, found: &mut Findings) -> Program {
+fn container(image: &At<String>, raw: &raw::Run, known: &TemplateScope, found: &mut Findings) -> Program {
     let is_digest = |text: &str| {
         text.strip_prefix("sha256:").is_some_and(|hex| hex.len() == 64 && hex.chars().all(|c| c.is_ascii_hexdigit()))
     };
     let pinned = |(name, digest): (&str, &str)| made_of(name, "._-/:") && !name.starts_with('-') && is_digest(digest);
-    // An image that is loaded has lost the digest that a registry knew it by.
+    // An image that is loaded from an archive has no registry digest.
     let fine = is_digest(&image.value) || (raw.archive.is_none() && image.value.split_once('@').is_some_and(pinned));
     let reference = value(if raw.archive.is_some() { "id" } else { "image" }, &image.value, image.span, fine, found);
     let archive = raw.archive.as_ref().map(|at| value("file", &at.value, at.span, is_path(&at.value), found).into());
@@ -176,30 +176,30 @@ fn container(image: &At<String>, raw: &raw::Run, known: &Known, found: &mut Find
     Program::Image { reference, archive, args, volumes, runtime }
 }
 
-impl Known {
-    fn new(raw: &raw::Run, ports: &[u16], around: Around<'_>) -> Self {
+impl TemplateScope {
+    fn new(raw: &raw::Run, ports: &[u16], context: Context<'_>) -> Self {
         let mut variables = BTreeMap::new();
         let mut add = |name: &str, variable| drop(variables.insert(name.to_owned(), variable));
         add("cluster", Variable::Cluster);
         add("host.name", Variable::HostName);
         add("host.address", Variable::HostAddress);
         add("peers", Variable::Peers);
-        // With a spare port, what is wrong with its ports is said there.
+        // With a spare port, `spare_port_conflict` reports a wrong number of ports.
         if ports.len() == 1 || raw.spare_port.is_some() {
             add("port", Variable::Port);
         }
         if raw.memory_mib.is_some() {
             add("heapMib", Variable::HeapMib);
         }
-        for name in around.spec.endpoints.iter().map(|endpoint| &endpoint.name.value) {
+        for name in context.spec.endpoints.iter().map(|endpoint| &endpoint.name.value) {
             add(&format!("endpoint.{name}"), Variable::Endpoint(name.clone()));
         }
         for name in raw.secrets.iter().map(|secret| &secret.name.value) {
             add(&format!("secret.{name}"), Variable::Secret(name.clone()));
         }
-        let has_endpoint = around.spec.endpoints.iter().any(|endpoint| endpoint.name.value == DATABASE);
+        let has_endpoint = context.spec.endpoints.iter().any(|endpoint| endpoint.name.value == DATABASE);
         if let Some(database) =
-            around.database.filter(|d| has_endpoint || matches!(d.mode, DatabaseMode::External { .. }))
+            context.database.filter(|d| has_endpoint || matches!(d.mode, DatabaseMode::External { .. }))
         {
             add("database.host", Variable::DatabaseHost);
             add("database.port", Variable::DatabasePort);
@@ -209,7 +209,7 @@ impl Known {
                 add(&format!("database.{name}.url"), Variable::DatabaseUrl(name.clone()));
             }
         }
-        Self { variables, incomplete: around.spec.database.is_some() && around.database.is_none() }
+        Self { variables, incomplete: context.spec.database.is_some() && context.database.is_none() }
     }
 
     fn template(&self, at: &At<String>, found: &mut Findings) -> Template {
@@ -223,7 +223,7 @@ impl Known {
         })
     }
 
-    /// Everybody on a host reads them.
+    /// Refuses secrets in arguments, because every user on a host can read them.
     fn arguments(&self, list: &[At<String>], found: &mut Findings) -> Vec<Template> {
         let argument = |at: &At<String>| {
             let template = self.template(at, found);

@@ -67,7 +67,7 @@ pub(super) fn is_attached(host: &Host<'_>, cidr: IpNet) -> bool {
     host.service_addresses.iter().any(|(address, _)| cidr.contains(address))
 }
 
-/// Otherwise an address has its own error, and the host's networks are not known.
+/// Whether all service addresses were parsed. If not, one has its own error and the host's networks are unknown.
 pub(super) fn are_all_read(host: &Host<'_>) -> bool {
     host.service_addresses.len() == host.raw.service_addresses.len()
 }

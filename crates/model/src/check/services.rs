@@ -1,5 +1,4 @@
-//! Services: where they are, and how one sees that they work. What Quorate runs is in [`super::run`], what is published in
-//! [`super::routes`].
+//! Validation of service placement and health checks. See [`super::run`] for `run` and [`super::routes`] for `publish`.
 
 use std::collections::BTreeSet;
 
@@ -13,26 +12,26 @@ use crate::types::{Database, Endpoint, HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// What the rest of the file has, as far as it could be read.
+/// The other sections of the file, as far as they are valid.
 #[derive(Clone, Copy)]
-pub(super) struct Around<'a> {
+pub(super) struct Context<'a> {
     pub spec: &'a raw::Spec,
     pub hosts: &'a [Checked<'a>],
     pub endpoints: &'a [Endpoint],
     pub database: Option<&'a Database>,
 }
 
-pub(super) fn check(around: Around<'_>, found: &mut Findings) -> Vec<Service> {
-    let raw = &around.spec.services;
+pub(super) fn check(context: Context<'_>, found: &mut Findings) -> Vec<Service> {
+    let raw = &context.spec.services;
     names::unique("service", raw.iter().map(|s| &s.name), found);
-    let known: BTreeSet<&str> = around.hosts.iter().map(Checked::name).collect();
-    let mut routes = routes::Table::new(around);
-    raw.iter().filter_map(|raw| service(raw, around, &known, &mut routes, found)).collect()
+    let known: BTreeSet<&str> = context.hosts.iter().map(Checked::name).collect();
+    let mut routes = routes::Table::new(context);
+    raw.iter().filter_map(|raw| service(raw, context, &known, &mut routes, found)).collect()
 }
 
 fn service(
     raw: &raw::Service,
-    around: Around<'_>,
+    context: Context<'_>,
     known: &BTreeSet<&str>,
     routes: &mut routes::Table<'_>,
     found: &mut Findings,
@@ -53,7 +52,7 @@ fn service(
         Some(ServiceAccount { user: account.user.value.clone(), password: ssh::secret(&account.password_from, found)? })
     });
     let capability = capability(raw, keys.iter().any(|(_, span)| span.is_some()), found);
-    let place = place(raw, around.hosts, known, found);
+    let place = place(raw, context.hosts, known, found);
     let routes: Vec<_> = raw.publish.iter().filter_map(|at| routes.add(&raw.name.value, at, found)).collect();
     let further = raw.ports.iter().flat_map(|at| &at.value).flat_map(|at| compose::ports(at, found));
     let mut ports: Vec<u16> = routes.iter().map(|route| route.port).chain(further).collect();
@@ -71,22 +70,22 @@ fn service(
     }
     ports.sort_unstable();
     ports.dedup();
-    let run = raw.run.as_ref().and_then(|at| run::check(raw, at, &ports, around, found));
+    let run = raw.run.as_ref().and_then(|at| run::check(raw, at, &ports, context, found));
     let (name, place, capability) = (raw.name.value.clone(), place?, capability?);
     let service = Service { name, place, capability, run, health, ports, routes, vip: None, account };
-    // A route that could not be read has been spoken of.
+    // An invalid route has already been reported.
     let spare = raw
         .run
         .as_ref()
         .and_then(|at| at.value.spare_port.as_ref())
         .filter(|_| service.routes.len() == raw.publish.len());
-    if let Some((why, at)) = run::not_beside(&service).zip(spare) {
+    if let Some((why, at)) = run::spare_port_conflict(&service).zip(spare) {
         found.add(codes::NOT_BESIDE.at(at.span).arg("service", &service.name).arg("why", why));
     }
     Some(service)
 }
 
-/// Refuses those of these keys that are written: they need another one.
+/// Refuses each of these keys that is present, because it requires the key `needed`.
 pub(super) fn only_with(
     needed: &str,
     keys: impl IntoIterator<Item = (&'static str, Option<Span>)>,
@@ -97,7 +96,7 @@ pub(super) fn only_with(
     }
 }
 
-/// Refuses a value that is not `fine`; `what` is a word by which the texts say what would be.
+/// Refuses a value that is not `fine`. `what` is a keyword that selects the message with the expected format.
 pub(super) fn value(what: &str, text: &str, span: Span, fine: bool, found: &mut Findings) -> String {
     if !fine {
         found.add(codes::BAD_VALUE.at(Span { len: 0, ..span }).arg("what", what).arg("value", text));
@@ -105,7 +104,7 @@ pub(super) fn value(what: &str, text: &str, span: Span, fine: bool, found: &mut 
     text.to_owned()
 }
 
-/// Whether a text has something, and nothing but letters, digits and these signs.
+/// Whether a text is not empty and contains only ASCII letters, digits and the characters in `signs`.
 pub(super) fn made_of(text: &str, signs: &str) -> bool {
     !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || signs.contains(c))
 }
@@ -124,7 +123,7 @@ fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option
     capability
 }
 
-/// `published`: a first port is written, though it may be wrong.
+/// `published`: the file lists a port, although it may be invalid.
 fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut Findings) -> Option<Health> {
     let raw = &at.value;
     if raw.grpc.is_some() && (raw.http.is_some() || raw.command.is_some()) {

@@ -1,4 +1,4 @@
-//! The operator's own settings of the database servers: everything but what the cluster rests on.
+//! Validation of the operator's database server settings. Settings that the cluster depends on are refused.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,11 +6,11 @@ use super::Findings;
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// Words that MariaDB takes in front of a setting's name.
+/// Prefixes that MariaDB accepts on a setting's name.
 const PREFIXES: [&str; 6] = ["loose_", "skip_", "disable_", "enable_", "maximum_", "autoset_"];
 
-/// With other values acknowledged writes could be lost, or none be taken.
-const DURABLE: [&str; 8] = [
+/// Changing these could lose acknowledged writes or block all writes.
+const DURABILITY_SETTINGS: [&str; 8] = [
     "innodb_doublewrite",
     "innodb_flush_log_at_trx_commit",
     "innodb_force_recovery",
@@ -20,8 +20,8 @@ const DURABLE: [&str; 8] = [
     "sync_relay_log",
     "sync_master_info",
 ];
-/// What members, replicas and backups rest on, beside everything that begins with one of [`COPIES_ALL`].
-const COPIES: [&str; 22] = [
+/// Settings that Galera, replication and backups depend on, in addition to those with [`REPLICATION_PREFIXES`].
+const REPLICATION_SETTINGS: [&str; 22] = [
     "auto_increment_increment",
     "auto_increment_offset",
     "binlog_do_db",
@@ -45,9 +45,9 @@ const COPIES: [&str; 22] = [
     "slave_skip_errors",
     "slave_start",
 ];
-const COPIES_ALL: [&str; 5] = ["gtid_", "relay_log", "replicate_", "rpl_", "wsrep_"];
-/// How agents, backups, units and clients find the server, and prove who they are.
-const REACHED: [&str; 18] = [
+const REPLICATION_PREFIXES: [&str; 5] = ["gtid_", "relay_log", "replicate_", "rpl_", "wsrep_"];
+/// Settings that agents, backups, units and clients need to reach the server and authenticate.
+const CONNECTION_SETTINGS: [&str; 18] = [
     "basedir",
     "bind_address",
     "datadir",
@@ -67,7 +67,7 @@ const REACHED: [&str; 18] = [
     "unix_socket",
     "user",
 ];
-/// What the cluster file has keys for, where the database is replicated.
+/// Settings that have their own cluster file key with Galera and replication.
 const KEYS: [(&str, &str); 2] = [("max_connections", "maxConnections"), ("innodb_buffer_pool_size", "bufferPoolMib")];
 
 pub(super) fn check(raw: &raw::Database, found: &mut Findings) -> BTreeMap<String, String> {
@@ -77,50 +77,51 @@ pub(super) fn check(raw: &raw::Database, found: &mut Findings) -> BTreeMap<Strin
     let keys: &[_] = if raw.galera.is_some() || raw.replication.is_some() { &KEYS } else { &[] };
     let settings: BTreeMap<_, _> = raw.settings.iter().map(|(name, value)| setting(name, value, keys, found)).collect();
     let mut names = BTreeSet::new();
-    for (name, value) in raw.settings.iter().filter(|(name, _)| !names.insert(written(name))) {
+    for (name, value) in raw.settings.iter().filter(|(name, _)| !names.insert(normalize(name))) {
         found.add(codes::DUPLICATE_KEY.at(value.span).arg("key", name));
     }
-    // Encrypted logs cannot be read by whoever restores to a moment.
+    // Point-in-time recovery cannot read encrypted binary logs.
     if raw.backup.is_some()
-        && let Some((name, value)) = raw.settings.iter().find(|(name, _)| meant(&written(name)) == "encrypt_binlog")
+        && let Some((name, value)) =
+            raw.settings.iter().find(|(name, _)| without_prefixes(&normalize(name)) == "encrypt_binlog")
     {
         found.add(codes::SETTING_RESERVED.at(value.span).arg("name", name).arg("why", "copies"));
     }
     settings
 }
 
-/// The server takes both spellings, and so does the file: written in one, no setting is there twice.
-fn written(name: &str) -> String {
+/// The server accepts both hyphens and underscores. Normalising the name exposes duplicates.
+fn normalize(name: &str) -> String {
     name.to_ascii_lowercase().replace('-', "_")
 }
 
 fn setting(name: &str, value: &At<String>, keys: &[(&str, &str)], found: &mut Findings) -> (String, String) {
-    let written = written(name);
+    let written = normalize(name);
     let text = value.value.trim();
     let named = !written.is_empty() && written.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_');
-    // A comment, a quote or another line would end the value before its end.
+    // A comment sign, a quote or a line break would end the value early.
     if !named || text.contains(|c: char| c.is_control() || "#\"'\\".contains(c)) {
         found.add(codes::BAD_SETTING.at(value.span).arg("name", name));
-    } else if let Some(why) = reserved(meant(&written)) {
+    } else if let Some(why) = reserved(without_prefixes(&written)) {
         found.add(codes::SETTING_RESERVED.at(value.span).arg("name", name).arg("why", why));
-    } else if let Some((_, key)) = keys.iter().find(|(setting, _)| *setting == meant(&written)) {
+    } else if let Some((_, key)) = keys.iter().find(|(setting, _)| *setting == without_prefixes(&written)) {
         found.add(codes::SETTING_HAS_KEY.at(value.span).arg("name", name).arg("key", key));
     }
     (written, text.to_owned())
 }
 
-/// The setting's name without what may stand in front of it.
-fn meant(name: &str) -> &str {
-    PREFIXES.iter().find_map(|prefix| name.strip_prefix(prefix)).map_or(name, meant)
+fn without_prefixes(name: &str) -> &str {
+    PREFIXES.iter().find_map(|prefix| name.strip_prefix(prefix)).map_or(name, without_prefixes)
 }
 
-/// Why a setting is not the operator's, as a word that the texts know.
+/// A message keyword for the reason why a setting is reserved.
 fn reserved(name: &str) -> Option<&'static str> {
-    if DURABLE.contains(&name) {
+    if DURABILITY_SETTINGS.contains(&name) {
         Some("durable")
-    } else if COPIES.contains(&name) || COPIES_ALL.iter().any(|prefix| name.starts_with(prefix)) {
+    } else if REPLICATION_SETTINGS.contains(&name) || REPLICATION_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+    {
         Some("copies")
     } else {
-        REACHED.contains(&name).then_some("reached")
+        CONNECTION_SETTINGS.contains(&name).then_some("reached")
     }
 }

@@ -1,4 +1,4 @@
-//! Services that run once: what lets another host take over safely, and the address that moves along.
+//! Validation of singleton services: the requirements for a safe failover, and their virtual IPs.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 
 use super::networks::{self, Checked as Network};
-use super::services::{Around, only_with};
+use super::services::{Context, only_with};
 use super::{Findings, service_addresses, vips};
 use crate::codes;
 use crate::problem::Span;
@@ -15,24 +15,24 @@ use crate::storage::Storage;
 use crate::types::Role;
 use crate::yaml::At;
 
-/// What the rest of the file has for them.
-pub(super) struct Site<'a> {
-    pub around: Around<'a>,
+/// Checks singleton services against the rest of the file.
+pub(super) struct SingletonChecker<'a> {
+    pub context: Context<'a>,
     pub storage: Option<&'a Storage>,
     networks: &'a [Network<'a>],
-    /// The addresses that move, each with whose it is.
+    /// The virtual IPs in use, each with the name of its endpoint or service.
     taken: BTreeMap<IpAddr, String>,
 }
 
-impl<'a> Site<'a> {
-    pub(super) fn new(around: Around<'a>, networks: &'a [Network<'a>], storage: Option<&'a Storage>) -> Self {
-        let endpoints = around.spec.endpoints.iter();
+impl<'a> SingletonChecker<'a> {
+    pub(super) fn new(context: Context<'a>, networks: &'a [Network<'a>], storage: Option<&'a Storage>) -> Self {
+        let endpoints = context.spec.endpoints.iter();
         let taken = endpoints.filter_map(|raw| Some((raw.vip.as_ref()?.value.parse().ok()?, raw.name.value.clone())));
-        Self { around, storage, networks, taken: taken.collect() }
+        Self { context, storage, networks, taken: taken.collect() }
     }
 
     pub(super) fn services(&mut self, services: &mut [Service], found: &mut Findings) {
-        let written: BTreeMap<_, _> = self.around.spec.services.iter().map(|raw| (&raw.name.value, raw)).collect();
+        let written: BTreeMap<_, _> = self.context.spec.services.iter().map(|raw| (&raw.name.value, raw)).collect();
         for service in services {
             let Some(raw) = written.get(&service.name) else { continue };
             match raw.run.as_ref().and_then(|run| run.value.once.as_ref()).filter(|at| at.value) {
@@ -42,17 +42,17 @@ impl<'a> Site<'a> {
         }
     }
 
-    /// `span`: where it is asked for.
+    /// `span` is the position of the key that makes the service a singleton.
     pub(super) fn check(&mut self, service: &mut Service, span: Span, vip: Option<&At<String>>, found: &mut Findings) {
-        if let Some(why) = self.why_not(service) {
+        if let Some(why) = self.refusal_reason(service) {
             found.add(codes::NOT_ONCE.at(Span { len: 0, ..span }).arg("service", &service.name).arg("why", why));
         }
         service.vip = vip.and_then(|at| self.vip(service, at, found));
     }
 
-    /// Why two of it could come to run at a time, as a word by which the texts say it.
-    fn why_not(&self, service: &Service) -> Option<&'static str> {
-        let (run, hosts) = (service.run.as_ref()?, self.around.hosts);
+    /// A message keyword for the reason why two instances could run at the same time.
+    fn refusal_reason(&self, service: &Service) -> Option<&'static str> {
+        let (run, hosts) = (service.run.as_ref()?, self.context.hosts);
         let Some(Storage::Glusterfs(volume)) = self.storage else { return Some("storage") };
         let reasons = [
             ("split", volume.may_split),
@@ -73,7 +73,7 @@ impl<'a> Site<'a> {
         if let Some(other) = self.taken.insert(address, service.name.clone()) {
             found.add(codes::SERVICE_VIP_TAKEN.at(at.span).arg("vip", address).arg("other", other));
         }
-        vips::not_a_host(address, at.span, self.around.hosts, found);
+        vips::not_a_host(address, at.span, self.context.hosts, found);
         let Some(cidr) = networks::containing(self.networks, address).and_then(|network| network.cidr) else {
             if networks::all_known(self.networks) {
                 let finding = codes::VIP_OUTSIDE.at(at.span).arg("vip", address);
@@ -84,7 +84,7 @@ impl<'a> Site<'a> {
         if networks::reserved(cidr, address) {
             found.add(codes::ADDRESS_RESERVED.at(at.span).arg("address", address).arg("network", cidr));
         }
-        let mut elsewhere = self.around.hosts.iter().filter(|host| {
+        let mut elsewhere = self.context.hosts.iter().filter(|host| {
             host.address.is_some_and(|own| !cidr.contains(&own)) && !service_addresses::is_attached(host, cidr)
         });
         if let Some(host) = elsewhere.find(|host| service.hosts().iter().any(|own| own.as_str() == host.name())) {

@@ -1,4 +1,4 @@
-//! How to log in: the cluster's settings with a host's own laid over them, and secrets that are none.
+//! Validation of SSH settings, with per-host overrides, and of secret sources.
 
 use std::path::PathBuf;
 
@@ -12,7 +12,7 @@ use crate::yaml::At;
 
 const SSH_PORT: u16 = 22;
 
-/// One `ssh:` mapping of the file, checked where it stands; what it leaves out is `None`.
+/// One `ssh:` mapping of the file. Omitted settings are `None`.
 #[derive(Clone, Default)]
 pub(super) struct Layer {
     user: Option<String>,
@@ -35,20 +35,20 @@ struct BastionLayer {
 impl Layer {
     /// Reads one mapping; its findings are reported once, however many hosts inherit from it.
     pub(super) fn read(raw: &raw::Ssh, found: &mut Findings) -> Self {
-        hidden(raw.password.as_ref(), found);
-        hidden_passphrase(raw.passphrase.as_ref(), found);
+        refuse_password(raw.password.as_ref(), found);
+        refuse_passphrase(raw.passphrase.as_ref(), found);
         Self {
             user: raw.user.as_ref().map(|u| user(u, found)),
             port: raw.port.as_ref().and_then(|p| found.port(p)),
             auth: auth(raw.key_file.as_ref(), raw.password_from.as_ref(), found),
             passphrase: passphrase(raw.passphrase_from.as_ref(), raw.password_from.as_ref(), found),
             sudo: raw.sudo.as_ref().map(|s| {
-                hidden(s.password.as_ref(), found);
+                refuse_password(s.password.as_ref(), found);
                 Sudo { password: s.password_from.as_ref().and_then(|p| secret(p, found)) }
             }),
             bastion: raw.bastion.as_ref().map(|b| {
-                hidden(b.password.as_ref(), found);
-                hidden_passphrase(b.passphrase.as_ref(), found);
+                refuse_password(b.password.as_ref(), found);
+                refuse_passphrase(b.passphrase.as_ref(), found);
                 names::server(&b.address, found);
                 BastionLayer {
                     address: b.address.value.clone(),
@@ -75,7 +75,7 @@ impl Layer {
         }
     }
 
-    /// Fills in what no layer said.
+    /// Applies the defaults for settings that no layer has.
     pub(super) fn finish(self) -> Ssh {
         let omitted = OmittedLogin {
             user: self.user.is_none(),
@@ -89,7 +89,7 @@ impl Layer {
             user: b.user.unwrap_or_else(|| user.clone()),
             port: b.port.unwrap_or(SSH_PORT),
             passphrase: b.passphrase.or_else(|| passphrase.clone().filter(|_| b.auth.is_none())),
-            // A key may be offered anywhere; a password is for the machine that it was given for.
+            // A key may be offered to any host, but a password must be sent only to the host that it is for.
             auth: b.auth.unwrap_or_else(|| match &auth {
                 SshAuth::UsualKeys | SshAuth::KeyFile(_) => auth.clone(),
                 SshAuth::Password(_) => SshAuth::UsualKeys,
@@ -101,7 +101,7 @@ impl Layer {
 }
 
 fn user(at: &At<String>, found: &mut Findings) -> String {
-    // What useradd refuses too; a name that begins with a hyphen would be read as an option by sudo.
+    // useradd refuses these names too, and sudo would read a leading hyphen as an option.
     let fine = !at.value.is_empty()
         && at.value.len() <= 256
         && !at.value.starts_with('-')
@@ -150,12 +150,12 @@ fn key_file(at: &At<String>, found: &mut Findings) -> PathBuf {
     } else if text.starts_with("-----BEGIN") || (public && text.contains(' ')) {
         found.add(codes::KEY_INLINE.at(at.span));
     } else {
-        return paths::here(at, found);
+        return paths::local_path(at, found);
     }
     PathBuf::new()
 }
 
-/// Where a secret comes from, or a finding; what was written in its place is never repeated.
+/// Validates a `passwordFrom` source. A finding never repeats the value, which may be the secret itself.
 pub(super) fn secret(at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
     source("passwordFrom", at, found)
 }
@@ -188,7 +188,7 @@ pub(super) fn source(name: &str, at: &At<raw::SecretSource>, found: &mut Finding
             None
         }
         "env" => Some(SecretSource::Env(text)),
-        "file" => Some(SecretSource::File(paths::here(value, found))),
+        "file" => Some(SecretSource::File(paths::local_path(value, found))),
         _ => Some(SecretSource::Prompt(text)),
     }
 }
@@ -197,12 +197,12 @@ pub(super) fn is_env_name(text: &str) -> bool {
     text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_') && !text.starts_with(|c: char| c.is_ascii_digit())
 }
 
-fn hidden_passphrase(at: Option<&At<Hidden>>, found: &mut Findings) {
+fn refuse_passphrase(at: Option<&At<Hidden>>, found: &mut Findings) {
     refuse("passphrase", at, found);
 }
 
 /// Refuses a `password:` key.
-pub(super) fn hidden(at: Option<&At<Hidden>>, found: &mut Findings) {
+pub(super) fn refuse_password(at: Option<&At<Hidden>>, found: &mut Findings) {
     refuse("password", at, found);
 }
 
@@ -218,7 +218,7 @@ fn refuse(key: &str, at: Option<&At<Hidden>>, found: &mut Findings) {
 }
 
 fn plain(key: &str, mut span: Span) -> crate::problem::Problem {
-    // The text under the span is shown beside the message: point at the place without covering the secret.
+    // The spanned text is shown with the message, so use an empty span that does not cover the secret.
     span.len = 0;
     codes::PLAIN_PASSWORD.at(span).arg("key", key)
 }

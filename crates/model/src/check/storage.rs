@@ -37,10 +37,10 @@ const RESERVED: [&str; 14] = [
     "/var/lib/quorate",
     "/var/tmp",
 ];
-/// So many hosts are looked at for each arbiter.
-const CANDIDATES: usize = 64;
+/// Maximum number of hosts that are considered for each arbiter.
+const MAX_ARBITER_CANDIDATES: usize = 64;
 
-/// `for_pods`: the nodes of Kubernetes need it.
+/// `for_pods`: the Kubernetes nodes need the storage.
 pub(super) fn check(
     at: &At<raw::Storage>,
     hosts: &[Checked<'_>],
@@ -63,7 +63,7 @@ pub(super) fn check(
     }
     let nfs_mounts = |found: &mut Findings| match &raw.mounts {
         Some(at) => mounts(at, None, hosts, found),
-        None => vec![usual_mount(hosts, platform, for_pods, &Role::ALL)],
+        None => vec![default_mount(hosts, platform, for_pods, &Role::ALL)],
     };
     if let Some(At { value: external, .. }) = &raw.external {
         names::server(&external.address, found);
@@ -74,7 +74,7 @@ pub(super) fn check(
         let volume = self::glusterfs(glusterfs, hosts, found)?;
         let mounts = match &raw.mounts {
             Some(at) => mounts(at, Some(&volume.directory), hosts, found),
-            None => vec![usual_mount(hosts, platform, for_pods, &[Role::Storage])],
+            None => vec![default_mount(hosts, platform, for_pods, &[Role::Storage])],
         };
         return Some(Storage::Glusterfs(Glusterfs { mounts, ..volume }));
     }
@@ -99,7 +99,7 @@ pub(super) fn check(
     Some(Storage::Nfs(server))
 }
 
-/// One of an NFS mount that the kernel takes, and that costs no write and no lock.
+/// Whether the kernel accepts this NFS mount option, and it cannot cause lost writes or locks.
 fn is_option(option: &str) -> bool {
     let Some((name, value)) = option.split_once('=') else {
         return ["hard", "noac", "noresvport", "resvport"].contains(&option);
@@ -123,7 +123,7 @@ fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
         return None;
     };
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
-    // A NAS names its shares as its keeper likes.
+    // A NAS administrator can choose any name for a share.
     let fine = path.starts_with('/') && !path.chars().any(|c| c.is_control() || c.is_whitespace());
     let mut named = BTreeSet::new();
     let option = |at: &At<String>| {
@@ -140,7 +140,7 @@ fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
 }
 
 fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Glusterfs> {
-    let asked = match &at.value.replicas {
+    let requested = match &at.value.replicas {
         Some(replicas) => Some(found.number::<usize>("replicas", replicas, 2, MAX_REPLICAS)?),
         None => None,
     };
@@ -150,8 +150,8 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Finding
         found.add(counted(codes::GLUSTERFS_FEW.at(at.span), &members));
         return None;
     }
-    // Of three copies two outvote a third that was cut off; two copies cannot.
-    let replicas = asked.unwrap_or(if count.is_multiple_of(3) { 3 } else { 2 });
+    // Of three replicas, two form a quorum without a partitioned third. Two replicas have no such majority.
+    let replicas = requested.unwrap_or(if count.is_multiple_of(3) { 3 } else { 2 });
     if !count.is_multiple_of(replicas) {
         let span = at.value.replicas.as_ref().map_or(at.span, |r| r.span);
         found.add(counted(codes::GLUSTERFS_REPLICAS.at(span), &members).arg("replicas", replicas));
@@ -182,15 +182,16 @@ fn names_of<'h>(hosts: impl Iterator<Item = &'h Checked<'h>>) -> Vec<HostName> {
     hosts.map(|host| host.name().into()).collect()
 }
 
-/// For each pair a host without a brick: one that fails apart from both, then one that manages the cluster and is least
-/// likely to leave it, then the first. None where there are too few.
+/// Chooses a host without a brick for each pair. Prefers the fewest failure domains shared with the pair, then control
+/// hosts, which are least likely to leave, then file order. Empty if there are too few hosts.
 fn arbiters(pairs: &[&[&Checked<'_>]], hosts: &[Checked<'_>]) -> Vec<HostName> {
     let mut free: Vec<_> = hosts.iter().filter(|host| !host.roles.contains(&Role::Storage)).collect();
     free.sort_by_key(|host| !host.roles.contains(&Role::Control));
     free.reverse();
     let choose = |pair: &&[&Checked<'_>]| {
         let shared = |host: &Checked<'_>| pair.iter().map(|other| host.shared_domains(other)).sum::<usize>();
-        let (place, _) = free.iter().enumerate().rev().take(CANDIDATES).min_by_key(|(_, host)| shared(host))?;
+        let (place, _) =
+            free.iter().enumerate().rev().take(MAX_ARBITER_CANDIDATES).min_by_key(|(_, host)| shared(host))?;
         Some(free.remove(place).name().into())
     };
     pairs.iter().map(choose).collect::<Option<_>>().unwrap_or_default()
@@ -223,11 +224,11 @@ fn nested(one: &str, other: &str) -> bool {
 
 fn directory(at: &At<String>, found: &mut Findings) -> String {
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
-    let taken = RESERVED.into_iter().chain(places::of_etcd()).any(|reserved| nested(path, reserved));
+    let taken = RESERVED.into_iter().chain(places::etcd_directories()).any(|reserved| nested(path, reserved));
     value("directory", path, at.span, is_path(path) && !taken, found)
 }
 
-fn usual_mount(hosts: &[Checked<'_>], platform: Option<Platform>, for_pods: bool, otherwise: &[Role]) -> Mount {
+fn default_mount(hosts: &[Checked<'_>], platform: Option<Platform>, for_pods: bool, otherwise: &[Role]) -> Mount {
     let (path, roles): (_, &[Role]) = match platform.map(|platform| platform.kind) {
         Some(PlatformKind::Rainbond) => ("/grdata", &[Role::Control, Role::Compute]),
         _ => ("/shared", otherwise),
@@ -265,13 +266,14 @@ fn mounts(at: &At<Vec<raw::Mount>>, bricks: Option<&str>, hosts: &[Checked<'_>],
     mounts
 }
 
-/// Notes the services whose containers have a volume in the shared storage, and refuses those that want it where it is not.
+/// Marks services whose containers have a volume on the shared storage, and refuses services that need the storage on a
+/// host that does not mount it.
 pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Option<&Storage>, found: &mut Findings) {
     let mounts = storage.map_or(&[][..], Storage::mounts);
     let mounted: BTreeSet<&HostName> = mounts.iter().flat_map(|mount| &mount.hosts).collect();
     for service in services {
-        // One that runs once without GlusterFS is told so.
-        let told = service.runs_once() && !matches!(storage, Some(Storage::Glusterfs(_)));
+        // The singleton check reports a singleton service without GlusterFS.
+        let is_reported_elsewhere = service.runs_once() && !matches!(storage, Some(Storage::Glusterfs(_)));
         let lacking = service.hosts().iter().find(|host| !mounted.contains(host)).cloned();
         let Some(run) = &mut service.run else { continue };
         if let Program::Image { volumes, .. } = &run.program {
@@ -279,7 +281,9 @@ pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Opt
             run.storage |= volumes.iter().filter_map(|volume| volume.split(':').next()).any(shared);
         }
         let written = || raw.iter().find(|raw| raw.name.value == service.name);
-        if let Some((host, raw)) = lacking.filter(|_| run.storage && !told).and_then(|host| Some((host, written()?))) {
+        if let Some((host, raw)) =
+            lacking.filter(|_| run.storage && !is_reported_elsewhere).and_then(|host| Some((host, written()?)))
+        {
             found.add(codes::SERVICE_UNMOUNTED.at(raw.name.span).arg("service", &service.name).arg("host", host));
         }
     }

@@ -1,4 +1,4 @@
-//! The clocks: servers that can be asked, and that are not the cluster's own.
+//! Validation of NTP servers, which must be well-formed and outside the cluster.
 
 use std::net::IpAddr;
 
@@ -6,7 +6,7 @@ use super::{Findings, names};
 use crate::time::Time;
 use crate::{codes, raw};
 
-/// What stands around a server in the files of chrony and ntpd.
+/// Keywords that surround a server in chrony and ntpd configuration files.
 const WORDS: [&str; 5] = ["server", "pool", "peer", "iburst", "prefer"];
 
 pub(super) fn check(raw: &raw::Time, file: &raw::File, found: &mut Findings) -> Time {

@@ -13,7 +13,7 @@ use crate::types::{CONTROL, DATABASE, DATABASE_READ, HostName, PLATFORM, Role, T
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
-/// The virtual IPs that could be read, by their endpoint's place in the file.
+/// The valid virtual IPs, by the index of their endpoint in the file.
 pub(super) fn check(
     spec: &raw::Spec,
     networks: &[Network<'_>],
@@ -25,16 +25,16 @@ pub(super) fn check(
     let mut vips = BTreeMap::new();
     for (index, raw) in spec.endpoints.iter().enumerate() {
         let Some(at) = &raw.vip else { continue };
-        // Its own findings first: they do not depend on whether the address can be read.
-        // The candidates of a wrong one would be looked for among hosts that have no reason to have the role; named ones
-        // still count.
-        let sensible = raw.candidates.is_some()
+        // Check the endpoint first, because those findings do not depend on the address. If its database is missing or
+        // unsuitable, skip the default candidates: no host has a reason to have the role. Explicit candidates are still
+        // checked.
+        let check_candidates = raw.candidates.is_some()
             | match raw.name.value.as_str() {
                 DATABASE => database(at.span, spec, found),
                 DATABASE_READ => replicated(spec),
                 _ => true,
             };
-        let roles = suitable(raw, spec);
+        let roles = candidate_roles(raw, spec);
         let Ok(address) = at.value.parse::<IpAddr>() else {
             found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
             continue;
@@ -52,8 +52,11 @@ pub(super) fn check(
         if let Some(network) = network {
             service_addresses::check_endpoint((raw, at.span), network, hosts, found);
         }
-        let candidates =
-            if sensible { candidates(raw, roles, network.map(|(n, _)| n), networks, hosts, found) } else { Vec::new() };
+        let candidates = if check_candidates {
+            candidates(raw, roles, network.map(|(n, _)| n), networks, hosts, found)
+        } else {
+            Vec::new()
+        };
         let vrid = match raw.vrid.as_ref() {
             Some(v) => u8::try_from(v.value).ok(),
             None => owners::installers_vrid(raw, spec).or_else(|| derived_vrid(raw, address, &mut vrids, found)),
@@ -66,7 +69,7 @@ pub(super) fn check(
     vips
 }
 
-/// An address in front of the database makes sense only where Quorate keeps the database.
+/// Whether Quorate manages the database, which a managed `database` endpoint requires. Adds a finding if not.
 pub(super) fn database(span: Span, spec: &raw::Spec, found: &mut Findings) -> bool {
     match &spec.database {
         None => found.add(codes::ENDPOINT_NO_DATABASE.at(span)),
@@ -142,8 +145,8 @@ fn network<'n, 'a>(
     Some((network, cidr))
 }
 
-/// The roles of which a holder of the endpoint needs one; empty: any host will do.
-fn suitable(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
+/// A candidate must have one of these roles. If the list is empty, any host qualifies.
+fn candidate_roles(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
     let directors = raw.through.as_ref().is_some_and(|t| t.value == Through::Lvs.word());
     match raw.name.value.as_str() {
         _ if held_by_primary(raw, spec) => &[Role::Database],
@@ -156,7 +159,7 @@ fn suitable(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
     }
 }
 
-/// Whether the address is that of a replicated database, which whoever is the primary holds itself.
+/// Whether this is the endpoint of a replicated database whose primary holds the address itself.
 pub(super) fn held_by_primary(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
     let haproxy = raw.through.as_ref().is_some_and(|t| t.value == Through::Haproxy.word());
     raw.name.value == DATABASE && replicated(spec) && !haproxy
@@ -183,7 +186,7 @@ fn candidates(
         None => default_candidates(raw, roles, hosts, found),
     };
     for (host, span) in &chosen {
-        // VRRP is a protocol of one segment: a host elsewhere could never answer for the address.
+        // VRRP works within one network segment, so a host on another one could never hold the address.
         if let (Some(address), Some(network)) = (host.address, network)
             && let Some(own) = networks::containing(networks, address)
             && own.raw.name.value != network.raw.name.value
@@ -244,14 +247,14 @@ fn default_candidates<'h, 'a>(
         found.add(codes::CANDIDATES_MISSING.at(raw.name.span).arg("endpoint", &raw.name.value));
         return Vec::new();
     }
-    // The first role that anybody has decides.
+    // Use the first role that any host has.
     for role in roles {
         let with: Vec<_> = hosts.iter().filter(|h| h.roles.contains(role)).map(|h| (h, raw.name.span)).collect();
         if !with.is_empty() {
             return with;
         }
     }
-    // That nobody keeps the database is said at the database's mode.
+    // The check of the database mode reports missing database hosts.
     if ![DATABASE, DATABASE_READ].contains(&raw.name.value.as_str()) && !hosts.iter().any(|h| h.roles_unclear) {
         let finding = codes::NO_CANDIDATES.at(raw.name.span).arg("endpoint", &raw.name.value);
         found.add(finding.arg("roles", words(roles)));

@@ -1,4 +1,4 @@
-//! Backups of the database and of the shared files, as they are written.
+//! The backup settings of the database and the shared files, as they are written.
 
 use schemars::JsonSchema;
 use serde::de::{Error, MapAccess, Unexpected, Visitor, value::MapAccessDeserializer};
@@ -54,7 +54,7 @@ pub(crate) struct FilesAlone {
     pub keep: Option<Keep>,
 }
 
-// By hand, for `untagged` would lose the positions, and which key was wrong.
+// Implemented manually, because `untagged` would lose the positions and the name of an invalid key.
 impl<'de> Deserialize<'de> for FilesBackup {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(FilesVisitor)
@@ -74,7 +74,7 @@ impl<'de> Visitor<'de> for FilesVisitor {
         Ok(FilesBackup::Beside(wanted))
     }
 
-    /// In quotes, as every other boolean of the file may be.
+    /// Accepts a quoted boolean, like every other boolean key.
     fn visit_str<E: Error>(self, text: &str) -> Result<FilesBackup, E> {
         crate::yaml::read(text).map(FilesBackup::Beside).map_err(|_| E::invalid_type(Unexpected::Other("text"), &self))
     }

@@ -44,7 +44,7 @@ pub(crate) struct ConsoleTls {
 }
 
 impl Console {
-    /// Also without a value, as when its keys are commented out.
+    /// Treats a key without a value as present, for example if its settings are commented out.
     pub fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
         Ok(Some(Option::deserialize(deserializer)?.unwrap_or_default()))
     }

@@ -1,4 +1,4 @@
-//! Where hosts have their engines from: one word, the paths of images, or a mapping with them.
+//! The `engines` key: the word `packages`, one or more image paths, or a mapping with the paths and a signer.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,4 @@
-//! The clocks, as they are written.
+//! The `time` section of the cluster file.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer};
@@ -18,7 +18,7 @@ pub(crate) struct Time {
 }
 
 impl Time {
-    /// Also without a value, as when its servers are commented out.
+    /// Treats a key without a value as present, for example if its servers are commented out.
     pub fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
         Ok(Some(Option::deserialize(deserializer)?.unwrap_or_default()))
     }

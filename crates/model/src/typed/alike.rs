@@ -1,4 +1,4 @@
-//! Names that a reader takes for the same.
+//! Detection of names that look alike.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use unicode_security::skeleton;
 use super::character::{is_invisible, plain};
 use crate::suggest::distance;
 
-/// For each name, as it is written, the spelling that counts: the one that is written most often, of several the first.
+/// Maps each name to its canonical spelling: the most frequent one, or the first in a tie.
 pub(crate) fn spellings<'a>(names: impl IntoIterator<Item = &'a str>) -> BTreeMap<&'a str, &'a str> {
     let mut groups = Groups::default();
     for name in names {
@@ -27,10 +27,10 @@ pub(crate) fn spellings<'a>(names: impl IntoIterator<Item = &'a str>) -> BTreeMa
 #[derive(Default)]
 struct Groups<'a> {
     groups: Vec<Vec<(&'a str, usize)>>,
-    /// Where each name is: its group, and its place there.
+    /// Each name's group, and its index in that group.
     written: BTreeMap<&'a str, (usize, usize)>,
     folded: BTreeMap<String, usize>,
-    /// The folded names with this outline, and their groups.
+    /// The folded names and their groups, by Unicode skeleton.
     outlines: BTreeMap<String, Vec<(String, usize)>>,
 }
 
@@ -60,10 +60,9 @@ impl<'a> Groups<'a> {
     }
 }
 
-/// The same for all names that differ in letter case, the width of their letters, how their accents are composed, a
-/// punctuation mark at their ends, what cannot be seen, zeros before a number, and in the space or hyphen that parts a word
-/// from its number, in a number's being written in Chinese, in traditional characters, and in what was meant to stand
-/// behind them.
+/// Normalises a name. It ignores letter case, character width, accent composition, punctuation at either end, invisible
+/// characters, leading zeros, a space or hyphen between a word and its number, Chinese numerals, traditional
+/// characters, and a trailing comment or entry that became part of the value.
 fn folded(name: &str) -> String {
     let name = with_digits(without_tail(name));
     let seen = name.chars().filter(|c| !is_invisible(*c)).map(|c| plain(c).unwrap_or(c)).map(simplified);
@@ -81,7 +80,7 @@ fn folded(name: &str) -> String {
             parted = true;
             continue;
         }
-        // `1-1` is not `11`, nor `a-b` `ab`. Chinese words need no space at all.
+        // `1-1` differs from `11`, and `a-b` from `ab`. Chinese words need no separator.
         let needed =
             |before: char| (before.is_numeric() && c.is_numeric()) || (before.is_lowercase() && c.is_lowercase());
         if std::mem::take(&mut parted) && folded.chars().next_back().is_some_and(needed) {
@@ -99,7 +98,7 @@ fn simplified(c: char) -> char {
     TRADITIONAL.chars().zip(SIMPLIFIED.chars()).find(|(traditional, _)| *traditional == c).map_or(c, |(_, s)| s)
 }
 
-/// Without a comment behind a wide number sign, or further entries behind a semicolon. `机柜 ＃1` is a name.
+/// Strips a comment after a full-width `＃`, or additional entries after a semicolon. `机柜 ＃1` is a name.
 fn without_tail(name: &str) -> &str {
     let entries = name.split_once([';', '；']).filter(|(_, rest)| rest.contains([':', '：']));
     let is_comment = |(before, rest): &(&str, &str)| {
@@ -108,7 +107,7 @@ fn without_tail(name: &str) -> &str {
     entries.or_else(|| name.split_once('＃').filter(is_comment)).map_or(name, |(name, _)| name)
 }
 
-/// Chinese numbers below a hundred in digits.
+/// Converts Chinese numerals below 100 to digits.
 fn with_digits(name: &str) -> String {
     const DIGITS: &str = "〇一二三四五六七八九";
     let digit = |c: char| DIGITS.chars().zip('0'..='9').find(|(chinese, _)| *chinese == c).map(|(_, digit)| digit);
@@ -126,13 +125,13 @@ fn with_digits(name: &str) -> String {
     text
 }
 
-/// What the letters look like, small and capital.
+/// The Unicode skeletons (confusable forms) of the name in lower and upper case.
 fn outlines(folded: &str) -> [String; 2] {
     [skeleton(folded).collect(), skeleton(&folded.to_uppercase()).collect()]
 }
 
-/// Whether names with one outline are told apart by letters of different alphabets. Within ASCII `l` and `1` have one
-/// outline too, and whoever numbers racks means the difference.
+/// Whether names with the same skeleton differ in non-ASCII characters. `l` and `1` also share a skeleton, but in rack
+/// names that difference is intended.
 fn differ_by_alphabet(a: &str, b: &str) -> bool {
     let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(c, _)| c.len_utf8()).sum::<usize>();
     let (a, b) = (&a[same..], &b[same..]);
@@ -141,9 +140,9 @@ fn differ_by_alphabet(a: &str, b: &str) -> bool {
     !a[..a.len() - same].is_ascii() || !b[..b.len() - same].is_ascii()
 }
 
-/// Whether one of two words is probably the other one with a slip of the fingers, such as `racks` for `rack`. Numbers and
-/// single letters tell things apart.
-pub(crate) fn is_slip(a: &str, b: &str) -> bool {
+/// Whether one name is probably a typo of the other, such as `racks` for `rack`. Differences in numbers or in
+/// single-letter words are significant.
+pub(crate) fn is_typo(a: &str, b: &str) -> bool {
     let (a, b) = (folded(a), folded(b));
     let digits = |text: &str| text.chars().filter(|c| c.is_numeric()).collect::<String>();
     let words = |text: &str| {
@@ -159,7 +158,7 @@ pub(crate) fn is_slip(a: &str, b: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_slip, spellings};
+    use super::{is_typo, spellings};
 
     fn alike(a: &str, b: &str) -> bool {
         let spellings = spellings([a, b]);
@@ -167,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn what_looks_alike_is_alike() {
+    fn lookalike_names_are_grouped() {
         for (a, b) in [
             ("rack a", "rack\u{a0}a"),
             ("rack a", "Rack  A"),
@@ -220,19 +219,19 @@ mod tests {
     }
 
     #[test]
-    fn the_usual_spelling_counts() {
+    fn the_most_frequent_spelling_wins() {
         let spellings = spellings(["Rack1", "rack1", "rack2", "rack1"]);
         assert_eq!((spellings["Rack1"], spellings["rack1"], spellings["rack2"]), ("rack1", "rack1", "rack2"));
     }
 
     #[test]
-    fn slips_are_near_and_numbers_are_not() {
+    fn typos_match_but_different_numbers_do_not() {
         for (a, b) in [("rack", "racks"), ("rack", "rcak"), ("cabinet", "cabnet"), ("rack", "Racks")] {
-            assert!(is_slip(a, b), "{a} {b}");
+            assert!(is_typo(a, b), "{a} {b}");
         }
         for (a, b) in [("rack", "room"), ("row", "room"), ("feed-a", "feed-b"), ("psu1", "psu2"), ("机柜", "机房")]
         {
-            assert!(!is_slip(a, b), "{a} {b}");
+            assert!(!is_typo(a, b), "{a} {b}");
         }
     }
 }

@@ -1,22 +1,22 @@
-//! The cause of a problem, where it is a slip of typing that the problem itself does not name.
+//! Finds the typo that caused a problem, if the problem itself does not identify it.
 
 use std::cell::OnceCell;
 
-use super::character::{kind, likeness, plain};
+use super::character::{ascii_lookalike, kind, plain};
 use crate::problem::{Problem, Span};
 use crate::{codes, keys, template, yaml};
 
-/// Problems that a slip in the structure of the file shows up as, perhaps elsewhere.
+/// Problems that a typo in the file's structure can cause, possibly at another position.
 const STRUCTURE: [&str; 5] = ["yaml-syntax", "wrong-type", "unknown-key", "missing-key", "yaml-alias"];
 
-/// What templates have in place of values that somebody else fills in.
+/// The openings of unexpanded template placeholders.
 const PLACEHOLDERS: [&str; 2] = ["${", "{{"];
 
-/// A text, gone through once for all of its problems.
+/// A text, indexed once for all its problems.
 pub(crate) struct Causes<'a> {
     text: &'a str,
     lines: Lines<'a>,
-    /// The first line that is indented by something odd, a tab aside.
+    /// The first line that is indented with non-ASCII whitespace.
     odd_indent: OnceCell<Option<Problem>>,
 }
 
@@ -25,7 +25,7 @@ impl<'a> Causes<'a> {
         Self { text, lines: Lines::new(text), odd_indent: OnceCell::new() }
     }
 
-    /// The problem, or what brought it about.
+    /// Returns the root cause of a problem, or the problem itself.
     pub(crate) fn of(&self, problem: Problem) -> Problem {
         if let Some(found) = in_value(&problem, self.text) {
             return found;
@@ -36,21 +36,23 @@ impl<'a> Causes<'a> {
         let lines = &self.lines;
         let at = problem.span.line as usize;
         if let Some(found) =
-            lines.conflict().or_else(|| misplaced(lines, &problem)).or_else(|| of_another(lines, &problem))
+            lines.conflict().or_else(|| misplaced(lines, &problem)).or_else(|| misplaced_under_spec(lines, &problem))
         {
             return found;
         }
         // Without its hyphen, a service reads as a mapping of services by name.
-        let first_service =
-            lines.said_before(at).and_then(|line| lines.get(line)).is_some_and(|line| line.trim() == "services:");
+        let first_service = lines
+            .previous_non_blank(at)
+            .and_then(|line| lines.get(line))
+            .is_some_and(|line| line.trim() == "services:");
         if first_service
             && problem.code == "wrong-type"
             && lines.get(at).is_some_and(|line| line.trim().starts_with("name:"))
         {
             return problem.arg("expected", "list");
         }
-        // The reader notices a slip on the line where it is or on the next one that says something.
-        let near = || lines.said(at).into_iter().chain(lines.said_before(at));
+        // The parser notices a typo on its own line or on the next non-blank one.
+        let near = || lines.non_blank(at).into_iter().chain(lines.previous_non_blank(at));
         let hyphen = || near().find_map(|line| missing_space(lines, line));
         let colon = || near().find_map(|line| tight_colon(lines, line));
         if problem.code != "yaml-syntax" {
@@ -70,10 +72,10 @@ impl<'a> Causes<'a> {
     }
 }
 
-/// A word that is wrong because of a character that looks right.
+/// Finds a stray separator, a placeholder or a lookalike character in an invalid value.
 fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
     let written = text.get(problem.span.offset..problem.span.offset + problem.span.len)?;
-    // Whoever writes one entry a line after a list in braces leaves its commas.
+    // Trailing commas are often left over when a flow collection is rewritten with one entry per line.
     if !STRUCTURE.contains(&problem.code)
         && let Some(sign) = written.chars().next_back().filter(|c| matches!(c, ',' | ';'))
     {
@@ -82,7 +84,7 @@ fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
     if !STRUCTURE.contains(&problem.code) && PLACEHOLDERS.iter().any(|begins| written.contains(begins)) {
         return (problem.code != codes::PATH_VARIABLE.id).then(|| codes::PLACEHOLDER.at(problem.span));
     }
-    // A word in another script is no slip; one letter of it in an ASCII word is.
+    // A word in another script is not a typo, but one foreign letter in an ASCII word is.
     if !written.chars().any(|c| plain(c).is_some_and(|c| c.is_ascii_alphanumeric())) {
         return None;
     }
@@ -99,12 +101,12 @@ fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
     Some(character(c, place))
 }
 
-/// The problem that a character is.
+/// The problem for an unexpected character.
 fn character(c: char, place: Span) -> Problem {
     let meant = match plain(c) {
         Some(' ') => "space".to_owned(),
         Some(c) => c.to_string(),
-        None => likeness(c).map_or_else(|| "none".to_owned(), String::from),
+        None => ascii_lookalike(c).map_or_else(|| "none".to_owned(), String::from),
     };
     let found = codes::ODD_CHARACTER.at(Span { len: c.len_utf8(), ..place });
     found
@@ -126,22 +128,22 @@ impl<'a> Lines<'a> {
         Self(text.split_inclusive('\n').map(line).collect())
     }
 
-    /// A line without its comment, if it says anything; lines count from 1.
+    /// A line without its comment, or `None` if that leaves it blank. Lines count from 1.
     fn get(&self, number: usize) -> Option<&'a str> {
         let line = self.0.get(number.checked_sub(1)?)?.1;
         let line = if line.trim_start().starts_with('#') { "" } else { line.split(" #").next().unwrap_or_default() };
         (!line.trim().is_empty()).then_some(line)
     }
 
-    fn said(&self, number: usize) -> Option<usize> {
+    fn non_blank(&self, number: usize) -> Option<usize> {
         self.get(number).map(|_| number)
     }
 
-    fn said_before(&self, number: usize) -> Option<usize> {
+    fn previous_non_blank(&self, number: usize) -> Option<usize> {
         (1..number.min(self.0.len() + 1)).rev().find(|line| self.get(*line).is_some())
     }
 
-    /// Where Git has left two versions for somebody to choose from.
+    /// The first Git conflict marker.
     fn conflict(&self) -> Option<Problem> {
         let begins = |(_, line): &(usize, &str)| line.starts_with("<<<<<<< ") || line.starts_with(">>>>>>> ");
         let at = self.0.iter().position(begins)?;
@@ -154,14 +156,14 @@ impl<'a> Lines<'a> {
         Span { offset: offset + at, len: 0, line: yaml::number(number), column: yaml::number(column) }
     }
 
-    /// The first line that is indented by something else than spaces. A tab matters only where the reader stumbled over it:
-    /// inside of braces it is none.
-    fn odd_indent(&self, stumbled: Option<usize>) -> Option<Problem> {
+    /// The first line that is indented with anything but spaces. A tab counts only up to the line after `error_line`,
+    /// because it is valid inside braces.
+    fn odd_indent(&self, error_line: Option<usize>) -> Option<Problem> {
         (1..=self.0.len()).find_map(|number| {
             let line = self.get(number)?;
             let (at, c) = line.char_indices().find(|(_, c)| *c != ' ')?;
             match c {
-                '\t' if stumbled.is_some_and(|at| number <= at + 1) => {
+                '\t' if error_line.is_some_and(|at| number <= at + 1) => {
                     Some(codes::YAML_TAB.at(Span { len: 1, ..self.place(number, at) }))
                 }
                 _ if c.is_whitespace() && !c.is_ascii() => Some(character(c, self.place(number, at))),
@@ -171,11 +173,11 @@ impl<'a> Lines<'a> {
     }
 }
 
-/// A key at the left margin that belongs under another one: there it is unknown, or missed where it belongs.
+/// An unindented key that belongs under another key. The parser reports it as unknown, or as missing from its parent.
 fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let key = problem.args.get("key")?;
     let found = |place, under: &str| Some(codes::MISPLACED_KEY.at(place).arg("key", key).arg("under", under));
-    if problem.code == "unknown-key" && problem.span.column == 1 && keys::is_of_spec(key) {
+    if problem.code == "unknown-key" && problem.span.column == 1 && keys::is_spec_key(key) {
         return found(problem.span, "spec");
     }
     if problem.code != "missing-key" || problem.span.column == 1 {
@@ -191,7 +193,7 @@ fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
 }
 
 /// A key right under `spec` that belongs under the database or the platform.
-fn of_another(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
+fn misplaced_under_spec(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let (key, value) = lines.get(problem.span.line as usize)?.split_once(':')?;
     let among_its_keys = problem.args.get("expected").is_some_and(|known| known.split(", ").any(|it| it == "platform"));
     let belongs = match key.trim() {
@@ -202,7 +204,7 @@ fn of_another(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     belongs.then(|| codes::KEY_OF_ANOTHER.at(problem.span).arg("key", key.trim()))
 }
 
-/// A value that somebody else should have filled in.
+/// An unexpanded template placeholder, or an unquoted service variable.
 fn placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let in_services = || lines.0.iter().take(number).any(|(_, line)| line.trim_start().starts_with("services:"));
@@ -219,16 +221,16 @@ fn placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     Some(codes::PLACEHOLDER.at(Span { len: 2, ..lines.place(number, at) }))
 }
 
-/// The key that is said to be missing, where it stands a little to the left or to the right of its neighbours: there it
-/// ends their mapping, or belongs to another.
+/// A supposedly missing key that is indented slightly differently from its siblings, so that it ends their mapping or
+/// belongs to another one.
 fn misaligned(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let key = problem.args.get("key").filter(|_| problem.code == "missing-key")?;
     let column = problem.span.column as usize - 1;
     let first = problem.span.line as usize;
-    let said = (first + 1..=lines.0.len()).filter_map(|number| Some((number, lines.get(number)?)));
+    let non_blank = (first + 1..=lines.0.len()).filter_map(|number| Some((number, lines.get(number)?)));
     let indent = |line: &str| line.len() - line.trim_start().len();
-    // The next entry of the list, or what comes after it, has keys of its own.
-    let own = said.take_while(|(_, line)| indent(line) + 2 > column && !line.trim_start().starts_with("- "));
+    // Stop at the next list entry or the end of the list, which have their own keys.
+    let own = non_blank.take_while(|(_, line)| indent(line) + 2 > column && !line.trim_start().starts_with("- "));
     let is_key = |line: &str| line.trim_start().strip_prefix(key.as_str()).is_some_and(|rest| rest.starts_with(':'));
     let (number, line) = own.into_iter().find(|(_, line)| is_key(line))?;
     let at = indent(line);
@@ -270,10 +272,10 @@ fn tight_colon(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     None
 }
 
-/// A value in quotes that does not end on its line: the reader takes the next lines for a part of it.
+/// A quote that is not closed on its line, so that the parser includes the following lines in the value.
 fn open_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     lines.get(number)?;
-    // A number sign between quotes begins no comment.
+    // A `#` inside quotes does not start a comment.
     let line = lines.0.get(number - 1)?.1;
     line.match_indices(": ").find_map(|(colon, _)| {
         let value = line[colon + 2..].trim_start();
@@ -283,7 +285,7 @@ fn open_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     })
 }
 
-/// A backslash in double quotes that begins none of YAML's escapes, as in a path of Windows.
+/// A backslash in double quotes that is not a valid YAML escape, as in a Windows path.
 fn backslash(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let mut quoted = false;
@@ -311,7 +313,7 @@ fn backslash(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     None
 }
 
-/// A value that begins with a sign that YAML keeps for itself.
+/// A value that begins with a character that YAML reserves.
 fn sign(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let values = line.match_indices(": ").map(|(at, _)| at + 2).chain(line.find("- ").map(|at| at + 2));
@@ -322,11 +324,11 @@ fn sign(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     })
 }
 
-/// A character where a key, a sign of YAML or an ASCII word belongs.
+/// A lookalike or invisible character in place of a key, YAML punctuation or an ASCII word.
 fn odd_character(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let mut before = ' ';
-    // Behind a Chinese word it belongs to the words.
+    // After a Chinese character, it is part of the text.
     let (at, c) = line.char_indices().find(|(_, c)| {
         let odd = kind(*c).is_some() && plain(before).is_some();
         before = *c;

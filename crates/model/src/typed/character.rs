@@ -1,32 +1,32 @@
-//! Characters that are taken for others, or for nothing.
+//! Lookalike and invisible characters.
 
 use unicode_normalization::UnicodeNormalization;
 use unicode_security::skeleton;
 
-/// Seen by nobody, and never meant in a cluster file: zero-width characters, marks of direction, fillers, a byte order mark
-/// that was pasted along. They are what Unicode calls "default ignorable", of which nothing is left of a word's outline.
+/// Characters that are invisible and never intended in a cluster file: zero-width characters, direction marks, fillers
+/// and pasted byte order marks. Unicode calls them "default ignorable"; their skeleton is empty.
 pub(crate) fn is_invisible(c: char) -> bool {
     !c.is_ascii() && skeleton(c.encode_utf8(&mut [0; 4])).next().is_none()
 }
 
-/// Chooses between forms of the character before it, and is seen with that one only.
+/// Whether this is a variation selector, which chooses a form of the preceding character.
 pub(crate) fn is_variation(c: char) -> bool {
     matches!(c, '\u{180b}'..='\u{180d}' | '\u{180f}' | '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}')
 }
 
-/// What is left where characters were lost: a program saved or read the text in an encoding that lacks them. Of several
-/// names the same is left.
-pub(crate) fn is_lost(text: &str) -> bool {
+/// Whether the text was saved or read in an encoding that lacks some of its characters. Different names can then become
+/// identical.
+pub(crate) fn has_lost_characters(text: &str) -> bool {
     // The third is U+FFFD in UTF-8, read as GBK; the fourth, as Latin-1.
     ["??", "\u{fffd}", "锟斤拷", "ï¿½"].iter().any(|rest| text.contains(rest)) || text.starts_with('?')
 }
 
-/// A space that is none to a program.
+/// Non-ASCII whitespace, which parsers do not treat as a space.
 pub(crate) fn is_odd_space(c: char) -> bool {
     c != ' ' && c.is_whitespace() && !c.is_ascii()
 }
 
-/// The ASCII character that a wide, curly or long one stands for.
+/// The ASCII equivalent of a full-width character, a curly quote or a dash.
 pub(crate) fn plain(c: char) -> Option<char> {
     match c {
         _ if c.is_ascii() => Some(c),
@@ -38,20 +38,20 @@ pub(crate) fn plain(c: char) -> Option<char> {
         '【' => Some('['),
         '】' => Some(']'),
         _ if is_odd_space(c) => Some(' '),
-        // The wide forms of all of ASCII.
+        // The full-width forms of ASCII.
         '\u{ff01}'..='\u{ff5e}' => std::iter::once(c).nfkc().next(),
         _ => None,
     }
 }
 
 /// The ASCII letter that a Greek or Cyrillic one looks like.
-pub(crate) fn likeness(c: char) -> Option<char> {
+pub(crate) fn ascii_lookalike(c: char) -> Option<char> {
     let mut outline = skeleton(c.encode_utf8(&mut [0; 4])).collect::<Vec<_>>();
     let alike = outline.pop().filter(|like| outline.is_empty() && like.is_ascii_alphabetic());
     alike.filter(|_| matches!(c, '\u{370}'..='\u{52f}'))
 }
 
-/// The word by which the texts name a character that is easily taken for another one.
+/// The message keyword for a character that is easily mistaken for another one.
 pub(crate) fn kind(c: char) -> Option<&'static str> {
     Some(match c {
         _ if c.is_ascii() => return None,
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_can_be_cleaned_can_be_named() {
+    fn every_normalized_character_has_a_message_keyword() {
         for c in '\u{80}'..'\u{ffff}' {
             assert_eq!(plain(c).is_some() || is_invisible(c) || c == '…', kind(c).is_some(), "{c:?}");
         }

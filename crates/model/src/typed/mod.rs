@@ -1,8 +1,8 @@
-//! Files as people type them: with an input method that writes full-width characters, pasted from a page with curly
-//! quotes, or with characters that nobody sees.
+//! Tolerance for hand-typed files: full-width characters from an input method, curly quotes pasted from a web page, and
+//! invisible characters.
 //!
-//! [`source`] gives the reader what was meant where that is beyond doubt; [`cause`] names what is left as the cause of a
-//! problem, so that no message sets two words against each other that look the same; [`alike`] says which names do.
+//! [`source`] normalises the unambiguous cases before parsing. [`cause`] reports the rest as the cause of a problem, so
+//! that no message contrasts two words that look the same. [`alike`] finds names that look the same.
 
 pub(crate) mod alike;
 pub(crate) mod cause;

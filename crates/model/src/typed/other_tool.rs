@@ -15,10 +15,10 @@ const API_VERSIONS: [(&str, &str); 8] = [
     ("k3d.io", "k3d"),
 ];
 
-/// How `apiVersion` begins in manifests for Kubernetes itself, those of its extensions aside.
+/// Prefixes of `apiVersion` in Kubernetes manifests, excluding extension APIs.
 const KUBERNETES: [&str; 5] = ["apps/", "batch/", "autoscaling/", "policy/", "extensions/"];
 
-/// Keys that only one tool has, each with all that must be there.
+/// Top-level keys that identify a tool if all of them are present.
 const KEYS: [(&[&str], &str); 7] = [
     (&["clusters", "contexts"], "kubectl"),
     (&["primary_master_node"], "Cloudpods"),
@@ -29,7 +29,7 @@ const KEYS: [(&[&str], &str); 7] = [
     (&["services"], "Compose"),
 ];
 
-/// The tool that the file belongs to, as a problem at the key that gives it away.
+/// Reports the tool that the file belongs to, at the key that identifies it.
 pub(crate) fn problem(text: &str) -> Option<Problem> {
     let is = |tool, place| codes::OTHER_TOOL.at(place).arg("tool", tool);
     let mut keys: Vec<(&str, &str, Span)> = Vec::new();
@@ -80,7 +80,7 @@ pub(crate) fn problem(text: &str) -> Option<Problem> {
     by_version.or_else(|| if ours { None } else { by_keys() }).or_else(by_kind)
 }
 
-/// `[masters]`, as an inventory in Ansible's older format begins, and TOML.
+/// A section header such as `[masters]`, as in Ansible's INI inventory and in TOML.
 fn is_section(line: &str) -> bool {
     let name = line.strip_prefix('[').and_then(|line| line.strip_suffix(']'));
     name.is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_:.".contains(&b)))

@@ -1,18 +1,18 @@
-//! The file's text as it was meant, and the way back to the places of the text as it is.
+//! The normalised text of a file, with a mapping back to positions in the original.
 //!
-//! Only what is beyond doubt is changed: what cannot be seen, spaces that look like spaces, and where an English keyboard
-//! would have typed a sign of YAML or an ASCII word. Text in quotes or blocks and words among Chinese ones stay as they are.
+//! Only unambiguous cases are changed: invisible characters, non-ASCII spaces, and full-width forms of YAML punctuation
+//! or ASCII words. Quoted text, block scalars and words within Chinese text are unchanged.
 
 use std::borrow::Cow;
 
 use super::character::{is_invisible, is_odd_space, is_variation, plain};
 use crate::problem::Span;
 
-/// A text made readable.
+/// A text that is normalised for parsing.
 pub(crate) struct Source<'a> {
     pub text: Cow<'a, str>,
     original: &'a str,
-    /// Places in `text` and in `original` from which on both run in step.
+    /// Pairs of offsets in `text` and `original`. From each pair to the next, both texts advance equally.
     steps: Vec<(usize, usize)>,
 }
 
@@ -22,36 +22,36 @@ impl<'a> Source<'a> {
         if text.is_ascii() && !text.contains('\u{1a}') {
             return Self { text, original, steps: Vec::new() };
         }
-        let mut tidy = Tidy::default();
-        // Ctrl-Z is how old editors of Windows end a file.
+        let mut normalizer = Normalizer::default();
+        // Old Windows editors end a file with Ctrl-Z.
         let end = text.trim_end_matches(|c: char| c == '\u{1a}' || c.is_ascii_whitespace()).len();
-        // What is indented deeper than this is the text of a file.
+        // Lines that are indented deeper than this belong to a block scalar.
         let mut block = None;
         for line in text[..end].split_inclusive('\n') {
             let indent = line.len() - line.trim_start_matches(' ').len();
             block = block.filter(|key| indent > *key || line.trim().is_empty());
             if block.is_some() {
-                line.chars().for_each(|c| tidy.put(c, Some(c)));
+                line.chars().for_each(|c| normalizer.put(c, Some(c)));
                 continue;
             }
-            let begins = tidy.text.len();
-            tidy.line(line);
-            block = opens_block(&tidy.text[begins..]);
+            let begins = normalizer.text.len();
+            normalizer.line(line);
+            block = opens_block(&normalizer.text[begins..]);
         }
         for c in text[end..].chars() {
-            tidy.put(c, (c != '\u{1a}').then_some(c));
+            normalizer.put(c, (c != '\u{1a}').then_some(c));
         }
-        Self { text: Cow::Owned(tidy.text), original, steps: tidy.steps }
+        Self { text: Cow::Owned(normalizer.text), original, steps: normalizer.steps }
     }
 
-    /// Where a place of `text` is in the original.
+    /// Maps an offset in `text` to the original.
     pub(crate) fn place(&self, at: usize) -> usize {
         let step = self.steps.partition_point(|(here, _)| *here <= at).checked_sub(1);
         let (here, there) = step.map_or((0, 0), |step| self.steps[step]);
         (there + (at - here)).min(self.original.len())
     }
 
-    /// The same of a span.
+    /// Maps a span in `text` to the original.
     pub(crate) fn span(&self, span: Span) -> Span {
         if self.steps.is_empty() {
             return span;
@@ -59,14 +59,14 @@ impl<'a> Source<'a> {
         let offset = self.place(span.offset);
         let end = self.place(span.offset + span.len).max(offset);
         let column = self.original[..offset].rsplit('\n').next().unwrap_or_default().chars().count() + 1;
-        // Behind the last line there is no text to count in.
+        // Past the last line, there is no text in which to count columns.
         let inside = span.offset < self.text.len();
         let column = if inside { u32::try_from(column).unwrap_or(u32::MAX) } else { span.column };
         Span { offset, len: end - offset, line: span.line, column }
     }
 }
 
-/// Where the key stands, of a line that ends with `: |` or the like.
+/// The indentation of the key, if the line opens a block scalar such as `: |`.
 fn opens_block(line: &str) -> Option<usize> {
     let (key, style) = line.split(" #").next()?.trim_end().rsplit_once(": ")?;
     let style = style.trim_start().strip_prefix(['|', '>'])?;
@@ -74,7 +74,7 @@ fn opens_block(line: &str) -> Option<usize> {
     opens.then(|| key.len() - key.trim_start_matches([' ', '-']).len())
 }
 
-/// Text that was pasted from a page with the marks around its code: they become comments of the same length.
+/// Turns pasted Markdown code fences into comments of the same length.
 fn without_fences(text: &str) -> Cow<'_, str> {
     let is_fence = |line: &str| line.starts_with("```");
     if !text.lines().any(is_fence) {
@@ -91,10 +91,9 @@ fn without_empty_documents(text: &str) -> Cow<'_, str> {
     if !text.lines().any(is_marker) {
         return Cow::Borrowed(text);
     }
-    let says_nothing = |line: &str| line.trim().is_empty() || line.starts_with('#') || line.trim_end() == "...";
+    let is_blank = |line: &str| line.trim().is_empty() || line.starts_with('#') || line.trim_end() == "...";
     let lines: Vec<&str> = text.lines().collect();
-    let full =
-        lines.split(|line| is_marker(line)).filter(|document| !document.iter().copied().all(says_nothing)).count();
+    let full = lines.split(|line| is_marker(line)).filter(|document| !document.iter().copied().all(is_blank)).count();
     if full != 1 {
         return Cow::Borrowed(text);
     }
@@ -104,25 +103,25 @@ fn without_empty_documents(text: &str) -> Cow<'_, str> {
     )
 }
 
-/// What has been read so far.
+/// The state of the normalisation.
 #[derive(Default)]
-struct Tidy {
+struct Normalizer {
     text: String,
     /// Bytes of the original that were read.
     read: usize,
     steps: Vec<(usize, usize)>,
-    /// The quote that a text began with, over several lines.
+    /// The opening quote of the current string, which may span lines.
     quote: Option<char>,
-    /// Brackets and braces that are open, and whether each was typed as a wide one.
+    /// The open brackets and braces, and whether each was full-width.
     open: Vec<bool>,
-    /// Where the key of an entry would begin that is being read.
+    /// The offset at which the current entry's key would begin.
     key: Option<usize>,
     /// Whether a value may begin here.
     fresh: bool,
 }
 
-impl Tidy {
-    /// Takes a character and writes what it stands for.
+impl Normalizer {
+    /// Consumes the character `c` and writes its replacement, if any.
     fn put(&mut self, c: char, meant: Option<char>) {
         self.text.extend(meant);
         self.read += c.len_utf8();
@@ -138,7 +137,7 @@ impl Tidy {
             self.begin_entry();
         }
         let mut before = ' ';
-        // Where the word ends that is being read, and whether all of it has an ASCII form.
+        // The end of the current word, and whether all its characters have an ASCII form.
         let mut word = (0, false);
         while let Some((at, c)) = chars.next() {
             let rest = &line[at + c.len_utf8()..];
@@ -156,7 +155,7 @@ impl Tidy {
                 before = if c == '\\' && before == '\\' { ' ' } else { c };
                 continue;
             }
-            // Before anything else on its line, a wide number sign can begin a comment alone.
+            // A full-width `＃` starts a comment only as the first character after the indentation.
             if before.is_whitespace() && (c == '#' || (c == '＃' && at == indent)) {
                 self.put(c, Some('#'));
                 rest.chars().for_each(|c| self.put(c, Some(c)));
@@ -177,7 +176,7 @@ impl Tidy {
                 continue;
             }
             if at >= word.0 {
-                let length = line[at..].find(parts_words).unwrap_or(line.len() - at);
+                let length = line[at..].find(is_word_separator).unwrap_or(line.len() - at);
                 word = (at + length, line[at..at + length].chars().all(|c| plain(c).is_some() || is_invisible(c)));
             }
             let meant = if at < indent { self.in_indent(c) } else { self.meant(c, (before, next), word.1) };
@@ -197,12 +196,12 @@ impl Tidy {
         (self.key, self.fresh) = (Some(self.text.len()), true);
     }
 
-    /// A wide space takes the place of two, so how deep it indents is a guess: it is left to be named.
+    /// A full-width space is two columns wide, so its indentation is ambiguous. It is kept, and reported later.
     fn in_indent(&self, c: char) -> Option<char> {
         (is_odd_space(c) && c != '\u{3000}').then_some(' ')
     }
 
-    /// What stands for a character outside of quotes, where that is beyond doubt.
+    /// The replacement for a character outside quotes, if it is unambiguous.
     fn meant(&self, c: char, (before, next): (char, char), in_latin_word: bool) -> Option<char> {
         if c.is_ascii() {
             return None;
@@ -226,13 +225,13 @@ impl Tidy {
         sure.then_some(meant)
     }
 
-    /// Whether the entry has an ASCII word so far, as every key is one.
+    /// Whether the current entry so far is an ASCII word, as every key is.
     fn after_key(&self) -> bool {
         let key = self.key.and_then(|key| self.text.get(key..)).unwrap_or_default().trim_start();
         !key.is_empty() && key.bytes().all(|b| b.is_ascii_alphanumeric())
     }
 
-    /// Keeps up with where in the file this is.
+    /// Updates the syntactic state after a character.
     fn follow(&mut self, c: char, wide: bool, next: char) {
         let ends = next.is_whitespace();
         match c {
@@ -251,7 +250,7 @@ impl Tidy {
     }
 }
 
-fn parts_words(c: char) -> bool {
+fn is_word_separator(c: char) -> bool {
     plain(c).is_some_and(|c| c.is_ascii_whitespace() || ":,[]{}".contains(c))
 }
 
@@ -274,7 +273,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_meant_is_read() {
+    fn unambiguous_input_is_normalized() {
         for (typed, meant) in [
             ("name: node1\u{200b}\n", "name: node1\n"),
             ("address: \u{200e}10.88.0.11\n", "address: 10.88.0.11\n"),
@@ -303,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_be_meant_is_left() {
+    fn ambiguous_input_is_unchanged() {
         for text in [
             "prompt: 请输入密码：\n",
             "prompt: Password：\n",
@@ -324,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn places_lead_back() {
+    fn spans_map_back_to_the_original_text() {
         let typed = "name：\u{200b}nöde\u{200b}\naddress: “10.0.0.1”\n";
         let source = Source::new(typed);
         assert_eq!(source.text, "name: nöde\naddress: '10.0.0.1'\n");

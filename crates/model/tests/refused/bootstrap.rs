@@ -7,7 +7,7 @@ const VIP: &str = "vip: 10.88.0.102, names: [bootstrap.example.com]";
 const BY_DNS: (&str, &str) = (VIP, "dns: { name: bootstrap.example.com }");
 const MIRRORS: &str = "mirrors: [registry.example.com]";
 
-/// What is found, without its places.
+/// The findings without their positions.
 #[track_caller]
 fn found(changes: &[(&str, &str)]) -> String {
     let change = |text: String, (from, to): &(&str, &str)| {
@@ -34,7 +34,7 @@ fn a_pair_has_two_hosts_an_endpoint_and_a_signer() {
 }
 
 #[test]
-fn a_name_is_pointed_only_where_there_is_one() {
+fn dns_updates_require_a_dns_endpoint() {
     assert_eq!(found(&[(MIRRORS, "dns: {}")]), "bootstrap-endpoint why=dns");
     assert_eq!(found(&[BY_DNS, (MIRRORS, "dns: {}")]), "");
     let server = |address: &str, key: &str| {

@@ -1,4 +1,4 @@
-//! What Quorate does not deploy and takes into account.
+//! Storage, platforms, services and other settings that enter the failure calculations.
 
 use crate::refused::{BASE, DATABASE, case, findings};
 
@@ -35,7 +35,7 @@ fn storage() {
 }
 
 #[test]
-fn shared_files_are_backed_up_by_a_host_that_has_them_and_the_databases_backups() {
+fn the_database_backup_host_needs_a_mount_for_file_backups() {
     let found = |backup: &str, export: &str| {
         let storage = format!("  storage: {{ external: {{ address: nas{export} }}, backup: true }}\n");
         let text = BASE.replace("  database: {", &format!("{storage}  database: {{{backup}"));
@@ -48,7 +48,7 @@ fn shared_files_are_backed_up_by_a_host_that_has_them_and_the_databases_backups(
 }
 
 #[test]
-fn shared_files_are_backed_up_where_no_database_is() {
+fn shared_files_are_backed_up_without_a_database_backup() {
     let place = |more: &str| format!("{{ to: {{ directory: {{ path: /mnt/backup{more} }} }} }}");
     let made = |text: String| match model::parse(&text) {
         Ok(cluster) => cluster.files_makers().iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
@@ -81,7 +81,7 @@ fn shared_files_are_backed_up_where_no_database_is() {
 }
 
 #[test]
-fn what_runs_once_needs_a_storage_that_can_fence_and_an_address_of_its_own() {
+fn a_singleton_needs_fencing_storage_and_an_unused_virtual_ip() {
     let two = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n    - { name: s2, address: 10.88.0.22, roles: [storage] }\n";
     let found = |storage: &str, service: &str| {
         let text = BASE.replace("  endpoints:", &format!("{two}  endpoints:"));
@@ -219,7 +219,7 @@ fn platforms() {
     case(&[none, ("database: { galera: {} }", "platform: { kind: kubernetes }")], &[]);
     let built_in = "platform: { kind: rainbond }\n  services: [{ name: mysql, hosts: [node2], capability: database }]";
     case(&[none, ("database: { galera: {} }", built_in)], &[]);
-    // R51-7: with several manage hosts, a database that one of them carries is refused.
+    // Requirement R51-7: with several management hosts, a database on only one of them is refused.
     let old = built_in.replace("rainbond", "rainbond, version: 5.1");
     let alone = "14:21 platform-database-alone kind=rainbond version=5.1";
     case(&[none, ("database: { galera: {} }", &old)], &[alone]);
@@ -289,7 +289,7 @@ fn availabilities() {
 }
 
 #[test]
-fn time_servers_are_outside() {
+fn time_servers_must_be_outside_the_cluster() {
     let file = |time: &str| format!("{BASE}  time: {time}\n");
     let servers = |time: &str| model::parse(&file(time)).unwrap().time.unwrap().servers;
     assert_eq!([servers("{}"), servers("\n    # servers: [a.example.com]")], [[""; 0]; 2]);
@@ -307,7 +307,7 @@ fn time_servers_are_outside() {
 }
 
 #[test]
-fn dce_is_told_full_paths_and_three_ports() {
+fn dce_needs_absolute_paths_and_three_ports() {
     let with = |kind: &str, iso: &str| {
         findings(&format!(
             "{BASE}  platform: {{ kind: {kind}, offline: {{ directory: /o, iso: {iso}, packages: /p }} }}\n"

@@ -1,4 +1,4 @@
-//! The database: its modes, what lives in it, and where its backups go.
+//! The database: modes, schemas, accounts and backups.
 
 use crate::refused::{BASE, DATABASE, case, findings};
 
@@ -104,7 +104,7 @@ fn settings_of_replication() {
 }
 
 #[test]
-fn settings_that_the_cluster_rests_on() {
+fn reserved_database_settings_are_refused() {
     let judged = |settings: &str, expected: &[&str]| {
         case(&[("galera: {}", &format!("galera: {{}}, settings: {{ {settings} }}"))], expected);
     };

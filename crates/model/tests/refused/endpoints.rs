@@ -1,4 +1,4 @@
-//! Addresses, who may hold them, and what stands behind them.
+//! Endpoints: their addresses, candidates and backends.
 
 use crate::refused::{BASE, DATABASE, NODE1, PLATFORM, case, findings};
 
@@ -89,7 +89,7 @@ fn endpoints() {
     );
 }
 
-/// What a replicated database's own address needs: whoever is the primary holds it.
+/// The primary of a replicated database holds its virtual IP.
 #[test]
 fn holders_of_a_replicated_database() {
     let node4 = "    - { name: node4, address: 10.88.0.14, roles: [balancer] }\n  endpoints:";
@@ -187,7 +187,7 @@ fn balancers_in_front() {
 fn reading_from_replicas() {
     let replicated = ("galera: {}", "replication: { maxLagSeconds: 5 }");
     let read = |text: &'static str| (DATABASE, text);
-    // At hosts that are no database hosts, HAProxy has the usual port.
+    // On hosts without a database server, HAProxy can use the default port.
     let balancers = "    - { name: lb1, address: 10.88.0.21, roles: [balancer] }\n  endpoints:";
     let with = |to: &str, expected: &[&str]| {
         let both = format!("{DATABASE}\n    - {to}");
@@ -210,7 +210,7 @@ fn reading_from_replicas() {
         "{ name: database-read, host: node1 }",
         &["15:36 endpoint-host-is-one-of-several endpoint=database-read host=node1"],
     );
-    // Beside the database servers it needs another one.
+    // On a database host, it needs another port.
     case(
         &[replicated, read("{ name: database-read, vip: 10.88.0.102 }")],
         &["13:15 port-of-server endpoint=database-read host=node1 port=3306"],
@@ -221,7 +221,7 @@ fn reading_from_replicas() {
         &["13:15 port-of-server endpoint=database host=node1 port=3306"],
     );
     case(&[replicated, read("{ name: database, vip: 10.88.0.101, through: haproxy, ports: [3309] }")], &[]);
-    // Where HAProxy answers, the hosts that may hold the address need not be all that may become the primary.
+    // With HAProxy, the candidates need not include every host that can become the primary.
     case(
         &[
             replicated,
@@ -229,7 +229,7 @@ fn reading_from_replicas() {
         ],
         &[],
     );
-    // No replicas, no reads from them; who keeps the address otherwise keeps the promise.
+    // `database-read` requires replication, unless its address is managed externally.
     let galera = "{ name: database-read, vip: 10.88.0.102, ports: [3308] }";
     case(&[(DATABASE, galera)], &["13:15 read-needs-replication endpoint=database-read"]);
     case(&[(DATABASE, "{ name: database-read, external: { address: 192.0.2.9 } }")], &[]);
@@ -253,7 +253,7 @@ fn vrids_run_out() {
 }
 
 #[test]
-fn what_is_left_to_the_platform() {
+fn endpoints_owned_by_the_platform() {
     let platform = ("  endpoints:", "  platform: { kind: cloudpods }\n  endpoints:");
     case(&[("0.100", "0.100, by: platform")], &["12:47 owner-not-here endpoint=platform why=installer"]);
     case(&[platform, ("0.101", "0.101, by: platform")], &["14:47 owner-not-here endpoint=database why=balanced"]);
@@ -273,7 +273,7 @@ fn what_is_left_to_the_platform() {
 }
 
 #[test]
-fn etcd_is_left_to_the_platform_where_nothing_needs_another() {
+fn the_platform_owns_etcd_only_if_quorate_needs_none() {
     let example = include_str!("../../../../examples/rainbond-5.1-shared.yaml");
     assert!(model::parse(example).unwrap().etcd_members().is_empty());
     for (from, to, why) in [
@@ -289,7 +289,7 @@ fn etcd_is_left_to_the_platform_where_nothing_needs_another() {
 }
 
 #[test]
-fn a_mistyped_address_is_doubted_and_a_name_may_end_in_a_number() {
+fn a_mistyped_address_gets_a_warning_and_a_name_may_end_in_a_number() {
     let example = include_str!("../../../../examples/dce-5.yaml");
     let doubts = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().doubts;
     for address in ["10.88.0.300", "10.88.0"] {

@@ -1,4 +1,4 @@
-//! What the file itself may not be.
+//! Problems in the file's syntax, structure and header.
 
 use crate::refused::{BASE, case, findings};
 
@@ -72,7 +72,7 @@ fn header() {
 }
 
 #[test]
-fn who_is_told() {
+fn notification_channels_are_checked() {
     let with = |notify: &str| {
         let text = format!("{}  notify: {notify}\n", crate::refused::BASE);
         let problems = model::parse(&text).err().map(|problems| problems.0).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Hosts, how they are reached, and what must not be written about it.
+//! Hosts, networks, SSH settings and plain-text secrets.
 
 use model::mask_secrets;
 
@@ -100,7 +100,7 @@ fn secrets() {
 }
 
 #[test]
-fn nobody_is_there() {
+fn missing_hosts_and_candidates_are_refused() {
     let none = BASE.split("  hosts:").next().unwrap_or_default().to_owned();
     assert_eq!(findings(&format!("{none}  hosts: []\n")), ["7:10 no-hosts"]);
     let hosts = "  hosts: [{ name: a, address: 10.88.0.11, roles: [etcd] }]\n";

@@ -4,7 +4,7 @@ use crate::refused::findings;
 
 const EXAMPLE: &str = include_str!("../fixtures/kubernetes-packages.yaml");
 
-/// What is found with these further keys, without its places.
+/// The findings with these additional keys, without their positions.
 fn found(text: &str, keys: &str) -> String {
     let found = findings(&text.replace("platform: { ", &format!("platform: {{ {keys}, ")));
     found.iter().filter_map(|finding| Some(finding.split_once(' ')?.1)).collect::<Vec<_>>().join("; ")
@@ -166,7 +166,7 @@ fn node_labels_and_taints_are_checked() {
 }
 
 #[test]
-fn rainbond_alone_takes_one_and_its_gateways_and_builders_are_workers() {
+fn rainbond_takes_a_kubernetes_version_and_its_gateways_and_builders_are_workers() {
     let text = include_str!("../../../../examples/rainbond-5.17-kubernetes.yaml");
     let more = "    - { name: in, address: 10.88.0.14, roles: [gateway] }\n    - { name: ci, address: 10.88.0.15, roles: [build] }\n";
     let cluster = model::parse(
@@ -205,7 +205,7 @@ fn rainbond_6_and_rancher_2_have_their_own_requirements() {
 }
 
 #[test]
-fn a_file_that_cannot_be_deployed_is_good_for_calculations_unless_it_has_keys_for_deploying() {
+fn an_undeployable_file_is_refused_only_if_it_sets_kubernetes_keys() {
     let etcd_apart = EXAMPLE.replace("13, roles: [control]", "13, roles: [etcd]");
     let two_networks = EXAMPLE
         .replace("10.88.0.15", "10.89.0.15")
@@ -227,7 +227,7 @@ fn a_file_that_cannot_be_deployed_is_good_for_calculations_unless_it_has_keys_fo
 }
 
 #[test]
-fn a_nodes_pods_follow_from_its_address() {
+fn a_pod_subnet_derives_from_the_node_address() {
     let pods = |network: &str, node: [u8; 4]| {
         let cluster = model::parse(&EXAMPLE.replace("1.29.4", &format!("1.29.4, podNetwork: {network}"))).unwrap();
         cluster.kubernetes.unwrap().pods_of(node.into()).unwrap().to_string()
@@ -238,7 +238,7 @@ fn a_nodes_pods_follow_from_its_address() {
 }
 
 #[test]
-fn a_shared_etcd_has_a_member_on_every_master_and_no_platform_in_it() {
+fn a_shared_etcd_needs_all_control_plane_nodes_and_no_platform_client() {
     let with_role = |hosts: usize| {
         EXAMPLE.replacen("[control]", "[control, etcd]", hosts).replacen("[compute]", "[compute, etcd]", 3 - hosts)
     };
@@ -253,7 +253,7 @@ fn a_shared_etcd_has_a_member_on_every_master_and_no_platform_in_it() {
 }
 
 #[test]
-fn snapshots_have_one_place_that_a_master_reaches() {
+fn snapshots_need_one_destination_that_a_control_plane_node_reaches() {
     let on = |host: &str| {
         format!("backup: {{ to: {{ directory: {{ path: /mnt/b, host: {host} }} }}, keep: {{ daily: 2 }} }}")
     };
@@ -266,7 +266,7 @@ fn snapshots_have_one_place_that_a_master_reaches() {
 }
 
 #[test]
-fn its_keys_are_shown_their_place() {
+fn platform_keys_under_spec_are_reported_as_misplaced() {
     for (line, key) in [("etcd: shared", "etcd"), ("backup: { to: {} }", "backup")] {
         assert_eq!(found(&format!("{EXAMPLE}  {line}\n"), "drainSeconds: 9"), format!("key-of-another key={key}"));
     }

@@ -1,4 +1,4 @@
-//! What is refused, where the finding points, and that no finding repeats a secret.
+//! Invalid files: what is refused, where each finding points, and that no finding repeats a secret.
 
 mod bootstrap;
 mod calculated;

@@ -1,10 +1,10 @@
-//! Services that are run and published, and what stands in front of them.
+//! Services that are run and published, and their routes.
 
 use crate::refused::{BASE, PLATFORM, findings};
 
 const COMMAND: &str = "run: { command: [/bin/web] }";
 
-/// What is found, without the places.
+/// The findings without their positions.
 fn found(platform: &str, services: &[&str]) -> String {
     let services: String =
         services.iter().zip('a'..).map(|(s, name)| format!("    - {{ name: {name}, {s} }}\n")).collect();
@@ -28,7 +28,7 @@ fn only_a_container_takes_a_variable_with_a_dot() {
 }
 
 #[test]
-fn what_is_run() {
+fn run_settings_are_checked() {
     for (run, expected) in [
         ("command: [/bin/web], env: { A: '{{ database.app.url }}', B: 1 }", ""),
         ("command: [web]", "bad-value value=web what=program"),
@@ -64,18 +64,18 @@ fn replicas_are_the_first_hosts_of_the_role() {
 }
 
 #[test]
-fn what_runs_beside_itself() {
+fn spare_port_requirements_are_checked() {
     const PUBLISHED: &str = "publish: [{ port: 81 }]";
-    const TOLD: &str = "command: [/bin/web, '{{ port }}']";
+    const WITH_PORT: &str = "command: [/bin/web, '{{ port }}']";
     let container = format!("image: 'sha256:{}', runtime: docker, files: {{ /a: '{{{{ port }}}}' }}", "0".repeat(64));
     for (keys, run, why) in [
-        (PUBLISHED, TOLD, ""),
+        (PUBLISHED, WITH_PORT, ""),
         (PUBLISHED, &container, ""),
         (PUBLISHED, "unit: a", "unit"),
-        ("ports: [81]", TOLD, "ports"),
-        ("ports: [83], publish: [{ port: 81 }]", TOLD, "ports"),
-        ("publish: [{ port: 82 }]", TOLD, "same"),
-        ("health: { command: [/bin/true] }, publish: [{ port: 81 }]", TOLD, "health"),
+        ("ports: [81]", WITH_PORT, "ports"),
+        ("ports: [83], publish: [{ port: 81 }]", WITH_PORT, "ports"),
+        ("publish: [{ port: 82 }]", WITH_PORT, "same"),
+        ("health: { command: [/bin/true] }, publish: [{ port: 81 }]", WITH_PORT, "health"),
         (PUBLISHED, "command: [/bin/web], files: { /etc/a: '{{ port }}' }", "file"),
         (PUBLISHED, "command: [/bin/web, 81]", "unused"),
     ] {
@@ -85,7 +85,7 @@ fn what_runs_beside_itself() {
 }
 
 #[test]
-fn what_is_published() {
+fn routes_are_checked() {
     let published = |platform, routes: &[&str]| {
         let services: Vec<_> =
             routes.iter().map(|route| format!("role: control, publish: [{{ port: 81{route} }}]")).collect();
@@ -124,7 +124,7 @@ fn inline_content_that_looks_like_a_number_or_a_boolean_stays_as_it_was_typed() 
 }
 
 #[test]
-fn what_is_uploaded() {
+fn file_sources_are_checked() {
     let image = format!("image: 'sha256:{}'", "0".repeat(64));
     for (program, files, expected) in [
         ("unit: a", "/opt/a: { source: ../dist, private: true }, /opt/a/b.conf: text", ""),

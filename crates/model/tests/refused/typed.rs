@@ -1,8 +1,8 @@
-//! Files as people type them: the same cluster as from a clean file, or the cause at its place.
+//! Hand-typed files yield the same cluster as a clean file, or a problem that points at the cause.
 
 use crate::refused::{BASE, case, findings};
 
-/// Takes the changes and expects the cluster of the unchanged file.
+/// Applies the changes and expects the same cluster as from the unchanged file.
 #[track_caller]
 fn same(changes: &[(&str, &str)]) {
     let mut text = BASE.to_owned();
@@ -14,7 +14,7 @@ fn same(changes: &[(&str, &str)]) {
 }
 
 #[test]
-fn what_is_beyond_doubt_is_read() {
+fn unambiguous_typos_are_accepted() {
     same(&[("name: node1", "name: node1\u{200b}")]);
     same(&[("address: 10.88.0.11", "address: \u{200e}10.88.0.11\u{a0}")]);
     same(&[("name: node1,", "name：node1，")]);
@@ -36,7 +36,7 @@ fn what_is_beyond_doubt_is_read() {
 }
 
 #[test]
-fn slips_of_yaml_are_named_at_their_place() {
+fn yaml_typos_are_reported_at_their_position() {
     case(&[("  ssh: {", "\tssh: {")], &["5:1 yaml-tab"]);
     case(&[("  ssh: {", "　ssh: {")], &["5:1 odd-character character=wide-space code=U+3000 meant=space"]);
     case(&[("    - { name: node1", "    -{ name: node1")], &["8:5 yaml-hyphen"]);
@@ -48,7 +48,7 @@ fn slips_of_yaml_are_named_at_their_place() {
 }
 
 #[test]
-fn what_versions_and_templates_leave_is_named() {
+fn conflict_markers_placeholders_and_misplaced_keys_are_reported() {
     case(&[("  hosts:\n", "<<<<<<< HEAD\n  hosts:\n=======\n")], &["7:1 merge-conflict"]);
     case(&[("address: 10.88.0.11", "address: ${NODE1}")], &["8:31 placeholder"]);
     case(&[("address: 10.88.0.11", "address: '{{ node1 }}'")], &["8:31 placeholder"]);
@@ -57,7 +57,7 @@ fn what_versions_and_templates_leave_is_named() {
 }
 
 #[test]
-fn what_the_scanner_says_is_put_into_words() {
+fn scanner_errors_map_to_keywords() {
     let syntax = |written: &str| findings(&BASE.replacen("user: root }", written, 1)).join("\n");
     let missed: Vec<String> = [
         ("user: 'root }", "quote-open"),
@@ -81,7 +81,7 @@ fn what_the_scanner_says_is_put_into_words() {
 }
 
 #[test]
-fn a_word_that_only_looks_right_is_shown_by_its_character() {
+fn a_lookalike_character_in_a_value_is_reported() {
     let odd = |character, code, meant| format!("8:52 odd-character character={character} code={code} meant={meant}");
     for (role, expected) in [
         ("'ｃontrol'", odd("wide-letter", "U+FF43", "c")),
@@ -167,7 +167,7 @@ fn files_of_other_tools_are_recognised() {
     }
 }
 
-/// Racks that look alike are one: as several they would promise what the rack does not keep.
+/// Counting racks with similar names separately would overstate the failure tolerance.
 #[test]
 fn failure_domains_that_look_alike_are_one() {
     let rack = |first: &str, second: &str| {
@@ -193,9 +193,9 @@ fn failure_domains_that_look_alike_are_one() {
     assert_eq!(rack("rack: 机柜一", "rack: 机柜二"), (false, 0));
 }
 
-/// Another host has them both, so neither is a slip.
+/// One host has both kinds, so neither is a typo.
 #[test]
-fn kinds_of_one_host_are_two_kinds() {
+fn similar_kinds_on_one_host_stay_distinct() {
     let on = |text: &str, number: usize, domains: &str| {
         let host = format!("address: 10.88.0.1{number},");
         text.replace(&host, &format!("{host} failureDomain: {{ {domains} }},"))
@@ -214,7 +214,7 @@ fn kinds_of_one_host_are_two_kinds() {
 }
 
 #[test]
-fn kinds_that_no_host_has_together_are_named() {
+fn disjoint_failure_domain_kinds_are_reported() {
     let apart = |first: &str, second: &str, third: &str| {
         let on = |text: String, (number, domains): (usize, &str)| {
             let host = format!("address: 10.88.0.1{number},");
@@ -228,7 +228,7 @@ fn kinds_that_no_host_has_together_are_named() {
     assert_eq!(apart("rack: a", "", "rack: b"), 0);
 }
 
-/// What a wrong encoding left of several names is the same for all of them.
+/// A wrong encoding can reduce different names to the same text.
 #[test]
 fn names_that_lost_their_characters_are_refused() {
     for lost in ["???", "??A", "?A", "\u{fffd}\u{fffd}", "锟斤拷", "机柜\u{fffd}"] {

@@ -1,4 +1,4 @@
-//! Numbers of members that a quorum would not gain from.
+//! Member counts that do not improve a quorum.
 
 use crate::refused::{NODE1, NODE3, case};
 
@@ -39,7 +39,7 @@ fn quorums() {
     ] {
         case(&[("  endpoints:", &format!("{}{platform}  endpoints:", hosts(compute, "compute")))], expected);
     }
-    // A plan with one member of etcd claims nothing for workloads.
+    // A cluster with one etcd member makes no promise for workloads.
     let single = [
         (NODE3, ""),
         ("galera", "single"),
@@ -66,7 +66,7 @@ fn quorums() {
     case(&[("  database: {", "  etcd: { version: '3.5' }\n  database: {")], &["14:20 etcd-version version=3.5"]);
 }
 
-/// A vote without data makes an even number of database hosts odd; anywhere else it is refused.
+/// An arbitrator is allowed only with an even number of database hosts, where it makes the number of votes odd.
 #[test]
 fn arbitrators() {
     let with = |name: &str| format!("galera: {{ arbitrator: {name} }}");
